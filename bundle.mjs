@@ -8,7 +8,7 @@ import { chmod, copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/promise
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
-import { packageFile, packageRoot } from './dist/src/process/package-files.js';
+import { packageFile, packageRoot } from './dist/src/host/process/package-files.js';
 import { COMMAND_HEADER } from './dist/src/pack/launcher.js';
 
 const compiled = join(packageRoot(), 'dist/src');
@@ -16,11 +16,11 @@ const library = join(packageRoot(), 'dist/library');
 
 /** The entry point of each program that the command line or the library starts. */
 const PROGRAMS = {
-  guardThread: 'src/run/guard-main.ts',
-  lockProcess: 'src/fs/locks/lock-process-main.ts',
-  doctorChild: 'src/doctor/child.ts',
-  workerHost: 'src/workers/host-main.ts',
-  watchdog: 'src/targets/watchdog-main.ts',
+  guardThread: 'src/frontends/run/guard-main.ts',
+  lockProcess: 'src/host/fs/locks/lock-process-main.ts',
+  doctorChild: 'src/host/doctor/child.ts',
+  workerHost: 'src/host/workers/host-main.ts',
+  watchdog: 'src/host/fuzzing/watchdog-main.ts',
 };
 
 const COMMON = {
@@ -43,7 +43,8 @@ const COMMON = {
 const makePrograms = async () => {
   for (const [name, entry] of Object.entries(PROGRAMS))
     await build({ ...COMMON, entryPoints: [entry], outfile: packageFile(name) });
-  const starter = join(packageRoot(), 'src/workers/command/starter.py');
+  const starter = join(packageRoot(), 'src/host/workers/command/starter.py');
+  await mkdir(dirname(packageFile('pythonStarter')), { recursive: true });
   await copyFile(starter, packageFile('pythonStarter'));
 };
 
@@ -51,7 +52,7 @@ const makePrograms = async () => {
 const makeCommandLine = async () => {
   await build({
     ...COMMON,
-    entryPoints: { main: 'src/cli/start.ts', answer: 'src/cli/run-command.ts' },
+    entryPoints: { main: 'src/frontends/cli/start.ts', answer: 'src/frontends/cli/run-command.ts' },
     outdir: dirname(packageFile('main')),
     splitting: true,
     chunkNames: 'signals',
@@ -89,7 +90,7 @@ const makeLibrary = async () => {
   }
 };
 
-const page = fileURLToPath(new URL('src/report/page/', import.meta.url));
+const page = fileURLToPath(new URL('src/display/html/page/', import.meta.url));
 const chartLibrary = dirname(fileURLToPath(import.meta.resolve('uplot/package.json')));
 
 /** The page says itself what may run in it: this script and this style, and nothing from elsewhere. */
@@ -112,6 +113,7 @@ const makePage = async () => {
   const parts = { policy: policy.join('; '), licence, style, script };
   const template = await read(page, 'page.html');
   const whole = template.replaceAll(/\s*<!-- (\w+) -->\s*/g, (place, name) => parts[name] ?? place);
+  await mkdir(dirname(packageFile('reportPage')), { recursive: true });
   await writeFile(packageFile('reportPage'), whole);
 };
 

@@ -10,22 +10,22 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { readResults } from '../src/api/results.ts';
-import { placed } from '../src/inputs/files/order.ts';
-import { openJob } from '../src/job/open.ts';
-import { Ledger } from '../src/ledger/ledger.ts';
-import { readJob } from '../src/ledger/selection/job-record.ts';
-import { contentDigest } from '../src/records/content.ts';
-import type { Lease } from '../src/records/items/item.ts';
-import { digestOfValues, valuesOf } from '../src/records/items/values.ts';
-import { layout } from '../src/records/layout.ts';
-import { outputLayout, tableName } from '../src/records/output-layout.ts';
-import { buildResult, type Result } from '../src/records/result.ts';
-import { newItemOf } from '../src/work/input-import.ts';
+import { readResults } from '../src/library/api/results.ts';
+import { placed } from '../src/host/inputs/files/order.ts';
+import { openJob } from '../src/jobs/reader/open.ts';
+import { Ledger } from '../src/protocol/ledger/ledger.ts';
+import { readJob } from '../src/protocol/ledger/selection/job-record.ts';
+import { contentDigest } from '../src/base/records/content.ts';
+import type { Lease } from '../src/base/records/items/item.ts';
+import { digestOfValues, valuesOf } from '../src/base/records/items/values.ts';
+import { layout } from '../src/base/records/layout.ts';
+import { outputLayout, tableName } from '../src/base/records/output-layout.ts';
+import { buildResult, type Result } from '../src/base/records/result.ts';
+import { newItemOf } from '../src/protocol/scheduler/input-import.ts';
 import { environment, THIS_BUILD, type Build } from './product.ts';
-import { ContentIndex } from '../src/job/store/content-index.ts';
-import { writeWithParents } from '../src/fs/user-files.ts';
-import type { OutputFile } from '../src/ports/results.ts';
+import { ContentIndex } from '../src/jobs/reader/store/content-index.ts';
+import { writeWithParents } from '../src/host/fs/user-files.ts';
+import type { OutputFile } from '../src/base/ports/results.ts';
 
 /** The arguments that run the job again, in its directory. Its output directory is `out`. */
 export const LARGE_JOB_LINE: readonly string[] = [

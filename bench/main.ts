@@ -13,7 +13,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { format, resolveConfig } from 'prettier';
-import { mountOf } from '../src/fs/mount/mount.ts';
+import { mountOf } from '../src/host/fs/mount/mount.ts';
 import { benchBusy } from './busy.ts';
 import { benchFiles } from './files.ts';
 import { benchGroup } from './group.ts';

@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { shellWords } from '../src/words/words.ts';
+import { shellWords } from '../src/base/strings/words.ts';
 import { environment, FLOCKSTEP } from './product.ts';
 
 const RUN = `${shellWords(FLOCKSTEP)} run --quiet --workers 2 --rerun changed`;

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { shellWords } from '../src/words/words.ts';
+import { shellWords } from '../src/base/strings/words.ts';
 import { ISOLATED_PYTHON } from './items.ts';
 import { environment, THIS_BUILD, type Build } from './product.ts';
 

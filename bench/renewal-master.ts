@@ -8,8 +8,8 @@
  */
 import { join } from 'node:path';
 import { openHost, runMaster } from '../src/index.ts';
-import { RealIdentity, syntheticIdentity } from '../src/fs/mount/identity.ts';
-import type { LockDescriptor, LockPort } from '../src/ports/locks.ts';
+import { RealIdentity, syntheticIdentity } from '../src/host/fs/mount/identity.ts';
+import type { LockDescriptor, LockPort } from '../src/base/ports/locks.ts';
 import { overriding } from '../test/support/overriding.ts';
 
 /** The totals are those since the process began. */

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { shellWords } from '../src/words/words.ts';
+import { shellWords } from '../src/base/strings/words.ts';
 import { openMount, type Mount } from './counting-mount.ts';
 import { refusal } from './items.ts';
 import { environment, THIS_BUILD, type Build } from './product.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellWords } from '../src/words/words.ts';
+import { shellWords } from '../src/base/strings/words.ts';
 import type { IdlePart } from './idle.ts';
 import { makeLargeJob } from './large-job.ts';
 import { measure, TIME } from './large.ts';

@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
-import { cliMarkdown, errorsMarkdown, manPage } from '../dist/src/cli/help/reference.js';
+import { cliMarkdown, errorsMarkdown, manPage } from '../dist/src/frontends/cli/help/reference.js';
 import { singlePythonFile } from '../dist/src/pack/python-file.js';
 import { performanceBlocks, readmeBlocks, withBlocks } from '../dist/bench/page.js';
 import { fileSystemBlocks } from '../dist/test/rig/table.js';

@@ -1,4 +1,4 @@
-// Compiles every schemas/*.json into src/records/generated/<name>.ts: the record's type and its
+// Compiles every schemas/*.json into src/base/records/generated/<name>.ts: the record's type and its
 // validator, ahead of time, so that no schema compiler is loaded at run time.
 //
 // With --publish, it also writes <name>.json for each <name>.source.json (see inline.mjs). A build
@@ -10,6 +10,7 @@ import {
   writeFileSync,
   mkdirSync,
   existsSync,
+  rmSync,
   unlinkSync,
 } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -22,7 +23,7 @@ import { format, resolveConfig } from 'prettier';
 import { inlinedSchema, schemaNames, sourceOf } from './inline.mjs';
 
 const schemaDirectory = fileURLToPath(new URL('.', import.meta.url));
-const outputDirectory = fileURLToPath(new URL('../src/records/generated/', import.meta.url));
+const outputDirectory = fileURLToPath(new URL('../src/base/records/generated/', import.meta.url));
 
 const pascal = (name) => name.replaceAll(/(^|-)([a-z0-9])/g, (_, __, c) => c.toUpperCase());
 
@@ -123,6 +124,8 @@ async function publish(name, schema) {
   writeFileSync(path, await format(JSON.stringify(schema, null, 2), options));
 }
 
+// In a checkout that an earlier release has built, these ignored files would fail to compile.
+rmSync(new URL('../src/records/generated/', import.meta.url), { recursive: true, force: true });
 mkdirSync(outputDirectory, { recursive: true });
 const names = schemaNames();
 for (const name of names) {

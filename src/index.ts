@@ -10,7 +10,7 @@ export {
   isFlockstepError,
   type ErrorCode,
   type ErrorEntry,
-} from './records/errors.ts';
+} from './base/records/errors.ts';
 export {
   defineProcedure,
   openHost,
@@ -18,11 +18,11 @@ export {
   runMaster,
   runQualification,
   type QualificationHostOptions,
-} from './api/host.ts';
-export type { HostOptions } from './options/host-options.ts';
-export { join, type JoinOptions } from './api/join.ts';
-export { openJob } from './api/job/open.ts';
-export { submit } from './submit/from-program.ts';
+} from './library/api/host.ts';
+export type { HostOptions } from './library/options/host-options.ts';
+export { join, type JoinOptions } from './library/api/join.ts';
+export { openJob } from './library/api/job/open.ts';
+export { submit } from './frontends/submit/from-program.ts';
 export type {
   EndedResult,
   FollowOptions,
@@ -31,11 +31,11 @@ export type {
   JobInputs,
   OpenJobOptions,
   SubmitOptions,
-} from './api/job/types.ts';
-export type { Status as JobStatus } from './records/generated/status.ts';
-export type { Steering as RequestOutcome } from './records/generated/steering.ts';
-export { readResults } from './api/results.ts';
-export type { ResultsOptions, ItemResult, ResultField } from './job/results/item-result.ts';
+} from './library/api/job/types.ts';
+export type { Status as JobStatus } from './base/records/generated/status.ts';
+export type { Steering as RequestOutcome } from './base/records/generated/steering.ts';
+export { readResults } from './library/api/results.ts';
+export type { ResultsOptions, ItemResult, ResultField } from './jobs/reader/results/item-result.ts';
 export {
   Cluster,
   type ClusterEnd,
@@ -43,7 +43,7 @@ export {
   type MemberOptions,
   type NewInput,
   type Recovery,
-} from './agent/cluster.ts';
+} from './library/agent/cluster.ts';
 export type {
   ArgumentsOf,
   Decision,
@@ -53,19 +53,23 @@ export type {
   Procedures,
   ResultOf,
   ServedProcedure,
-} from './agent/procedures.ts';
-export { NdArray, type ElementType, type NumericArray } from './agent/values/nd-array.ts';
-export { Communicator, type MessageFilter, type ReceivedMessage } from './agent/communicator.ts';
-export type { FailureReason, WaitOptions } from './agent/wait.ts';
-export type { CompletionOptions, Item } from './agent/item.ts';
-export type { MapOptions } from './agent/map/maps.ts';
-export type { MapError } from './agent/map/outcomes.ts';
+} from './library/agent/procedures.ts';
+export { NdArray, type ElementType, type NumericArray } from './library/agent/values/nd-array.ts';
+export {
+  Communicator,
+  type MessageFilter,
+  type ReceivedMessage,
+} from './library/agent/communicator.ts';
+export type { FailureReason, WaitOptions } from './library/agent/wait.ts';
+export type { CompletionOptions, Item } from './library/agent/item.ts';
+export type { MapOptions } from './library/agent/map/maps.ts';
+export type { MapError } from './library/agent/map/outcomes.ts';
 export type {
   GivenControl as MasterControl,
   GivenMasterOptions as MasterOptions,
   GivenQualificationOptions as QualificationOptions,
-} from './api/defaults.ts';
-export type { QualificationOutcome } from './master/qualification.ts';
+} from './library/api/defaults.ts';
+export type { QualificationOutcome } from './protocol/master/qualification.ts';
 export type {
   CallOptions,
   CallOutboxControl,
@@ -77,14 +81,23 @@ export type {
   Procedure,
   ProcedureOutcome,
   ProcedureSpec,
-} from './calls/index.ts';
-export type { MasterEvent, MasterOutcome, QuiescenceProof, RunSummary } from './members/events.ts';
-export type { Settlement } from './ports/workers.ts';
-export type { MasterCounters, RenewalCounters } from './master/counters.ts';
-export type { MasterPorts } from './ports/master.ts';
-export { qualificationOf, qualificationText, type Qualification } from './text/qualification.ts';
-export { reportOf, type Report } from './job/report-record.ts';
-export { textReport } from './text/report-text.ts';
-export { isReport } from './records/generated/report.ts';
-export { silentLog, type Log } from './ports/log.ts';
-export type { LockKind, LockOption } from './records/lock-kinds.ts';
+} from './protocol/rpc/index.ts';
+export type {
+  MasterEvent,
+  MasterOutcome,
+  QuiescenceProof,
+  RunSummary,
+} from './protocol/members/events.ts';
+export type { Settlement } from './base/ports/workers.ts';
+export type { MasterCounters, RenewalCounters } from './protocol/master/counters.ts';
+export type { MasterPorts } from './base/ports/master.ts';
+export {
+  qualificationOf,
+  qualificationText,
+  type Qualification,
+} from './display/text/qualification.ts';
+export { reportOf, type Report } from './jobs/reader/report-record.ts';
+export { textReport } from './display/text/report-text.ts';
+export { isReport } from './base/records/generated/report.ts';
+export { silentLog, type Log } from './base/ports/log.ts';
+export type { LockKind, LockOption } from './base/records/lock-kinds.ts';

@@ -1,14 +1,14 @@
 /**
  * Runs a whole cluster in one process. Its members have the same API as those of `join`. The
- * masters run either in memory and in virtual time (see src/sim), or over a real directory.
+ * masters run either in memory and in virtual time (see src/testing/sim), or over a real directory.
  *
  * In memory, time passes only while the masters wait, so a member TTL of 30 s elapses instantly,
  * and a run is determined by the seed and the test. That does not hold if the test waits for real
  * I/O, because virtual time advances meanwhile. In a directory, members cannot be killed or paused,
  * because they share this process.
  */
-import { FlockstepError } from '../records/errors.ts';
-import { simulate, type SimulatedMaster, type SimulatedWorld } from '../sim/index.ts';
+import { FlockstepError } from '../base/records/errors.ts';
+import { simulate, type SimulatedMaster, type SimulatedWorld } from './sim/index.ts';
 import {
   type ClusterOptions,
   type TestMember,
@@ -19,8 +19,8 @@ import {
   addMember,
   type Deliver,
 } from './members.ts';
-import { deferred } from '../ports/queues.ts';
-import type { Procedures } from '../agent/procedures.ts';
+import { deferred } from '../base/ports/queues.ts';
+import type { Procedures } from '../library/agent/procedures.ts';
 import { DeadlockWatch } from './deadlocks.ts';
 
 /** Preserves the order of lines, which the scheduler would shuffle as simultaneous events. */

@@ -5,9 +5,9 @@
  * Members are in a deadlock if some wait, no line has passed between any of them and its agent for
  * longer than every timeout, and neither the test nor the real world has anything pending.
  */
-import type { AgentMessage, AgentRequest } from '../agent/messages.ts';
-import { VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
-import type { SimulatedWorld } from '../sim/index.ts';
+import type { AgentMessage, AgentRequest } from '../library/agent/messages.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../base/records/limits.ts';
+import type { SimulatedWorld } from './sim/index.ts';
 
 const LOOK_MS = 1_000;
 /** Node does not list all real work, for example not that of zlib. */

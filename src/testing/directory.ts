@@ -1,10 +1,10 @@
 /** Runs the members of a test cluster in this process, with real files, locks and time. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { FlockstepError } from '../records/errors.ts';
-import { RealClock } from '../process/clock.ts';
-import { openHost } from '../api/host.ts';
-import { ITEM_BYTES_MAX_DEFAULT } from '../records/limits.ts';
+import { FlockstepError } from '../base/records/errors.ts';
+import { RealClock } from '../host/process/clock.ts';
+import { openHost } from '../library/api/host.ts';
+import { ITEM_BYTES_MAX_DEFAULT } from '../base/records/limits.ts';
 import {
   addMember,
   enterCluster,
@@ -14,8 +14,8 @@ import {
   type TestCluster,
   type TestMember,
 } from './members.ts';
-import { memberFiles } from '../fs/member-files.ts';
-import { writeWithParents } from '../fs/user-files.ts';
+import { memberFiles } from '../host/fs/member-files.ts';
+import { writeWithParents } from '../host/fs/user-files.ts';
 
 const ENDING_MS_MAX = 60_000;
 

@@ -1,19 +1,19 @@
 /** The types and member setup that in-memory and real test clusters share. */
-import { FlockstepError } from '../records/errors.ts';
-import { Agent, type AgentWorld } from '../agent/agent.ts';
-import type { ItemFiles, AgentChannel } from '../agent/channel.ts';
-import { Cluster, type MemberOptions } from '../agent/cluster.ts';
-import type { Clock } from '../ports/clock.ts';
-import type { MasterControl } from '../master/membership.ts';
-import { runMaster } from '../master/master.ts';
-import type { MasterOptions } from '../master/options.ts';
-import type { MasterOutcome } from '../members/events.ts';
-import type { MasterPorts } from '../ports/master.ts';
-import type { WorkerPool } from '../ports/workers.ts';
-import type { FaultBounds, FaultPlan, SimulatedWorld } from '../sim/index.ts';
-import { masterOptionsOf, type AcceptedMasterOptions } from '../api/defaults.ts';
-import type { AgentMessage } from '../agent/messages.ts';
-import type { Procedures } from '../agent/procedures.ts';
+import { FlockstepError } from '../base/records/errors.ts';
+import { Agent, type AgentWorld } from '../library/agent/agent.ts';
+import type { ItemFiles, AgentChannel } from '../library/agent/channel.ts';
+import { Cluster, type MemberOptions } from '../library/agent/cluster.ts';
+import type { Clock } from '../base/ports/clock.ts';
+import type { MasterControl } from '../protocol/master/membership.ts';
+import { runMaster } from '../protocol/master/master.ts';
+import type { MasterOptions } from '../protocol/master/options.ts';
+import type { MasterOutcome } from '../protocol/members/events.ts';
+import type { MasterPorts } from '../base/ports/master.ts';
+import type { WorkerPool } from '../base/ports/workers.ts';
+import type { FaultBounds, FaultPlan, SimulatedWorld } from './sim/index.ts';
+import { masterOptionsOf, type AcceptedMasterOptions } from '../library/api/defaults.ts';
+import type { AgentMessage } from '../library/agent/messages.ts';
+import type { Procedures } from '../library/agent/procedures.ts';
 import type { LineWatcher } from './deadlocks.ts';
 
 /** The members, inputs and faults of a cluster for `startCluster`. */

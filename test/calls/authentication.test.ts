@@ -5,7 +5,7 @@ import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readClusterKey } from '../../src/fs/cluster-key.ts';
+import { readClusterKey } from '../../src/host/fs/cluster-key.ts';
 import {
   authenticate,
   CREDENTIAL_BYTES_MAX,
@@ -17,7 +17,7 @@ import {
   signed,
   VERIFIER,
   type Credential,
-} from '../../src/calls/rules/authentication.ts';
+} from '../../src/protocol/rpc/rules/authentication.ts';
 import {
   openCall,
   openReply,
@@ -28,10 +28,10 @@ import {
   sealCall,
   sealReply,
   workDigestOf,
-} from '../../src/calls/rules/envelope.ts';
-import { AUTH } from '../../src/calls/rules/status.ts';
-import type { Call } from '../../src/records/generated/call.ts';
-import type { Reply } from '../../src/records/generated/reply.ts';
+} from '../../src/protocol/rpc/rules/envelope.ts';
+import { AUTH } from '../../src/protocol/rpc/rules/status.ts';
+import type { Call } from '../../src/base/records/generated/call.ts';
+import type { Reply } from '../../src/base/records/generated/reply.ts';
 import { goldenError } from '../support/golden.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

@@ -9,8 +9,8 @@ import {
   readBells,
   inlineEnvelope,
   type WaitingMail,
-} from '../../src/calls/rules/bells.ts';
-import { sealText } from '../../src/records/envelope.ts';
+} from '../../src/protocol/rpc/rules/bells.ts';
+import { sealText } from '../../src/base/records/envelope.ts';
 import {
   newFrameState,
   decodeLine,
@@ -19,7 +19,7 @@ import {
   frameText,
   withCallsText,
   type FrameBody,
-} from '../../src/members/rules/register.ts';
+} from '../../src/protocol/members/rules/register.ts';
 
 fc.configureGlobal({ seed: 1 });
 

@@ -3,7 +3,7 @@
  * takes, and a step is over when no file operation is under way any more.
  */
 import { setImmediate, setTimeout } from 'node:timers/promises';
-import type { Clock } from '../../src/ports/clock.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
 
 /** Kinds of pending work that come to an end by themselves. */
 const PASSING: ReadonlySet<string> = new Set(['FSReqCallback', 'FSReqPromise', 'Timeout']);

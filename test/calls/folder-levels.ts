@@ -1,7 +1,7 @@
 /** What only a level with files, and only a simulated one, can do: for FolderWorld. */
 import assert from 'node:assert/strict';
-import { type FileOperation, SHARED_ROOT } from '../../src/sim/index.ts';
-import { layout } from '../../src/records/layout.ts';
+import { type FileOperation, SHARED_ROOT } from '../../src/testing/sim/index.ts';
+import { layout } from '../../src/base/records/layout.ts';
 import type { FolderWorld } from './folder-world.ts';
 import { REPLIER, type FileLevel, type ScriptLevel } from './world.ts';
 

@@ -4,16 +4,20 @@
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { Journal, type JournalPoint } from '../../src/calls/journal.ts';
-import type { ReplierPoint } from '../../src/calls/replier-options.ts';
-import type { ReplierStatistics } from '../../src/calls/replier-statistics.ts';
-import { Replier } from '../../src/calls/replier.ts';
-import { openReply } from '../../src/calls/rules/envelope.ts';
-import type { ReplierState } from '../../src/calls/rules/replier/state.ts';
-import { applyChange, type Change } from '../../src/calls/rules/replier/table.ts';
-import type { Clock } from '../../src/ports/clock.ts';
+import { Journal, type JournalPoint } from '../../src/protocol/rpc/journal.ts';
+import type { ReplierPoint } from '../../src/protocol/rpc/replier-options.ts';
+import type { ReplierStatistics } from '../../src/protocol/rpc/replier-statistics.ts';
+import { Replier } from '../../src/protocol/rpc/replier.ts';
+import { openReply } from '../../src/protocol/rpc/rules/envelope.ts';
+import type { ReplierState } from '../../src/protocol/rpc/rules/replier/state.ts';
+import { applyChange, type Change } from '../../src/protocol/rpc/rules/replier/table.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
 import { ListingMail } from '../support/listing-mail.ts';
-import { SimulatedCrash, SimulatedWorld, type SimulatedMaster } from '../../src/sim/index.ts';
+import {
+  SimulatedCrash,
+  SimulatedWorld,
+  type SimulatedMaster,
+} from '../../src/testing/sim/index.ts';
 import { journalEffects, testProcedures } from './procedures.ts';
 import { fileLevelOf, scriptLevelOf } from './folder-levels.ts';
 import { MailboxFiles, toldIn } from './mailbox-files.ts';

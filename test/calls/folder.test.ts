@@ -1,6 +1,6 @@
 /** The rows of the conformance table on the replier over the simulated directory. */
 import { test } from 'node:test';
-import { simulate } from '../../src/sim/index.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { FolderWorld } from './folder-world.ts';
 import { replierRows } from './rows/index.ts';
 

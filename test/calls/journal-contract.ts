@@ -3,9 +3,9 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FlockstepError } from '../../src/records/errors.ts';
-import type { JournalFiles } from '../../src/ports/journal.ts';
-import { Journal, type JournalPoint } from '../../src/calls/journal.ts';
+import { FlockstepError } from '../../src/base/records/errors.ts';
+import type { JournalFiles } from '../../src/base/ports/journal.ts';
+import { Journal, type JournalPoint } from '../../src/protocol/rpc/journal.ts';
 
 export interface JournalSubject {
   /** Files of one journal, as another process on the same host would open them. */

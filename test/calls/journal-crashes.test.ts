@@ -1,8 +1,8 @@
 /** A journal whose process is killed, or whose host loses power, at every named act in turn. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Journal, JOURNAL_POINTS } from '../../src/calls/journal.ts';
-import { SimulatedCrash, simulate, type SimulatedWorld } from '../../src/sim/index.ts';
+import { Journal, JOURNAL_POINTS } from '../../src/protocol/rpc/journal.ts';
+import { SimulatedCrash, simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 
 const PATH = 'epochs/e/call-journals/rank-0';
 

@@ -12,8 +12,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DirectoryJournalFiles, SyncPredictor } from '../../src/fs/journal.ts';
-import { SHARED_ROOT, simulate } from '../../src/sim/index.ts';
+import { DirectoryJournalFiles, SyncPredictor } from '../../src/host/fs/journal.ts';
+import { SHARED_ROOT, simulate } from '../../src/testing/sim/index.ts';
 import { journalContract, type JournalFactory } from './journal-contract.ts';
 
 const PATH = 'epochs/e/call-journals/rank-0';

@@ -1,7 +1,7 @@
 /** What the rows are written with: one who asks, his sessions, and the standard observations. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { credentialOf, signed, principalOf } from '../../src/calls/rules/authentication.ts';
+import { credentialOf, signed, principalOf } from '../../src/protocol/rpc/rules/authentication.ts';
 import {
   PROCEDURE_STEPS,
   PROGRAM,
@@ -10,10 +10,10 @@ import {
   sealCall,
   workDigestOf,
   type CallStep,
-} from '../../src/calls/rules/envelope.ts';
-import { ACCEPT, statusName, STATUS, type Status } from '../../src/calls/rules/status.ts';
-import type { Call } from '../../src/records/generated/call.ts';
-import type { ReplyBody } from '../../src/records/generated/reply-body.ts';
+} from '../../src/protocol/rpc/rules/envelope.ts';
+import { ACCEPT, statusName, STATUS, type Status } from '../../src/protocol/rpc/rules/status.ts';
+import type { Call } from '../../src/base/records/generated/call.ts';
+import type { ReplyBody } from '../../src/base/records/generated/reply-body.ts';
 import { REPLIER, type RowWorld, type Told } from './world.ts';
 
 export type CallFields = Omit<Call, 'digest'>;

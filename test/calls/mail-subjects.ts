@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RealDirectory } from '../../src/fs/directory.ts';
-import { RealClock } from '../../src/process/clock.ts';
-import { DirectoryWakeup } from '../../src/fs/registers/wakeup.ts';
-import type { Announcement, MailKind } from '../../src/ports/mail.ts';
-import { sealText } from '../../src/records/envelope.ts';
-import { layout } from '../../src/records/layout.ts';
-import { simulate } from '../../src/sim/index.ts';
+import { RealDirectory } from '../../src/host/fs/directory.ts';
+import { RealClock } from '../../src/host/process/clock.ts';
+import { DirectoryWakeup } from '../../src/host/fs/registers/wakeup.ts';
+import type { Announcement, MailKind } from '../../src/base/ports/mail.ts';
+import { sealText } from '../../src/base/records/envelope.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import {
   EPOCH,
   onMail,

@@ -1,8 +1,8 @@
 /** How often whoever waits for mail reads registers: quickly while some is expected, else seldom. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { HEARTBEAT_MS } from '../../src/records/limits.ts';
-import { MailWait } from '../../src/calls/mail-wait.ts';
+import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
+import { MailWait } from '../../src/protocol/rpc/mail-wait.ts';
 
 /** One that looks in virtual time. A look that takes time asks a server. */
 const worldOf = ({ hasCalls = false, lookMs = 0 } = {}) => {

@@ -1,10 +1,10 @@
 /** Mail between two members of a view: one contract on simulated and on real files. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sealText } from '../../src/records/envelope.ts';
-import { isFlockstepError } from '../../src/records/errors.ts';
-import { layout } from '../../src/records/layout.ts';
-import type { Announcement } from '../../src/ports/mail.ts';
+import { sealText } from '../../src/base/records/envelope.ts';
+import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import type { Announcement } from '../../src/base/ports/mail.ts';
 import { ListingMail } from '../support/listing-mail.ts';
 import {
   EPOCH,

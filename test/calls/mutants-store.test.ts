@@ -1,11 +1,11 @@
 /** Shows that the conformance rows about restarts, files and bounds find faulty journal and mail ports. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { JournalPort } from '../../src/ports/journal.ts';
-import type { ReplierMail } from '../../src/ports/mail.ts';
-import type { ReplierContext } from '../../src/calls/replier-options.ts';
-import { Replier } from '../../src/calls/replier.ts';
-import { simulate } from '../../src/sim/index.ts';
+import type { JournalPort } from '../../src/base/ports/journal.ts';
+import type { ReplierMail } from '../../src/base/ports/mail.ts';
+import type { ReplierContext } from '../../src/protocol/rpc/replier-options.ts';
+import { Replier } from '../../src/protocol/rpc/replier.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { overriding } from '../support/overriding.ts';
 import { FolderWorld } from './folder-world.ts';
 import { replierRows } from './rows/index.ts';

@@ -4,22 +4,29 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openCall, RPC_VERSION, sealCall } from '../../src/calls/rules/envelope.ts';
-import { headerRefused } from '../../src/calls/rules/replier/answers.ts';
-import { endClient } from '../../src/calls/rules/replier/clients.ts';
-import { FREE_SLOT, type SlotRecord } from '../../src/calls/rules/replier/judge.ts';
+import { openCall, RPC_VERSION, sealCall } from '../../src/protocol/rpc/rules/envelope.ts';
+import { headerRefused } from '../../src/protocol/rpc/rules/replier/answers.ts';
+import { endClient } from '../../src/protocol/rpc/rules/replier/clients.ts';
+import { FREE_SLOT, type SlotRecord } from '../../src/protocol/rpc/rules/replier/judge.ts';
 import type {
   Admission,
   ReplierRules,
   ReplierState,
   Run,
-} from '../../src/calls/rules/replier/state.ts';
-import type { Change, ClientRecord, SessionEntry } from '../../src/calls/rules/replier/table.ts';
-import { stepRequester } from '../../src/calls/rules/requester/requester.ts';
-import { successor, U32_MAX } from '../../src/calls/rules/sequence.ts';
-import { STATUS, type Status } from '../../src/calls/rules/status.ts';
-import type { Call } from '../../src/records/generated/call.ts';
-import { isStepSequence, type StepSequence } from '../../src/records/generated/step-sequence.ts';
+} from '../../src/protocol/rpc/rules/replier/state.ts';
+import type {
+  Change,
+  ClientRecord,
+  SessionEntry,
+} from '../../src/protocol/rpc/rules/replier/table.ts';
+import { stepRequester } from '../../src/protocol/rpc/rules/requester/requester.ts';
+import { successor, U32_MAX } from '../../src/protocol/rpc/rules/sequence.ts';
+import { STATUS, type Status } from '../../src/protocol/rpc/rules/status.ts';
+import type { Call } from '../../src/base/records/generated/call.ts';
+import {
+  isStepSequence,
+  type StepSequence,
+} from '../../src/base/records/generated/step-sequence.ts';
 import { PureWorld, type Functions } from './pure-world.ts';
 import { openWorld } from './requester-worlds.ts';
 import { rows as requesterRows } from './rows/cli.ts';

@@ -1,9 +1,13 @@
 /** The requester's outbox: its lines, what recovery makes of them, and a driver whose outbox fails. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FlockstepError } from '../../src/records/errors.ts';
-import { openCall } from '../../src/calls/rules/envelope.ts';
-import { postedLine, recoverOutbox, settledLine } from '../../src/calls/rules/requester/outbox.ts';
+import { FlockstepError } from '../../src/base/records/errors.ts';
+import { openCall } from '../../src/protocol/rpc/rules/envelope.ts';
+import {
+  postedLine,
+  recoverOutbox,
+  settledLine,
+} from '../../src/protocol/rpc/rules/requester/outbox.ts';
 import { did, headerOf, inSession, latest, placesOf } from './requester-row.ts';
 import { EPOCH, work } from './requester-world.ts';
 import { MemoryWorld } from './requester-world-memory.ts';

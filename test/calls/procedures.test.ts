@@ -1,8 +1,8 @@
 /** Procedures of a program: schemas that are compiled when it runs, and what is refused at once. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { defineProcedure } from '../../src/api/host.ts';
-import { registryOf, type ProcedureSpec } from '../../src/calls/procedures.ts';
+import { defineProcedure } from '../../src/library/api/host.ts';
+import { registryOf, type ProcedureSpec } from '../../src/protocol/rpc/procedures.ts';
 import { goldenError } from '../support/golden.ts';
 
 const TEXT = {

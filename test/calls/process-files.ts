@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { MailKind } from '../../src/ports/mail.ts';
+import type { MailKind } from '../../src/base/ports/mail.ts';
 import type { FileLevel } from './world.ts';
 
 export interface RealPlace {

@@ -23,9 +23,9 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { MailKind } from '../../src/ports/mail.ts';
-import { openReply } from '../../src/calls/rules/envelope.ts';
-import { layout } from '../../src/records/layout.ts';
+import type { MailKind } from '../../src/base/ports/mail.ts';
+import { openReply } from '../../src/protocol/rpc/rules/envelope.ts';
+import { layout } from '../../src/base/records/layout.ts';
 import { ChildLink } from './child-link.ts';
 import { toldIn } from './mailbox-files.ts';
 import type { Look, ReplierPlan } from './replier-child.ts';

@@ -3,17 +3,17 @@
  * wished for, an outbox on real files. Its parent (requester-world-processes.ts) plays the replier and
  * moves its clock. PLAN (JSON in argv) says where.
  */
-import { RealDirectory } from '../../src/fs/directory.ts';
-import { DirectoryJournalFiles } from '../../src/fs/journal.ts';
-import { realRandom } from '../../src/process/random.ts';
-import { Journal } from '../../src/calls/journal.ts';
-import { Requester } from '../../src/calls/requester.ts';
-import type { CallStep } from '../../src/calls/rules/envelope.ts';
+import { RealDirectory } from '../../src/host/fs/directory.ts';
+import { DirectoryJournalFiles } from '../../src/host/fs/journal.ts';
+import { realRandom } from '../../src/host/process/random.ts';
+import { Journal } from '../../src/protocol/rpc/journal.ts';
+import { Requester } from '../../src/protocol/rpc/requester.ts';
+import type { CallStep } from '../../src/protocol/rpc/rules/envelope.ts';
 import type {
   CallOutcome,
   RequesterCounters,
   RequesterTiming,
-} from '../../src/calls/rules/requester/state.ts';
+} from '../../src/protocol/rpc/rules/requester/state.ts';
 import { ChildClock, rest } from './child-clock.ts';
 import { serve } from './child-link.ts';
 import { PRINCIPAL, type CallWish } from './requester-world.ts';

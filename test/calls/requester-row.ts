@@ -1,9 +1,9 @@
 /** What rows about the requester are made of. */
 import assert from 'node:assert/strict';
-import { openReply, sealReply } from '../../src/calls/rules/envelope.ts';
-import type { CallOutcome } from '../../src/calls/rules/requester/state.ts';
-import { STATUS } from '../../src/calls/rules/status.ts';
-import type { Reply } from '../../src/records/generated/reply.ts';
+import { openReply, sealReply } from '../../src/protocol/rpc/rules/envelope.ts';
+import type { CallOutcome } from '../../src/protocol/rpc/rules/requester/state.ts';
+import { STATUS } from '../../src/protocol/rpc/rules/status.ts';
+import type { Reply } from '../../src/base/records/generated/reply.ts';
 import {
   work,
   type Handle,

@@ -1,12 +1,15 @@
 /** The world of requester-world.ts around the driver, over ports in memory. */
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers/promises';
-import type { Clock } from '../../src/ports/clock.ts';
-import type { JournalContents, JournalPort } from '../../src/ports/journal.ts';
-import type { Announcement, MailKind, MailPort, MailReading } from '../../src/ports/mail.ts';
-import { Requester } from '../../src/calls/requester.ts';
-import type { CallStep } from '../../src/calls/rules/envelope.ts';
-import type { CallOutcome, RequesterCounters } from '../../src/calls/rules/requester/state.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
+import type { JournalContents, JournalPort } from '../../src/base/ports/journal.ts';
+import type { Announcement, MailKind, MailPort, MailReading } from '../../src/base/ports/mail.ts';
+import { Requester } from '../../src/protocol/rpc/requester.ts';
+import type { CallStep } from '../../src/protocol/rpc/rules/envelope.ts';
+import type {
+  CallOutcome,
+  RequesterCounters,
+} from '../../src/protocol/rpc/rules/requester/state.ts';
 import {
   EPOCH,
   hex,

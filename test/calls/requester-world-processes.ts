@@ -17,10 +17,13 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { stemOf } from '../../src/calls/folders.ts';
-import type { CallStep } from '../../src/calls/rules/envelope.ts';
-import type { CallOutcome, RequesterCounters } from '../../src/calls/rules/requester/state.ts';
-import { layout } from '../../src/records/layout.ts';
+import { stemOf } from '../../src/protocol/rpc/folders.ts';
+import type { CallStep } from '../../src/protocol/rpc/rules/envelope.ts';
+import type {
+  CallOutcome,
+  RequesterCounters,
+} from '../../src/protocol/rpc/rules/requester/state.ts';
+import { layout } from '../../src/base/records/layout.ts';
 import { ChildLink } from './child-link.ts';
 import type { RequesterPlan, Rested } from './requester-child.ts';
 import {

@@ -4,16 +4,16 @@
  * ports in memory (memory), and a process of its own on real files (processes).
  */
 import assert from 'node:assert/strict';
-import { openCall, openReply, type CallStep } from '../../src/calls/rules/envelope.ts';
-import type { stepRequester } from '../../src/calls/rules/requester/requester.ts';
+import { openCall, openReply, type CallStep } from '../../src/protocol/rpc/rules/envelope.ts';
+import type { stepRequester } from '../../src/protocol/rpc/rules/requester/requester.ts';
 import type {
   CallOutcome,
   RequesterConfig,
   RequesterCounters,
   RequesterTiming,
-} from '../../src/calls/rules/requester/state.ts';
-import { STATUS } from '../../src/calls/rules/status.ts';
-import type { Call } from '../../src/records/generated/call.ts';
+} from '../../src/protocol/rpc/rules/requester/state.ts';
+import { STATUS } from '../../src/protocol/rpc/rules/status.ts';
+import type { Call } from '../../src/base/records/generated/call.ts';
 import { ScriptedReplier, workOf } from './scripted-replier.ts';
 
 export const EPOCH = 'e'.repeat(64);

@@ -5,7 +5,7 @@ import type {
   MailReading,
   PostedAnswer,
   ReplierMail,
-} from '../../src/ports/mail.ts';
+} from '../../src/base/ports/mail.ts';
 
 export class ScriptedMail implements ReplierMail {
   readonly endpoint: string;

@@ -7,10 +7,10 @@ import {
   sealReply,
   type CallStep,
   type StepResult,
-} from '../../src/calls/rules/envelope.ts';
-import { ACCEPT, REJECT, STATUS } from '../../src/calls/rules/status.ts';
-import type { Call } from '../../src/records/generated/call.ts';
-import type { Reply } from '../../src/records/generated/reply.ts';
+} from '../../src/protocol/rpc/rules/envelope.ts';
+import { ACCEPT, REJECT, STATUS } from '../../src/protocol/rpc/rules/status.ts';
+import type { Call } from '../../src/base/records/generated/call.ts';
+import type { Reply } from '../../src/base/records/generated/reply.ts';
 
 /** What the script may want of one arrival. */
 export type Injection =

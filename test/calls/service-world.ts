@@ -1,18 +1,18 @@
 /** Whole masters in the simulated world that call each other while an item keeps their job open. */
-import { procedureOf } from '../../src/calls/procedures.ts';
-import type { Procedure } from '../../src/calls/rules/procedure.ts';
-import { loadSchemaCompiler } from '../../src/calls/schema.ts';
-import type { Calls } from '../../src/calls/service.ts';
-import type { Clock } from '../../src/ports/clock.ts';
-import { runMaster } from '../../src/master/master.ts';
-import type { MasterEvent, MasterOutcome } from '../../src/members/events.ts';
-import type { MasterOptions } from '../../src/master/options.ts';
+import { procedureOf } from '../../src/protocol/rpc/procedures.ts';
+import type { Procedure } from '../../src/protocol/rpc/rules/procedure.ts';
+import { loadSchemaCompiler } from '../../src/protocol/rpc/schema.ts';
+import type { Calls } from '../../src/protocol/rpc/service.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
+import { runMaster } from '../../src/protocol/master/master.ts';
+import type { MasterEvent, MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
 import {
   INPUT_ROOT,
   type MasterExit,
   type SimulatedMaster,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 import { defaults } from '../model/cluster.ts';
 
 export interface Caller {

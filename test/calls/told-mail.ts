@@ -1,5 +1,5 @@
 /** Mail by listings of a requester under test: it tells what it did, and looks when it is woken. */
-import type { MailKind } from '../../src/ports/mail.ts';
+import type { MailKind } from '../../src/base/ports/mail.ts';
 import { ListingMail, type ListingMailContext } from '../support/listing-mail.ts';
 
 /** What was put into the mailbox and taken out again. */

@@ -3,8 +3,8 @@
  * a few looks inside. The same row runs on functions alone, on a replier over a simulated directory,
  * and on one in a process of its own over a real directory; so all of it can be done from outside.
  */
-import type { MailKind } from '../../src/ports/mail.ts';
-import type { Reply } from '../../src/records/generated/reply.ts';
+import type { MailKind } from '../../src/base/ports/mail.ts';
+import type { Reply } from '../../src/base/records/generated/reply.ts';
 import { isLong } from '../support/long.ts';
 
 export type Level = 'pure' | 'folder' | 'processes';

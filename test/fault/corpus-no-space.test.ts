@@ -4,9 +4,9 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { RealCorpus } from '../../src/inputs/corpus.ts';
-import { sealRecord } from '../../src/records/envelope.ts';
-import type { InputSource } from '../../src/inputs/files/source.ts';
+import { RealCorpus } from '../../src/host/inputs/corpus.ts';
+import { sealRecord } from '../../src/base/records/envelope.ts';
+import type { InputSource } from '../../src/host/inputs/files/source.ts';
 import { mountSmall } from '../support/mounts.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

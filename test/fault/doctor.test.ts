@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
-import type { FindingCode } from '../../src/mounts/findings.ts';
-import { isDoctor, type Doctor } from '../../src/records/generated/doctor.ts';
+import type { FindingCode } from '../../src/base/mounts/diagnoses.ts';
+import { isDoctor, type Doctor } from '../../src/base/records/generated/doctor.ts';
 import { flockstep } from '../process/cli-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { shimForSuite, shimMissing } from './shim.ts';

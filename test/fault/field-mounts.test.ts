@@ -17,9 +17,12 @@ import {
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RealDirectory } from '../../src/fs/directory.ts';
-import { openCoordinationDirectory } from '../../src/fs/open.ts';
-import { isQualification, type Qualification } from '../../src/records/generated/qualification.ts';
+import { RealDirectory } from '../../src/host/fs/directory.ts';
+import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
+import {
+  isQualification,
+  type Qualification,
+} from '../../src/base/records/generated/qualification.ts';
 import { assertComplete, assertExecutedOnce } from '../process/bad-input-helpers.ts';
 import {
   flockstep,

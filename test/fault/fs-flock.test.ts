@@ -1,8 +1,8 @@
 /** A flock that lies, refuses, fails or is interrupted. */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { FLOCK_ERRNOS } from '../../src/fs/locks/flock.ts';
-import type { LockOutcome } from '../../src/ports/locks.ts';
+import { FLOCK_ERRNOS } from '../../src/host/fs/locks/flock.ts';
+import type { LockOutcome } from '../../src/base/ports/locks.ts';
 import { drive, valueOf } from '../support/drive.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { shimForSuite, shimMissing } from './shim.ts';

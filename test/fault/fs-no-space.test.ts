@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import type { RealDirectory } from '../../src/fs/directory.ts';
-import { openCoordinationDirectory } from '../../src/fs/open.ts';
+import type { RealDirectory } from '../../src/host/fs/directory.ts';
+import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
 import { bytesOf, failsWith, lineOf, probe } from '../support/fs.ts';
 import { mountSmall } from '../support/mounts.ts';
 

@@ -8,7 +8,7 @@ import { drive, valueOf } from '../support/drive.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { golden } from '../support/golden.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
-import { LOCAL_OPERATIONS, type LocalOperation } from '../../src/ports/identity.ts';
+import { LOCAL_OPERATIONS, type LocalOperation } from '../../src/base/ports/identity.ts';
 
 interface Fault {
   readonly probe: LocalOperation;

@@ -1,9 +1,9 @@
 /** Real masters whose lock begins to lie, fail or hang while they work: all of them stop, alike. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { placeOfJob } from '../../src/job/locate.ts';
-import { gatherFacts } from '../../src/job/why/facts.ts';
-import { whyRecord } from '../../src/text/why-record.ts';
+import { placeOfJob } from '../../src/jobs/reader/locate.ts';
+import { gatherFacts } from '../../src/jobs/reader/why/facts.ts';
+import { whyRecord } from '../../src/display/text/why-record.ts';
 import { GRANTED_TWICE, LOCK_HANGS, ONE_LOCK_PER_CLIENT } from '../support/lock-failures.ts';
 import { breakJob, NO_TIMEOUTS } from '../support/renewal-failure.ts';
 import type { Job } from '../support/renewal-job.ts';

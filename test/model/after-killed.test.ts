@@ -1,7 +1,7 @@
 /** A run that follows a killed one: the dead are ruled out by the member TTL, whatever the join timeout is. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate } from '../../src/sim/index.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { outcomeOf, startMasters, treeCommand } from './cluster.ts';
 
 const DEPTH = 3;

@@ -2,8 +2,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterPorts } from '../../src/index.ts';
-import { layout } from '../../src/records/layout.ts';
-import { drawFaultPlan, simulate, SeededRandom, type SimulatedWorld } from '../../src/sim/index.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import {
+  drawFaultPlan,
+  simulate,
+  SeededRandom,
+  type SimulatedWorld,
+} from '../../src/testing/sim/index.ts';
 import { amount } from '../support/long.ts';
 import { outcomeOf, startMaster, startMasters, treeCommand, type Started } from './cluster.ts';
 

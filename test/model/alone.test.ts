@@ -1,7 +1,7 @@
 /** A master that is alone waits for nobody: in virtual time, so that a machine's speed does not count. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate } from '../../src/sim/index.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { outcomeOf, startMaster } from './cluster.ts';
 
 const COMMAND_MS = 100;

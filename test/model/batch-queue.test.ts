@@ -1,8 +1,8 @@
 /** The queue of a submission, with a simulated batch system that answers late, wrongly or not at all. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MISSING_MS } from '../../src/allocations/rules/queue-plan.ts';
-import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
+import { MISSING_MS } from '../../src/jobs/batch/rules/queue-plan.ts';
+import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { isLong } from '../support/long.ts';
 import { BatchWorld, CALM, WORK_MS, type Weather } from './batch-world.ts';
 

@@ -3,19 +3,23 @@
  * commands of a user and the batch jobs. They share a simulated directory, and run in virtual time.
  */
 import assert from 'node:assert/strict';
-import type { BatchJob, BatchSystem, SubmitOptions } from '../../src/allocations/batch-system.ts';
-import { OwnTicket } from '../../src/allocations/own-ticket.ts';
-import { asRefusal } from '../../src/allocations/program.ts';
+import type { BatchJob, BatchSystem, SubmitOptions } from '../../src/jobs/batch/batch-system.ts';
+import { OwnTicket } from '../../src/jobs/batch/own-ticket.ts';
+import { asRefusal } from '../../src/jobs/batch/program.ts';
 import {
   reconcile,
   type Nodes,
   type Reconcilable,
   type ReconcileOptions,
-} from '../../src/allocations/reconcile.ts';
-import { slurm } from '../../src/allocations/systems/slurm.ts';
-import { TicketLog } from '../../src/allocations/tickets.ts';
-import { FlockstepError } from '../../src/records/errors.ts';
-import type { SimulatedMaster, SimulatedPorts, SimulatedWorld } from '../../src/sim/index.ts';
+} from '../../src/jobs/batch/reconcile.ts';
+import { slurm } from '../../src/jobs/batch/systems/slurm.ts';
+import { TicketLog } from '../../src/jobs/batch/tickets.ts';
+import { FlockstepError } from '../../src/base/records/errors.ts';
+import type {
+  SimulatedMaster,
+  SimulatedPorts,
+  SimulatedWorld,
+} from '../../src/testing/sim/index.ts';
 
 export interface Weather {
   /** The share of requests that fail. Half of them take effect, up to `lateMs` after the failure. */

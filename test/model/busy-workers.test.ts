@@ -5,8 +5,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { busyShare, longestPauseMs } from '../../bench/busy-figures.ts';
-import type { MasterOptions } from '../../src/master/options.ts';
-import { simulate, type SimulatedExecution, type SimulatedWorld } from '../../src/sim/index.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import {
+  simulate,
+  type SimulatedExecution,
+  type SimulatedWorld,
+} from '../../src/testing/sim/index.ts';
 import { isLong } from '../support/long.ts';
 import { outcomeOf, published, startMaster, type Started } from './cluster.ts';
 import { DEFAULTS, eventsOf } from './crowd.ts';

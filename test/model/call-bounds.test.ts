@@ -6,22 +6,22 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Journal } from '../../src/calls/journal.ts';
-import { procedureOf } from '../../src/calls/procedures.ts';
-import { REPLIER_SETTINGS } from '../../src/calls/replier-options.ts';
-import { Replier } from '../../src/calls/replier.ts';
-import { Requester } from '../../src/calls/requester.ts';
-import { compactionBound } from '../../src/calls/rules/replier/journal.ts';
-import { cachedBytesOf } from '../../src/calls/rules/replier/table.ts';
-import { loadSchemaCompiler } from '../../src/calls/schema.ts';
-import { silentLog } from '../../src/ports/log.ts';
+import { Journal } from '../../src/protocol/rpc/journal.ts';
+import { procedureOf } from '../../src/protocol/rpc/procedures.ts';
+import { REPLIER_SETTINGS } from '../../src/protocol/rpc/replier-options.ts';
+import { Replier } from '../../src/protocol/rpc/replier.ts';
+import { Requester } from '../../src/protocol/rpc/requester.ts';
+import { compactionBound } from '../../src/protocol/rpc/rules/replier/journal.ts';
+import { cachedBytesOf } from '../../src/protocol/rpc/rules/replier/table.ts';
+import { loadSchemaCompiler } from '../../src/protocol/rpc/schema.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
 import {
   simulate,
   SimulatedCrash,
   type SimulatedMaster,
   type SimulatedPorts,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 import { Office } from './calls/office.ts';
 import { isLong } from '../support/long.ts';
 

@@ -10,8 +10,8 @@ import {
   SeededRandom,
   type SimulatedCommand,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
-import type { MasterOutcome } from '../../src/members/events.ts';
+} from '../../src/testing/sim/index.ts';
+import type { MasterOutcome } from '../../src/protocol/members/events.ts';
 import { amount } from '../support/long.ts';
 import {
   assertTokensGrow,

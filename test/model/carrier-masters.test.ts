@@ -4,14 +4,19 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { layout } from '../../src/records/layout.ts';
-import { FRAME_FILES_KEPT } from '../../src/records/limits.ts';
-import type { Frame } from '../../src/records/record-kinds.ts';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { PeerRegister } from '../../src/members/peers.ts';
-import type { CarrierOption } from '../../src/members/rules/carrier.ts';
-import { NO_FAULTS, simulate, type FaultPlan, type SimulatedWorld } from '../../src/sim/index.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { FRAME_FILES_KEPT } from '../../src/base/records/limits.ts';
+import type { Frame } from '../../src/base/records/record-kinds.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { PeerRegister } from '../../src/protocol/members/peers.ts';
+import type { CarrierOption } from '../../src/protocol/members/rules/carrier.ts';
+import {
+  NO_FAULTS,
+  simulate,
+  type FaultPlan,
+  type SimulatedWorld,
+} from '../../src/testing/sim/index.ts';
 import { defaults, outcomeOf, startMaster } from './cluster.ts';
 import { overriding } from '../support/overriding.ts';
 

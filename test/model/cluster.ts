@@ -1,15 +1,15 @@
 /** Whole masters in the simulated world: what several tests share. */
 import assert from 'node:assert/strict';
-import type { MasterOutcome, MasterEvent } from '../../src/members/events.ts';
-import { MASTER_DEFAULTS, type MasterOptions } from '../../src/master/options.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { runMaster } from '../../src/master/master.ts';
+import type { MasterOutcome, MasterEvent } from '../../src/protocol/members/events.ts';
+import { MASTER_DEFAULTS, type MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { runMaster } from '../../src/protocol/master/master.ts';
 import type {
   MasterExit,
   SimulatedMaster,
   SimulatedWorld,
   SimulatedCommand,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 import { ProofWitness } from '../support/proof-witness.ts';
 
 export const defaults: MasterOptions = {

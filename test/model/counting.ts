@@ -1,6 +1,6 @@
 /** Counts the calls on files that a simulated master makes, by kind. */
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
 
 export interface Counts {
   registerWrites: number;

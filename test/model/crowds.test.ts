@@ -1,10 +1,10 @@
 /** What more than 16 masters do otherwise than few, so that not each of them reads what all others write. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SHARDS_MAX } from '../../src/records/limits.ts';
-import type { LockDescriptor } from '../../src/ports/locks.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
+import { SHARDS_MAX } from '../../src/base/records/limits.ts';
+import type { LockDescriptor } from '../../src/base/ports/locks.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { isLong } from '../support/long.ts';
 import { byKind, type Kinds } from './counting.ts';
 import { Crowd, DEFAULTS, SERVER, eventsOf } from './crowd.ts';

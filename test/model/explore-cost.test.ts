@@ -7,13 +7,13 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ChildrenPort, MeasuredFile } from '../../src/ports/children.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { contentDigest } from '../../src/records/content.ts';
-import { parseFeatures } from '../../src/records/exploration/features.ts';
-import type { ExploreOptions } from '../../src/records/exploration/options.ts';
-import { shardsFor } from '../../src/records/limits.ts';
-import { simulate } from '../../src/sim/index.ts';
+import type { ChildrenPort, MeasuredFile } from '../../src/base/ports/children.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { contentDigest } from '../../src/base/records/content.ts';
+import { parseFeatures } from '../../src/base/records/exploration/features.ts';
+import type { ExploreOptions } from '../../src/base/records/exploration/options.ts';
+import { shardsFor } from '../../src/base/records/limits.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { overriding } from '../support/overriding.ts';
 import { isLong } from '../support/long.ts';
 import { outcomeOf, startMaster } from './cluster.ts';

@@ -4,16 +4,16 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CoverageLog, lastEntry, SEGMENT_ENTRIES } from '../../src/explore/log.ts';
-import type { MasterOptions } from '../../src/master/options.ts';
-import type { ChildrenPort, MeasuredFile } from '../../src/ports/children.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { contentDigest } from '../../src/records/content.ts';
-import type { CoverageEntry } from '../../src/records/exploration/entry.ts';
-import { parseFeatures } from '../../src/records/exploration/features.ts';
-import type { ExploreOptions } from '../../src/records/exploration/options.ts';
-import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
-import type { SimulatedCommand } from '../../src/sim/workers.ts';
+import { CoverageLog, lastEntry, SEGMENT_ENTRIES } from '../../src/protocol/explore/log.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { ChildrenPort, MeasuredFile } from '../../src/base/ports/children.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { contentDigest } from '../../src/base/records/content.ts';
+import type { CoverageEntry } from '../../src/base/records/exploration/entry.ts';
+import { parseFeatures } from '../../src/base/records/exploration/features.ts';
+import type { ExploreOptions } from '../../src/base/records/exploration/options.ts';
+import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
+import type { SimulatedCommand } from '../../src/testing/sim/workers.ts';
 import { amount } from '../support/long.ts';
 import { overriding } from '../support/overriding.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';

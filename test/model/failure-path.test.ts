@@ -1,17 +1,17 @@
 /** The way out after the lock's proof was lost: bounded, told once, and nothing becomes visible on it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterEvent } from '../../src/members/events.ts';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { layout } from '../../src/records/layout.ts';
+import type { MasterEvent } from '../../src/protocol/members/events.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { layout } from '../../src/base/records/layout.ts';
 import {
   simulate,
   type ErrorRule,
   type FileOperation,
   type LockRule,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 import { GRANTED_TWICE } from '../support/lock-failures.ts';
 import { outcomeOf, startMasters, type Started, startMaster } from './cluster.ts';
 import { overriding } from '../support/overriding.ts';

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate, type ErrorRule, type FileOperation } from '../../src/sim/index.ts';
+import { simulate, type ErrorRule, type FileOperation } from '../../src/testing/sim/index.ts';
 import { startMasters } from './cluster.ts';
 import { putInputs, outcomesOf } from '../support/simulated.ts';
 import { isLong } from '../support/long.ts';

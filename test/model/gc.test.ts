@@ -5,21 +5,21 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CollectionOptions } from '../../src/gc/collection.ts';
-import type { CollectionPorts } from '../../src/gc/plan.ts';
-import { auditDirectory } from '../../src/job/audit.ts';
-import { latestView } from '../../src/members/stored-view.ts';
-import { isFlockstepError } from '../../src/records/errors.ts';
-import { layout } from '../../src/records/layout.ts';
-import { openResult } from '../../src/records/result.ts';
+import type { CollectionOptions } from '../../src/jobs/gc/collection.ts';
+import type { CollectionPorts } from '../../src/jobs/gc/plan.ts';
+import { auditDirectory } from '../../src/jobs/reader/audit.ts';
+import { latestView } from '../../src/protocol/members/stored-view.ts';
+import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { openResult } from '../../src/base/records/result.ts';
 import {
   NO_FAULTS,
   OUTPUT_ROOT,
   SHARED_ROOT,
   simulate,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
-import { storeRetry } from '../../src/steering/store.ts';
+} from '../../src/testing/sim/index.ts';
+import { storeRetry } from '../../src/protocol/steering/store.ts';
 import { amount } from '../support/long.ts';
 import { startGc, type StartedGc } from '../support/simulated-gc.ts';
 import { putInputs } from '../support/simulated.ts';

@@ -1,9 +1,9 @@
 /** Quick items share their transactions, also those that fail. In virtual time, so the counts are exact. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/master/options.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { simulate, type SimulatedCommand } from '../../src/sim/index.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { simulate, type SimulatedCommand } from '../../src/testing/sim/index.ts';
 import { startMaster } from './cluster.ts';
 import { outcomesOf } from '../support/simulated.ts';
 

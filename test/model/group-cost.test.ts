@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { HEARTBEAT_MS } from '../../src/records/limits.ts';
+import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
 import { startCluster, type TestMember } from '../../src/testing/index.ts';
 
 const ROUNDS = 100;

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { longestPauseMs } from '../../bench/busy-figures.ts';
-import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
+import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { Crowd, SERVER, eventsOf } from './crowd.ts';
 
 export interface HundredsPlan {

@@ -6,8 +6,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { shardsFor } from '../../src/records/limits.ts';
-import { simulate } from '../../src/sim/index.ts';
+import { shardsFor } from '../../src/base/records/limits.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { outcomeOf, startMaster } from './cluster.ts';
 import { byKind, type Kinds } from './counting.ts';
 import { putInputs } from '../support/simulated.ts';

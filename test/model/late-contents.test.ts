@@ -4,9 +4,14 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NO_FAULTS, OUTPUT_ROOT, simulate, type SimulatedWorld } from '../../src/sim/index.ts';
-import type { MasterOutcome } from '../../src/members/events.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
+import {
+  NO_FAULTS,
+  OUTPUT_ROOT,
+  simulate,
+  type SimulatedWorld,
+} from '../../src/testing/sim/index.ts';
+import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { outcomeOf, startMasters, treeCommand, type Started, startMaster } from './cluster.ts';
 import { outcomesOf } from '../support/simulated.ts';
 

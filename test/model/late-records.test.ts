@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NO_FAULTS, simulate, type SimulatedWorld } from '../../src/sim/index.ts';
+import { NO_FAULTS, simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { outcomeOf, startMasters, treeCommand } from './cluster.ts';
 import { isLong } from '../support/long.ts';
 

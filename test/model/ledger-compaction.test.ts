@@ -10,12 +10,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { isFlockstepError } from '../../src/records/errors.ts';
-import type { Lease } from '../../src/records/items/item.ts';
-import type { Ledger } from '../../src/ledger/ledger.ts';
-import { readLedger } from '../../src/ledger/reader.ts';
-import { checkState } from '../../src/ledger/rules/invariants.ts';
-import { difference } from '../../src/ledger/rules/snapshot.ts';
+import { isFlockstepError } from '../../src/base/records/errors.ts';
+import type { Lease } from '../../src/base/records/items/item.ts';
+import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
+import { readLedger } from '../../src/protocol/ledger/reader.ts';
+import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
+import { difference } from '../../src/protocol/ledger/rules/snapshot.ts';
 import {
   EPOCH,
   ORIGIN,

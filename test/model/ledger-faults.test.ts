@@ -4,10 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isFlockstepError } from '../../src/records/errors.ts';
-import type { Transaction } from '../../src/records/generated/transaction.ts';
-import type { Lease } from '../../src/records/items/item.ts';
-import type { Ledger } from '../../src/ledger/ledger.ts';
+import { isFlockstepError } from '../../src/base/records/errors.ts';
+import type { Transaction } from '../../src/base/records/generated/transaction.ts';
+import type { Lease } from '../../src/base/records/items/item.ts';
+import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
 import {
   World,
   claimSome,

@@ -4,12 +4,16 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sealRecord, openRecord } from '../../src/records/envelope.ts';
-import type { Transaction } from '../../src/records/generated/transaction.ts';
-import { TRANSACTION } from '../../src/records/record-kinds.ts';
-import { checkState } from '../../src/ledger/rules/invariants.ts';
-import { applyTransaction, emptyShard, type ShardState } from '../../src/ledger/rules/ledger.ts';
-import { prepare, type Outcome, type Request } from '../../src/ledger/rules/requests.ts';
+import { sealRecord, openRecord } from '../../src/base/records/envelope.ts';
+import type { Transaction } from '../../src/base/records/generated/transaction.ts';
+import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
+import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
+import {
+  applyTransaction,
+  emptyShard,
+  type ShardState,
+} from '../../src/protocol/ledger/rules/ledger.ts';
+import { prepare, type Outcome, type Request } from '../../src/protocol/ledger/rules/requests.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 
 const epoch = 'e'.repeat(64);

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { sealRecord, openRecord } from '../../src/records/envelope.ts';
-import { TRANSACTION } from '../../src/records/record-kinds.ts';
-import { checkState } from '../../src/ledger/rules/invariants.ts';
-import { applyTransaction, emptyShard } from '../../src/ledger/rules/ledger.ts';
-import { prepare, type Request } from '../../src/ledger/rules/requests.ts';
+import { sealRecord, openRecord } from '../../src/base/records/envelope.ts';
+import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
+import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
+import { applyTransaction, emptyShard } from '../../src/protocol/ledger/rules/ledger.ts';
+import { prepare, type Request } from '../../src/protocol/ledger/rules/requests.ts';
 import { checkStep, imageOf } from '../support/ledger-steps.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 

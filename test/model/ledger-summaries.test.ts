@@ -1,19 +1,19 @@
 /** Every answer from packs, summaries and checkpoints equals that of a replay of all transactions. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { latestFailures } from '../../src/job/latest-failures.ts';
-import { rowsForQueries } from '../../src/job/named-items.ts';
-import { findAmong } from '../../src/job/results/item-query.ts';
-import { outsideLogs } from '../../src/ledger/leases.ts';
-import { readLedger, recoverShards } from '../../src/ledger/reader.ts';
-import { checkState } from '../../src/ledger/rules/invariants.ts';
-import { shardOf, type ShardState } from '../../src/ledger/rules/ledger.ts';
-import { countsOf, firstOpenIn } from '../../src/ledger/rules/summary.ts';
-import { Selector } from '../../src/ledger/selection/selector.ts';
-import { silentLog } from '../../src/ports/log.ts';
-import { identityOf } from '../../src/records/items/item-input.ts';
-import { nameDigest } from '../../src/records/items/item-key.ts';
-import { placeOf } from '../../src/records/items/values.ts';
+import { latestFailures } from '../../src/jobs/reader/latest-failures.ts';
+import { rowsForQueries } from '../../src/jobs/reader/named-items.ts';
+import { findAmong } from '../../src/jobs/reader/results/item-query.ts';
+import { outsideLogs } from '../../src/protocol/ledger/leases.ts';
+import { readLedger, recoverShards } from '../../src/protocol/ledger/reader.ts';
+import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
+import { shardOf, type ShardState } from '../../src/protocol/ledger/rules/ledger.ts';
+import { countsOf, firstOpenIn } from '../../src/protocol/ledger/rules/counts.ts';
+import { Selector } from '../../src/protocol/ledger/selection/selector.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import { identityOf } from '../../src/base/records/items/item-input.ts';
+import { nameDigest } from '../../src/base/records/items/item-key.ts';
+import { placeOf } from '../../src/base/records/items/values.ts';
 import { History, SHARDS } from '../support/ledger-history.ts';
 import {
   EPOCH,
@@ -26,7 +26,7 @@ import {
 
 const { FLOCKSTEP_FIRST_SEED = 1, FLOCKSTEP_SEEDS, FLOCKSTEP_TEST_LONG } = process.env;
 const SEEDS = Number(FLOCKSTEP_SEEDS ?? (FLOCKSTEP_TEST_LONG === '1' ? 500 : 6));
-const JOB = { epoch: EPOCH, shards: SHARDS, origin: ORIGIN, summariesUntil: Infinity };
+const JOB = { epoch: EPOCH, shards: SHARDS, origin: ORIGIN, deltasUntil: Infinity };
 
 const summariesIn = ({ files }: World): string[] =>
   [...files.keys()].filter((path) => path.includes('/derived/'));
@@ -145,7 +145,7 @@ test('every fast answer equals a full replay, after crashes and with summaries r
         const ledger = await history.run(40);
         if (ledger === null) totals.deaths += 1;
         else assertStates(history, ledger.states());
-        const [fast, slow] = [await read(world), await read(world, { summariesUntil: 0 })];
+        const [fast, slow] = [await read(world), await read(world, { deltasUntil: 0 })];
         totals.checkpoints += checkpointsIn(world).length;
         totals.skipped += slow.replayed - fast.replayed;
         assertStates(history, fast.states);

@@ -1,9 +1,9 @@
 /** I1: inputs that come, go and change while several masters look at them, each on a host of its own. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { contentDigest } from '../../src/records/content.ts';
-import type { MasterOutcome } from '../../src/members/events.ts';
-import { simulate } from '../../src/sim/index.ts';
+import { contentDigest } from '../../src/base/records/content.ts';
+import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { Listings } from '../support/listings.ts';
 import { isLong } from '../support/long.ts';
 

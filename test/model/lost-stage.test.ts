@@ -1,7 +1,7 @@
 /** Someone removes the stages of running commands, which then make their {out} again. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate } from '../../src/sim/index.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { published, startMasters } from './cluster.ts';
 import { outcomesOf, putInputs } from '../support/simulated.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate } from '../../src/sim/index.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { startMasters, treeCommand } from './cluster.ts';
 import { outcomesOf } from '../support/simulated.ts';
 

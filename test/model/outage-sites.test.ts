@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
+import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { published, startMaster, type Started } from './cluster.ts';
 import { isLong } from '../support/long.ts';
 import { outcomesOf, putInputs } from '../support/simulated.ts';
@@ -16,7 +16,7 @@ const TTL_MS = 8_000;
 const OUTAGE_MS = 2_000;
 /** Longer than the pause between two retries, so that two outages do not add up. */
 const RECOVERY_MS = 1_500;
-const PLUMBING = /\/src\/(sim|ports\/(retry-policy|containment|queues|lifetime))\b/;
+const PLUMBING = /\/src\/(testing\/sim|base\/ports\/(retry-policy|containment|queues|lifetime))\b/;
 
 /** The two innermost callers in the product, so that each user of a shared helper counts. */
 const currentSite = (): string => {

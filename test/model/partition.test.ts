@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOutcome } from '../../src/members/events.ts';
-import { SeededRandom, simulate, type MasterExit } from '../../src/sim/index.ts';
+import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import { SeededRandom, simulate, type MasterExit } from '../../src/testing/sim/index.ts';
 import { stormFault } from '../support/storm-judge.ts';
 import { Storm } from '../support/storm-world.ts';
 import { inLongForm, isLong } from '../support/long.ts';

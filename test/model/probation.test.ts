@@ -1,14 +1,14 @@
 /** A joiner proves its lock against root before a view names it; a bad one is refused alone. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/master/options.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
 import {
   simulate,
   type FaultPlan,
   type LockMode,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 import { golden } from '../support/golden.ts';
 import { amount } from '../support/long.ts';
 import { overriding } from '../support/overriding.ts';

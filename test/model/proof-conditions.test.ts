@@ -4,10 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { DirectoryAnchor, LockDescriptor } from '../../src/ports/locks.ts';
-import { layout } from '../../src/records/layout.ts';
-import { createNonceFiles } from '../../src/proof/nonce-files.ts';
-import type { ProofInput } from '../../src/proof/prove.ts';
+import type { DirectoryAnchor, LockDescriptor } from '../../src/base/ports/locks.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { createNonceFiles } from '../../src/protocol/proof/nonce-files.ts';
+import type { ProofInput } from '../../src/protocol/proof/prove.ts';
 import { runGeneration, type Faults, type MasterPlan } from '../unit/support/litmus-world.ts';
 import { overriding } from '../support/overriding.ts';
 

@@ -1,13 +1,13 @@
 /** Each proof records how long the clients took to see a holder's write, on root's clock alone. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { auditDirectory } from '../../src/job/audit.ts';
-import { slowClientsOf } from '../../src/job/rules/slow-clients.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { recentDelays } from '../../src/proof/delays.ts';
-import { EVIDENCE_KEPT_MAX } from '../../src/records/limits.ts';
-import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
-import { inspect } from '../../src/text/inspect/inspect.ts';
+import { auditDirectory } from '../../src/jobs/reader/audit.ts';
+import { slowClientsOf } from '../../src/jobs/reader/rules/slow-clients.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { recentDelays } from '../../src/protocol/proof/delays.ts';
+import { EVIDENCE_KEPT_MAX } from '../../src/base/records/limits.ts';
+import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
+import { inspect } from '../../src/display/text/inspect/inspect.ts';
 import { overriding } from '../support/overriding.ts';
 import { outcomesOf, putInputs } from '../support/simulated.ts';
 import { startMaster, type Started } from './cluster.ts';

@@ -1,14 +1,14 @@
 /** Whole masters that only qualify the lock, in the simulated world: all of them end alike. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { layout } from '../../src/records/layout.ts';
-import { auditDirectory } from '../../src/job/audit.ts';
-import type { MasterEvent } from '../../src/members/events.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { auditDirectory } from '../../src/jobs/reader/audit.ts';
+import type { MasterEvent } from '../../src/protocol/members/events.ts';
 import {
   runQualification,
   type QualificationOptions,
   type QualificationOutcome,
-} from '../../src/master/qualification.ts';
+} from '../../src/protocol/master/qualification.ts';
 import {
   NO_FAULTS,
   simulate,
@@ -18,7 +18,7 @@ import {
   type MasterExit,
   type SimulatedMaster,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 import { GRANTED_TWICE, LOCK_HANGS, ONE_LOCK_PER_CLIENT } from '../support/lock-failures.ts';
 import { outcomeOf, startMasters } from './cluster.ts';
 import { putInputs, outcomesOf } from '../support/simulated.ts';

@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/master/options.ts';
-import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { startMaster, type Started } from './cluster.ts';
 import { isLong } from '../support/long.ts';
 

@@ -1,8 +1,13 @@
 /** How soon masters stop after the faults that test/fault/renewal-*.test.ts do to real ones. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { layout } from '../../src/records/layout.ts';
-import { SHARED_ROOT, simulate, type LockMode, type SimulatedWorld } from '../../src/sim/index.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import {
+  SHARED_ROOT,
+  simulate,
+  type LockMode,
+  type SimulatedWorld,
+} from '../../src/testing/sim/index.ts';
 import { GRANTED_TWICE, LOCK_HANGS, ONE_LOCK_PER_CLIENT } from '../support/lock-failures.ts';
 import { outcomesOf, putInputs } from '../support/simulated.ts';
 import { startMasters } from './cluster.ts';

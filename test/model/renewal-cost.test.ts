@@ -12,12 +12,12 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import type { DirectoryAnchor, LockDescriptor, LockPort } from '../../src/ports/locks.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { PHASE_NAMES } from '../../src/proof/rules/phases.ts';
-import { runMaster } from '../../src/master/master.ts';
-import { simulate } from '../../src/sim/index.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import type { DirectoryAnchor, LockDescriptor, LockPort } from '../../src/base/ports/locks.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { PHASE_NAMES } from '../../src/protocol/proof/rules/phases.ts';
+import { runMaster } from '../../src/protocol/master/master.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { defaults, outcomeOf } from './cluster.ts';
 import { putInputs } from '../support/simulated.ts';
 import { inLongForm } from '../support/long.ts';

@@ -6,14 +6,14 @@ import {
   simulate,
   type LockMode,
   type SimulatedCommand,
-} from '../../src/sim/index.ts';
-import type { MasterEvent } from '../../src/members/events.ts';
-import { inspect } from '../../src/text/inspect/inspect.ts';
-import { configurationFingerprint } from '../../src/records/digest.ts';
-import { openRecord, sealRecord } from '../../src/records/envelope.ts';
-import { EVIDENCE } from '../../src/records/record-kinds.ts';
-import { verifyEvidence } from '../../src/proof/rules/evidence.ts';
-import { auditDirectory } from '../../src/job/audit.ts';
+} from '../../src/testing/sim/index.ts';
+import type { MasterEvent } from '../../src/protocol/members/events.ts';
+import { inspect } from '../../src/display/text/inspect/inspect.ts';
+import { configurationFingerprint } from '../../src/base/records/digest.ts';
+import { openRecord, sealRecord } from '../../src/base/records/envelope.ts';
+import { EVIDENCE } from '../../src/base/records/record-kinds.ts';
+import { verifyEvidence } from '../../src/protocol/proof/rules/evidence.ts';
+import { auditDirectory } from '../../src/jobs/reader/audit.ts';
 import { GRANTED_TWICE, LOCK_HANGS } from '../support/lock-failures.ts';
 import { outcomeOf, startMasters, type Started } from './cluster.ts';
 import { putInputs, outcomesOf } from '../support/simulated.ts';

@@ -1,16 +1,16 @@
 /** What masters report about their renewals and calls, and when root begins no renewal. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Calls } from '../../src/calls/index.ts';
-import type { MasterCounters } from '../../src/master/counters.ts';
-import { runMaster } from '../../src/master/master.ts';
-import type { MasterOptions } from '../../src/master/options.ts';
-import type { MasterEvent } from '../../src/members/events.ts';
-import { deferred } from '../../src/ports/queues.ts';
-import { simulate, type SimulatedWorld } from '../../src/sim/index.ts';
+import type { Calls } from '../../src/protocol/rpc/index.ts';
+import type { MasterCounters } from '../../src/protocol/master/counters.ts';
+import { runMaster } from '../../src/protocol/master/master.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterEvent } from '../../src/protocol/members/events.ts';
+import { deferred } from '../../src/base/ports/queues.ts';
+import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
-import { inspect, textInspection } from '../../src/text/inspect/inspect.ts';
-import { Progress } from '../../src/text/progress.ts';
+import { inspect, textInspection } from '../../src/display/text/inspect/inspect.ts';
+import { Progress } from '../../src/display/text/progress.ts';
 import { procedures } from '../calls/service-world.ts';
 import { GRANTED_TWICE } from '../support/lock-failures.ts';
 import { putInputs } from '../support/simulated.ts';

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate } from '../../src/sim/index.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { overriding } from '../support/overriding.ts';
 import { putInputs } from '../support/simulated.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate } from '../../src/sim/index.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { sha256 } from '../support/fs.ts';
 import { amount } from '../support/long.ts';
 import type { Intent } from '../support/requests-history.ts';

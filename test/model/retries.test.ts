@@ -1,8 +1,12 @@
 /** Retries by cause, their waits and their growing limits, with whole masters in virtual time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/master/options.ts';
-import { simulate, type SimulatedCommand, type SimulatedWorld } from '../../src/sim/index.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import {
+  simulate,
+  type SimulatedCommand,
+  type SimulatedWorld,
+} from '../../src/testing/sim/index.ts';
 import { outcomesOf, putInputs } from '../support/simulated.ts';
 import { startMaster, type Started } from './cluster.ts';
 

@@ -1,8 +1,8 @@
 /** A resumed exploration whose masters die while they select the descendants of their inputs. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CorpusPort } from '../../src/ports/corpus.ts';
-import { simulate, type SimulatedCommand } from '../../src/sim/index.ts';
+import type { CorpusPort } from '../../src/base/ports/corpus.ts';
+import { simulate, type SimulatedCommand } from '../../src/testing/sim/index.ts';
 import { amount } from '../support/long.ts';
 import { outcomeOf, startMaster, startMasters, treeCommand, type Started } from './cluster.ts';
 

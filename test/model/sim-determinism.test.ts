@@ -1,8 +1,13 @@
 /** One seed is one run: whole masters under drawn faults, byte for byte. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Trace, simulate, type SimulatedWorld, type WorldOptions } from '../../src/sim/index.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
+import {
+  Trace,
+  simulate,
+  type SimulatedWorld,
+  type WorldOptions,
+} from '../../src/testing/sim/index.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { startMasters, treeCommand } from './cluster.ts';
 import { outcomesOf } from '../support/simulated.ts';
 

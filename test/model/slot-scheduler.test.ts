@@ -8,19 +8,19 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { Replier } from '../../src/calls/replier.ts';
+import { Replier } from '../../src/protocol/rpc/replier.ts';
 import {
   bodyText,
   mailNameText,
   openReply,
   parseMailName,
   sealCall,
-} from '../../src/calls/rules/envelope.ts';
-import type { Procedure } from '../../src/calls/rules/procedure.ts';
-import type { Call } from '../../src/records/generated/call.ts';
-import type { ReplyBody } from '../../src/records/generated/reply-body.ts';
-import type { Reply } from '../../src/records/generated/reply.ts';
-import { silentLog } from '../../src/ports/log.ts';
+} from '../../src/protocol/rpc/rules/envelope.ts';
+import type { Procedure } from '../../src/protocol/rpc/rules/procedure.ts';
+import type { Call } from '../../src/base/records/generated/call.ts';
+import type { ReplyBody } from '../../src/base/records/generated/reply-body.ts';
+import type { Reply } from '../../src/base/records/generated/reply.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
 import { amount } from '../support/long.ts';
 import { callOf } from './slots/replier-openings.ts';
 import { EPOCH, LIMITS, REPLIER, REQUESTER, reduce } from './slots/replier-rules.ts';

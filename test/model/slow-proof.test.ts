@@ -1,8 +1,8 @@
 /** C8: a proof for which the time was too short says so, and the same job begins with more time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simulate, type FaultPlan } from '../../src/sim/index.ts';
-import type { MasterOutcome } from '../../src/members/events.ts';
+import { simulate, type FaultPlan } from '../../src/testing/sim/index.ts';
+import type { MasterOutcome } from '../../src/protocol/members/events.ts';
 import { startMasters } from './cluster.ts';
 import { outcomesOf } from '../support/simulated.ts';
 

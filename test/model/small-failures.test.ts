@@ -1,8 +1,12 @@
 /** A failure stays as small as it was: inputs that kill their masters, a host on which nothing works. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/master/options.ts';
-import { simulate, type SimulatedCommand, type SimulatedWorld } from '../../src/sim/index.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import {
+  simulate,
+  type SimulatedCommand,
+  type SimulatedWorld,
+} from '../../src/testing/sim/index.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';
 import { outcomesOf } from '../support/simulated.ts';
 

@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { runMaster } from '../../src/master/master.ts';
-import { simulate } from '../../src/sim/index.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { runMaster } from '../../src/protocol/master/master.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 import { defaults, outcomeOf } from './cluster.ts';
 import { counting, noCounts, type Counts } from './counting.ts';
 import { isLong } from '../support/long.ts';

@@ -1,15 +1,15 @@
 /** Requests of a user to simulated masters: lost replies, a dying root, pauses, and the idle cost afterwards. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { callRoot } from '../../src/calls/outside.ts';
-import type { CallResult } from '../../src/calls/service.ts';
-import { latestView } from '../../src/members/stored-view.ts';
-import { readLedger } from '../../src/ledger/reader.ts';
-import { storeAddition } from '../../src/steering/additions.ts';
-import type { MasterOptions } from '../../src/master/options.ts';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { simulate, type SimulatedPorts, type SimulatedWorld } from '../../src/sim/index.ts';
+import { callRoot } from '../../src/protocol/rpc/outside.ts';
+import type { CallResult } from '../../src/protocol/rpc/service.ts';
+import { latestView } from '../../src/protocol/members/stored-view.ts';
+import { readLedger } from '../../src/protocol/ledger/reader.ts';
+import { storeAddition } from '../../src/protocol/steering/additions.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { simulate, type SimulatedPorts, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { isLong } from '../support/long.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';
 import { counting, noCounts } from './counting.ts';

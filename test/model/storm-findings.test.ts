@@ -1,7 +1,7 @@
 /** What storms have found once, each by itself. Their seeds are run in storm.test.ts. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { layout } from '../../src/records/layout.ts';
+import { layout } from '../../src/base/records/layout.ts';
 import {
   SHARED_ROOT,
   SeededRandom,
@@ -9,8 +9,8 @@ import {
   type SimulatedWorld,
   NO_FAULTS,
   type MasterExit,
-} from '../../src/sim/index.ts';
-import type { MasterOutcome } from '../../src/members/events.ts';
+} from '../../src/testing/sim/index.ts';
+import type { MasterOutcome } from '../../src/protocol/members/events.ts';
 import { Storm, type StormMaster } from '../support/storm-world.ts';
 
 const TTL_MS = 6_000;

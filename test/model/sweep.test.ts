@@ -4,11 +4,11 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { View } from '../../src/records/generated/view.ts';
-import { layout } from '../../src/records/layout.ts';
-import type { Frame } from '../../src/records/record-kinds.ts';
-import { isOfOlderView } from '../../src/master/sweep.ts';
-import { SHARED_ROOT, simulate, type SimulatedWorld } from '../../src/sim/index.ts';
+import type { View } from '../../src/base/records/generated/view.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import type { Frame } from '../../src/base/records/record-kinds.ts';
+import { isOfOlderView } from '../../src/protocol/master/sweep.ts';
+import { SHARED_ROOT, simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { outcomeOf, startMaster, startMasters } from './cluster.ts';
 
 const TTL_MS = 4_000;

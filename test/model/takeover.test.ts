@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { HEARTBEAT_MS } from '../../src/records/limits.ts';
-import { paceFor } from '../../src/members/rules/pace.ts';
-import { SeededRandom, simulate } from '../../src/sim/index.ts';
+import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
+import { paceFor } from '../../src/protocol/members/rules/pace.ts';
+import { SeededRandom, simulate } from '../../src/testing/sim/index.ts';
 import { Storm } from '../support/storm-world.ts';
 import { isLong } from '../support/long.ts';
 

@@ -1,9 +1,13 @@
 /** What whole masters write to the ledger when they run a finished job again. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import type { Transaction } from '../../src/records/record-kinds.ts';
-import { simulate, type SimulatedCommand, type SimulatedWorld } from '../../src/sim/index.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import type { Transaction } from '../../src/base/records/record-kinds.ts';
+import {
+  simulate,
+  type SimulatedCommand,
+  type SimulatedWorld,
+} from '../../src/testing/sim/index.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';
 
 const INPUTS = 160;

@@ -10,9 +10,9 @@ import {
   SeededRandom,
   type SimulatedCommand,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
-import type { MasterOutcome } from '../../src/members/events.ts';
-import type { MasterOptions } from '../../src/master/options.ts';
+} from '../../src/testing/sim/index.ts';
+import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
 import { amount } from '../support/long.ts';
 import {
   assertTokensGrow,

@@ -22,7 +22,7 @@ export interface Mutant {
 export const MUTANTS: readonly Mutant[] = [
   {
     name: 'agent-rounds-large-integers',
-    file: 'agent/exact-json.ts',
+    file: 'library/agent/exact-json.ts',
     text: 'value === 0 || String(value) === literal',
     replacement: 'Number.isFinite(value)',
     tests: ['process/agent-programs'],
@@ -30,7 +30,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'running-batch-jobs-are-given-up-first',
-    file: 'allocations/rules/queue-plan.ts',
+    file: 'jobs/batch/rules/queue-plan.ts',
     text: 'rank(a) - rank(b)',
     replacement: 'rank(b) - rank(a)',
     tests: ['model/batch-queue'],
@@ -39,7 +39,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'unanswered-successor-is-not-submitted-again',
     reverts: '35565111',
-    file: 'allocations/rules/queue-plan.ts',
+    file: 'jobs/batch/rules/queue-plan.ts',
     text: ' || demand.leaving === ticket.number',
     replacement: '',
     tests: ['model/batch-queue'],
@@ -47,7 +47,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'wait-is-silent-about-a-lost-result',
-    file: 'cli/commands/wait.ts',
+    file: 'frontends/cli/commands/wait.ts',
     text: 'await warnOfLosses(place);',
     replacement: '',
     tests: ['process/store'],
@@ -55,21 +55,21 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'inodes-compared-as-doubles',
-    file: 'fs/file-stamp.ts',
+    file: 'host/fs/file-stamp.ts',
     text: '${inodeOf(status)}',
     replacement: '${Number(inodeOf(status))}',
     tests: ['unit/file-stamp'],
   },
   {
     name: 'cached-absence-is-trusted',
-    file: 'fs/file-stamp.ts',
+    file: 'host/fs/file-stamp.ts',
     text: 'freshStatus(parent)',
     replacement: 'cachedStatus(parent)',
     tests: ['fault/client-caches'],
   },
   {
     name: 'stale-declared-path-counts-as-made',
-    file: 'inputs/made-paths.ts',
+    file: 'host/inputs/made-paths.ts',
     text: 'old !== null && isLeftAlone(old, now)',
     replacement: 'false',
     tests: ['process/declared-paths'],
@@ -77,7 +77,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'changed-declared-file-is-not-lost',
-    file: 'inputs/made-paths.ts',
+    file: 'host/inputs/made-paths.ts',
     text: '!(await fileDiffers(path, file, status))',
     replacement: 'true',
     tests: ['process/declared-paths'],
@@ -85,7 +85,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'two-items-share-a-declared-path',
-    file: 'inputs/path-owners.ts',
+    file: 'host/inputs/path-owners.ts',
     text: 'owner.identity !== item.identity',
     replacement: 'false',
     tests: ['process/declared-paths'],
@@ -93,7 +93,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'declared-path-becomes-an-input',
-    file: 'inputs/files/made-files.ts',
+    file: 'host/inputs/files/made-files.ts',
     text: 'this.pattern?.test(origin) === true',
     replacement: 'false',
     tests: ['process/declared-paths'],
@@ -101,7 +101,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'late-declaration-keeps-overwritten-output',
-    file: 'master/declared-losses.ts',
+    file: 'protocol/master/declared-losses.ts',
     text: 'made === undefined && (await this.isOverwritten(name, result))',
     replacement: 'false',
     tests: ['process/declared-paths'],
@@ -109,7 +109,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'directories-above-a-file-are-not-renewed',
-    file: 'fs/name-cache.ts',
+    file: 'host/fs/name-cache.ts',
     text: 'await closeWith(calls, await openWith(calls, directory, FLAGS));',
     replacement: ';',
     tests: ['unit/name-cache'],
@@ -117,7 +117,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'overwritten-input-with-kept-time-passes',
-    file: 'fs/file-stamp.ts',
+    file: 'host/fs/file-stamp.ts',
     text: "? 'none' : 'touched'",
     replacement: "? 'none' : 'none'",
     tests: ['unit/input-reading'],
@@ -126,7 +126,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'submit-refuses-a-large-inode',
     reverts: '510e0e31',
-    file: 'fs/file-stamp.ts',
+    file: 'host/fs/file-stamp.ts',
     text: 'BigInt.asUintN(64, ',
     replacement: 'BigInt.asIntN(64, ',
     tests: ['process/large-inodes'],
@@ -135,14 +135,14 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'wait-gives-up-on-a-stalled-master',
     reverts: '61ff635f',
-    file: 'api/status/wait.ts',
+    file: 'library/api/status/wait.ts',
     text: 'if (restsOnSilence && job !== null && !areMastersOver(job)) return null;',
     replacement: '',
     tests: ['process/wait-stalled'],
   },
   {
     name: 'wait-succeeds-with-added-work-left',
-    file: 'api/status/wait.ts',
+    file: 'library/api/status/wait.ts',
     text: "if (batchJob !== '') return true;",
     replacement: "if (batchJob !== '') return false;",
     tests: ['process/submit-steering'],
@@ -151,7 +151,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'call-is-withdrawn-only-after-its-first-delay',
     reverts: 'e419d864',
-    file: 'calls/rules/requester/slots.ts',
+    file: 'protocol/rpc/rules/requester/slots.ts',
     text: 'isBackingOff: false,\n    retryAt: work.backOff(out.retries + 1),',
     replacement: 'retryAt: work.backOff(out.retries + 1),',
     tests: ['calls/requester'],
@@ -159,7 +159,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'copies-of-inputs-take-all-threads',
-    file: 'fs/input-calls.ts',
+    file: 'host/fs/input-calls.ts',
     text: 'withThread(() => copyFile(source, target, constants.COPYFILE_EXCL))',
     replacement: 'copyFile(source, target, constants.COPYFILE_EXCL)',
     tests: ['unit/slow-inputs'],
@@ -167,7 +167,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'listing-queues-a-call-for-each-name',
-    file: 'fs/listing.ts',
+    file: 'host/fs/listing.ts',
     text: 'const { isQuick } = callsFor(path);',
     replacement:
       "const { isQuick } = callsFor(path); await process.getBuiltinModule('fs').promises.readdir(path, { withFileTypes: true });",
@@ -176,7 +176,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'closed-register-skips-its-last-sync',
-    file: 'fs/registers/register.ts',
+    file: 'host/fs/registers/register.ts',
     text: 'if (isDue && error === null)',
     replacement: 'if (isDue && error === null && this.#descriptor !== null)',
     tests: ['unit/fs-medium'],
@@ -184,7 +184,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'change-under-a-command-passes-in-silence',
-    file: 'ledger/rules/versions.ts',
+    file: 'protocol/ledger/rules/dependencies.ts',
     text: "path.isOfEarlierRelease === true ? null : 'doubted'",
     replacement: 'null',
     tests: ['unit/compared-paths'],
@@ -192,7 +192,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'later-declaration-hides-an-edited-input',
-    file: 'ledger/rules/versions.ts',
+    file: 'protocol/ledger/rules/dependencies.ts',
     text: '!within.some(isRead)',
     replacement: 'true',
     tests: ['process/declared-paths'],
@@ -200,7 +200,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unchanged-run-starts-its-workers',
-    file: 'work/work.ts',
+    file: 'protocol/scheduler/work.ts',
     text: ' || this.context.ledger.owners.openCount() === 0) return;\n    this.awaitsDemand',
     replacement: ') return;\n    this.awaitsDemand',
     tests: ['process/workers-on-demand'],
@@ -208,7 +208,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unused-pool-waits-for-its-workers',
-    file: 'workers/pool.ts',
+    file: 'host/workers/pool.ts',
     text: 'this.unstarted.size === this.size ? 0 : this.size',
     replacement: 'this.unstarted.size === 0 ? 0 : this.size',
     tests: ['process/workers-on-demand'],
@@ -216,7 +216,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'done-calls-are-listed-one-by-one',
-    file: 'executor/kept-calls.ts',
+    file: 'frontends/executor/kept-calls.ts',
     text: 'count < KEPT_ITEMS_MIN',
     replacement: 'count >= KEPT_ITEMS_MIN',
     tests: ['process/python-resume'],
@@ -224,7 +224,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'resumed-script-reads-the-ledger-twice',
-    file: 'executor/executor.ts',
+    file: 'frontends/executor/executor.ts',
     text: 'this.isResumed = selection > 0',
     replacement: 'this.isResumed = selection < 0',
     tests: ['process/python-resume'],
@@ -232,7 +232,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'records-of-done-calls-block-the-loop',
-    file: 'executor/outcomes.ts',
+    file: 'frontends/executor/outcomes.ts',
     text: 'found.set(record.item, record)',
     replacement: 'found.set(record.epoch, record)',
     tests: ['process/python-resume'],
@@ -240,7 +240,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'killed-script-leaves-its-done-calls-unselected',
-    file: 'executor/executor.ts',
+    file: 'frontends/executor/executor.ts',
     text: "    this.requests.flushKept();\n    if (phase === 'close') return;",
     replacement: "    if (phase === 'close') return this.requests.flushKept();",
     tests: ['process/python-resume'],
@@ -248,7 +248,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'done-calls-after-the-last-node-stay-unselected',
-    file: 'steering/add.ts',
+    file: 'protocol/steering/add.ts',
     text: '(selectsDone || selections.length === 1)',
     replacement: 'selectsDone',
     tests: ['process/python-resume'],
@@ -256,7 +256,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'dropped-calls-stay-current',
-    file: 'steering/rules/kept.ts',
+    file: 'protocol/steering/rules/kept.ts',
     text: '(isCovered && !except.has(item))',
     replacement: '(isCovered && except.size >= 0)',
     tests: ['unit/kept-calls'],
@@ -264,7 +264,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'batch-job-selects-the-calls-of-another-script',
-    file: 'steering/additions.ts',
+    file: 'protocol/steering/additions.ts',
     text: 'selection > storedIn && !belongs([selection])',
     replacement: 'selection < storedIn && !belongs([selection])',
     tests: ['process/python-resume'],
@@ -272,7 +272,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'batch-job-loses-a-call-that-another-script-has-made',
-    file: 'executor/earlier-calls.ts',
+    file: 'frontends/executor/earlier-calls.ts',
     text: 'kept?.since !== undefined',
     replacement: 'kept !== undefined && kept.since === undefined',
     tests: ['process/python-resume'],
@@ -280,7 +280,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'table-lines-are-indexed-twice',
-    file: 'job/results/table-index.ts',
+    file: 'jobs/reader/results/table-index.ts',
     text: '      if (table.indexedBytes !== from) continue;\n',
     replacement: '',
     tests: ['unit/reading-ahead'],
@@ -288,14 +288,14 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'repaired-input-returns-the-old-failure',
-    file: 'executor/history.ts',
+    file: 'frontends/executor/history.ts',
     text: ' || isStale(outcome)',
     replacement: '',
     tests: ['unit/call-history'],
   },
   {
     name: 'inputs-are-opened-on-the-event-loop',
-    file: 'fs/input-calls.ts',
+    file: 'host/fs/input-calls.ts',
     text: '.then(isOnLocalMount, ',
     replacement: '.then(() => true, ',
     tests: ['process/blocking-calls'],
@@ -303,7 +303,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'hanging-inputs-take-all-threads',
-    file: 'fs/input-calls.ts',
+    file: 'host/fs/input-calls.ts',
     text: 'Math.floor(poolThreads / 2)',
     replacement: 'poolThreads',
     tests: ['unit/slow-inputs'],
@@ -311,7 +311,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'gc-frees-files-without-recording-it',
-    file: 'gc/removal.ts',
+    file: 'jobs/gc/removal.ts',
     text: 'await this.record(parts.flatMap(({ lines }) => lines));',
     replacement: '',
     tests: ['process/store-model'],
@@ -319,7 +319,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'recalled-input-holds-up-the-scan',
-    file: 'inputs/files/overlapping-reads.ts',
+    file: 'host/inputs/files/overlapping-reads.ts',
     text: 'each.isStalled = true',
     replacement: 'each.isStalled = false',
     tests: ['process/blocking-calls'],
@@ -327,7 +327,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'named-file-is-read-on-the-event-loop',
-    file: 'inputs/path-states.ts',
+    file: 'host/inputs/path-states.ts',
     text: 'await calls.read(descriptor, head, 0)',
     replacement: "process.getBuiltinModule('fs').readSync(descriptor, head, 0, head.length, 0)",
     tests: ['process/blocking-calls'],
@@ -335,7 +335,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'run-leaves-the-bin-of-a-stalled-gc',
-    file: 'job/store/store-port.ts',
+    file: 'jobs/reader/store/store-port.ts',
     text: 'await endRemoval(files, clock, removal);',
     replacement: '',
     tests: ['process/store-model'],
@@ -343,28 +343,28 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'keep-ignores-its-exceptions',
-    file: 'ledger/rules/kept.ts',
+    file: 'protocol/ledger/rules/kept.ts',
     text: '[...keep.except, ...skipped]',
     replacement: '[...skipped]',
     tests: ['unit/kept-items'],
   },
   {
     name: 'keep-counts-a-selected-failure-twice',
-    file: 'ledger/rules/kept.ts',
+    file: 'protocol/ledger/rules/kept.ts',
     text: '[...keep.except, ...skipped]',
     replacement: '[...keep.except]',
     tests: ['unit/kept-items'],
   },
   {
     name: 'keep-selects-superseded-rows',
-    file: 'ledger/rules/kept.ts',
+    file: 'protocol/ledger/rules/kept.ts',
     text: 'isCovered && items.isCountedRow(entry)',
     replacement: 'isCovered',
     tests: ['unit/kept-items'],
   },
   {
     name: 'keep-ignores-the-share',
-    file: 'ledger/rules/kept.ts',
+    file: 'protocol/ledger/rules/kept.ts',
     text: 'share ?? { rank: 0, size: 1 }',
     replacement: '{ rank: 0, size: 1 }',
     tests: ['model/unchanged-runs'],
@@ -372,28 +372,28 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'named-rows-outlive-their-table',
-    file: 'ledger/rules/kept.ts',
+    file: 'protocol/ledger/rules/kept.ts',
     text: 'this.rows[done.find(table.key(entry))] = 1',
     replacement: 'this.rows[entry] = 1',
     tests: ['unit/kept-items'],
   },
   {
     name: 'snapshot-has-a-later-keep',
-    file: 'ledger/rules/pack.ts',
+    file: 'protocol/ledger/rules/pack.ts',
     text: 'selections[row] as number, count',
     replacement: 'this.selection(row), count',
     tests: ['unit/kept-items'],
   },
   {
     name: 'item-retried-during-the-listing-stays-aside',
-    file: 'ledger/selection/kept-items.ts',
+    file: 'protocol/ledger/selection/kept-items.ts',
     text: "if (items.length > 0) await submit(shard, { kind: 'add', items });",
     replacement: '',
     tests: ['unit/kept-items'],
   },
   {
     name: 'unchanged-run-writes-a-checkpoint',
-    file: 'ledger/shard/compaction.ts',
+    file: 'protocol/ledger/shard/compaction.ts',
     text: 'hasChanged && (last.hasImported',
     replacement: '(last.hasImported',
     tests: ['model/ledger-summaries'],
@@ -401,7 +401,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'follower-misses-items-that-return',
-    file: 'ledger/shard/follower.ts',
+    file: 'protocol/ledger/shard/follower.ts',
     text: 'operation.from < this.#position.selection',
     replacement: 'operation.from < 0',
     tests: ['model/follower'],
@@ -409,7 +409,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'keep-lacks-its-capability-mark',
-    file: 'ledger/shard/shard.ts',
+    file: 'protocol/ledger/shard/shard.ts',
     text: 'for (const name of requires)',
     replacement: 'for (const name of [])',
     tests: ['model/unchanged-runs'],
@@ -417,7 +417,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'summary-spans-a-keep',
-    file: 'ledger/shard/summaries.ts',
+    file: 'protocol/ledger/shard/deltas.ts',
     text: "kind === 'keep'",
     replacement: "kind === 'roll'",
     tests: ['model/ledger-summaries'],
@@ -425,7 +425,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'commands-inherit-the-size-of-the-pool',
-    file: 'process/thread-pool.ts',
+    file: 'host/process/thread-pool.ts',
     text: 'delete process.env[SIZE];',
     replacement: '',
     tests: ['process/blocking-calls'],
@@ -433,7 +433,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'edited-export-is-named-only-once',
-    file: 'run/export.ts',
+    file: 'frontends/run/export.ts',
     text: 'isClean ? rest : { ...rest, uncheckedSinceMs }',
     replacement: 'rest',
     tests: ['process/store'],
@@ -441,7 +441,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'linked-file-is-read-after-each-command',
-    file: 'steps/damage.ts',
+    file: 'jobs/pipelines/damage.ts',
     text: 'null : history.faultOf(now)',
     replacement: 'null : faultOfFile(path)',
     tests: ['unit/slow-inputs'],
@@ -449,7 +449,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'input-directory-is-written-on-the-event-loop',
-    file: 'steps/input-tree.ts',
+    file: 'jobs/pipelines/input-tree.ts',
     text: 'callsFor(root)',
     replacement:
       "{ ...callsFor(root), mkdir: async (path) => process.getBuiltinModule('fs').mkdirSync(path) }",
@@ -458,14 +458,14 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'step-overtakes-a-starting-run',
-    file: 'steps/starting-runs.ts',
+    file: 'jobs/pipelines/starting-runs.ts',
     text: 'of startedTogether()',
     replacement: 'of []',
     tests: ['process/start-marks'],
   },
   {
     name: 'released-submission-is-other-work',
-    file: 'submit/work.ts',
+    file: 'frontends/submit/work.ts',
     text: '...JOB_FLAGS.filter',
     replacement: '...JOB_FLAGS.toSorted().filter',
     tests: ['unit/job-spec'],
@@ -473,7 +473,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'slurm-cancel-is-missed-if-term-comes-first',
     reverts: '6394db55',
-    file: 'terminal/stop-requests.ts',
+    file: 'frontends/terminal/stop-requests.ts',
     text: '!hasContinued() && isInSlurmStep(process.env)',
     replacement: 'false',
     tests: ['process/batch-systems'],
@@ -482,7 +482,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'batch-job-of-a-dead-node-stays',
     reverts: 'a9dfe980',
-    file: 'submit/in-allocation.ts',
+    file: 'frontends/submit/in-allocation.ts',
     text: 'await this.cancelLost();',
     replacement: 'return;',
     tests: ['process/submit'],
@@ -490,7 +490,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'out-variable-gets-no-directory',
-    file: 'command/expansion.ts',
+    file: 'base/template/expansion.ts',
     text: 'mentions(source, /\\bFLOCKSTEP_OUT\\b/)',
     replacement: 'false',
     tests: ['unit/shell-scripts'],
@@ -499,14 +499,14 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'failure-is-recorded-without-its-lost-files',
     reverts: '1d1f0811',
-    file: 'commit/commit.ts',
+    file: 'protocol/commit/commit.ts',
     text: 'if (!isChangedOutput(error) && files.length > 0) return false;',
     replacement: '',
     tests: ['unit/commit'],
   },
   {
     name: 'item-is-done-before-its-result-is-synced',
-    file: 'commit/commit.ts',
+    file: 'protocol/commit/commit.ts',
     text: 'await corpus.settle();',
     replacement: '',
     tests: ['fault/losses'],
@@ -514,7 +514,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'content-is-committed-before-its-data-is-synced',
-    file: 'fs/output-files.ts',
+    file: 'host/fs/output-files.ts',
     text: 'await fsyncDescriptor(descriptor, String(path));',
     replacement: '',
     tests: ['fault/losses'],
@@ -522,7 +522,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'content-is-committed-before-its-name-is-synced',
-    file: 'commit/result-store.ts',
+    file: 'protocol/commit/result-store.ts',
     text: '    );\n    await this.#contentNames.sync();',
     replacement: '    );',
     tests: ['fault/losses'],
@@ -530,7 +530,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'new-folder-is-never-synced-into-its-parent',
-    file: 'commit/directories.ts',
+    file: 'protocol/commit/directories.ts',
     text: '    this.noteName(path);\n',
     replacement: '',
     tests: ['fault/losses'],
@@ -538,7 +538,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'large-record-is-committed-before-its-name-is-synced',
-    file: 'commit/stage.ts',
+    file: 'protocol/commit/stage.ts',
     text: 'await this.#directories.sync();',
     replacement: '',
     tests: ['fault/losses'],
@@ -546,7 +546,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'content-of-a-released-stage-gets-no-durable-name',
-    file: 'commit/result-store.ts',
+    file: 'protocol/commit/result-store.ts',
     text: 'contents.\n    await this.#contentNames.sync();',
     replacement: 'contents.',
     tests: ['fault/losses'],
@@ -554,7 +554,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'record-is-visible-with-unsynced-data',
-    file: 'fs/output-files.ts',
+    file: 'host/fs/output-files.ts',
     text: 'await withSyncSlot(() => fsyncDescriptor(descriptor, path));',
     replacement: '',
     tests: ['fault/losses'],
@@ -562,7 +562,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'large-record-is-committed-before-its-data-is-synced',
-    file: 'fs/output-files.ts',
+    file: 'host/fs/output-files.ts',
     text: '{ durable: true, isOwn: true }',
     replacement: '{ durable: false, isOwn: true }',
     tests: ['fault/losses'],
@@ -570,7 +570,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'item-fails-before-its-record-name-is-synced',
-    file: 'commit/result-store.ts',
+    file: 'protocol/commit/result-store.ts',
     text: 'failures.sync();\n    await this.#directories.sync();',
     replacement: 'failures.sync();',
     tests: ['fault/losses'],
@@ -578,7 +578,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'item-fails-before-its-table-is-synced',
-    file: 'commit/result-store.ts',
+    file: 'protocol/commit/result-store.ts',
     text: 'await this.#tables?.failures.sync();',
     replacement: '',
     tests: ['fault/losses'],
@@ -586,7 +586,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'item-is-done-before-its-table-is-synced',
-    file: 'commit/result-store.ts',
+    file: 'protocol/commit/result-store.ts',
     text: "if (!isFaultInjected('no-table-sync')) await this.#tables?.results.sync();",
     replacement: '',
     tests: ['fault/losses'],
@@ -594,7 +594,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'superseded-record-is-not-synced-away',
-    file: 'commit/result-store.ts',
+    file: 'protocol/commit/result-store.ts',
     text: 'if (hadResult || hadFailure) await this.#directories.sync();',
     replacement: 'void [hadResult, hadFailure];',
     tests: ['fault/losses'],
@@ -602,7 +602,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'item-is-done-before-its-record-name-is-synced',
-    file: 'commit/result-store.ts',
+    file: 'protocol/commit/result-store.ts',
     text: 'has failed.\n    await this.#directories.sync();',
     replacement: 'has failed.',
     tests: ['fault/losses'],
@@ -610,7 +610,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'copy-is-committed-before-its-data-is-synced',
-    file: 'fs/content.ts',
+    file: 'host/fs/content.ts',
     text: 'await withSyncSlot(() => fsyncDescriptor(writer, target));',
     replacement: ';',
     tests: ['fault/losses'],
@@ -618,7 +618,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'existing-content-is-trusted-without-a-sync',
-    file: 'commit/content-store.ts',
+    file: 'protocol/commit/content-store.ts',
     text: 'await this.#files.syncFile(target);',
     replacement: ';',
     tests: ['fault/losses'],
@@ -626,7 +626,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'flat-file-gets-no-durable-name',
-    file: 'commit/flat-files.ts',
+    file: 'protocol/commit/flat-files.ts',
     text: 'await this.#directories.sync();',
     replacement: '',
     tests: ['fault/losses'],
@@ -634,7 +634,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unlisted-out-gets-no-durable-name',
-    file: 'commit/inventory.ts',
+    file: 'protocol/commit/inventory.ts',
     text: 'await directories.sync();',
     replacement: '',
     tests: ['fault/losses'],
@@ -642,7 +642,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'out-that-was-made-again-passes-as-intact',
-    file: 'commit/stage.ts',
+    file: 'protocol/commit/stage.ts',
     text: "(await this.#files.hash(mark, 0)).kind === 'content'",
     replacement: 'this.#files.isDirectory(parentOf(mark))',
     tests: ['unit/corpus-publish'],
@@ -650,14 +650,14 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'changed-file-keeps-its-remembered-digest',
-    file: 'commit/hashed-files.ts',
+    file: 'protocol/commit/hashed-files.ts',
     text: 'known?.version === version',
     replacement: 'known !== undefined',
     tests: ['unit/corpus-publish'],
   },
   {
     name: 'removed-partial-file-hides-the-full-disk',
-    file: 'work/attempt-outcome.ts',
+    file: 'protocol/scheduler/attempt-outcome.ts',
     text: 'await fullDiskLineOf(result, this.context.corpus)',
     replacement: 'null',
     tests: ['process/long-output'],
@@ -665,7 +665,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'logs-shows-a-damaged-stream',
-    file: 'job/logs/long-output.ts',
+    file: 'jobs/reader/logs/long-output.ts',
     text: ' && found.sha256 === file.sha256',
     replacement: '',
     tests: ['process/long-output'],
@@ -673,14 +673,14 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'replayed-result-loses-its-children',
-    file: 'commit/commit.ts',
+    file: 'protocol/commit/commit.ts',
     text: 'await adopt(item, files ?? []);',
     replacement: '',
     tests: ['model/replay'],
   },
   {
     name: 'stopped-doctor-gives-a-verdict',
-    file: 'doctor/examine.ts',
+    file: 'host/doctor/examine.ts',
     text: 'if (options.stop.aborted)\n',
     replacement: 'if (false)\n',
     tests: ['process/doctor'],
@@ -688,7 +688,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'explore-counts-an-unstarted-executor',
-    file: 'explore/explorer.ts',
+    file: 'protocol/explore/explorer.ts',
     text: '!hasChildren && isUnstarted(',
     replacement: 'false && isUnstarted(',
     tests: ['model/explore'],
@@ -696,7 +696,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'explore-counts-an-illegal-instruction',
-    file: 'explore/explorer.ts',
+    file: 'protocol/explore/explorer.ts',
     text: 'runsWell && lacksInstruction(',
     replacement: 'false && lacksInstruction(',
     tests: ['model/explore'],
@@ -704,7 +704,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'backoff-ends-beside-a-long-command',
-    file: 'work/work.ts',
+    file: 'protocol/scheduler/work.ts',
     text: 'ledger.counts().leased > this.active',
     replacement: 'false',
     tests: ['model/retries'],
@@ -712,7 +712,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'backoff-never-ends',
-    file: 'work/work.ts',
+    file: 'protocol/scheduler/work.ts',
     text: 'ledger.counts().leased > this.active',
     replacement: 'clock.now() < 600_000',
     tests: ['model/retries'],
@@ -720,7 +720,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unfit-host-takes-last-attempts',
-    file: 'ledger/rules/host-health.ts',
+    file: 'protocol/ledger/rules/host-health.ts',
     text: 'health.isUnfit ||= isOfHost;',
     replacement: '',
     tests: ['model/explore'],
@@ -728,7 +728,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'explore-keeps-what-the-sanitizer-build-has-not-seen',
-    file: 'explore/sanitizing.ts',
+    file: 'protocol/explore/sanitizing.ts',
     text: "'failed' in found) return found;",
     replacement: "'failed' in found) return keeper.keep(candidates).then(() => null);",
     tests: ['model/explore'],
@@ -736,7 +736,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'explore-drops-a-crash-of-the-sanitizer-build',
-    file: 'explore/rules/judge.ts',
+    file: 'protocol/explore/rules/judge.ts',
     text: 'draft.takeSanitizerCrash(candidate);',
     replacement: '',
     tests: ['model/explore'],
@@ -744,7 +744,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'executor-gets-the-stored-file',
-    file: 'work/assignment.ts',
+    file: 'protocol/scheduler/assignment.ts',
     text: 'path: copy ?? path',
     replacement: 'path',
     tests: ['process/explore-command'],
@@ -752,7 +752,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'child-with-a-new-edge-waits-behind-others',
-    file: 'explore/adoption.ts',
+    file: 'protocol/explore/adoption.ts',
     text: 'adopted: true, rank }',
     replacement: 'adopted: true }',
     tests: ['model/explore'],
@@ -760,7 +760,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'link-is-trusted-without-reading-back',
-    file: 'fs/publish.ts',
+    file: 'host/fs/publish.ts',
     text: 'return verify(request, null, true);',
     replacement: "return { outcome: 'created' };",
     tests: ['fault/fs-lost-replies'],
@@ -768,7 +768,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'gc-removes-the-stage-of-an-unseen-grant',
-    file: 'gc/stages.ts',
+    file: 'jobs/gc/stages.ts',
     text: ' || token > state.grants',
     replacement: '',
     tests: ['model/gc'],
@@ -776,14 +776,14 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'gc-removes-a-stage-that-it-could-not-revoke',
-    file: 'gc/stages.ts',
+    file: 'jobs/gc/stages.ts',
     text: "revoked.has(item) ? ports.removeTree(path, budget) : 'skipped'",
     replacement: 'ports.removeTree(path, budget)',
     tests: ['unit/gc-revocation'],
   },
   {
     name: 'swapped-input-counts-as-unchanged',
-    file: 'inputs/files/identifier.ts',
+    file: 'host/inputs/files/identifier.ts',
     text: 'item.inode === String(status.inode)',
     replacement: 'true',
     tests: ['unit/input-reading'],
@@ -791,7 +791,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-removes-an-edited-file',
-    file: 'job/results/export-guard.ts',
+    file: 'jobs/reader/results/export-guard.ts',
     text: 'if (this.belongsToUser(path)) this.kept.add(path);',
     replacement: 'if (!this.digests.has(path)) this.kept.add(path);',
     tests: ['process/export'],
@@ -800,7 +800,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'export-links-small-files-to-the-store',
     reverts: '8f67755d',
-    file: 'job/results/export-tree.ts',
+    file: 'jobs/reader/results/export-tree.ts',
     text: 'status.size > COPIED_BYTES_MAX &&',
     replacement: '',
     tests: ['process/outputs'],
@@ -808,7 +808,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'listing-is-of-a-ledger-that-was-put-back',
-    file: 'job/results/stored-listing.ts',
+    file: 'jobs/reader/results/stored-listing.ts',
     text: 'if (!isInLog(job, shards)) return null;',
     replacement: '',
     tests: ['unit/stored-listing'],
@@ -816,7 +816,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'listing-ignores-the-selection-of-done-items',
-    file: 'ledger/rules/state-digest.ts',
+    file: 'protocol/ledger/rules/state-digest.ts',
     text: 'marked >= selection ? PRESENT : marked',
     replacement: 'PRESENT',
     tests: ['unit/stored-listing'],
@@ -824,7 +824,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'listing-ends-with-each-run',
-    file: 'ledger/rules/state-digest.ts',
+    file: 'protocol/ledger/rules/state-digest.ts',
     text: 'marked >= selection ? PRESENT : marked',
     replacement: 'marked',
     tests: ['unit/stored-listing'],
@@ -832,7 +832,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'listing-ignores-failed-items',
-    file: 'ledger/rules/state-digest.ts',
+    file: 'protocol/ledger/rules/state-digest.ts',
     text: '[sums.items, sumOfOthers(state)]',
     replacement: '[sums.items, typeof sumOfOthers]',
     tests: ['unit/stored-listing'],
@@ -840,7 +840,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'clean-search-outlasts-a-deleted-name',
-    file: 'job/store/store-names.ts',
+    file: 'jobs/reader/store/store-names.ts',
     text: "hash('sha256', names.join('/'))",
     replacement: "''",
     tests: ['process/loss-search'],
@@ -848,7 +848,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'clean-search-outlasts-a-cut-table',
-    file: 'job/store/store-names.ts',
+    file: 'jobs/reader/store/store-names.ts',
     text: '`${status.size} ${modifiedUsOf(status)}`',
     replacement: '`${modifiedUsOf(status)}`',
     tests: ['process/loss-search'],
@@ -856,7 +856,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'clean-search-outlasts-new-results',
-    file: 'job/store/content-index.ts',
+    file: 'jobs/reader/store/content-index.ts',
     text: '[parts, attempts, store]',
     replacement: '[parts, typeof attempts, store]',
     tests: ['process/loss-search'],
@@ -864,7 +864,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'clean-search-outlasts-its-index',
-    file: 'job/store/content-index.ts',
+    file: 'jobs/reader/store/content-index.ts',
     text: '[parts, attempts, store]',
     replacement: '[typeof parts, attempts, store]',
     tests: ['process/loss-search'],
@@ -872,7 +872,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'clean-search-rests-on-an-unlisted-record',
-    file: 'job/store/loss-search.ts',
+    file: 'jobs/reader/store/loss-search.ts',
     text: ' && search.isConfirmed',
     replacement: '',
     tests: ['process/loss-search'],
@@ -880,7 +880,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'search-with-losses-counts-as-clean',
-    file: 'job/store/loss-search.ts',
+    file: 'jobs/reader/store/loss-search.ts',
     text: 'losses.size === notRun && search.isConfirmed',
     replacement: 'losses.size >= notRun',
     tests: ['process/loss-search'],
@@ -889,14 +889,14 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'cancel-is-recorded-without-a-proof',
     reverts: '2ca14ef6',
-    file: 'ledger/shard/shard.ts',
+    file: 'protocol/ledger/shard/shard.ts',
     text: "  'cancel',\n",
     replacement: '',
     tests: ['unit/held-cancel'],
   },
   {
     name: 'summary-of-another-log-is-applied',
-    file: 'ledger/shard/summaries.ts',
+    file: 'protocol/ledger/shard/deltas.ts',
     text: 'if (isInLog(context, state, header)) ',
     replacement: '',
     tests: ['model/ledger-summaries'],
@@ -905,7 +905,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'leaving-masters-wait-for-a-root-that-has-left',
     reverts: '4ae7a405',
-    file: 'master/main-loop.ts',
+    file: 'protocol/master/main-loop.ts',
     text: "'stopping' && root.stop !== null",
     replacement: "'stopping'",
     tests: ['model/all-leave'],
@@ -913,7 +913,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'root-cannot-leave-while-renewals-time-out',
     reverts: 'ca9ed96a',
-    file: 'members/view-change.ts',
+    file: 'protocol/members/view-change.ts',
     text: 'if (joined.length + left.length + evicted.length === 0) return false;',
     replacement: '',
     tests: ['model/storm-findings'],
@@ -921,14 +921,14 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'nfs-with-all-locks-local-is-accepted',
-    file: 'mounts/mount-findings.ts',
+    file: 'base/mounts/mount-diagnoses.ts',
     text: " || localLock === 'all'",
     replacement: '',
     tests: ['unit/nfs-local-locks'],
   },
   {
     name: 'job-log-fails-silently',
-    file: 'outputs/joblog.ts',
+    file: 'display/monitoring/joblog.ts',
     text: 'if (!isClosedPipe(error))',
     replacement: 'if (isClosedPipe(error))',
     tests: ['process/unwritable-output'],
@@ -944,7 +944,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'outage-is-not-waited-out',
-    file: 'ports/retry-policy.ts',
+    file: 'base/ports/retry-policy.ts',
     text: 'lastedMs, memberTtlMs, failures }',
     replacement: 'lastedMs, memberTtlMs: 0, failures }',
     tests: ['model/outage-sites'],
@@ -953,7 +953,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'full-disk-refuses-a-joining-master',
     reverts: 'e108be12',
-    file: 'proof/rules/probation.ts',
+    file: 'protocol/proof/rules/probation.ts',
     text: ' || isFullDisk(error)',
     replacement: '',
     tests: ['model/requests'],
@@ -976,7 +976,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'directory-of-a-call-is-never-changed',
-    file: 'job/store/call-files.ts',
+    file: 'jobs/reader/store/python-files.ts',
     text: "stored) ? 'same' : 'changed'",
     replacement: "stored) ? 'same' : 'absent'",
     tests: ['process/python-executor'],
@@ -1018,7 +1018,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'earlier-failures-count-against-max-failures',
-    file: 'records/failure-limit.ts',
+    file: 'base/records/failure-limit.ts',
     text: 'counts.failed - failedBefore',
     replacement: 'counts.failed',
     tests: ['process/selection'],
@@ -1026,28 +1026,28 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'crash-report-becomes-markup',
-    file: 'report/bugs.ts',
+    file: 'display/html/bugs.ts',
     text: '/[&<>]/g',
     replacement: '/&/g',
     tests: ['unit/bug-views'],
   },
   {
     name: 'simulated-sync-recovers-lost-data',
-    file: 'sim/output-files.ts',
+    file: 'testing/sim/output-files.ts',
     text: 'syncFailed.add(node);',
     replacement: '',
     tests: ['unit/sim-failed-sync'],
   },
   {
     name: 'slurm-memory-counts-one-processor',
-    file: 'site/memory.ts',
+    file: 'jobs/site/memory.ts',
     text: 'perProcessor && perProcessor * processors',
     replacement: 'perProcessor',
     tests: ['unit/equip'],
   },
   {
     name: 'stop-now-lets-commands-finish',
-    file: 'steering/rules/state.ts',
+    file: 'protocol/steering/rules/state.ts',
     text: 'request.now ? position : state.lastStopNow',
     replacement: 'state.lastStopNow',
     tests: ['process/steering'],
@@ -1055,7 +1055,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'old-stop-ends-a-later-run',
-    file: 'steering/rules/state.ts',
+    file: 'protocol/steering/rules/state.ts',
     text: 'lastStop > position ||',
     replacement: 'lastStop > 0 ||',
     tests: ['model/requests'],
@@ -1064,7 +1064,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'step-reads-a-cut-stream',
     reverts: '49b0c97d',
-    file: 'steps/input-directory.ts',
+    file: 'jobs/pipelines/input-directory.ts',
     text: 'path === cutPath || ',
     replacement: '',
     tests: ['process/pipeline'],
@@ -1072,7 +1072,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'step-digest-ignores-file-contents',
-    file: 'steps/output.ts',
+    file: 'jobs/pipelines/output.ts',
     text: 'file.path.slice(-64), ',
     replacement: '',
     tests: ['unit/step-digest'],
@@ -1086,14 +1086,14 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'quote-breaks-a-metrics-label',
-    file: 'text/metrics.ts',
+    file: 'display/text/metrics.ts',
     text: ".replaceAll('\"', '\\\\\"')",
     replacement: '',
     tests: ['unit/metrics'],
   },
   {
     name: 'apostrophe-breaks-a-quoted-command',
-    file: 'words/words.ts',
+    file: 'base/strings/words.ts',
     text: "word.replaceAll(\"'\", `'\\\\''`)",
     replacement: 'word',
     tests: ['process/command-text'],
@@ -1102,7 +1102,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'value-that-names-a-file-is-split',
     reverts: 'a31a1bd3',
-    file: 'work/assignment.ts',
+    file: 'protocol/scheduler/assignment.ts',
     text: 'commandExpander(options, namesFile)',
     replacement: 'commandExpander(options)',
     tests: ['process/command-text'],
@@ -1111,7 +1111,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'released-attempt-leaves-its-long-output',
     reverts: 'aaf0ff5d',
-    file: 'work/attempt-outcome.ts',
+    file: 'protocol/scheduler/attempt-outcome.ts',
     text: "'released');\n    if (this.hasStage(result))",
     replacement: "'released');\n    if (this.parts.needsOut)",
     tests: ['process/workers-output'],
@@ -1119,14 +1119,14 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'place-of-a-panic-is-ignored',
-    file: 'targets/crashes/cause.ts',
+    file: 'host/fuzzing/crashes/cause.ts',
     text: 'panic.stack, panic.place',
     replacement: 'panic.stack',
     tests: ['unit/planted-bugs'],
   },
   {
     name: 'denied-node-keeps-trying',
-    file: 'allocations/leaving.ts',
+    file: 'jobs/batch/leaving.ts',
     text: 'if (isHostDenied(message)) return 0;',
     replacement: '',
     tests: ['model/batch-queue'],
@@ -1134,7 +1134,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'host-of-another-queue-sizes-the-chunk',
-    file: 'allocations/systems/pbs-destination.ts',
+    file: 'jobs/batch/systems/pbs-destination.ts',
     text: "all.filter((host) => !host.has('queue'))",
     replacement: 'all',
     tests: ['unit/pbs'],
@@ -1142,35 +1142,35 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'line-without-inputs-hides-the-inputs',
-    file: 'api/status/command-line.ts',
+    file: 'library/api/status/command-line.ts',
     text: 'master.continuesSelection === true',
     replacement: 'master.continuesSelection === false',
     tests: ['process/status-line'],
   },
   {
     name: 'file-with-values-has-one-key',
-    file: 'inputs/files/multiplied.ts',
+    file: 'host/inputs/files/multiplied.ts',
     text: '[file.id, identity]',
     replacement: '[file.id]',
     tests: ['unit/multiplied-sources'],
   },
   {
     name: 'file-is-done-with-some-of-its-values',
-    file: 'inputs/files/multiplied.ts',
+    file: 'host/inputs/files/multiplied.ts',
     text: 'unchanged.length < ofRows.length',
     replacement: 'unchanged.length === 0',
     tests: ['unit/multiplied-sources'],
   },
   {
     name: 'row-names-take-the-place-of-the-first-value',
-    file: 'inputs/values/table.ts',
+    file: 'host/inputs/values/table.ts',
     text: 'const name = isMultiplied ?',
     replacement: 'const name = false ?',
     tests: ['unit/written-tables'],
   },
   {
     name: 'gnu-parallel-loses-its-groups',
-    file: 'options/groups.ts',
+    file: 'library/options/groups.ts',
     text: 'GNU_PARALLEL.test(word)',
     replacement: 'false',
     tests: ['unit/command-line'],
@@ -1178,42 +1178,42 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'older-job-loses-its-groups',
-    file: 'api/passed-groups.ts',
+    file: 'library/api/passed-groups.ts',
     text: 'round.sha256 === sha256',
     replacement: 'false',
     tests: ['process/passed-groups'],
   },
   {
     name: 'list-with-brackets-is-a-sample-sheet',
-    file: 'inputs/values/sections.ts',
+    file: 'host/inputs/values/sections.ts',
     text: 'if (isList ||',
     replacement: 'if (false ||',
     tests: ['unit/written-tables'],
   },
   {
     name: 'later-sections-run-as-rows',
-    file: 'inputs/values/sections.ts',
+    file: 'host/inputs/values/sections.ts',
     text: 'endLine: part.endLine',
     replacement: 'endLine: Infinity',
     tests: ['unit/written-tables'],
   },
   {
     name: 'decimal-comma-is-read-as-a-row-name',
-    file: 'inputs/values/separated.ts',
+    file: 'host/inputs/values/separated.ts',
     text: '!isLikeR ||',
     replacement: 'false ||',
     tests: ['unit/written-tables'],
   },
   {
     name: 'table-with-spaces-runs-literally',
-    file: 'inputs/values/spaces.ts',
+    file: 'host/inputs/values/spaces.ts',
     text: 'columns.length === 1',
     replacement: 'columns.length === 0',
     tests: ['unit/habits'],
   },
   {
     name: 'unchanged-file-is-done-with-any-shared-version',
-    file: 'steps/shared/versions.ts',
+    file: 'jobs/pipelines/shared/versions.ts',
     text: '!isFinished || id.endsWith(tag)',
     replacement: '!isFinished || id !== tag',
     tests: ['process/pipeline-sources'],
@@ -1221,7 +1221,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'result-counts-after-a-shared-file-has-changed',
-    file: 'steps/shared/prepared.ts',
+    file: 'jobs/pipelines/shared/prepared.ts',
     text: 'this.damage ??= await each.look()',
     replacement: 'await each.look()',
     tests: ['process/pipeline-sources'],
@@ -1229,7 +1229,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'swapped-file-counts-by-its-stamp',
-    file: 'inputs/path-states.ts',
+    file: 'host/inputs/path-states.ts',
     text: 'hasStamp && file.inode === keyAcrossMounts(now)',
     replacement: 'hasStamp',
     tests: ['unit/compared-paths'],
@@ -1237,7 +1237,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'output-of-an-earlier-attempt-is-forgotten',
-    file: 'ledger/rules/versions.ts',
+    file: 'protocol/ledger/rules/dependencies.ts',
     text: "if (during === 'created') this.created.add(name)",
     replacement: "if (during === 'created' && differing !== null) this.created.add(name)",
     tests: ['unit/compared-paths'],
@@ -1245,14 +1245,14 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'raised-timeout-costs-an-attempt',
-    file: 'work/retry.ts',
+    file: 'protocol/scheduler/retry.ts',
     text: ' + (exhausted.timeout ?? 0)',
     replacement: '',
     tests: ['unit/retry-limit'],
   },
   {
     name: 'descendant-outside-the-group-is-not-killed',
-    file: 'workers/command/run.ts',
+    file: 'host/workers/command/run.ts',
     text: "if (this.endsDescendants) this.descendants.signalOutsideGroup('SIGKILL');",
     replacement: '',
     tests: ['process/descendants'],
@@ -1260,7 +1260,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'value-with-another-digest-is-delivered',
-    file: 'agent/values/transfer.ts',
+    file: 'library/agent/values/transfer.ts',
     text: "if (hash.digest('hex') !== sha256)",
     replacement: "if (hash.digest('hex') === '')",
     tests: ['model/groups'],
@@ -1268,7 +1268,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'recovery-keeps-the-messages-of-the-failed-round',
-    file: 'agent/group/inbox.ts',
+    file: 'library/agent/group/inbox.ts',
     text: ' || filter.recovery >= message.oldSince',
     replacement: '',
     tests: ['model/groups'],
@@ -1283,21 +1283,21 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'main-loop-rereads-what-the-mail-has-read',
-    file: 'members/peers.ts',
+    file: 'protocol/members/peers.ts',
     text: 'polledAt <= atMs',
     replacement: 'polledAt <= Infinity',
     tests: ['model/group-cost'],
   },
   {
     name: 'long-wait-for-an-answer-polls-at-full-speed',
-    file: 'calls/mail-wait.ts',
+    file: 'protocol/rpc/mail-wait.ts',
     text: 'nextPollMs(endedAtMs - this.activeAtMs,',
     replacement: 'nextPollMs(0,',
     tests: ['model/group-cost'],
   },
   {
     name: 'rounds-of-a-map-share-their-calls',
-    file: 'agent/map/identity.ts',
+    file: 'library/agent/map/identity.ts',
     text: 'this.begun.set(code, earlier + 1);',
     replacement: '',
     tests: ['model/map'],
@@ -1305,7 +1305,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'map-ignores-what-earlier-maps-returned',
-    file: 'agent/map/identity.ts',
+    file: 'library/agent/map/identity.ts',
     text: 'digest.update(result);',
     replacement: "digest.update('');",
     tests: ['process/map'],
@@ -1313,7 +1313,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'group-goes-on-with-fewer-members-untold',
-    file: 'agent/group/collectives.ts',
+    file: 'library/agent/group/collectives.ts',
     text: 'rosters.at(expectedView)',
     replacement: 'rosters.current',
     tests: ['model/group-histories'],
@@ -1321,7 +1321,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'group-pairs-a-failed-round-with-a-later-one',
-    file: 'agent/group/collectives.ts',
+    file: 'library/agent/group/collectives.ts',
     text: 'await this.giveUp(error).catch(() => undefined);',
     replacement: '',
     tests: ['model/group-histories'],
@@ -1329,7 +1329,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-begins-without-time-for-it',
-    file: 'proof/renewal.ts',
+    file: 'protocol/proof/renewal.ts',
     text: '!safe || !this.hasTime ||',
     replacement: '!safe ||',
     tests: ['model/renewal-reports'],
@@ -1337,7 +1337,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-counts-are-printed-only-when-verbose',
-    file: 'text/progress.ts',
+    file: 'display/text/progress.ts',
     text: "event.kind === 'renewals' && event.hasFailed",
     replacement: "event.kind === 'renewals' && this.#options.isVerbose === true",
     tests: ['model/renewal-reports'],
@@ -1345,7 +1345,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-counts-omit-a-failed-first-proof',
-    file: 'proof/prover.ts',
+    file: 'protocol/proof/prover.ts',
     text: "this.first?.clean === false && error.code === 'E_CONTROL'",
     replacement: 'false',
     tests: ['model/renewal-reports'],
@@ -1353,7 +1353,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-counts-are-kept-from-a-program',
-    file: 'agent/agent.ts',
+    file: 'library/agent/agent.ts',
     text: '{ ...ended, ...failedRenewalOf(outcome) }',
     replacement: 'ended',
     tests: ['model/renewal-reports'],
@@ -1361,7 +1361,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-evidence-of-a-failure-holds',
-    file: 'text/inspect/records.ts',
+    file: 'display/text/inspect/records.ts',
     text: 'if (evidence.clean) return described;',
     replacement: 'if (evidence.view > 0) return described;',
     tests: ['model/renewal-reports'],
@@ -1369,7 +1369,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-metrics-miss-repeated-replies',
-    file: 'calls/replier.ts',
+    file: 'protocol/rpc/replier.ts',
     text: 'if (this.publisher.repeat(from, name)) context.onReplayed?.();',
     replacement: 'this.publisher.repeat(from, name);',
     tests: ['model/renewal-reports'],
@@ -1377,7 +1377,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-delay-of-one-client-counts-for-all',
-    file: 'members/exchange.ts',
+    file: 'protocol/members/exchange.ts',
     text: 'receivedAtMs[rank] = context.clock.now();',
     replacement: 'receivedAtMs.fill(context.clock.now(), 1);',
     tests: ['model/proof-delays'],
@@ -1385,7 +1385,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-failure-of-a-group-has-the-status-done',
-    file: 'job/state.ts',
+    file: 'jobs/reader/state.ts',
     text: ' && !hasRunFailed(abort, items)',
     replacement: '',
     tests: ['fault/lock-kinds'],
@@ -1393,7 +1393,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-failure-interrupts-open-operations',
-    file: 'agent/agent.ts',
+    file: 'library/agent/agent.ts',
     text: "outcome.error?.code ?? 'E_INTERRUPTED'",
     replacement: "'E_INTERRUPTED'",
     tests: ['model/renewal-reports'],
@@ -1401,7 +1401,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-failure-of-an-idle-member-is-silent',
-    file: 'agent/cluster.ts',
+    file: 'library/agent/cluster.ts',
     text: 'failure === null || !this.isOpen',
     replacement: 'true',
     tests: ['unit/member-failure'],
@@ -1409,7 +1409,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-failure-leaves-old-counts-in-the-metrics',
-    file: 'outputs/metrics-file.ts',
+    file: 'display/monitoring/metrics-file.ts',
     text: 'counts !== null && counts.items > 0',
     replacement: 'false',
     tests: ['unit/metrics'],
@@ -1417,7 +1417,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-failure-of-a-group-looks-finished',
-    file: 'job/rules/why.ts',
+    file: 'jobs/reader/rules/why.ts',
     text: ' && !job.isCutShort && !isAborted',
     replacement: ' && !job.isCutShort',
     tests: ['unit/why-rules'],
@@ -1425,7 +1425,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'demonstrated-proof-accepts-a-lock-granted-twice',
-    file: 'proof/steps.ts',
+    file: 'protocol/proof/steps.ts',
     text: 'throw lockError(LOCK_FAILURES.granted(lock.holder));',
     replacement: 'continue;',
     tests: ['process/demonstration'],
@@ -1433,7 +1433,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'demonstrated-proof-accepts-an-earlier-generation',
-    file: 'members/rules/exchange.ts',
+    file: 'protocol/members/rules/exchange.ts',
     text: 'contribution?.token !== key.token || contribution.phase',
     replacement: 'contribution?.phase',
     tests: ['process/demonstration'],
@@ -1441,7 +1441,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'demonstrated-slot-runs-a-repeated-call',
-    file: 'calls/rules/replier/judge.ts',
+    file: 'protocol/rpc/rules/replier/judge.ts',
     text: "return { kind: 'replay', body: record.body };",
     replacement: "return { kind: 'new', next: { ...record, state: 'running', body: '' } };",
     tests: ['process/demonstration'],
@@ -1449,7 +1449,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'demonstrated-slot-forgets-its-reply',
-    file: 'calls/rules/replier/judge.ts',
+    file: 'protocol/rpc/rules/replier/judge.ts',
     text: "return { kind: 'replay', body: record.body };",
     replacement: "return { kind: 'uncached' };",
     tests: ['process/demonstration'],
@@ -1457,7 +1457,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-prunes-after-a-refused-gather',
-    file: 'run/export-leftovers.ts',
+    file: 'frontends/run/export-leftovers.ts',
     text: 'problems.length === 0 ?',
     replacement: 'true ?',
     tests: ['process/pipeline'],
@@ -1465,7 +1465,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'step-gathers-without-a-refused-input',
-    file: 'steps/earlier-results.ts',
+    file: 'jobs/pipelines/earlier-results.ts',
     text: '[REFUSED_INPUT]',
     replacement: '[]',
     tests: ['process/pipeline'],
@@ -1473,7 +1473,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'step-asks-for-one-freed-result',
-    file: 'steps/earlier-files.ts',
+    file: 'jobs/pipelines/earlier-files.ts',
     text: 'noteNeeded(job.directory, epoch, keys)',
     replacement: 'noteNeeded(job.directory, epoch, keys.slice(-1))',
     tests: ['process/store'],
@@ -1481,7 +1481,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'mark-hides-a-cut-result',
-    file: 'job/store/loss-search.ts',
+    file: 'jobs/reader/store/loss-search.ts',
     text: '!this.#cut.has(key)',
     replacement: 'true',
     tests: ['process/store'],
@@ -1489,7 +1489,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-replaces-another-batch',
-    file: 'run/export.ts',
+    file: 'frontends/run/export.ts',
     text: 'await run.makeWay();',
     replacement: '',
     tests: ['process/export'],
@@ -1497,7 +1497,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-links-into-another-group',
-    file: 'job/results/export-tree.ts',
+    file: 'jobs/reader/results/export-tree.ts',
     text: 'this.group !== null && ',
     replacement: 'false && ',
     tests: ['process/export'],
@@ -1505,7 +1505,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'equal-output-keeps-its-old-time',
-    file: 'commit/content-store.ts',
+    file: 'protocol/commit/content-store.ts',
     text: 'stored !== undefined',
     replacement: 'false',
     tests: ['process/store'],
@@ -1513,7 +1513,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-prunes-a-refused-input',
-    file: 'work/input-import.ts',
+    file: 'protocol/scheduler/input-import.ts',
     text: 'await this.context.markRefused?.(',
     replacement: 'void (',
     tests: ['process/export'],
@@ -1521,7 +1521,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a-wrapper-stands-for-the-build',
-    file: 'targets/crashes/sanitizer-build.ts',
+    file: 'host/fuzzing/crashes/sanitizer-build.ts',
     text: 'hashFile(target,',
     replacement: 'hashFile(located.file,',
     tests: ['process/crash-examination'],
@@ -1529,7 +1529,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'commands-inherit-the-mpi-job',
-    file: 'workers/launcher-variables.ts',
+    file: 'host/workers/launcher-variables.ts',
     text: 'return isTask ?',
     replacement: 'return false && isTask ?',
     tests: ['process/mpi-commands'],
@@ -1537,7 +1537,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'commands-inherit-the-slurm-step',
-    file: 'workers/launcher-variables.ts',
+    file: 'host/workers/launcher-variables.ts',
     text: '? given : outsideStep(given)',
     replacement: '? given : given',
     tests: ['process/mpi-commands'],
@@ -1545,7 +1545,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'chosen-binding-is-undone',
-    file: 'site/binding.ts',
+    file: 'jobs/site/binding.ts',
     text: 'CHOICE.test(name)',
     replacement: 'false',
     tests: ['process/mpi-commands'],
@@ -1553,7 +1553,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'preemption-is-taken-for-a-warning',
-    file: 'terminal/stop-requests.ts',
+    file: 'frontends/terminal/stop-requests.ts',
     text: '(await isPreempted())',
     replacement: 'false',
     tests: ['process/slurm-warning'],
@@ -1561,7 +1561,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'local-masters-take-a-warning-for-an-eviction',
-    file: 'run/local-masters.ts',
+    file: 'frontends/run/local-masters.ts',
     text: "if (hasGrace) process.on('SIGCONT'",
     replacement: "if (false) process.on('SIGCONT'",
     tests: ['process/batch-systems'],
@@ -1569,7 +1569,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'evictions-count-as-losses',
-    file: 'ledger/shard/stopped-holders.ts',
+    file: 'protocol/ledger/shard/stopped-holders.ts',
     text: 'return isStopAnnounced(register.frame);',
     replacement: 'return false;',
     tests: ['model/time-limits'],
@@ -1577,7 +1577,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'every-death-counts-as-announced',
-    file: 'ledger/shard/stopped-holders.ts',
+    file: 'protocol/ledger/shard/stopped-holders.ts',
     text: 'return isStopAnnounced(register.frame);',
     replacement: 'return true;',
     tests: ['model/time-limits'],
@@ -1585,7 +1585,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'register-of-an-evicted-master-is-removed',
-    file: 'members/rendezvous.ts',
+    file: 'protocol/members/rendezvous.ts',
     text: '!isStopAnnounced(reader.frameOf(incarnation))',
     replacement: 'true',
     tests: ['model/time-limits'],
@@ -1593,7 +1593,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'directory-is-listed-once-for-removal',
-    file: 'fs/remove-gradually.ts',
+    file: 'host/fs/remove-gradually.ts',
     text: 'const LISTINGS_MAX = 4;',
     replacement: 'const LISTINGS_MAX = 1;',
     tests: ['fault/fs-probes'],
@@ -1601,7 +1601,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'group-ends-calls-at-a-view-change',
-    file: 'agent/group/caller.ts',
+    file: 'library/agent/group/caller.ts',
     text: 'await link.calls.call(member, CALL, args, { guarded, signal, deadlineMs })',
     replacement:
       "await Promise.race([link.calls.call(member, CALL, args, { guarded, signal, deadlineMs }), rosters.changed.wait().then(() => ({ kind: 'unknown', text: 'view' }))])",
@@ -1610,7 +1610,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'group-drops-messages-at-a-view-change',
-    file: 'agent/group/inbox.ts',
+    file: 'library/agent/group/inbox.ts',
     text: 'onView(): void {',
     replacement: 'onView(): void { this.stored.length = 0;',
     tests: ['model/group-histories'],
@@ -1618,7 +1618,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'group-root-does-not-ask-for-the-last-outcome',
-    file: 'agent/group/round-keeper.ts',
+    file: 'library/agent/group/round-keeper.ts',
     text: 'this.roster.ids.map((id) => this.ask(id))',
     replacement: '[]',
     tests: ['model/group-histories'],
@@ -1626,7 +1626,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'workdir-keeps-relative-paths',
-    file: 'command/expansion.ts',
+    file: 'base/template/expansion.ts',
     text: 'isRelativePath(text, namesFile) ? below(here, text) : text',
     replacement: 'text',
     tests: ['unit/working-directory'],
@@ -1634,7 +1634,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'devices-fill-one-after-another',
-    file: 'records/items/device-shares.ts',
+    file: 'base/records/items/device-shares.ts',
     text: '([, a], [, b]) => a - b',
     replacement: '([, a], [, b]) => b - a',
     tests: ['unit/device-shares'],
@@ -1642,7 +1642,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'delay-takes-no-turn',
-    file: 'work/work.ts',
+    file: 'protocol/scheduler/work.ts',
     text: 'turns?.take(lease) === false',
     replacement: 'false',
     tests: ['process/delay'],
@@ -1650,7 +1650,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'time-limit-stops-a-job-that-is-over',
-    file: 'master/main-loop.ts',
+    file: 'protocol/master/main-loop.ts',
     text: 'return pending + leased + committing === 0;',
     replacement: 'return false;',
     tests: ['model/time-limits'],

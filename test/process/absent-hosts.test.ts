@@ -7,7 +7,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isStatus, type Status } from '../../src/records/generated/status.ts';
+import { isStatus, type Status } from '../../src/base/records/generated/status.ts';
 import { lyingMissing, pairsForSuite } from '../support/lying-mounts.ts';
 import { haveBegun, pidOf, whyOf, whyOnce } from '../support/why-jobs.ts';
 import {
@@ -19,7 +19,7 @@ import {
   type Running,
 } from './cli-helpers.ts';
 import { command } from '../support/command.ts';
-import { processFacts } from '../../src/process/process-facts.ts';
+import { processFacts } from '../../src/host/process/process-facts.ts';
 import { statusWaitMs } from '../support/observer-wait.ts';
 
 interface Joining {

@@ -7,8 +7,8 @@ import {
   type AgentMessage,
   isAgentMessage,
   whyAgentMessage,
-} from '../../src/records/generated/agent-message.ts';
-import type { AgentRequest } from '../../src/records/generated/agent-request.ts';
+} from '../../src/base/records/generated/agent-message.ts';
+import type { AgentRequest } from '../../src/base/records/generated/agent-request.ts';
 
 export const main = resolve(import.meta.dirname, '../../src/cli/main.js');
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { sealRecord } from '../../src/records/envelope.ts';
+import { sealRecord } from '../../src/base/records/envelope.ts';
 import {
   assertComplete,
   assertExecutedOnce,

@@ -4,9 +4,9 @@ import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { sealRecord } from '../../src/records/envelope.ts';
-import { ERRORS, type ErrorCode } from '../../src/records/errors.ts';
-import { openResult } from '../../src/records/result.ts';
+import { sealRecord } from '../../src/base/records/envelope.ts';
+import { ERRORS, type ErrorCode } from '../../src/base/records/errors.ts';
+import { openResult } from '../../src/base/records/result.ts';
 import { flockstep, reportIn, type Ended, type Ground, type Running } from './cli-helpers.ts';
 
 /** A member TTL for tests in which no living master may count as lost. */

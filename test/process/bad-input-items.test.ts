@@ -12,7 +12,7 @@ import {
   visibleResults,
 } from './bad-input-helpers.ts';
 import { masterHere } from './masters-here.ts';
-import { printable } from '../../src/words/words.ts';
+import { printable } from '../../src/base/strings/words.ts';
 import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
 import { command } from '../support/command.ts';
 import { untilListed } from '../support/listed.ts';

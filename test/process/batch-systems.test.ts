@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { isSlurmWarning } from '../../src/allocations/systems/slurm-own-job.ts';
+import { isSlurmWarning } from '../../src/jobs/batch/systems/slurm-own-job.ts';
 import { isLong } from '../support/long.ts';
 import { PAST_SECOND_REQUEST_MS, untilDraining } from './batch/draining.ts';
 import {
@@ -137,7 +137,7 @@ describe('signals', { concurrency: 4 }, () => {
   it('it does so too if CONT and TERM were pending together, which delivers TERM first', async (t) => {
     // Real signals may go to different threads, so the program emits them in this order itself.
     const program = `
-      import { onStopSignals } from '${import.meta.resolve('../../src/terminal/stop-requests.js')}';
+      import { onStopSignals } from '${import.meta.resolve('../../src/frontends/terminal/stop-requests.js')}';
       onStopSignals((signal) => console.log(signal));
       process.emit('SIGTERM', 'SIGTERM');
       process.emit('SIGCONT', 'SIGCONT');

@@ -1,8 +1,8 @@
 /** On an imitated file server, a master makes no blocking file call for an item, and waits for a recall. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { packageFile } from '../../src/process/package-files.ts';
-import { poolVariables } from '../../src/process/thread-pool.ts';
+import { packageFile } from '../../src/host/process/package-files.ts';
+import { poolVariables } from '../../src/host/process/thread-pool.ts';
 import { Shell } from './pipeline-helpers.ts';
 
 const DISTANT = new URL('../support/distant-files.js', import.meta.url).href;

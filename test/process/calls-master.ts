@@ -5,9 +5,9 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { defineProcedure, openHost, runMaster } from 'flockstep';
-import { silentLog } from '../../src/ports/log.ts';
-import type { Calls } from '../../src/calls/service.ts';
-import { MASTER_DEFAULTS } from '../../src/master/options.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import type { Calls } from '../../src/protocol/rpc/service.ts';
+import { MASTER_DEFAULTS } from '../../src/protocol/master/options.ts';
 
 export interface CallsPlan {
   readonly rank: number;

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isReport, type Report } from '../../src/records/generated/report.ts';
+import { isReport, type Report } from '../../src/base/records/generated/report.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import {
   capture,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { parse } from '../../src/options/parse.ts';
+import { parse } from '../../src/library/options/parse.ts';
 import { setUp } from './submit-place.ts';
 import { repository } from './targets/support.ts';
 

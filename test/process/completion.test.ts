@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { COMPLETIONS } from '../../src/cli/help/completion-scripts.ts';
+import { COMPLETIONS } from '../../src/frontends/cli/help/completion-scripts.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 /** What each line is completed to. */

@@ -174,5 +174,5 @@ test('only the supervisor starts Node, so that each process gets the option agai
     .filter((path) => /^src\/(?!testing\/|pack\/).*\.ts$/.test(path))
     .filter((path) => readFileSync(join(projectRoot, path), 'utf8').includes('process.execPath'));
   // A batch script starts main.js, which protects itself as it does for a user.
-  assert.deepEqual(starters, ['src/process/child.ts', 'src/process/spawn-self.ts']);
+  assert.deepEqual(starters, ['src/host/process/child.ts', 'src/host/process/spawn-self.ts']);
 });

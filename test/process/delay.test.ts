@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { HostTurns } from '../../src/workers/start-turns.ts';
+import { HostTurns } from '../../src/host/workers/start-turns.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { flockstep, reportIn, waitUntil } from './cli-helpers.ts';
 

@@ -2,7 +2,10 @@
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
-import { isQualification, type Qualification } from '../../src/records/generated/qualification.ts';
+import {
+  isQualification,
+  type Qualification,
+} from '../../src/base/records/generated/qualification.ts';
 import { GRANTED_TWICE } from '../support/lock-failures.ts';
 import { MountGround, bindfsMissing } from '../support/mounts.ts';
 import { flockstep } from './cli-helpers.ts';

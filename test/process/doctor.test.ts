@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
-import { isDoctor, type Doctor } from '../../src/records/generated/doctor.ts';
+import { isDoctor, type Doctor } from '../../src/base/records/generated/doctor.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { MountGround, bindfsMissing, makeExt4, mountsMissing, remount } from '../support/mounts.ts';
 import { flockstep, waitUntil, type Ended } from './cli-helpers.ts';

@@ -4,13 +4,13 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { isFlockstepError } from '../../src/records/errors.ts';
-import type { CommandResult } from '../../src/ports/workers.ts';
-import { MemoryKills } from '../../src/workers/command/memory-kills.ts';
-import { devicesIn } from '../../src/workers/devices.ts';
-import type { Equipment } from '../../src/workers/host-resources.ts';
-import { Neighbours } from '../../src/workers/neighbours.ts';
-import { HostedWorkerPool } from '../../src/workers/pool.ts';
+import { isFlockstepError } from '../../src/base/records/errors.ts';
+import type { CommandResult } from '../../src/base/ports/workers.ts';
+import { MemoryKills } from '../../src/host/workers/command/memory-kills.ts';
+import { devicesIn } from '../../src/host/workers/devices.ts';
+import type { Equipment } from '../../src/host/workers/host-resources.ts';
+import { Neighbours } from '../../src/host/workers/neighbours.ts';
+import { HostedWorkerPool } from '../../src/host/workers/pool.ts';
 import { SEED, itemId } from './workers-helpers.ts';
 import { waitUntil } from '../support/wait.ts';
 

@@ -5,8 +5,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { contentDigest } from '../../src/records/content.ts';
-import type { Status } from '../../src/records/generated/status.ts';
+import { contentDigest } from '../../src/base/records/content.ts';
+import type { Status } from '../../src/base/records/generated/status.ts';
 import { openBrowser, openReport } from '../support/browser.ts';
 import { golden, maskRun } from '../support/golden.ts';
 import { processesWith, signalEach } from '../support/processes.ts';

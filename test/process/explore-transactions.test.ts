@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { Transaction } from '../../src/records/record-kinds.ts';
+import type { Transaction } from '../../src/base/records/record-kinds.ts';
 import { flockstep, makeGround } from './cli-helpers.ts';
 
 const SEEDS = 8;

@@ -4,7 +4,11 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { isFindings, whyFindings, type Findings } from '../../src/records/generated/findings.ts';
+import {
+  isFindings,
+  whyFindings,
+  type Findings,
+} from '../../src/base/records/generated/findings.ts';
 import { command as inProcess } from '../support/command.ts';
 import { flockstep, makeGround, type Ended, type Running } from './cli-helpers.ts';
 import { missingPrograms, repository } from './targets/support.ts';

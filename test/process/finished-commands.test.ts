@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import type { ItemResult } from '../../src/job/results/item-result.ts';
+import type { ItemResult } from '../../src/jobs/reader/results/item-result.ts';
 import { readResults } from 'flockstep';
 import { command } from '../support/command.ts';
 import { flockstep, makeGround, waitUntil, type Ended, type Running } from './cli-helpers.ts';

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync, utimesSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
-import { isCollection, type Collection } from '../../src/records/generated/collection.ts';
-import { layout } from '../../src/records/layout.ts';
-import { CollectionBudget, collect } from '../../src/fs/collect.ts';
+import { isCollection, type Collection } from '../../src/base/records/generated/collection.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { CollectionBudget, collect } from '../../src/host/fs/collect.ts';
 import { golden } from '../support/golden.ts';
 import {
   flockstep,
@@ -18,9 +18,9 @@ import {
 import { command } from '../support/command.ts';
 import { shimForSuite, shimMissing } from '../fault/shim.ts';
 import { skippingClock } from '../support/observer-wait.ts';
-import { survey } from '../../src/gc/survey.ts';
-import { openJob } from '../../src/job/open.ts';
-import { processFacts } from '../../src/process/process-facts.ts';
+import { survey } from '../../src/jobs/gc/survey.ts';
+import { openJob } from '../../src/jobs/reader/open.ts';
+import { processFacts } from '../../src/host/process/process-facts.ts';
 
 const directoryOf = ({ path }: Ground): string => join(path, 'dir');
 

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { silenceMsOf } from '../../src/run/guard.ts';
+import { silenceMsOf } from '../../src/frontends/run/guard.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
-const guard = resolve(import.meta.dirname, '../../src/run/guard.js');
+const guard = resolve(import.meta.dirname, '../../src/frontends/run/guard.js');
 
 /** A name whose opening never returns: nobody writes there. */
 const endless = (t: TestContext): string => {

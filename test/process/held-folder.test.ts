@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { openCountingMount } from '../../bench/counting-mount.ts';
-import { openCoordinationDirectory } from '../../src/fs/open.ts';
-import { layout } from '../../src/records/layout.ts';
+import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
+import { layout } from '../../src/base/records/layout.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { bindfsMissing } from '../support/mounts.ts';
 

@@ -1,7 +1,7 @@
 /** `flockstep inspect` on files of a test's own. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { isInspection, type Inspection } from '../../src/records/generated/inspection.ts';
+import { isInspection, type Inspection } from '../../src/base/records/generated/inspection.ts';
 import { flockstep, type Ended } from './cli-helpers.ts';
 import { command } from '../support/command.ts';
 

@@ -3,11 +3,15 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { commitLine, JOURNAL_START, snapshotLine } from '../../src/calls/rules/replier/journal.ts';
-import { emptyTable, type Change } from '../../src/calls/rules/replier/table.ts';
-import { postedLine, settledLine } from '../../src/calls/rules/requester/outbox.ts';
-import { sealRecord, sealText } from '../../src/records/envelope.ts';
-import { CALL_LIFE } from '../../src/records/generated/call-life.ts';
+import {
+  commitLine,
+  JOURNAL_START,
+  snapshotLine,
+} from '../../src/protocol/rpc/rules/replier/journal.ts';
+import { emptyTable, type Change } from '../../src/protocol/rpc/rules/replier/table.ts';
+import { postedLine, settledLine } from '../../src/protocol/rpc/rules/requester/outbox.ts';
+import { sealRecord, sealText } from '../../src/base/records/envelope.ts';
+import { CALL_LIFE } from '../../src/base/records/generated/call-life.ts';
 import { clientOf, sessionOf, slotOf } from '../calls/journal-changes.ts';
 import { golden } from '../support/golden.ts';
 import { callOf, EPOCH, INCARNATION, SESSION } from '../support/inspect-records.ts';

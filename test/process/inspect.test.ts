@@ -12,8 +12,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, test } from 'node:test';
-import { inspectSize } from '../../src/text/inspect/inspect.ts';
-import { sealRecord } from '../../src/records/envelope.ts';
+import { inspectSize } from '../../src/display/text/inspect/inspect.ts';
+import { sealRecord } from '../../src/base/records/envelope.ts';
 import { golden } from '../support/golden.ts';
 import {
   callOf,

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Report } from '../../src/records/generated/report.ts';
-import type { Result } from '../../src/records/generated/result.ts';
-import { openResult } from '../../src/records/result.ts';
+import type { Report } from '../../src/base/records/generated/report.ts';
+import type { Result } from '../../src/base/records/generated/result.ts';
+import { openResult } from '../../src/base/records/result.ts';
 import { command } from '../support/command.ts';
 import { reportIn, type Ground } from './cli-helpers.ts';
 

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { isListed } from '../../src/doctor/locks.ts';
+import { isListed } from '../../src/host/doctor/locks.ts';
 import { imitateSlurm } from './imitated-slurm.ts';
 import { command } from '../support/command.ts';
 import { linesIn, temporaryDirectory } from '../support/fs.ts';

@@ -6,8 +6,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, readdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { sealRecord } from '../../src/records/envelope.ts';
-import { isLeases, type Leases } from '../../src/records/generated/leases.ts';
+import { sealRecord } from '../../src/base/records/envelope.ts';
+import { isLeases, type Leases } from '../../src/base/records/generated/leases.ts';
 import { golden } from '../support/golden.ts';
 import {
   askUntil,

@@ -7,13 +7,13 @@
  * and "done ITEM TOKEN". Ends with 0 when nothing is pending as far as fresh listings show.
  */
 import { appendFileSync } from 'node:fs';
-import { RealDirectory } from '../../src/fs/directory.ts';
-import { FileLocks } from '../../src/fs/locks/locks.ts';
-import { RealClock } from '../../src/process/clock.ts';
-import { realRandom } from '../../src/process/random.ts';
-import type { LockPort } from '../../src/ports/locks.ts';
-import { silentLog } from '../../src/ports/log.ts';
-import { Ledger } from '../../src/ledger/ledger.ts';
+import { RealDirectory } from '../../src/host/fs/directory.ts';
+import { FileLocks } from '../../src/host/fs/locks/locks.ts';
+import { RealClock } from '../../src/host/process/clock.ts';
+import { realRandom } from '../../src/host/process/random.ts';
+import type { LockPort } from '../../src/base/ports/locks.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import { Ledger } from '../../src/protocol/ledger/ledger.ts';
 import { claimSome, someResult } from '../support/ledger-world.ts';
 
 export interface ChildOptions {

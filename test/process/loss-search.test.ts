@@ -5,13 +5,13 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { makeLargeJob } from '../../bench/large-job.ts';
-import { openJob } from '../../src/job/open.ts';
-import { listingOfJob } from '../../src/job/results/job-listing.ts';
-import { ContentIndex } from '../../src/job/store/content-index.ts';
-import { stateMarker } from '../../src/job/store/item-states.ts';
-import { listStore, REQUESTS_AT_ONCE } from '../../src/job/store/store-names.ts';
-import { realStore } from '../../src/job/store/store-port.ts';
-import { finishedItems } from '../../src/ledger/selection/lost-items.ts';
+import { openJob } from '../../src/jobs/reader/open.ts';
+import { listingOfJob } from '../../src/jobs/reader/results/job-listing.ts';
+import { ContentIndex } from '../../src/jobs/reader/store/content-index.ts';
+import { stateMarker } from '../../src/jobs/reader/store/item-states.ts';
+import { listStore, REQUESTS_AT_ONCE } from '../../src/jobs/reader/store/store-names.ts';
+import { realStore } from '../../src/jobs/reader/store/store-port.ts';
+import { finishedItems } from '../../src/protocol/ledger/selection/lost-items.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 /** The first item is not in the index, and the others fill one line of it. */

@@ -1,15 +1,15 @@
 /** Runs masters inside the test's process. This loads most of the product, which takes a second. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { parse } from '../../src/options/parse.ts';
-import { errorLine } from '../../src/terminal/output.ts';
-import { failedOutcome, hostOptions } from '../../src/run/run.ts';
-import { settingsOf } from '../../src/options/settings.ts';
-import { openHost } from '../../src/api/host.ts';
-import { silentLog } from '../../src/ports/log.ts';
-import { runMaster } from '../../src/master/master.ts';
-import { reportOf } from '../../src/job/report-record.ts';
-import { FlockstepError } from '../../src/records/errors.ts';
+import { parse } from '../../src/library/options/parse.ts';
+import { errorLine } from '../../src/frontends/terminal/output.ts';
+import { failedOutcome, hostOptions } from '../../src/frontends/run/run.ts';
+import { settingsOf } from '../../src/library/options/settings.ts';
+import { openHost } from '../../src/library/api/host.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import { runMaster } from '../../src/protocol/master/master.ts';
+import { reportOf } from '../../src/jobs/reader/report-record.ts';
+import { FlockstepError } from '../../src/base/records/errors.ts';
 import { masterWords, type MasterWords } from './bad-input-helpers.ts';
 import type { Ended, Ground } from './cli-helpers.ts';
 

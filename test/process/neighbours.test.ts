@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { Neighbours, newScratch, processMark } from '../../src/workers/neighbours.ts';
+import { Neighbours, newScratch, processMark } from '../../src/host/workers/neighbours.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { waitUntil } from '../support/wait.ts';
 

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { collect, CollectionBudget } from '../../src/fs/collect.ts';
+import { collect, CollectionBudget } from '../../src/host/fs/collect.ts';
 import { command } from '../support/command.ts';
 import { makeGround, reportIn, waitUntil, type Ground } from './cli-helpers.ts';
 
@@ -90,8 +90,8 @@ test('forbidden files fail their item, and forbidden directories are removed', (
   fs.chmodSync(path, 0o777);
   const home = join(path, 'home');
   // Permissions do not bind root, and the other user may be unable to read this checkout.
-  const script = `const { ResultStore } = await import(process.argv[1] + 'commit/result-store.js');
-    const { RealOutputFiles } = await import(process.argv[1] + 'fs/output-files.js');
+  const script = `const { ResultStore } = await import(process.argv[1] + 'protocol/commit/result-store.js');
+    const { RealOutputFiles } = await import(process.argv[1] + 'host/fs/output-files.js');
     const { execSync } = await import('node:child_process');
     if (process.getuid() === 0) process.setuid(65534);
     execSync('mkdir ${home}');

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Notifier } from '../../src/outputs/notify.ts';
+import { Notifier } from '../../src/display/monitoring/notify.ts';
 import { golden } from '../support/golden.ts';
 import { parsePrometheus, valueOf, type Sample } from '../support/prometheus.ts';
 import {

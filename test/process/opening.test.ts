@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { after, before, test, type TestContext } from 'node:test';
 import { tmpdir } from 'node:os';
 import { readResults } from 'flockstep';
-import { layout } from '../../src/records/layout.ts';
+import { layout } from '../../src/base/records/layout.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { type Ended } from './cli-helpers.ts';
 import { command } from '../support/command.ts';

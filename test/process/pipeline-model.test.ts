@@ -16,11 +16,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readResults } from 'flockstep';
-import { SeededRandom } from '../../src/sim/random.ts';
+import { SeededRandom } from '../../src/testing/sim/random.ts';
 import { amount, isLong } from '../support/long.ts';
 import { Shell } from './pipeline-helpers.ts';
 import { waitUntil } from './cli-helpers.ts';
-import { openJob } from '../../src/job/open.ts';
+import { openJob } from '../../src/jobs/reader/open.ts';
 
 const STEPS = {
   r: { options: '--input refs', files: '{}' },

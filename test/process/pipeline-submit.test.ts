@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { awaitedBy } from '../../src/allocations/earlier-steps.ts';
-import { runProgram } from '../../src/allocations/program.ts';
-import { StoredSubmission } from '../../src/allocations/submission.ts';
-import { pbs } from '../../src/allocations/systems/pbs.ts';
-import { openCoordinationForReading } from '../../src/fs/open.ts';
+import { awaitedBy } from '../../src/jobs/batch/earlier-steps.ts';
+import { runProgram } from '../../src/jobs/batch/program.ts';
+import { StoredSubmission } from '../../src/jobs/batch/submission.ts';
+import { pbs } from '../../src/jobs/batch/systems/pbs.ts';
+import { openCoordinationForReading } from '../../src/host/fs/open.ts';
 import { readResults } from 'flockstep';
-import { ResultRecords } from '../../src/job/results/records.ts';
-import { outputDigest } from '../../src/steps/output.ts';
+import { ResultRecords } from '../../src/jobs/reader/results/records.ts';
+import { outputDigest } from '../../src/jobs/pipelines/output.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { setUp } from './submit-place.ts';
 

@@ -6,11 +6,11 @@ import { cpSync, existsSync, readdirSync, renameSync, symlinkSync } from 'node:f
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { openCoordinationForReading } from '../../src/fs/open.ts';
+import { openCoordinationForReading } from '../../src/host/fs/open.ts';
 import { readResults } from 'flockstep';
-import { layout } from '../../src/records/layout.ts';
-import { EarlierResults } from '../../src/steps/earlier-results.ts';
-import { openStep } from '../../src/steps/step.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { EarlierResults } from '../../src/jobs/pipelines/earlier-results.ts';
+import { openStep } from '../../src/jobs/pipelines/step.ts';
 import { waitUntil } from './cli-helpers.ts';
 import { Shell } from './pipeline-helpers.ts';
 

@@ -4,7 +4,10 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { isQualification, type Qualification } from '../../src/records/generated/qualification.ts';
+import {
+  isQualification,
+  type Qualification,
+} from '../../src/base/records/generated/qualification.ts';
 import { golden, maskRun } from '../support/golden.ts';
 import { flockstep, makeGround, reportIn, waitUntil, type Ended } from './cli-helpers.ts';
 import { capture } from '../support/processes.ts';

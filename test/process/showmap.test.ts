@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { Workspace } from '../../src/targets/coverage/workspace.ts';
+import { Workspace } from '../../src/host/fuzzing/coverage/workspace.ts';
 import { parentOf, processesWith, procFile, signalEach } from '../support/processes.ts';
 import { waitUntil } from '../support/wait.ts';
 import { missingPrograms, repository } from './targets/support.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { shellWords } from '../../src/words/words.ts';
+import { shellWords } from '../../src/base/strings/words.ts';
 import { isLong } from '../support/long.ts';
 import { Site, until } from './slurm-site.ts';
 import { builtWheel, installCommand } from './wheel-helpers.ts';

@@ -4,7 +4,7 @@ import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Status } from '../../src/records/generated/status.ts';
+import type { Status } from '../../src/base/records/generated/status.ts';
 import { readableCopy } from './batch/ordinary-user.ts';
 import { SlurmCluster, type ClusterOptions, type Said } from './slurm-cluster.ts';
 import { publishedResults } from './targets/support.ts';

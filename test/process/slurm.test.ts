@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
-import { isReport, type Report } from '../../src/records/generated/report.ts';
+import { isReport, type Report } from '../../src/base/records/generated/report.ts';
 import { missingSlurm, SlurmCluster } from './slurm-cluster.ts';
 import { until } from './slurm-site.ts';
 import { publishedResults, repository } from './targets/support.ts';

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { realpathSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { Status } from '../../src/records/generated/status.ts';
+import type { Status } from '../../src/base/records/generated/status.ts';
 import { command } from '../support/command.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

@@ -6,9 +6,9 @@ import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { JobFollower } from '../../src/job/follow.ts';
-import { sealRecord } from '../../src/records/envelope.ts';
-import { isStatus, type Status } from '../../src/records/generated/status.ts';
+import { JobFollower } from '../../src/jobs/reader/follow.ts';
+import { sealRecord } from '../../src/base/records/envelope.ts';
+import { isStatus, type Status } from '../../src/base/records/generated/status.ts';
 import { golden } from '../support/golden.ts';
 import { untilListed } from '../support/listed.ts';
 import {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import type { Status } from '../../src/records/generated/status.ts';
+import type { Status } from '../../src/base/records/generated/status.ts';
 import { bindfsMissing, MountGround } from '../support/mounts.ts';
 import { faketime } from '../support/storm-processes.ts';
 import { otherHostsMissing, type Ended } from './cli-helpers.ts';

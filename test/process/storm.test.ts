@@ -12,8 +12,8 @@
  */
 import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
-import type { Result } from '../../src/records/generated/result.ts';
-import { SeededRandom } from '../../src/sim/index.ts';
+import type { Result } from '../../src/base/records/generated/result.ts';
+import { SeededRandom } from '../../src/testing/sim/index.ts';
 import { shimForSuite, shimMissing } from '../fault/shim.ts';
 import { stormFault, type Execution } from '../support/storm-judge.ts';
 import {

@@ -7,8 +7,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { readResults } from 'flockstep';
-import type { Status } from '../../src/records/generated/status.ts';
-import type { Why } from '../../src/records/generated/why.ts';
+import type { Status } from '../../src/base/records/generated/status.ts';
+import type { Why } from '../../src/base/records/generated/why.ts';
 import { workbookOf } from '../unit/support/workbook.ts';
 import { printed, setUp as setUpPlace } from './submit-place.ts';
 

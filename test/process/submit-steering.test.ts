@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { awaitEnd } from '../../src/api/status/wait.ts';
+import { awaitEnd } from '../../src/library/api/status/wait.ts';
 import { withRequestFault } from './steering-helpers.ts';
 import { setUp, type Place } from './submit-place.ts';
 

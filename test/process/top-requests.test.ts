@@ -8,7 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Status } from '../../src/records/generated/status.ts';
+import type { Status } from '../../src/base/records/generated/status.ts';
 import { amount, isLong } from '../support/long.ts';
 import { begun, flockstep, makeGround, waitUntil } from './cli-helpers.ts';
 import { CLI } from '../support/processes.ts';
@@ -100,7 +100,7 @@ test(
       `${ITEMS} items, ${MASTERS} masters: status ${once.requests} requests (${once.polls} polls in ${watchedSeconds} s, ${once.calls} calls); ` +
         `top ${each.toFixed(1)} requests a second (${(later.calls / seconds).toFixed(1)} calls)`,
     );
-    // Four of them renew the names of the job's two directories (fs/name-cache.ts).
+    // Four of them renew the names of the job's two directories (host/fs/name-cache.ts).
     assert.ok(once.requests - once.polls <= 41, 'status');
     // It polls until a heartbeat comes: root alone for a second, and then all masters.
     const watched = watchedSeconds < 1 ? 1 : MASTERS;

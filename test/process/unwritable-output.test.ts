@@ -7,7 +7,7 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { test, type TestContext } from 'node:test';
 import { runCommand } from '../support/bundle.ts';
-import { COMMANDS } from '../../src/options/table.ts';
+import { COMMANDS } from '../../src/library/options/table.ts';
 import { buildShim, shimMissing } from '../../src/testing/faults/index.ts';
 import { command as inProcess } from '../support/command.ts';
 import { flockstep, makeGround, reportIn, type Ended, type Ground } from './cli-helpers.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { VALUES_BYTES_MAX } from '../../src/records/items/values.ts';
+import { VALUES_BYTES_MAX } from '../../src/base/records/items/values.ts';
 import { golden } from '../support/golden.ts';
 import { command as inProcess } from '../support/command.ts';
 import { flockstep, makeGround, reportIn, type Ended } from './cli-helpers.ts';

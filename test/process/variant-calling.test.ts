@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { SeededRandom } from '../../src/sim/random.ts';
+import { SeededRandom } from '../../src/testing/sim/random.ts';
 import { isLong } from '../support/long.ts';
 import { removeTree } from '../support/remove-tree.ts';
 import { PATIENCE_MS } from './batch/cluster.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { StatusFollower } from '../../src/api/status/follower.ts';
-import { awaitEnd } from '../../src/api/status/wait.ts';
+import { StatusFollower } from '../../src/library/api/status/follower.ts';
+import { awaitEnd } from '../../src/library/api/status/wait.ts';
 import { steeredJob } from './steering-helpers.ts';
 
 test('wait goes on after it has found a master silent twice in a row, within its TTL', async (t) => {

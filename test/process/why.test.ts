@@ -5,8 +5,8 @@ import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, writeFileSync
 import { join } from 'node:path';
 import { describe } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { lockedBy } from '../../src/process/process-facts.ts';
-import type { Why } from '../../src/records/generated/why.ts';
+import { lockedBy } from '../../src/host/process/process-facts.ts';
+import type { Why } from '../../src/base/records/generated/why.ts';
 import { shimForSuite, shimMissing } from '../fault/shim.ts';
 import {
   areBoth,

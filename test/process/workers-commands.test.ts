@@ -4,7 +4,7 @@ import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { flockSync } from 'fs-ext';
-import { STDOUT_KEPT_BYTES } from '../../src/records/limits.ts';
+import { STDOUT_KEPT_BYTES } from '../../src/base/records/limits.ts';
 import { itemId, killAllWith, shell, startPool } from './workers-helpers.ts';
 import { sha256 } from '../support/fs.ts';
 import { waitUntil } from '../support/wait.ts';

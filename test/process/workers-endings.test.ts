@@ -5,8 +5,8 @@ import { createReadStream, existsSync, readFileSync, writeFileSync } from 'node:
 import { join } from 'node:path';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CommandResult } from '../../src/ports/workers.ts';
-import { processState } from '../../src/process/process-table.ts';
+import type { CommandResult } from '../../src/base/ports/workers.ts';
+import { processState } from '../../src/host/process/process-table.ts';
 import { killAllWith, shell, startPool, type Bench } from './workers-helpers.ts';
 import { waitUntil } from '../support/wait.ts';
 import { processesWith } from '../support/processes.ts';

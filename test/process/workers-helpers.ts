@@ -1,9 +1,9 @@
-/** Pools with real commands for the tests of src/workers. */
+/** Pools with real commands for the tests of src/host/workers. */
 import { readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { Assignment, CommandResult } from '../../src/ports/workers.ts';
-import { HostedWorkerPool, type PoolOptions } from '../../src/workers/pool.ts';
+import type { Assignment, CommandResult } from '../../src/base/ports/workers.ts';
+import { HostedWorkerPool, type PoolOptions } from '../../src/host/workers/pool.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { waitUntil } from '../support/wait.ts';
 import { processesWith, signalEach } from '../support/processes.ts';

@@ -5,7 +5,7 @@ import { existsSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { HostedWorkerPool } from '../../src/workers/pool.ts';
+import { HostedWorkerPool } from '../../src/host/workers/pool.ts';
 import { itemId, killAllWith, SEED, shell, startPool } from './workers-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { waitUntil } from '../support/wait.ts';

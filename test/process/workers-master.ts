@@ -1,5 +1,5 @@
 /** A master of its own process, to be killed: runs the given script on both of its workers. */
-import { HostedWorkerPool } from '../../src/workers/pool.ts';
+import { HostedWorkerPool } from '../../src/host/workers/pool.ts';
 
 const [logPath = '', script = ''] = process.argv.slice(2);
 const pool = new HostedWorkerPool({ size: 2, logPath, killGraceMs: 500 });

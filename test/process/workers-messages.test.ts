@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Socket } from 'node:net';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { HostedWorkerPool } from '../../src/workers/pool.ts';
+import { HostedWorkerPool } from '../../src/host/workers/pool.ts';
 import { golden } from '../support/golden.ts';
 import { itemId, killAllWith, SEED } from './workers-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { HostedWorkerPool } from '../../src/workers/pool.ts';
+import { HostedWorkerPool } from '../../src/host/workers/pool.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { flockstep, type Ended } from './cli-helpers.ts';
 

@@ -15,9 +15,9 @@ import {
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import test from 'node:test';
-import { STDOUT_KEPT_BYTES } from '../../src/records/limits.ts';
-import { cutMarker } from '../../src/records/output-cut.ts';
-import type { OutputSpool } from '../../src/ports/workers.ts';
+import { STDOUT_KEPT_BYTES } from '../../src/base/records/limits.ts';
+import { cutMarker } from '../../src/base/records/output-cut.ts';
+import type { OutputSpool } from '../../src/base/ports/workers.ts';
 import { command } from '../support/command.ts';
 import { flockstep, makeGround } from './cli-helpers.ts';
 import { recordsIn } from './job-files.ts';

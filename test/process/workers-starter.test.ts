@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import type { CommandResult } from '../../src/ports/workers.ts';
+import type { CommandResult } from '../../src/base/ports/workers.ts';
 import { flockstep } from './cli-helpers.ts';
 import { SEED, killAllWith, shell, startPool, type Bench } from './workers-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';

@@ -14,10 +14,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { procedures } from '../support/call-procedures.ts';
 import { GroupAppender, inLanes, journalLines } from './group-appends.ts';
 import { defineProcedure, openHost, runMaster } from 'flockstep';
-import { silentLog } from '../../src/ports/log.ts';
-import { layout } from '../../src/records/layout.ts';
-import type { Calls } from '../../src/calls/service.ts';
-import { MASTER_DEFAULTS } from '../../src/master/options.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import type { Calls } from '../../src/protocol/rpc/service.ts';
+import { MASTER_DEFAULTS } from '../../src/protocol/master/options.ts';
 import type { CallRates } from './scenarios.ts';
 
 const BLOCKS = 7;

@@ -6,8 +6,8 @@
  * counts as detected at the first new view or the first master that fails.
  */
 import assert from 'node:assert/strict';
-import { silenceMsOf } from '../../src/run/guard.ts';
-import { MEMBERSHIP_DEFAULTS } from '../../src/members/options.ts';
+import { silenceMsOf } from '../../src/frontends/run/guard.ts';
+import { MEMBERSHIP_DEFAULTS } from '../../src/protocol/members/options.ts';
 import { lastWords, slowJob, startMasters, viewsOf, witnessed, type Job } from './jobs.ts';
 import { resume, untilUnderWay } from './scenarios.ts';
 import { sleep, type Ended, type Fault, type FaultName, type Rig, type Running } from './rig.ts';

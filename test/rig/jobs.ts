@@ -1,10 +1,16 @@
 /** The commands of flockstep that rigs run on their clients, and what is looked at afterwards. */
 import { mkdirSync, readFileSync, writeFileSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { isDoctor, type Doctor } from '../../src/records/generated/doctor.ts';
-import { isQualification, type Qualification } from '../../src/records/generated/qualification.ts';
-import { isReport, type Report } from '../../src/records/generated/report.ts';
-import { isVerification, type Verification } from '../../src/records/generated/verification.ts';
+import { isDoctor, type Doctor } from '../../src/base/records/generated/doctor.ts';
+import {
+  isQualification,
+  type Qualification,
+} from '../../src/base/records/generated/qualification.ts';
+import { isReport, type Report } from '../../src/base/records/generated/report.ts';
+import {
+  isVerification,
+  type Verification,
+} from '../../src/base/records/generated/verification.ts';
 import type { CallRates, WordTimes } from './scenarios.ts';
 import { output, type Client, type Ended, type Rig, type Running } from './rig.ts';
 

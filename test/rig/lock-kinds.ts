@@ -1,6 +1,6 @@
 /** Each value of `--lock` on one rig: a job between the two clients, or its refusal. */
 import assert from 'node:assert/strict';
-import type { LockKind, LockOption } from '../../src/records/lock-kinds.ts';
+import type { LockKind, LockOption } from '../../src/base/records/lock-kinds.ts';
 import { doctor, lastWords, reportIn, startMasters, treeJob, verify, type Job } from './jobs.ts';
 import type { Expectation, Rig } from './rig.ts';
 

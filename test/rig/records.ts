@@ -1,7 +1,7 @@
 /** Records of rigs: one file for each, and what the product itself wrote about the proof beside it. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Qualification } from '../../src/records/generated/qualification.ts';
+import type { Qualification } from '../../src/base/records/generated/qualification.ts';
 import type { FaultRecord } from './faults.ts';
 import type {
   DoctorRecord,

@@ -17,7 +17,7 @@ export interface Running {
   readonly ended: Promise<Ended>;
   readonly isOver: () => boolean;
   /**
-   * When it said that it ends by SIGKILL (src/run/guard.ts); null: it has not. The kernel may keep what is
+   * When it said that it ends by SIGKILL (src/frontends/run/guard.ts); null: it has not. The kernel may keep what is
    * left of it for as long as the call that it waits for is not answered.
    */
   readonly forcedAtMs: () => number | null;

@@ -5,7 +5,7 @@
  * must hold does not.
  */
 import assert from 'node:assert/strict';
-import type { Qualification } from '../../src/records/generated/qualification.ts';
+import type { Qualification } from '../../src/base/records/generated/qualification.ts';
 import {
   doctor,
   lastWords,

@@ -96,7 +96,7 @@ describe('helpers of a master are watched too', { skip: shimMissing }, () => {
     shim.set(['open delay 900 1 locks/one', 'flock delay 900 1 locks/one']);
     const notes = notesOf(
       context,
-      `const { LockProcess } = await import(${module('fs/locks/lock-process.js')});
+      `const { LockProcess } = await import(${module('host/fs/locks/lock-process.js')});
        fs.mkdirSync('locks');
        writeFileSync('locks/one', '');
        const locks = new LockProcess({ root: place, callTimeoutMs: 30_000 });

@@ -1,6 +1,6 @@
 /** The generated parts of docs/reference/filesystems.md, from the runs in docs/evidence and the table of findings. */
 import { table } from '../../bench/page.ts';
-import { FINDINGS, SEVERITIES } from '../../src/mounts/findings.ts';
+import { FINDINGS, SEVERITIES } from '../../src/base/mounts/diagnoses.ts';
 import { rigNamed, RIGS } from './catalogue.ts';
 import type { FaultRecord } from './faults.ts';
 import { readRecord, type RunRecord } from './records.ts';

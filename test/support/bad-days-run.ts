@@ -10,8 +10,8 @@ import {
   simulate,
   type ErrorRule,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
-import type { MasterOutcome } from '../../src/members/events.ts';
+} from '../../src/testing/sim/index.ts';
+import type { MasterOutcome } from '../../src/protocol/members/events.ts';
 import { outcomeOf, startMaster, type Started } from '../model/cluster.ts';
 
 const TTL_MS = 4_000;

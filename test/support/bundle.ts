@@ -1,5 +1,5 @@
 /** The bundle of all commands, which loads much faster than its modules. */
-import type * as CommandLine from '../../src/cli/run-command.ts';
+import type * as CommandLine from '../../src/frontends/cli/run-command.ts';
 
 const BUNDLE = new URL('../../src/cli/answer.js', import.meta.url);
 

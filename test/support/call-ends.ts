@@ -2,20 +2,24 @@
  * Both ends of calls in one process, over real registers, folders and journals: so that nobody waits for
  * another process, and what a call costs and leaves behind is all in one place.
  */
-import { RealDirectory } from '../../src/fs/directory.ts';
-import { DirectoryJournalFiles } from '../../src/fs/journal.ts';
-import { RealClock } from '../../src/process/clock.ts';
-import { realRandom } from '../../src/process/random.ts';
-import { DirectoryWakeup } from '../../src/fs/registers/wakeup.ts';
-import { openCoordinationDirectory } from '../../src/fs/open.ts';
-import { silentLog } from '../../src/ports/log.ts';
-import { layout } from '../../src/records/layout.ts';
-import { CALL_ROOM_BYTES, registerCapacityBytes, shardsFor } from '../../src/records/limits.ts';
-import { PeerRegister, Peers } from '../../src/members/peers.ts';
-import { OwnRegister } from '../../src/members/register.ts';
-import { newFrameState, type FrameState } from '../../src/members/rules/register.ts';
-import { CallService } from '../../src/calls/service.ts';
-import { CallTally } from '../../src/calls/tally.ts';
+import { RealDirectory } from '../../src/host/fs/directory.ts';
+import { DirectoryJournalFiles } from '../../src/host/fs/journal.ts';
+import { RealClock } from '../../src/host/process/clock.ts';
+import { realRandom } from '../../src/host/process/random.ts';
+import { DirectoryWakeup } from '../../src/host/fs/registers/wakeup.ts';
+import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import {
+  CALL_ROOM_BYTES,
+  registerCapacityBytes,
+  shardsFor,
+} from '../../src/base/records/limits.ts';
+import { PeerRegister, Peers } from '../../src/protocol/members/peers.ts';
+import { OwnRegister } from '../../src/protocol/members/register.ts';
+import { newFrameState, type FrameState } from '../../src/protocol/members/rules/register.ts';
+import { CallService } from '../../src/protocol/rpc/service.ts';
+import { CallTally } from '../../src/protocol/rpc/tally.ts';
 import { procedures } from './call-procedures.ts';
 
 const SIZE = 2;

@@ -4,17 +4,17 @@
  */
 import { appendFileSync, existsSync, linkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
-import { RealDirectory } from '../../src/fs/directory.ts';
-import { DirectoryJournalFiles } from '../../src/fs/journal.ts';
-import { RealClock } from '../../src/process/clock.ts';
-import { realRandom } from '../../src/process/random.ts';
-import type { JournalPort } from '../../src/ports/journal.ts';
-import { silentLog } from '../../src/ports/log.ts';
-import type { MailKind } from '../../src/ports/mail.ts';
-import { Journal } from '../../src/calls/journal.ts';
-import { Replier } from '../../src/calls/replier.ts';
-import type { Procedure } from '../../src/calls/rules/procedure.ts';
-import { layout } from '../../src/records/layout.ts';
+import { RealDirectory } from '../../src/host/fs/directory.ts';
+import { DirectoryJournalFiles } from '../../src/host/fs/journal.ts';
+import { RealClock } from '../../src/host/process/clock.ts';
+import { realRandom } from '../../src/host/process/random.ts';
+import type { JournalPort } from '../../src/base/ports/journal.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import type { MailKind } from '../../src/base/ports/mail.ts';
+import { Journal } from '../../src/protocol/rpc/journal.ts';
+import { Replier } from '../../src/protocol/rpc/replier.ts';
+import type { Procedure } from '../../src/protocol/rpc/rules/procedure.ts';
+import { layout } from '../../src/base/records/layout.ts';
 import { ListingMail } from './listing-mail.ts';
 import { serve } from '../calls/child-link.ts';
 import { testProcedures } from '../calls/procedures.ts';

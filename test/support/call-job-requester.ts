@@ -5,13 +5,13 @@
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
-import { RealDirectory } from '../../src/fs/directory.ts';
-import { DirectoryJournalFiles } from '../../src/fs/journal.ts';
-import { RealClock } from '../../src/process/clock.ts';
-import { realRandom } from '../../src/process/random.ts';
-import { Journal } from '../../src/calls/journal.ts';
-import { Requester, type RequesterOutbox } from '../../src/calls/requester.ts';
-import type { CallOutcome, RequesterTiming } from '../../src/calls/rules/requester/state.ts';
+import { RealDirectory } from '../../src/host/fs/directory.ts';
+import { DirectoryJournalFiles } from '../../src/host/fs/journal.ts';
+import { RealClock } from '../../src/host/process/clock.ts';
+import { realRandom } from '../../src/host/process/random.ts';
+import { Journal } from '../../src/protocol/rpc/journal.ts';
+import { Requester, type RequesterOutbox } from '../../src/protocol/rpc/requester.ts';
+import type { CallOutcome, RequesterTiming } from '../../src/protocol/rpc/rules/requester/state.ts';
 import { ListingMail } from './listing-mail.ts';
 import { serve } from '../calls/child-link.ts';
 import {

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { perform } from './bundle.ts';
-import { parse } from '../../src/options/parse.ts';
+import { parse } from '../../src/library/options/parse.ts';
 
 const flagsReadBy = async (line: string): Promise<(string | symbol)[]> => {
   const result = parse(line.split(' '), {});

@@ -3,10 +3,10 @@
  * under the fault shim or in a full file system. Reads a JSON list of calls from its first argument,
  * writes a JSON list of answers.
  */
-import { isFlockstepError, messageOf } from '../../src/records/errors.ts';
-import { RealDirectory } from '../../src/fs/directory.ts';
-import { FileLocks } from '../../src/fs/locks/locks.ts';
-import { openCoordinationDirectory } from '../../src/fs/open.ts';
+import { isFlockstepError, messageOf } from '../../src/base/records/errors.ts';
+import { RealDirectory } from '../../src/host/fs/directory.ts';
+import { FileLocks } from '../../src/host/fs/locks/locks.ts';
+import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
 import { lineOf, probe } from './fs.ts';
 
 export type DriverCall =

@@ -2,7 +2,7 @@
  * One of two racing processes: publishes its own id under each number and reports, for each, whose
  * bytes it was told stand there.
  */
-import { createOnceAt } from '../../src/fs/publish.ts';
+import { createOnceAt } from '../../src/host/fs/publish.ts';
 
 const [root, id, count] = process.argv.slice(2);
 const winners: string[] = [];

@@ -4,10 +4,10 @@ import { mkdtempSync, realpathSync, existsSync, readdirSync, readFileSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { isFlockstepError, type ErrorCode } from '../../src/records/errors.ts';
-import { LockProcess } from '../../src/fs/locks/lock-process.ts';
-import type { CapabilitySnapshot } from '../../src/fs/mount/capability.ts';
-import { probeCapabilities, type ProbeOptions } from '../../src/fs/mount/probes.ts';
+import { isFlockstepError, type ErrorCode } from '../../src/base/records/errors.ts';
+import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
+import type { CapabilitySnapshot } from '../../src/host/fs/mount/capability.ts';
+import { probeCapabilities, type ProbeOptions } from '../../src/host/fs/mount/probes.ts';
 import { removeTree } from './remove-tree.ts';
 
 /** Removed after the test, whatever happened, unless FLOCKSTEP_TEST_KEEP is 1. */

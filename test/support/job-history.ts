@@ -5,18 +5,22 @@
  */
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import type { RealDirectory } from '../../src/fs/directory.ts';
-import { findJobOver, type JobPorts, type JobReader } from '../../src/job/open.ts';
-import { endingsOf, type Ending } from '../../src/ledger/endings.ts';
-import type { Ledger } from '../../src/ledger/ledger.ts';
-import { applyTransaction, emptyShard, type ShardState } from '../../src/ledger/rules/ledger.ts';
-import type { NewItem } from '../../src/ledger/rules/requests.ts';
-import { contentDigest } from '../../src/records/content.ts';
-import { sealRecord } from '../../src/records/envelope.ts';
-import type { AttemptResult, Lease } from '../../src/records/items/item.ts';
-import { layout } from '../../src/records/layout.ts';
-import { JOB, VIEW, type Transaction } from '../../src/records/record-kinds.ts';
-import { buildResult } from '../../src/records/result.ts';
+import type { RealDirectory } from '../../src/host/fs/directory.ts';
+import { findJobOver, type JobPorts, type JobReader } from '../../src/jobs/reader/open.ts';
+import { endingsOf, type Ending } from '../../src/protocol/ledger/endings.ts';
+import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
+import {
+  applyTransaction,
+  emptyShard,
+  type ShardState,
+} from '../../src/protocol/ledger/rules/ledger.ts';
+import type { NewItem } from '../../src/protocol/ledger/rules/requests.ts';
+import { contentDigest } from '../../src/base/records/content.ts';
+import { sealRecord } from '../../src/base/records/envelope.ts';
+import type { AttemptResult, Lease } from '../../src/base/records/items/item.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { JOB, VIEW, type Transaction } from '../../src/base/records/record-kinds.ts';
+import { buildResult } from '../../src/base/records/result.ts';
 import {
   claimSome,
   EPOCH,

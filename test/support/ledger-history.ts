@@ -1,12 +1,12 @@
 /** A random history of a ledger, whose masters write frequent snapshots and summaries, and die at any file. */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
-import type { Ledger } from '../../src/ledger/ledger.ts';
-import type { NewItem } from '../../src/ledger/rules/requests.ts';
-import { rankOfOrigin } from '../../src/records/items/input-share.ts';
-import { identityOf } from '../../src/records/items/item-input.ts';
-import type { Lease } from '../../src/records/items/item.ts';
-import type { Transaction } from '../../src/records/record-kinds.ts';
+import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
+import type { NewItem } from '../../src/protocol/ledger/rules/requests.ts';
+import { rankOfOrigin } from '../../src/base/records/items/input-share.ts';
+import { identityOf } from '../../src/base/records/items/item-input.ts';
+import type { Lease } from '../../src/base/records/items/item.ts';
+import type { Transaction } from '../../src/base/records/record-kinds.ts';
 import { Replay } from './ledger-replay.ts';
 import { claimSome, incarnationOf, someResult, World, type Life } from './ledger-world.ts';
 

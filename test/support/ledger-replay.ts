@@ -3,14 +3,14 @@
  * shares the transitions of one item with the product, but no table, index, snapshot or summary.
  */
 import assert from 'node:assert/strict';
-import { doneState } from '../../src/ledger/rules/item-table.ts';
-import { Draft, type ShardState } from '../../src/ledger/rules/ledger.ts';
-import { priorityOf } from '../../src/ledger/rules/order.ts';
-import { inSelection } from '../../src/ledger/rules/selection.ts';
-import { identityOf } from '../../src/records/items/item-input.ts';
-import { nameDigest } from '../../src/records/items/item-key.ts';
-import type { ItemState, OperationOf } from '../../src/records/items/item.ts';
-import type { Transaction } from '../../src/records/record-kinds.ts';
+import { doneState } from '../../src/protocol/ledger/rules/item-table.ts';
+import { Draft, type ShardState } from '../../src/protocol/ledger/rules/ledger.ts';
+import { priorityOf } from '../../src/protocol/ledger/rules/order.ts';
+import { inSelection } from '../../src/protocol/ledger/rules/selection.ts';
+import { identityOf } from '../../src/base/records/items/item-input.ts';
+import { nameDigest } from '../../src/base/records/items/item-key.ts';
+import type { ItemState, OperationOf } from '../../src/base/records/items/item.ts';
+import type { Transaction } from '../../src/base/records/record-kinds.ts';
 
 export class Replay {
   /** In the order of their last change. A done item keeps its input here. */

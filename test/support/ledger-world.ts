@@ -2,16 +2,16 @@
  * A small shared directory in memory for tests of the ledger, deterministic from a seed, whose locks
  * may lie, whose replies may be lost, whose names may show late, and whose space may end.
  */
-import { FlockstepError } from '../../src/records/errors.ts';
-import { isNumberName } from '../../src/records/ids.ts';
-import type { Lease } from '../../src/records/items/item.ts';
-import type { Clock } from '../../src/ports/clock.ts';
-import type { CreateOnceOutcome, SharedDirectory } from '../../src/ports/directory.ts';
-import type { LockDescriptor, LockOutcome, LockPort } from '../../src/ports/locks.ts';
-import { silentLog } from '../../src/ports/log.ts';
-import { Ledger } from '../../src/ledger/ledger.ts';
-import { makeLedger } from '../../src/ledger/selection/job-record.ts';
-import type { LedgerOptions, LedgerPorts } from '../../src/ledger/types.ts';
+import { FlockstepError } from '../../src/base/records/errors.ts';
+import { isNumberName } from '../../src/base/records/ids.ts';
+import type { Lease } from '../../src/base/records/items/item.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
+import type { CreateOnceOutcome, SharedDirectory } from '../../src/base/ports/directory.ts';
+import type { LockDescriptor, LockOutcome, LockPort } from '../../src/base/ports/locks.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import { Ledger } from '../../src/protocol/ledger/ledger.ts';
+import { makeLedger } from '../../src/protocol/ledger/selection/job-record.ts';
+import type { LedgerOptions, LedgerPorts } from '../../src/protocol/ledger/types.ts';
 
 export interface Faults {
   /** Probabilities. */

@@ -1,10 +1,10 @@
 /**
  * Mail by listings alone, as a process outside a view has it: the same files as those of masters
- * (src/calls/mail.ts), found by looking at folders again and again instead of at registers.
+ * (src/protocol/rpc/mail.ts), found by looking at folders again and again instead of at registers.
  *
  * Not guaranteed: quickness, nor that a mount shows a new name soon (docs/internals/protocol.md).
  */
-import type { Clock } from '../../src/ports/clock.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
 import type {
   Announcement,
   MailKind,
@@ -12,14 +12,14 @@ import type {
   PostedAnswer,
   Posting,
   ReplierMail,
-} from '../../src/ports/mail.ts';
+} from '../../src/base/ports/mail.ts';
 import {
   MailFolders,
   NoiseKeeper,
   stemOf,
   fileOf,
   type FoldersContext,
-} from '../../src/calls/folders.ts';
+} from '../../src/protocol/rpc/folders.ts';
 
 const POLL_MS_DEFAULT = 20;
 

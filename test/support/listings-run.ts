@@ -3,7 +3,7 @@
  * shows or shows late, inputs that are added, removed and replaced meanwhile, a death, a slow master.
  */
 import assert from 'node:assert/strict';
-import { NO_FAULTS, SeededRandom, simulate, type FaultPlan } from '../../src/sim/index.ts';
+import { NO_FAULTS, SeededRandom, simulate, type FaultPlan } from '../../src/testing/sim/index.ts';
 import { Listings, type Late } from './listings.ts';
 
 /** Few masters are quick to simulate, and meet as much. */

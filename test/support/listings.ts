@@ -3,19 +3,19 @@
  * witnessed, and the end of the run is judged by that.
  */
 import assert from 'node:assert/strict';
-import type { CorpusPort } from '../../src/ports/corpus.ts';
-import { contentDigest } from '../../src/records/content.ts';
-import { openResult } from '../../src/records/result.ts';
-import { runMaster } from '../../src/master/master.ts';
-import type { MasterEvent, MasterOutcome } from '../../src/members/events.ts';
-import type { MasterOptions } from '../../src/master/options.ts';
+import type { CorpusPort } from '../../src/base/ports/corpus.ts';
+import { contentDigest } from '../../src/base/records/content.ts';
+import { openResult } from '../../src/base/records/result.ts';
+import { runMaster } from '../../src/protocol/master/master.ts';
+import type { MasterEvent, MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
 import {
   INPUT_ROOT,
   OUTPUT_ROOT,
   type MasterExit,
   type SimulatedMaster,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 import { defaults, outcomeOf } from '../model/cluster.ts';
 
 /** Virtual time in which every run ends. */

@@ -11,7 +11,7 @@
  *
  * Says `ready PID` with the pid of the lock process when it is there.
  */
-import { LockProcess } from '../../src/fs/locks/lock-process.ts';
+import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
 
 const [root = '', mode = ''] = process.argv.slice(2);
 const locks = new LockProcess({ root, callTimeoutMs: 600_000 });

@@ -1,14 +1,14 @@
 /** Members of a made-up view, each with its register and mail, on whatever ports a test has. */
 import { randomBytes } from 'node:crypto';
-import { RegisterMail, sendersByRank } from '../../src/calls/mail.ts';
-import { PeerRegister, Peers } from '../../src/members/peers.ts';
-import { OwnRegister } from '../../src/members/register.ts';
-import { type FrameState, newFrameState } from '../../src/members/rules/register.ts';
-import type { Clock } from '../../src/ports/clock.ts';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import { silentLog } from '../../src/ports/log.ts';
-import type { Wakeup } from '../../src/ports/wakeup.ts';
-import { layout } from '../../src/records/layout.ts';
+import { RegisterMail, sendersByRank } from '../../src/protocol/rpc/mail.ts';
+import { PeerRegister, Peers } from '../../src/protocol/members/peers.ts';
+import { OwnRegister } from '../../src/protocol/members/register.ts';
+import { type FrameState, newFrameState } from '../../src/protocol/members/rules/register.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import type { Wakeup } from '../../src/base/ports/wakeup.ts';
+import { layout } from '../../src/base/records/layout.ts';
 
 export const EPOCH = 'e0'.repeat(32);
 

@@ -1,7 +1,7 @@
 /** Measures in virtual time how long an observer of a real job waits for masters that stand still. */
-import { checkLiveness } from '../../src/job/liveness.ts';
-import { openJob } from '../../src/job/open.ts';
-import type { Clock } from '../../src/ports/clock.ts';
+import { checkLiveness } from '../../src/jobs/reader/liveness.ts';
+import { openJob } from '../../src/jobs/reader/open.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
 
 /** Starts at 0 and advances only by its sleeps, which return at once. */
 export const skippingClock = (): Clock => {

@@ -8,10 +8,10 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { CoverageBuild } from '../../src/records/exploration/options.ts';
-import { Examiner } from '../../src/targets/crashes/examine.ts';
-import { invocationOf } from '../../src/targets/crashes/invocation.ts';
-import { Processes } from '../../src/targets/crashes/processes.ts';
+import type { CoverageBuild } from '../../src/base/records/exploration/options.ts';
+import { Examiner } from '../../src/host/fuzzing/crashes/examine.ts';
+import { invocationOf } from '../../src/host/fuzzing/crashes/invocation.ts';
+import { Processes } from '../../src/host/fuzzing/crashes/processes.ts';
 import {
   BUILDS,
   nameOf,

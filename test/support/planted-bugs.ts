@@ -1,8 +1,8 @@
 /** The targets of unit/vectors/planted, the bugs that their comments mark, and their builds. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Evidence } from '../../src/targets/crashes/cause.ts';
-import type { Trait } from '../../src/targets/crashes/invocation.ts';
+import type { Evidence } from '../../src/host/fuzzing/crashes/cause.ts';
+import type { Trait } from '../../src/host/fuzzing/crashes/invocation.ts';
 
 export const PLANTED = fileURLToPath(
   new URL('../../../test/unit/vectors/planted', import.meta.url),

@@ -7,12 +7,12 @@
  *
  * Not checked: a publication that began under a valid proof and completes after it.
  */
-import type { MasterEvent } from '../../src/members/events.ts';
-import type { MasterOptions } from '../../src/master/options.ts';
-import type { CorpusPort } from '../../src/ports/corpus.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { layout } from '../../src/records/layout.ts';
-import type { SimulatedWorld } from '../../src/sim/index.ts';
+import type { MasterEvent } from '../../src/protocol/members/events.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { CorpusPort } from '../../src/base/ports/corpus.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import type { SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { overriding } from './overriding.ts';
 
 const DECIDING = /"kind":"(cancel|commit|complete|fail|finish|miss|withdraw)"/;

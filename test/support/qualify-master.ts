@@ -2,9 +2,9 @@
  * `flockstep qualify` as a client of the test's own making: CLIENT is the identity that is injected, and
  * every record then says so. Words are those of the command line.
  */
-import { qualify } from '../../src/cli/commands/qualify.ts';
-import { parse } from '../../src/options/parse.ts';
-import { reportFailure } from '../../src/terminal/output.ts';
+import { qualify } from '../../src/frontends/cli/commands/qualify.ts';
+import { parse } from '../../src/library/options/parse.ts';
+import { reportFailure } from '../../src/frontends/terminal/output.ts';
 
 const run = async (): Promise<number> => {
   try {

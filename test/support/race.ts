@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { RealDirectory } from '../../src/fs/directory.ts';
+import type { RealDirectory } from '../../src/host/fs/directory.ts';
 
 const RACER_FILE = fileURLToPath(new URL('fs-racer.js', import.meta.url));
 

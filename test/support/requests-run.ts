@@ -2,8 +2,8 @@
  * Random steering commands and `gc` against masters that start, join, stall and die, with skewed
  * clocks, stale listings and lost replies, on a disk that fills. All of it is drawn from one seed.
  */
-import { NO_FAULTS, SeededRandom, simulate, type FaultPlan } from '../../src/sim/index.ts';
-import type { SimulatedMaster } from '../../src/sim/index.ts';
+import { NO_FAULTS, SeededRandom, simulate, type FaultPlan } from '../../src/testing/sim/index.ts';
+import type { SimulatedMaster } from '../../src/testing/sim/index.ts';
 import { sha256 } from './fs.ts';
 import type { Intent, Master } from './requests-history.ts';
 import type { Trouble } from './requests-troubles.ts';

@@ -1,5 +1,9 @@
 /** Kills, stalls and errors at a chosen file call of one simulated process, and a disk that fills. */
-import type { FileOperation, SimulatedMaster, SimulatedWorld } from '../../src/sim/index.ts';
+import type {
+  FileOperation,
+  SimulatedMaster,
+  SimulatedWorld,
+} from '../../src/testing/sim/index.ts';
 import type { History } from './requests-history.ts';
 
 export type Trouble =

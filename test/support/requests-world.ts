@@ -1,27 +1,27 @@
 /** A simulated job with masters, steering commands and `gc`, each of which can fail at any file call. */
 import assert from 'node:assert/strict';
-import { auditDirectory } from '../../src/job/audit.ts';
-import { findJobOver } from '../../src/job/open.ts';
-import type { MasterOptions } from '../../src/master/options.ts';
-import type { CorpusPort } from '../../src/ports/corpus.ts';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
-import { isFlockstepError } from '../../src/records/errors.ts';
-import { openResult } from '../../src/records/result.ts';
+import { auditDirectory } from '../../src/jobs/reader/audit.ts';
+import { findJobOver } from '../../src/jobs/reader/open.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { CorpusPort } from '../../src/base/ports/corpus.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
+import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { openResult } from '../../src/base/records/result.ts';
 import {
   OUTPUT_ROOT,
   type SimulatedMaster,
   type SimulatedPorts,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
-import { confirmRequest, exitStatusOf } from '../../src/steering/confirm.ts';
+} from '../../src/testing/sim/index.ts';
+import { confirmRequest, exitStatusOf } from '../../src/protocol/steering/confirm.ts';
 import {
   storeAdd,
   storeCancel,
   storePause,
   storeRetry,
   storeStop,
-} from '../../src/steering/store.ts';
+} from '../../src/protocol/steering/store.ts';
 import { startMaster } from '../model/cluster.ts';
 import { sha256 } from './fs.ts';
 import { History, type Command, type Intent, type Master } from './requests-history.ts';
@@ -159,7 +159,7 @@ export class SteeredJob {
     return this.track(process, ended);
   }
 
-  /** The steps of src/cli/steering that follow the checks of the command line. */
+  /** The steps of src/frontends/cli/steering that follow the checks of the command line. */
   private async steer(given: SimulatedPorts, intent: Intent, timeoutMs: number): Promise<number> {
     const unknown = { isMissing: () => false, isStopped: () => false, clockLeadMs: () => null };
     const job = await findJobOver({ ...given, ...unknown });

@@ -1,14 +1,14 @@
 /** Runs `gc` as a process of a simulated world, where it can be paused and killed at any file call. */
 import { basename } from 'node:path';
-import type { CollectionBudget } from '../../src/fs/collect.ts';
-import { collectGarbage, type CollectionOptions } from '../../src/gc/collection.ts';
-import type { CollectionPorts } from '../../src/gc/plan.ts';
-import { readJobLedger } from '../../src/job/open.ts';
-import { shardOf } from '../../src/ledger/rules/ledger.ts';
-import { isFlockstepError } from '../../src/records/errors.ts';
-import type { Collection } from '../../src/records/generated/collection.ts';
-import { layout } from '../../src/records/layout.ts';
-import { parseStageName } from '../../src/records/output-layout.ts';
+import type { CollectionBudget } from '../../src/host/fs/collect.ts';
+import { collectGarbage, type CollectionOptions } from '../../src/jobs/gc/collection.ts';
+import type { CollectionPorts } from '../../src/jobs/gc/plan.ts';
+import { readJobLedger } from '../../src/jobs/reader/open.ts';
+import { shardOf } from '../../src/protocol/ledger/rules/ledger.ts';
+import { isFlockstepError } from '../../src/base/records/errors.ts';
+import type { Collection } from '../../src/base/records/generated/collection.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { parseStageName } from '../../src/base/records/output-layout.ts';
 import {
   OUTPUT_ROOT,
   SHARED_ROOT,
@@ -16,7 +16,7 @@ import {
   type SimulatedDirectory,
   type SimulatedMaster,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 
 export interface StartedGc {
   readonly process: SimulatedMaster;

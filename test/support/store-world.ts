@@ -16,12 +16,12 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { collect } from '../../src/fs/collect.ts';
-import { openCoordinationForReading, openForReading } from '../../src/fs/open.ts';
-import { collectGarbage } from '../../src/gc/collection.ts';
-import { StoreCollection } from '../../src/gc/store-collection.ts';
-import { portsOf } from '../../src/job/open.ts';
-import { isFlockstepError } from '../../src/records/errors.ts';
+import { collect } from '../../src/host/fs/collect.ts';
+import { openCoordinationForReading, openForReading } from '../../src/host/fs/open.ts';
+import { collectGarbage } from '../../src/jobs/gc/collection.ts';
+import { StoreCollection } from '../../src/jobs/gc/store-collection.ts';
+import { portsOf } from '../../src/jobs/reader/open.ts';
+import { isFlockstepError } from '../../src/base/records/errors.ts';
 import { command } from './command.ts';
 import type { Ended } from './processes.ts';
 

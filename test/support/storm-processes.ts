@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, statSync } from 'node
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { View } from '../../src/records/generated/view.ts';
+import type { View } from '../../src/base/records/generated/view.ts';
 import { cliArgv, scratchDirectory, start, type Ended } from '../process/targets/support.ts';
 import type { Execution, Views } from './storm-judge.ts';
 

@@ -4,7 +4,7 @@
  * All of it is drawn from one seed; whatever must not happen is thrown.
  */
 import assert from 'node:assert/strict';
-import type { MasterOutcome } from '../../src/members/events.ts';
+import type { MasterOutcome } from '../../src/protocol/members/events.ts';
 import {
   drawFaultPlan,
   NO_SKEW,
@@ -13,7 +13,7 @@ import {
   type FaultPlan,
   type LockMode,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 import { stormFault } from './storm-judge.ts';
 import { Storm, type StormMaster } from './storm-world.ts';
 

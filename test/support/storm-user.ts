@@ -9,9 +9,9 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Steering } from '../../src/records/generated/steering.ts';
-import type { StoredRequest } from '../../src/records/record-kinds.ts';
-import type { SeededRandom } from '../../src/sim/index.ts';
+import type { Steering } from '../../src/base/records/generated/steering.ts';
+import type { StoredRequest } from '../../src/base/records/record-kinds.ts';
+import type { SeededRandom } from '../../src/testing/sim/index.ts';
 import { startCli, type Ended } from '../process/targets/support.ts';
 import { sha256 } from './fs.ts';
 import { membersOf, signal, startsIn, type Ground, type Member } from './storm-processes.ts';

@@ -1,11 +1,11 @@
 /** A storm in the simulated world: masters whose executions are witnessed, and what happens to them. */
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import { openRecord } from '../../src/records/envelope.ts';
-import { TRANSACTION, VIEW } from '../../src/records/record-kinds.ts';
-import { auditDirectory, type Audit, type Readable } from '../../src/job/audit.ts';
-import { runMaster } from '../../src/master/master.ts';
-import type { MasterOutcome } from '../../src/members/events.ts';
-import type { MasterOptions } from '../../src/master/options.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import { openRecord } from '../../src/base/records/envelope.ts';
+import { TRANSACTION, VIEW } from '../../src/base/records/record-kinds.ts';
+import { auditDirectory, type Audit, type Readable } from '../../src/jobs/reader/audit.ts';
+import { runMaster } from '../../src/protocol/master/master.ts';
+import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
 import {
   OUTPUT_ROOT,
   SHARED_ROOT,
@@ -14,7 +14,7 @@ import {
   type SeededRandom,
   type SimulatedMaster,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 import { defaults } from '../model/cluster.ts';
 import { ProofWitness } from './proof-witness.ts';
 import type { Execution, Views } from './storm-judge.ts';

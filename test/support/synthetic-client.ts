@@ -1,8 +1,8 @@
 import { openHost, runMaster } from 'flockstep';
-import { RealIdentity, syntheticIdentity } from '../../src/fs/mount/identity.ts';
-import type { MasterOutcome } from '../../src/members/events.ts';
-import { MASTER_DEFAULTS, type MasterOptions } from '../../src/master/options.ts';
-import { silentLog } from '../../src/ports/log.ts';
+import { RealIdentity, syntheticIdentity } from '../../src/host/fs/mount/identity.ts';
+import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import { MASTER_DEFAULTS, type MasterOptions } from '../../src/protocol/master/options.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
 
 export interface Places {
   readonly dir: string;

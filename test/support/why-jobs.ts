@@ -4,7 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isWhy, type Why } from '../../src/records/generated/why.ts';
+import { isWhy, type Why } from '../../src/base/records/generated/why.ts';
 import { flockstep, waitUntil, type Ground, type Running } from '../process/cli-helpers.ts';
 import { command } from './command.ts';
 

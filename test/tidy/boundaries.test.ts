@@ -1,30 +1,62 @@
-/** The import rules of docs/internals/architecture.md. Each folder's README says what it may import. */
+/** The import rules of docs/internals/architecture.md. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { test } from 'node:test';
 import { projectFiles, projectRoot } from './files.ts';
 
-/** These folders also run in the simulation, so they reach the host through ports alone. */
-const PORTABLE =
-  /^(words|records|mounts|command|ports|commit|members|proof|ledger|work|calls|master|sim|agent|text|report)$/;
-const PORTABLE_MODULES = /^node:(async_hooks|crypto|events|os|path|vm|zlib)$/;
+/** A file imports only from its own folder and from folders that stand before it here. */
+const GROUPS: Readonly<Record<string, string>> = {
+  base: 'strings records ports mounts template',
+  protocol: 'commit members proof ledger explore scheduler rpc steering master',
+  host: 'process fs inputs workers doctor fuzzing',
+  jobs: 'reader batch site pipelines gc',
+  display: 'text html monitoring',
+  library: 'options agent api',
+  frontends: 'terminal run submit executor cli',
+  testing: 'sim faults',
+  python: '',
+  pack: '',
+};
 
-/** Pure code has no clock, no randomness and no waiting. */
-const PURE_FILE = /^src\/(words|records|mounts|command)\/|\/rules\//;
-const IMPURE =
-  /\b(Date\.|new Date|Math\.random|setTimeout|setInterval|setImmediate|process\.|performance\.|await\b|async\b)/;
+/** Files that lie directly in a group come after its folders. */
+const ORDER = Object.entries(GROUPS).flatMap(([group, folders]) => [
+  ...(folders.match(/\w+/g) ?? []).map((folder) => `src/${group}/${folder}/`),
+  `src/${group}/`,
+]);
+
+/** This code also runs in the simulation, so it reaches the host through ports alone. */
+const PORTABLE = /^src\/(base|protocol|testing\/sim|library\/agent|display\/(text|html))\//;
+const PORTABLE_MODULES = /^node:(async_hooks|crypto|events|os|path|util|vm|zlib)$/;
+
+/** The clock, the timers and the randomness of the host, which one seed would not repeat. */
+const UNSEEDED = new RegExp(
+  [
+    /\bDate\.now\b|\bDate\b(?!\.|\(\w)|(?<![.\w])(performance|process|globalThis)\b\s*[.[]/,
+    /\b(setTimeout|setInterval|setImmediate|AbortSignal\.timeout|Atomics\.wait\w*)\b/,
+    /\b(Math\.random|getRandomValues|webcrypto|random(Bytes|Fill\w*|Int|UUID))\b/,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+);
+const SEEDED_FILE = /^src\/(base|protocol)\//;
+
+/** Pure code does not wait either. */
+const PURE_FILE = /^src\/base\/(?!ports\/)|\/rules\//;
+const WAITING = /\b(await|async)\b/;
 
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
-  words: ['string-width'],
-  fs: ['fs-ext', 'proper-lockfile', 'chokidar'],
-  inputs: ['chokidar', 'fflate', 'picomatch', 'saxen'],
-  calls: ['ajv/dist/2020.js'],
-  report: ['uplot'],
-  pack: ['fflate'],
-  options: ['commander'],
-  cli: ['chokidar'],
+  'src/base/strings/': ['string-width'],
+  'src/protocol/rpc/': ['ajv/dist/2020.js'],
+  'src/host/fs/': ['fs-ext', 'proper-lockfile', 'chokidar'],
+  'src/host/inputs/': ['chokidar', 'fflate', 'picomatch', 'saxen'],
+  'src/display/html/': ['uplot'],
+  'src/library/options/': ['commander'],
+  'src/frontends/cli/': ['chokidar'],
+  'src/pack/': ['fflate'],
 };
+
+const RPC = 'src/protocol/rpc/';
 
 const IMPORT =
   /(?:^|\n)\s*(?:import|export)\b[^'"`;]*?\bfrom\s*['"]([^'"]+)['"]|(?:^|\n)\s*import\s*['"]([^'"]+)['"]|\bimport\(\s*['"`]([^'"`]+)['"`]/g;
@@ -33,23 +65,21 @@ const importsOf = (text: string): string[] =>
   [...text.matchAll(IMPORT)].map((match) => match[1] ?? match[2] ?? match[3] ?? '');
 
 const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
-const folderOf = (path: string): string => path.split('/')[1] ?? '';
+const folderOf = (path: string): string => ORDER.find((each) => path.startsWith(each)) ?? '';
 const resolved = (path: string, target: string): string => normalize(join(dirname(path), target));
 
-const allowedIn = (folder: string): string[] => {
-  const list = /May import: ([^.]+)\./.exec(read(`src/${folder}/README.md`))?.[1];
-  assert.ok(list !== undefined, `src/${folder}/README.md says what the folder may import`);
-  return list === 'nothing' ? [] : list.split(/[\s,*]+/);
-};
+const withoutComments = (text: string): string =>
+  text.replaceAll(/\/\*[\s\S]*?\*\//g, '').replaceAll(/(?<=^|\s)\/\/.*$/gm, '');
 
 const isAllowed = (path: string, target: string): boolean => {
   const folder = folderOf(path);
-  if (target.startsWith('node:')) return !PORTABLE.test(folder) || PORTABLE_MODULES.test(target);
+  if (target.startsWith('node:')) return !PORTABLE.test(path) || PORTABLE_MODULES.test(target);
   if (!target.startsWith('.')) return (PACKAGES[folder] ?? []).includes(target);
-  const other = folderOf(resolved(path, target));
+  const file = resolved(path, target);
+  const other = folderOf(file);
   if (other === folder) return true;
-  if (other === 'calls' && resolved(path, target) !== 'src/calls/index.ts') return false;
-  return allowedIn(folder).includes(other);
+  if (other === RPC && file !== `${RPC}index.ts`) return false;
+  return other !== '' && ORDER.indexOf(other) < ORDER.indexOf(folder);
 };
 
 /** The first circle that `next` leads into from any of `nodes`, or an empty list. */
@@ -68,65 +98,96 @@ const findCircle = (nodes: Iterable<string>, next: (node: string) => string[]): 
   return [...nodes].map((node) => visit(node, [])).find((circle) => circle.length > 0) ?? [];
 };
 
-const sources = projectFiles().filter((path) => /^src\/.+\/.*\.ts$/.test(path));
+const files = projectFiles().filter((path) => /^src\/.+\//.test(path));
+const sources = files.filter((path) => path.endsWith('.ts'));
 
-test('every folder imports only what its README allows', () => {
-  assert.ok(sources.length > 100, 'the sources are found');
-  const found = sources.flatMap((path) =>
+const filesImportedBy = (path: string): string[] =>
+  importsOf(read(path))
+    .filter((target) => target.startsWith('.'))
+    .map((target) => resolved(path, target))
+    .filter((target) => sources.includes(target));
+
+const importsWhere = (paths: string[], isWrong: (path: string, target: string) => boolean) =>
+  paths.flatMap((path) =>
     importsOf(read(path))
-      .filter((target) => !isAllowed(path, target))
+      .filter((target) => isWrong(path, target))
       .map((target) => `${path}: ${target}`),
   );
-  assert.deepEqual(found, []);
+
+const usesOf = (paths: string[], pattern: RegExp): string[] =>
+  paths.flatMap((path) => {
+    const use = pattern.exec(withoutComments(read(path)));
+    return use === null ? [] : [`${path}: ${use[0]}`];
+  });
+
+test('every folder of src has its place in the order', () => {
+  const folders = new Set(files.map((path) => /^src\/\w+\/(\w+\/)?/.exec(path)?.[0] ?? path));
+  folders.delete('src/python/flockstep/');
+  assert.deepEqual(
+    [...folders].filter((folder) => !ORDER.includes(folder)),
+    [],
+  );
+  assert.deepEqual(
+    ORDER.filter((folder) => !files.some((path) => path.startsWith(folder))),
+    [],
+  );
+});
+
+test('a folder imports only earlier folders, and portable code no module of the host', () => {
+  assert.ok(sources.length > 100, 'the sources are found');
+  assert.deepEqual(
+    importsWhere(sources, (path, target) => !isAllowed(path, target)),
+    [],
+  );
+});
+
+test('the protocol takes time and randomness from its ports', () => {
+  const seeded = sources.filter((path) => SEEDED_FILE.test(path) || PURE_FILE.test(path));
+  assert.deepEqual(usesOf(seeded, UNSEEDED), []);
 });
 
 test('the library imports nothing from the command line', () => {
-  const entry = 'src/index.ts';
-  const folders = new Set(importsOf(read(entry)).map((name) => folderOf(resolved(entry, name))));
-  for (const folder of folders) for (const other of allowedIn(folder)) folders.add(other);
-  assert.ok(folders.has('submit') && !folders.has('cli'));
+  const reached = new Set(filesImportedBy('src/index.ts'));
+  for (const path of reached) for (const other of filesImportedBy(path)) reached.add(other);
+  const folders = new Set([...reached].map(folderOf));
+  assert.ok(folders.has('src/frontends/submit/') && !folders.has('src/frontends/cli/'));
 });
 
 test('only a folder with a fixed interface has an index', () => {
-  const indexes = sources.filter((path) => /^src\/[^/]+\/index\.ts$/.test(path));
-  assert.deepEqual(indexes.map(folderOf).sort(), ['calls', 'sim', 'testing']);
+  assert.deepEqual(sources.filter((path) => path === `${folderOf(path)}index.ts`).sort(), [
+    'src/protocol/rpc/index.ts',
+    'src/testing/faults/index.ts',
+    'src/testing/index.ts',
+    'src/testing/sim/index.ts',
+  ]);
 });
 
-test('neither folders nor files import each other in a circle, not even their types', () => {
-  assert.deepEqual(findCircle(sources.map(folderOf), allowedIn), []);
-  const imported = (path: string): string[] =>
-    importsOf(read(path))
-      .map((target) => resolved(path, target))
-      .filter((target) => sources.includes(target));
-  assert.deepEqual(findCircle(sources, imported), []);
+test('files do not import each other in a circle, not even their types', () => {
+  assert.deepEqual(findCircle(sources, filesImportedBy), []);
 });
 
-test('the ground folders and all rules are pure', () => {
-  const withoutComments = (text: string): string =>
-    text.replaceAll(/\/\*[\s\S]*?\*\//g, '').replaceAll(/\/\/.*$/gm, '');
+test('all rules, and the base except its ports, are pure', () => {
   const pure = sources.filter((path) => PURE_FILE.test(path));
-  assert.deepEqual(
-    pure.filter((path) => IMPURE.test(withoutComments(read(path)))),
-    [],
-  );
-  const impureImports = pure.flatMap((path) =>
-    importsOf(read(path))
-      .filter((target) => target.startsWith('.'))
-      .map((target) => resolved(path, target))
-      .filter((target) => !PURE_FILE.test(target) && folderOf(target) !== 'ports')
-      .map((target) => `${path}: ${target}`),
-  );
-  assert.deepEqual(impureImports, []);
+  assert.deepEqual(usesOf(pure, WAITING), []);
+  const isImpure = (path: string, target: string): boolean =>
+    target.startsWith('.') &&
+    !PURE_FILE.test(resolved(path, target)) &&
+    folderOf(resolved(path, target)) !== 'src/base/ports/';
+  assert.deepEqual(importsWhere(pure, isImpure), []);
 });
 
 test('the checks themselves see what they must', () => {
   const text = `import a from 'node:fs';\nimport {\n  b,\n} from '../c.ts';\nexport { c } from './d.ts';\nconst e = await import('commander');\nimport './f.ts';\n`;
   assert.deepEqual(importsOf(text), ['node:fs', '../c.ts', './d.ts', 'commander', './f.ts']);
-  assert.ok(isAllowed('src/ledger/a.ts', '../members/b.ts'));
-  for (const target of ['../work/b.ts', '../fs/b.ts', 'node:fs', 'commander'])
-    assert.ok(!isAllowed('src/ledger/a.ts', target), target);
-  assert.ok(isAllowed('src/master/a.ts', '../calls/index.ts'));
-  assert.ok(!isAllowed('src/master/a.ts', '../calls/mail.ts'));
+  const ledger = 'src/protocol/ledger/a.ts';
+  assert.ok(isAllowed(ledger, '../members/b.ts'));
+  for (const target of ['../scheduler/b.ts', '../../host/fs/b.ts', 'node:fs', 'commander'])
+    assert.ok(!isAllowed(ledger, target), target);
+  assert.ok(isAllowed('src/protocol/master/a.ts', '../rpc/index.ts'));
+  assert.ok(!isAllowed('src/protocol/master/a.ts', '../rpc/mail.ts'));
+  for (const use of ['Date.now()', 'new Date()', 'Math.random()', 'setTimeout(f)', 'randomUUID()'])
+    assert.match(use, UNSEEDED);
+  assert.doesNotMatch('new Date(clock.wall()); Date.parse(text); random.bytes(4)', UNSEEDED);
   const next = (node: string): string[] => [node === 'b' ? 'c' : 'b'];
   assert.deepEqual(findCircle(['a'], next), ['b', 'c', 'b']);
 });

@@ -8,7 +8,7 @@ import { projectFiles, projectRoot } from './files.ts';
 const VARIABLE = /\b(?:FLOCKSTEP_|SYMCC_)[A-Z_]*[A-Z]\b/g;
 /** These folders name options, the variables of --notify, or variables of flockstep's own tools. */
 const NOT_FOR_ITEMS =
-  /^src\/((cli|options|terminal|run|submit|executor|outputs|pack|testing)\/|process\/thread-pool)/;
+  /^src\/((frontends|library\/options|display\/monitoring|pack|testing)\/|host\/process\/thread-pool)/;
 
 const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
 const distinct = (names: readonly string[]): string[] => [...new Set(names)].toSorted();
@@ -25,11 +25,12 @@ test("the table of a command's environment has exactly the variables of the sour
   const own = projectFiles()
     .filter((path) => /^src\/.*\.ts$/.test(path) && !NOT_FOR_ITEMS.test(path))
     .flatMap((path) => read(path).match(VARIABLE) ?? []);
-  const devices = /^const VARIABLES = \[[^\]]*/m.exec(read('src/workers/devices.ts'))?.[0] ?? '';
+  const devices =
+    /^const VARIABLES = \[[^\]]*/m.exec(read('src/host/workers/devices.ts'))?.[0] ?? '';
   assert.deepEqual(documented("A command's environment"), distinct([...own, ...namesIn(devices)]));
 });
 
 test('the table of the --notify command has exactly the variables of the source', () => {
-  const set = read('src/outputs/notify.ts').match(/\bFLOCKSTEP_[A-Z_]+(?=:)/g) ?? [];
+  const set = read('src/display/monitoring/notify.ts').match(/\bFLOCKSTEP_[A-Z_]+(?=:)/g) ?? [];
   assert.deepEqual(documented('The `--notify` command'), distinct(set));
 });

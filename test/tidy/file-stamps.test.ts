@@ -1,4 +1,4 @@
-/** Only fs/file-stamp.ts and its twin in Python read the fields by which files and their versions are told apart. */
+/** Only host/fs/file-stamp.ts and its twin in Python read the fields by which files and their versions are told apart. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,11 +10,11 @@ const FIELD = /\b(ino|[mc]timeNs|ctimeMs)\b|\.[mc]time\b|\.st_(ino|[mc]time)|\bg
 const TIME_AS_STAMP = /\$\{[^}]*mtimeMs|mtimeMs\)* [!=]==|[!=]== [\w.?(]*mtimeMs/;
 
 const ALLOWED = [
-  'src/fs/file-stamp.ts',
+  'src/host/fs/file-stamp.ts',
   // Measures the precision of a file system's times.
-  'src/fs/mount/facts.ts',
+  'src/host/fs/mount/facts.ts',
   // Looks a file up in /proc/locks, and lies below `fs`.
-  'src/process/process-facts.ts',
+  'src/host/process/process-facts.ts',
   'src/python/flockstep/_file_stamp.py',
 ];
 

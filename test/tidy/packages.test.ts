@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { projectFiles, projectRoot } from './files.ts';
-import { PACKAGE_FILES } from '../../src/process/package-files.ts';
+import { PACKAGE_FILES } from '../../src/host/process/package-files.ts';
 
 test('row 49: nothing of ours is a database', () => {
   const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')) as {
@@ -107,7 +107,7 @@ test('the trace of an error in such a program names functions and their source l
   const program = join(projectRoot, 'dist/src/fs/lock-process-child.js');
   const { stderr } = spawnSync(process.execPath, [program], { encoding: 'utf8' });
   const [, source = '', line] = /at invariant \((.*\.ts):(\d+):\d+\)/.exec(stderr) ?? [];
-  assert.equal(source, join(projectRoot, 'src/records/assert.ts'), stderr);
+  assert.equal(source, join(projectRoot, 'src/base/records/assert.ts'), stderr);
   assert.match(readFileSync(source, 'utf8').split('\n')[Number(line) - 1] ?? '', /throw new/);
 });
 

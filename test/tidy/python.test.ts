@@ -8,7 +8,7 @@ import { singlePythonFile } from '../../src/pack/python-file.ts';
 import { missingPrograms } from '../process/targets/support.ts';
 import { projectRoot } from './files.ts';
 
-const STARTER = join(projectRoot, 'src/workers/command/starter.py');
+const STARTER = join(projectRoot, 'src/host/workers/command/starter.py');
 const PACKAGE = 'src/python/flockstep';
 const BACKEND = 'src/pack/build_backend.py';
 const SINGLE = 'docs/examples/python/flockstep.py';

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { contentDigest } from '../../src/records/content.ts';
-import { Exporter } from '../../src/targets/afl/exporter.ts';
-import { shareOfFuzzers } from '../../src/targets/afl/fuzzers.ts';
-import { Importer } from '../../src/targets/afl/importer.ts';
-import { prepareInstance } from '../../src/targets/afl/resume.ts';
-import { Seats } from '../../src/targets/afl/seats.ts';
+import { contentDigest } from '../../src/base/records/content.ts';
+import { Exporter } from '../../src/host/fuzzing/afl/exporter.ts';
+import { shareOfFuzzers } from '../../src/host/fuzzing/afl/fuzzers.ts';
+import { Importer } from '../../src/host/fuzzing/afl/importer.ts';
+import { prepareInstance } from '../../src/host/fuzzing/afl/resume.ts';
+import { Seats } from '../../src/host/fuzzing/afl/seats.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const epoch = 'ab'.repeat(32);

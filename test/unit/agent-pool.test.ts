@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { AgentMessage } from '../../src/agent/messages.ts';
-import { ClientPool } from '../../src/agent/pool.ts';
-import type { CommandResult } from '../../src/ports/workers.ts';
+import type { AgentMessage } from '../../src/library/agent/messages.ts';
+import { ClientPool } from '../../src/library/agent/pool.ts';
+import type { CommandResult } from '../../src/base/ports/workers.ts';
 import { VirtualClock } from './support/barrier.ts';
 
 const holding = async (item: string) => {

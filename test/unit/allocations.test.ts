@@ -1,11 +1,11 @@
 /** The processors, memory and devices that batch systems and control groups give. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { memoryLimit, processorQuota } from '../../src/site/control-group.ts';
-import { workersThatFit } from '../../src/run/equipment.ts';
-import { placementOf } from '../../src/site/launcher.ts';
-import { processorsGiven } from '../../src/site/processors.ts';
-import { devicesIn } from '../../src/workers/devices.ts';
+import { memoryLimit, processorQuota } from '../../src/jobs/site/control-group.ts';
+import { workersThatFit } from '../../src/frontends/run/equipment.ts';
+import { placementOf } from '../../src/jobs/site/launcher.ts';
+import { processorsGiven } from '../../src/jobs/site/processors.ts';
+import { devicesIn } from '../../src/host/workers/devices.ts';
 
 type Table = Record<string, string>;
 

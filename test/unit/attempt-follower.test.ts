@@ -8,8 +8,8 @@ import {
   AttemptFollower,
   type FollowedEntry,
   type Moment,
-} from '../../src/job/logs/attempt-follower.ts';
-import type { Transaction } from '../../src/records/record-kinds.ts';
+} from '../../src/jobs/reader/logs/attempt-follower.ts';
+import type { Transaction } from '../../src/base/records/record-kinds.ts';
 import { sha256, temporaryDirectory } from '../support/fs.ts';
 
 const ITEM = sha256('followed');

@@ -1,8 +1,8 @@
 /** Whether an execution was a success, and why not. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { failureOf, noResult, STOPPED } from '../../src/work/attempt.ts';
-import type { CommandResult } from '../../src/ports/workers.ts';
+import { failureOf, noResult, STOPPED } from '../../src/protocol/scheduler/attempt.ts';
+import type { CommandResult } from '../../src/base/ports/workers.ts';
 import { golden } from '../support/golden.ts';
 
 const options = { timeoutMs: 600_000, acceptExit: [10], feedback: false };

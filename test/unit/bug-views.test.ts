@@ -1,20 +1,25 @@
 /** How bugs appear in the lines of a campaign, in metrics, in notices and in the HTML report. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Bug } from '../../src/job/exploration/bugs.ts';
-import type { FoundInput } from '../../src/job/exploration/campaign.ts';
-import { BugNotices } from '../../src/outputs/bug-notices.ts';
-import type { Notice } from '../../src/outputs/notify.ts';
-import type { Campaign } from '../../src/records/exploration/entry.ts';
+import type { Bug } from '../../src/jobs/reader/exploration/bugs.ts';
+import type { FoundInput } from '../../src/jobs/reader/exploration/campaign.ts';
+import { BugNotices } from '../../src/display/monitoring/bug-notices.ts';
+import type { Notice } from '../../src/display/monitoring/notify.ts';
+import type { Campaign } from '../../src/base/records/exploration/entry.ts';
 import {
   BUGS_SHOWN,
   bugsSection,
   REPORT_BYTES_SHOWN,
   REPORTS_SHOWN,
   type BugFacts,
-} from '../../src/report/bugs.ts';
-import { campaignBrief, campaignLines, findingsHint, shownTitle } from '../../src/text/campaign.ts';
-import { metricsText, NO_FIGURES } from '../../src/text/metrics.ts';
+} from '../../src/display/html/bugs.ts';
+import {
+  campaignBrief,
+  campaignLines,
+  findingsHint,
+  shownTitle,
+} from '../../src/display/text/campaign.ts';
+import { metricsText, NO_FIGURES } from '../../src/display/text/metrics.ts';
 import { parsePrometheus, valueOf } from '../support/prometheus.ts';
 
 const ID = '0123456789abcdef';

@@ -1,13 +1,18 @@
 /** How findings become bugs in the coverage log, and what a reader makes of that log. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { itemsOf } from '../../src/explore/adoption.ts';
-import { formerFindings, unmeasuredFindings } from '../../src/explore/former-findings.ts';
-import { CoverageLog, entriesOf, SEGMENT_ENTRIES, type NewEntry } from '../../src/explore/log.ts';
-import { judge, type Candidate } from '../../src/explore/rules/judge.ts';
-import { bugsOf, type Bug } from '../../src/job/exploration/bugs.ts';
-import { contentDigest } from '../../src/records/content.ts';
-import { titleOf, type Examination } from '../../src/records/exploration/bugs.ts';
+import { itemsOf } from '../../src/protocol/explore/adoption.ts';
+import { formerFindings, unmeasuredFindings } from '../../src/protocol/explore/former-findings.ts';
+import {
+  CoverageLog,
+  entriesOf,
+  SEGMENT_ENTRIES,
+  type NewEntry,
+} from '../../src/protocol/explore/log.ts';
+import { judge, type Candidate } from '../../src/protocol/explore/rules/judge.ts';
+import { bugsOf, type Bug } from '../../src/jobs/reader/exploration/bugs.ts';
+import { contentDigest } from '../../src/base/records/content.ts';
+import { titleOf, type Examination } from '../../src/base/records/exploration/bugs.ts';
 import { EPOCH, incarnationOf, World } from '../support/ledger-world.ts';
 
 const at = (type: string, name: string, line: number): Examination => ({

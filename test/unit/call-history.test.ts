@@ -3,17 +3,17 @@ import assert from 'node:assert/strict';
 import { appendFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import type { Call } from '../../src/executor/call.ts';
-import { CallHistory } from '../../src/executor/history.ts';
-import { HOST_FAILED, Outcomes } from '../../src/executor/outcomes.ts';
-import type { FlagValues } from '../../src/options/flags.ts';
-import { namedFileOf } from '../../src/inputs/named-files.ts';
-import type { EndedItem } from '../../src/ledger/shard/follower.ts';
-import { ARGUMENTS, callKeyOf, FUNCTION } from '../../src/records/items/python-call.ts';
+import type { Call } from '../../src/frontends/executor/call.ts';
+import { CallHistory } from '../../src/frontends/executor/history.ts';
+import { HOST_FAILED, Outcomes } from '../../src/frontends/executor/outcomes.ts';
+import type { FlagValues } from '../../src/library/options/flags.ts';
+import { namedFileOf } from '../../src/host/inputs/named-files.ts';
+import type { EndedItem } from '../../src/protocol/ledger/shard/follower.ts';
+import { ARGUMENTS, callKeyOf, FUNCTION } from '../../src/base/records/items/python-call.ts';
 import { temporaryDirectory } from '../support/fs.ts';
-import { ResultRecords } from '../../src/job/results/records.ts';
-import { CallFiles } from '../../src/job/store/call-files.ts';
-import type { Result } from '../../src/records/result.ts';
+import { ResultRecords } from '../../src/jobs/reader/results/records.ts';
+import { PythonFiles } from '../../src/jobs/reader/store/python-files.ts';
+import type { Result } from '../../src/base/records/result.ts';
 
 const CALL: Call = {
   id: 1,
@@ -70,7 +70,7 @@ const chooseAfter = async (context: TestContext, status: EndedItem['status'], ch
   const records = new ResultRecords(output);
   records.ofEnded = () => (change.isUnseen ? 'unseen' : record);
   records.ofFinished = () => (change.isUnseen ? null : record);
-  const outcomes = new Outcomes(output, new CallFiles(output, () => []), records);
+  const outcomes = new Outcomes(output, new PythonFiles(output, () => []), records);
   const ended = {
     kind: 'ended',
     epoch: record.epoch,

@@ -1,15 +1,15 @@
 /** Masters that want to join, as root sees them while their files are not to be read for a while. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sealRecord } from '../../src/records/envelope.ts';
-import { storeError } from '../../src/records/errors.ts';
-import type { View } from '../../src/records/generated/view.ts';
-import { layout } from '../../src/records/layout.ts';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import { Candidates } from '../../src/members/candidates.ts';
-import { PastMembers } from '../../src/members/past-members.ts';
-import type { OwnRegister } from '../../src/members/register.ts';
-import { encodeLine, newFrameState } from '../../src/members/rules/register.ts';
+import { sealRecord } from '../../src/base/records/envelope.ts';
+import { storeError } from '../../src/base/records/errors.ts';
+import type { View } from '../../src/base/records/generated/view.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import { Candidates } from '../../src/protocol/members/candidates.ts';
+import { PastMembers } from '../../src/protocol/members/past-members.ts';
+import type { OwnRegister } from '../../src/protocol/members/register.ts';
+import { encodeLine, newFrameState } from '../../src/protocol/members/rules/register.ts';
 
 const [root, joiner] = ['0'.repeat(31) + '1', '0'.repeat(31) + '2'];
 const RUN = 'a-run';

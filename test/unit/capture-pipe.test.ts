@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
-import { createCapturePipes } from '../../src/workers/command/capture-pipe.ts';
+import { createCapturePipes } from '../../src/host/workers/command/capture-pipe.ts';
 
 test('the hang-up of a command does not close the pipe of the next one', async (context) => {
   const [other, pipe] = createCapturePipes(2);

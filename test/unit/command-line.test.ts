@@ -1,14 +1,19 @@
 /** Words and environment to settings: what is accepted, what is refused, and with which one line. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isFlockstepError, ERRORS } from '../../src/records/errors.ts';
-import { EXIT_STATUSES, mostSevere } from '../../src/terminal/exit-statuses.ts';
-import { FLAGS, type FlagName, type FlagSpec, environmentName } from '../../src/options/flags.ts';
-import { parse, type Parsed } from '../../src/options/parse.ts';
-import type { Environment } from '../../src/site/environment.ts';
-import { COMMANDS } from '../../src/options/table.ts';
-import { placementOf } from '../../src/site/launcher.ts';
-import { masterArguments, settingsOf, type Settings } from '../../src/options/settings.ts';
+import { isFlockstepError, ERRORS } from '../../src/base/records/errors.ts';
+import { EXIT_STATUSES, mostSevere } from '../../src/frontends/terminal/exit-statuses.ts';
+import {
+  FLAGS,
+  type FlagName,
+  type FlagSpec,
+  environmentName,
+} from '../../src/library/options/flags.ts';
+import { parse, type Parsed } from '../../src/library/options/parse.ts';
+import type { Environment } from '../../src/jobs/site/environment.ts';
+import { COMMANDS } from '../../src/library/options/table.ts';
+import { placementOf } from '../../src/jobs/site/launcher.ts';
+import { masterArguments, settingsOf, type Settings } from '../../src/library/options/settings.ts';
 import { golden } from '../support/golden.ts';
 
 const HOST = { directory: '/there', processors: 8, randomRun: 'abcd' };

@@ -11,9 +11,9 @@ import {
   shellLine,
   usesOut,
   whyNotCommand,
-} from '../../src/command/expansion.ts';
-import { checkCommand } from '../../src/workers/command/check.ts';
-import { locateProgram } from '../../src/process/locate-program.ts';
+} from '../../src/base/template/expansion.ts';
+import { checkCommand } from '../../src/host/workers/command/check.ts';
+import { locateProgram } from '../../src/host/process/locate-program.ts';
 import { golden, goldenError } from '../support/golden.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

@@ -6,12 +6,12 @@ import {
   type Attempt,
   type CommitContext,
   type Decision,
-} from '../../src/commit/commit.ts';
-import { lostOutput } from '../../src/commit/stage-errors.ts';
-import { storeError } from '../../src/records/errors.ts';
-import { openResult } from '../../src/records/result.ts';
-import type { ResultPort } from '../../src/ports/results.ts';
-import { summarizeAttempt, noResult } from '../../src/work/attempt.ts';
+} from '../../src/protocol/commit/commit.ts';
+import { lostOutput } from '../../src/protocol/commit/stage-errors.ts';
+import { storeError } from '../../src/base/records/errors.ts';
+import { openResult } from '../../src/base/records/result.ts';
+import type { ResultPort } from '../../src/base/ports/results.ts';
+import { summarizeAttempt, noResult } from '../../src/protocol/scheduler/attempt.ts';
 
 const STALE: Decision = { ok: false, refusal: 'stale' };
 const LONG = { sha256: 'c'.repeat(64), bytes: 100_000 };

@@ -1,8 +1,8 @@
 /** The deadline of a master's own operation, when the master itself is stopped meanwhile. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { boundedBy, describe } from '../../src/ports/containment.ts';
-import { simulate } from '../../src/sim/index.ts';
+import { boundedBy, describe } from '../../src/base/ports/containment.ts';
+import { simulate } from '../../src/testing/sim/index.ts';
 
 const BOUND_MS = 10_000;
 

@@ -2,12 +2,12 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { RealDirectory } from '../../src/fs/directory.ts';
-import { LockProcess } from '../../src/fs/locks/lock-process.ts';
-import { FileLocks } from '../../src/fs/locks/locks.ts';
-import { RealClock } from '../../src/process/clock.ts';
-import { DirectoryWakeup } from '../../src/fs/registers/wakeup.ts';
-import type { LockPort } from '../../src/ports/locks.ts';
+import { RealDirectory } from '../../src/host/fs/directory.ts';
+import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
+import { FileLocks } from '../../src/host/fs/locks/locks.ts';
+import { RealClock } from '../../src/host/process/clock.ts';
+import { DirectoryWakeup } from '../../src/host/fs/registers/wakeup.ts';
+import type { LockPort } from '../../src/base/ports/locks.ts';
 import { portsContract, type ContractFactory } from './ports-contract.ts';
 
 const onTemporaryDirectory =

@@ -1,5 +1,10 @@
 /** The simulated ports obey the contract: without faults, and under faults that they must hide. */
-import { drawFaultPlan, SeededRandom, simulate, type WorldOptions } from '../../src/sim/index.ts';
+import {
+  drawFaultPlan,
+  SeededRandom,
+  simulate,
+  type WorldOptions,
+} from '../../src/testing/sim/index.ts';
 import { portsContract, type ContractFactory } from './ports-contract.ts';
 
 const simulated =

@@ -18,10 +18,10 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { RealOutputFiles } from '../../src/fs/output-files.ts';
-import { RealCorpus, type CorpusOptions } from '../../src/inputs/corpus.ts';
-import type { OutputFile } from '../../src/ports/results.ts';
-import { buildResult, openResult } from '../../src/records/result.ts';
+import { RealOutputFiles } from '../../src/host/fs/output-files.ts';
+import { RealCorpus, type CorpusOptions } from '../../src/host/inputs/corpus.ts';
+import type { OutputFile } from '../../src/base/ports/results.ts';
+import { buildResult, openResult } from '../../src/base/records/result.ts';
 import { golden } from '../support/golden.ts';
 import { temporaryDirectory, sha256 } from '../support/fs.ts';
 

@@ -15,10 +15,10 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
 import test, { type TestContext } from 'node:test';
-import { RealCorpus, type CorpusOptions } from '../../src/inputs/corpus.ts';
-import { inputSources } from '../../src/inputs/files/source.ts';
-import type { ScanEntry } from '../../src/ports/inputs.ts';
-import { directoryContent } from '../../src/records/items/item-key.ts';
+import { RealCorpus, type CorpusOptions } from '../../src/host/inputs/corpus.ts';
+import { inputSources } from '../../src/host/inputs/files/source.ts';
+import type { ScanEntry } from '../../src/base/ports/inputs.ts';
+import { directoryContent } from '../../src/base/records/items/item-key.ts';
 import { golden, goldenError } from '../support/golden.ts';
 import { temporaryDirectory, sha256 } from '../support/fs.ts';
 

@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { test } from 'node:test';
-import { auditCoverage } from '../../src/explore/audit.ts';
-import { SEGMENT_ENTRIES } from '../../src/explore/log.ts';
-import { CoverageMap } from '../../src/explore/rules/coverage-map.ts';
-import { judge, RANKS, type Candidate } from '../../src/explore/rules/judge.ts';
-import { contentDigest } from '../../src/records/content.ts';
-import type { CoverageEntry } from '../../src/records/exploration/entry.ts';
-import { parseFeatures, parseMap } from '../../src/records/exploration/features.ts';
+import { auditCoverage } from '../../src/protocol/explore/audit.ts';
+import { SEGMENT_ENTRIES } from '../../src/protocol/explore/log.ts';
+import { CoverageMap } from '../../src/protocol/explore/rules/coverage-map.ts';
+import { judge, RANKS, type Candidate } from '../../src/protocol/explore/rules/judge.ts';
+import { contentDigest } from '../../src/base/records/content.ts';
+import type { CoverageEntry } from '../../src/base/records/exploration/entry.ts';
+import { parseFeatures, parseMap } from '../../src/base/records/exploration/features.ts';
 
 type Policy = Parameters<typeof judge>[2];
 

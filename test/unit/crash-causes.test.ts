@@ -6,11 +6,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { isSameBug, type Cause } from '../../src/records/exploration/bugs.ts';
-import { causeOf, type Evidence } from '../../src/targets/crashes/cause.ts';
-import { demangled } from '../../src/targets/crashes/elf-symbols.ts';
-import { reportText } from '../../src/targets/crashes/examine.ts';
-import { plainName } from '../../src/targets/crashes/stacks.ts';
+import { isSameBug, type Cause } from '../../src/base/records/exploration/bugs.ts';
+import { causeOf, type Evidence } from '../../src/host/fuzzing/crashes/cause.ts';
+import { demangled } from '../../src/host/fuzzing/crashes/elf-symbols.ts';
+import { reportText } from '../../src/host/fuzzing/crashes/examine.ts';
+import { plainName } from '../../src/host/fuzzing/crashes/stacks.ts';
 
 const file = new URL('../../../test/unit/vectors/crash-reports.json', import.meta.url);
 const RECORDED = JSON.parse(readFileSync(file, 'utf8')) as Record<string, Evidence>;

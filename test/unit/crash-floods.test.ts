@@ -1,9 +1,9 @@
 /** Which crashes of a batch are examined, with an imitated examination and a simulated clock. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MeasuredFile } from '../../src/ports/children.ts';
-import { CLASSES } from '../../src/records/exploration/features.ts';
-import { examineBatch } from '../../src/targets/crashes/batch.ts';
+import type { MeasuredFile } from '../../src/base/ports/children.ts';
+import { CLASSES } from '../../src/base/records/exploration/features.ts';
+import { examineBatch } from '../../src/host/fuzzing/crashes/batch.ts';
 
 const ABORT = { kind: 'crash', signal: 'SIGABRT' } as const;
 

@@ -1,10 +1,10 @@
 /** The expansion of `{rel}` and `--makes`, and which items may have a path. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { declaredPathsOf } from '../../src/command/declared-paths.ts';
-import { commandExpander, type CommandValues } from '../../src/command/expansion.ts';
-import { PathOwners } from '../../src/inputs/path-owners.ts';
-import type { ScanEntry } from '../../src/ports/inputs.ts';
+import { declaredPathsOf } from '../../src/base/template/declared-paths.ts';
+import { commandExpander, type CommandValues } from '../../src/base/template/expansion.ts';
+import { PathOwners } from '../../src/host/inputs/path-owners.ts';
+import type { ScanEntry } from '../../src/base/ports/inputs.ts';
 
 const FILE = { path: '/in/x', id: 'id', out: '/stage/out' };
 

@@ -1,12 +1,12 @@
 /** Programs and the command line begin with the same options: their masters meet in one job. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parse } from '../../src/options/parse.ts';
-import { settingsOf } from '../../src/options/settings.ts';
-import { masterOptionsOf, qualificationOptionsOf } from '../../src/api/defaults.ts';
-import { configurationDigest } from '../../src/members/rules/configuration.ts';
-import { FLAGS, type FlagSpec } from '../../src/options/flags.ts';
-import { MASTER_DEFAULTS, type MasterOptions } from '../../src/master/options.ts';
+import { parse } from '../../src/library/options/parse.ts';
+import { settingsOf } from '../../src/library/options/settings.ts';
+import { masterOptionsOf, qualificationOptionsOf } from '../../src/library/api/defaults.ts';
+import { configurationDigest } from '../../src/protocol/members/rules/configuration.ts';
+import { FLAGS, type FlagSpec } from '../../src/library/options/flags.ts';
+import { MASTER_DEFAULTS, type MasterOptions } from '../../src/protocol/master/options.ts';
 
 const HOST = { directory: '/', processors: 3, randomRun: 'x' };
 

@@ -1,8 +1,8 @@
 /** Commands that need a fraction of a GPU. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NEED_VALUES } from '../../src/options/column-needs.ts';
-import { commandsOn, takeDevices } from '../../src/records/items/device-shares.ts';
+import { NEED_VALUES } from '../../src/library/options/column-needs.ts';
+import { commandsOn, takeDevices } from '../../src/base/records/items/device-shares.ts';
 
 test('a need is a whole number of devices or a fraction of one', () => {
   const { read, cell } = NEED_VALUES['gpus-per-item'];

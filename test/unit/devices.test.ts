@@ -1,7 +1,7 @@
 /** Which devices commands may use, as launchers, drivers and people name them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { devicesIn } from '../../src/workers/devices.ts';
+import { devicesIn } from '../../src/host/workers/devices.ts';
 
 const LISTING = `GPU 0: NVIDIA A100-SXM4-40GB (UUID: GPU-aaaa-1)
   MIG 1g.5gb      Device  0: (UUID: MIG-bbbb-1)

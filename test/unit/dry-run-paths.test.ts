@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
-import { commandValuesOf, preview, previewCorpus } from '../../src/inputs/preview.ts';
+import { commandValuesOf, preview, previewCorpus } from '../../src/host/inputs/preview.ts';
 import { failsWith } from '../support/fs.ts';
 
 test('a file that a command left has its path before it is published', async () => {

@@ -1,10 +1,10 @@
 /** Damage in the part of the ledger that snapshots cover is reported, and its segment is kept. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { layout } from '../../src/records/layout.ts';
-import { segmentName, segmentStart } from '../../src/records/segment.ts';
-import { damagedEndings, endingsBetween } from '../../src/ledger/endings.ts';
-import { Snapshots } from '../../src/ledger/shard/snapshots.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { segmentName, segmentStart } from '../../src/base/records/segment.ts';
+import { damagedEndings, endingsBetween } from '../../src/protocol/ledger/endings.ts';
+import { Snapshots } from '../../src/protocol/ledger/shard/snapshots.ts';
 import {
   EPOCH,
   World,

@@ -1,10 +1,10 @@
 /** How items have ended, read while parts of the log are being retired. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sealRecord } from '../../src/records/envelope.ts';
-import { layout } from '../../src/records/layout.ts';
-import { segmentName } from '../../src/records/segment.ts';
-import { endingsBetween } from '../../src/ledger/endings.ts';
+import { sealRecord } from '../../src/base/records/envelope.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { segmentName } from '../../src/base/records/segment.ts';
+import { endingsBetween } from '../../src/protocol/ledger/endings.ts';
 
 const EPOCH = 'e'.repeat(64);
 const ITEM = 'a'.repeat(64);

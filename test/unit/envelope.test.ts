@@ -1,10 +1,10 @@
 /**
- * Sealed text (records/envelope.ts) from somebody who means harm: each is refused by a value, none by
+ * Sealed text (base/records/envelope.ts) from somebody who means harm: each is refused by a value, none by
  * an exception.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openText, sealText, type RecordKind } from '../../src/records/envelope.ts';
+import { openText, sealText, type RecordKind } from '../../src/base/records/envelope.ts';
 import { golden } from '../support/golden.ts';
 
 interface Anything {

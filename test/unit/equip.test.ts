@@ -1,9 +1,9 @@
 /** How many commands run at once, by what each needs. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { workersThatFit } from '../../src/run/equipment.ts';
-import { memoryGiven } from '../../src/site/memory.ts';
-import { isFlockstepError } from '../../src/records/errors.ts';
+import { workersThatFit } from '../../src/frontends/run/equipment.ts';
+import { memoryGiven } from '../../src/jobs/site/memory.ts';
+import { isFlockstepError } from '../../src/base/records/errors.ts';
 import { golden } from '../support/golden.ts';
 
 const GIB = 2 ** 30;

@@ -1,12 +1,12 @@
 /** The ring of evidence records, and its audit. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { storeError } from '../../src/records/errors.ts';
-import { layout } from '../../src/records/layout.ts';
-import { EVIDENCE_KEPT_MAX } from '../../src/records/limits.ts';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import { EvidenceStore, auditEvidence, exchangeFacts } from '../../src/proof/evidence.ts';
-import type { ProofResult } from '../../src/proof/rules/result.ts';
+import { storeError } from '../../src/base/records/errors.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { EVIDENCE_KEPT_MAX } from '../../src/base/records/limits.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import { EvidenceStore, auditEvidence, exchangeFacts } from '../../src/protocol/proof/evidence.ts';
+import type { ProofResult } from '../../src/protocol/proof/rules/result.ts';
 import { failsWith } from '../support/fs.ts';
 import { golden, goldenError } from '../support/golden.ts';
 import { Bus, Client, Disk, EPOCH, VirtualClock, runGeneration } from './support/litmus-world.ts';

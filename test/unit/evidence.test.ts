@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { openRecord } from '../../src/records/envelope.ts';
-import type { HostFacts } from '../../src/mounts/mount-findings.ts';
-import type { Evidence } from '../../src/records/generated/evidence.ts';
-import { EVIDENCE } from '../../src/records/record-kinds.ts';
+import { openRecord } from '../../src/base/records/envelope.ts';
+import type { HostFacts } from '../../src/base/mounts/mount-diagnoses.ts';
+import type { Evidence } from '../../src/base/records/generated/evidence.ts';
+import { EVIDENCE } from '../../src/base/records/record-kinds.ts';
 import {
   evidenceName,
   evidencePlace,
@@ -15,8 +15,8 @@ import {
   serverOf,
   verifyEvidence,
   verifySeries,
-} from '../../src/proof/rules/evidence.ts';
-import type { ProofResult } from '../../src/proof/rules/result.ts';
+} from '../../src/protocol/proof/rules/evidence.ts';
+import type { ProofResult } from '../../src/protocol/proof/rules/result.ts';
 import { golden } from '../support/golden.ts';
 import { EPOCH, runGeneration, type Scenario } from './support/litmus-world.ts';
 

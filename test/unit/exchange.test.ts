@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { contributionOf, decisionOf } from '../../src/members/rules/exchange.ts';
-import type { Frame } from '../../src/records/record-kinds.ts';
+import { contributionOf, decisionOf } from '../../src/protocol/members/rules/exchange.ts';
+import type { Frame } from '../../src/base/records/record-kinds.ts';
 import { openExchangeMasters, TOKEN } from './support/exchange-masters.ts';
 
 const openMasters = (test: TestContext, size: number, timeoutMs?: number) =>

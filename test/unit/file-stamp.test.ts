@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { statSync, type BigIntStats } from 'node:fs';
 import { test } from 'node:test';
-import { changeBetween, isSameFile, isUnchanged } from '../../src/fs/file-stamp.ts';
-import { matchesStamp } from '../../src/records/items/stamp.ts';
+import { changeBetween, isSameFile, isUnchanged } from '../../src/host/fs/file-stamp.ts';
+import { matchesStamp } from '../../src/base/records/items/stamp.ts';
 
 const base = statSync(import.meta.filename, { bigint: true });
 const status = (fields: Partial<BigIntStats>): BigIntStats => ({ ...base, ...fields });

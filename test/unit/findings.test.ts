@@ -4,12 +4,17 @@ import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { reportPathOf, type Bug } from '../../src/job/exploration/bugs.ts';
-import { minimizedPath, reproducerOf } from '../../src/job/exploration/minimized.ts';
-import { buildBeside } from '../../src/job/exploration/moved-build.ts';
-import { detailText, idCharactersOf, listText, minimizationText } from '../../src/text/findings.ts';
-import type { FindingsView, ListedBug } from '../../src/text/findings.ts';
-import { removeBlocks } from '../../src/targets/crashes/reduction.ts';
+import { reportPathOf, type Bug } from '../../src/jobs/reader/exploration/bugs.ts';
+import { minimizedPath, reproducerOf } from '../../src/jobs/reader/exploration/minimized.ts';
+import { buildBeside } from '../../src/jobs/reader/exploration/moved-build.ts';
+import {
+  detailText,
+  idCharactersOf,
+  listText,
+  minimizationText,
+} from '../../src/display/text/findings.ts';
+import type { FindingsView, ListedBug } from '../../src/display/text/findings.ts';
+import { removeBlocks } from '../../src/host/fuzzing/crashes/reduction.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { golden } from '../support/golden.ts';
 

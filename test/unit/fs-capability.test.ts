@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import { LockProcess } from '../../src/fs/locks/lock-process.ts';
-import { directoryIdentity } from '../../src/fs/mount/capability.ts';
-import { LocalProbes } from '../../src/fs/mount/probes.ts';
+import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
+import { directoryIdentity } from '../../src/host/fs/mount/capability.ts';
+import { LocalProbes } from '../../src/host/fs/mount/probes.ts';
 import { failsWith, probe, temporaryDirectory } from '../support/fs.ts';
-import { LOCAL_OPERATIONS } from '../../src/ports/identity.ts';
+import { LOCAL_OPERATIONS } from '../../src/base/ports/identity.ts';
 import { golden, goldenError } from '../support/golden.ts';
 
 const PATIENT_MS = 60_000;

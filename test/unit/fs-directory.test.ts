@@ -14,8 +14,8 @@ import {
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { RealDirectory } from '../../src/fs/directory.ts';
-import { openCoordinationDirectory } from '../../src/fs/open.ts';
+import { RealDirectory } from '../../src/host/fs/directory.ts';
+import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
 import { assertOneWinnerEach } from '../support/race.ts';
 import { bytesOf, failsWith, lineOf, temporaryDirectory } from '../support/fs.ts';
 import { goldenError } from '../support/golden.ts';

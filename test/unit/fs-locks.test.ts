@@ -10,11 +10,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
-import { ERRORS } from '../../src/records/errors.ts';
-import { loadFlock } from '../../src/fs/locks/flock.ts';
-import { LockProcess } from '../../src/fs/locks/lock-process.ts';
-import { witnessBy } from '../../src/fs/locks/lock-witness.ts';
-import { FileLocks, LockFile } from '../../src/fs/locks/locks.ts';
+import { ERRORS } from '../../src/base/records/errors.ts';
+import { loadFlock } from '../../src/host/fs/locks/flock.ts';
+import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
+import { witnessBy } from '../../src/host/fs/locks/lock-witness.ts';
+import { FileLocks, LockFile } from '../../src/host/fs/locks/locks.ts';
 import { bytesOf, failsWith, temporaryDirectory } from '../support/fs.ts';
 import { golden, goldenError } from '../support/golden.ts';
 

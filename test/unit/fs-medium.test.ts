@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import fs, { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import { syncBuiltinESMExports } from 'node:module';
-import { RealDirectory } from '../../src/fs/directory.ts';
-import { Medium, type SyncMode } from '../../src/fs/mount/medium.ts';
-import { createRegisterFile } from '../../src/fs/registers/register.ts';
-import { openCoordinationDirectory } from '../../src/fs/open.ts';
-import { layout } from '../../src/records/layout.ts';
-import { reachOf } from '../../src/proof/reach.ts';
+import { RealDirectory } from '../../src/host/fs/directory.ts';
+import { Medium, type SyncMode } from '../../src/host/fs/mount/medium.ts';
+import { createRegisterFile } from '../../src/host/fs/registers/register.ts';
+import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { reachOf } from '../../src/protocol/proof/reach.ts';
 import { lineOf, temporaryDirectory } from '../support/fs.ts';
 
 const QUICK_MS = 0.01;

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import { deviceText, RealIdentity, syntheticIdentity } from '../../src/fs/mount/identity.ts';
+import { deviceText, RealIdentity, syntheticIdentity } from '../../src/host/fs/mount/identity.ts';
 import {
   deepestMount,
   isDistributed,
   mountOf,
   parseMountInfo,
   UNKNOWN_MOUNT,
-} from '../../src/fs/mount/mount.ts';
-import { optionOf } from '../../src/mounts/mount-findings.ts';
+} from '../../src/host/fs/mount/mount.ts';
+import { optionOf } from '../../src/base/mounts/mount-diagnoses.ts';
 import { failsWith, temporaryDirectory } from '../support/fs.ts';
 
 const MOUNTINFO = `27 1 254:0 / / rw,relatime shared:1 - ext4 /dev/vda rw,discard

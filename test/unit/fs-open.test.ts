@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { openCoordinationDirectory, openOutputDirectory } from '../../src/fs/open.ts';
+import { openCoordinationDirectory, openOutputDirectory } from '../../src/host/fs/open.ts';
 import { failsWith, temporaryDirectory } from '../support/fs.ts';
 import { goldenError } from '../support/golden.ts';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readRegularFile } from '../../src/fs/read.ts';
+import { readRegularFile } from '../../src/host/fs/read.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 test('what is known is returned itself while the file rests, and never when it changed', (context) => {

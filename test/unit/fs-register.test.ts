@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createRegisterFile } from '../../src/fs/registers/register.ts';
+import { createRegisterFile } from '../../src/host/fs/registers/register.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 test('short frames leave nothing of a long one before them', (context) => {

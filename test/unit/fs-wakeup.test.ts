@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
-import { RealClock } from '../../src/process/clock.ts';
-import { realRandom } from '../../src/process/random.ts';
-import { DirectoryWakeup, pollIntervalMs } from '../../src/fs/registers/wakeup.ts';
+import { RealClock } from '../../src/host/process/clock.ts';
+import { realRandom } from '../../src/host/process/random.ts';
+import { DirectoryWakeup, pollIntervalMs } from '../../src/host/fs/registers/wakeup.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const clock = new RealClock();

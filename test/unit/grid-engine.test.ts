@@ -4,11 +4,11 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import type { AllocationRequest } from '../../src/allocations/batch-system.ts';
-import { gridEngine } from '../../src/allocations/systems/grid-engine.ts';
-import { chosenSystem } from '../../src/allocations/systems/known.ts';
-import { ERRORS, type FlockstepError } from '../../src/records/errors.ts';
-import { jobEndHere } from '../../src/site/job-end.ts';
+import type { AllocationRequest } from '../../src/jobs/batch/batch-system.ts';
+import { gridEngine } from '../../src/jobs/batch/systems/grid-engine.ts';
+import { chosenSystem } from '../../src/jobs/batch/systems/known.ts';
+import { ERRORS, type FlockstepError } from '../../src/base/records/errors.ts';
+import { jobEndHere } from '../../src/jobs/site/job-end.ts';
 import {
   COMPLEXES,
   instanceOf,

@@ -1,8 +1,8 @@
 /** A line from another tool works, causes a warning or is refused. It never goes wrong silently. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parse, type Parsed } from '../../src/options/parse.ts';
-import { placeholderWarnings } from '../../src/options/placeholders.ts';
+import { parse, type Parsed } from '../../src/library/options/parse.ts';
+import { placeholderWarnings } from '../../src/library/options/placeholders.ts';
 import { ground } from './support/values.ts';
 
 const parsed = (line: string): Parsed => {

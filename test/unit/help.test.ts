@@ -1,15 +1,15 @@
 /** What people read on a terminal of 80 columns and 24 lines: help, the end of a run, errors. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EXIT_STATUSES } from '../../src/terminal/exit-statuses.ts';
-import { groupsOf, FLAGS, type FlagName, type FlagSpec } from '../../src/options/flags.ts';
-import { helpFor } from '../../src/cli/help/help.ts';
-import { COMMANDS } from '../../src/options/table.ts';
-import { errorText } from '../../src/terminal/output.ts';
-import { ERRORS, FlockstepError, type ErrorCode } from '../../src/records/errors.ts';
-import type { Report } from '../../src/records/generated/report.ts';
-import { textReport } from '../../src/text/report-text.ts';
-import { splitLine } from '../../src/options/arguments.ts';
+import { EXIT_STATUSES } from '../../src/frontends/terminal/exit-statuses.ts';
+import { groupsOf, FLAGS, type FlagName, type FlagSpec } from '../../src/library/options/flags.ts';
+import { helpFor } from '../../src/frontends/cli/help/help.ts';
+import { COMMANDS } from '../../src/library/options/table.ts';
+import { errorText } from '../../src/frontends/terminal/output.ts';
+import { ERRORS, FlockstepError, type ErrorCode } from '../../src/base/records/errors.ts';
+import type { Report } from '../../src/base/records/generated/report.ts';
+import { textReport } from '../../src/display/text/report-text.ts';
+import { splitLine } from '../../src/library/options/arguments.ts';
 
 const COLUMNS = 80;
 const LINES = 24;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { InputCursor } from '../../src/inputs/files/cursor.ts';
+import { InputCursor } from '../../src/host/inputs/files/cursor.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const one = { rank: 0, size: 1 };

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { InputHints } from '../../src/inputs/files/hints.ts';
+import { InputHints } from '../../src/host/inputs/files/hints.ts';
 
 const HOUR_MS = 3_600_000;
 const HUNG_MS = 60_000;

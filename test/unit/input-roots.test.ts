@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { matchRoots, type Match, type Root } from '../../src/inputs/files/matching.ts';
-import { joinPath, resolvePath } from '../../src/inputs/files/origins.ts';
+import { matchRoots, type Match, type Root } from '../../src/host/inputs/files/matching.ts';
+import { joinPath, resolvePath } from '../../src/host/inputs/files/origins.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const jobIn = (context: TestContext, directories: readonly string[]) => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { ScanEntry } from '../../src/ports/inputs.ts';
+import type { ScanEntry } from '../../src/base/ports/inputs.ts';
 import { goldenError } from '../support/golden.ts';
 import { ALL, ground, namesOf, put, scan } from './support/inputs.ts';
 

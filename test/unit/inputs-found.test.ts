@@ -14,9 +14,9 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { inputSources } from '../../src/inputs/files/source.ts';
-import type { FoundInput, ScanEntry } from '../../src/ports/inputs.ts';
-import { contentDigest } from '../../src/records/content.ts';
+import { inputSources } from '../../src/host/inputs/files/source.ts';
+import type { FoundInput, ScanEntry } from '../../src/base/ports/inputs.ts';
+import { contentDigest } from '../../src/base/records/content.ts';
 import { failsWith } from '../support/fs.ts';
 import { goldenError } from '../support/golden.ts';
 import { ALL, ground, namesOf, put, refusedIn, scan, taken } from './support/inputs.ts';

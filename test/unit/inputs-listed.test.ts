@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { linesOf } from '../../src/inputs/lists/lines.ts';
-import { directoryContent } from '../../src/records/items/item-key.ts';
+import { linesOf } from '../../src/host/inputs/lists/lines.ts';
+import { directoryContent } from '../../src/base/records/items/item-key.ts';
 import { golden } from '../support/golden.ts';
 import { ALL, ground, namesOf, put, refusedIn, scan, taken } from './support/inputs.ts';
 

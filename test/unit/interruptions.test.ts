@@ -1,10 +1,10 @@
 /** Which interruptions show that an item is longer than an allocation. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { masterOptionsOf } from '../../src/api/defaults.ts';
-import { graceWithin } from '../../src/master/rules/deadline.ts';
-import type { Clock } from '../../src/ports/clock.ts';
-import { Interruptions } from '../../src/work/interruptions.ts';
+import { masterOptionsOf } from '../../src/library/api/defaults.ts';
+import { graceWithin } from '../../src/protocol/master/rules/deadline.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
+import { Interruptions } from '../../src/protocol/scheduler/interruptions.ts';
 import { golden } from '../support/golden.ts';
 import { World, incarnationOf, newItem } from '../support/ledger-world.ts';
 

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { findItems } from '../../src/job/results/item-query.ts';
-import { placeAmong, placeOfJob, type NamedPlace } from '../../src/job/locate.ts';
-import { linkJobDirectories } from '../../src/fs/job-links.ts';
-import type { ItemState } from '../../src/records/items/item.ts';
-import { layout } from '../../src/records/layout.ts';
-import { emptyShard } from '../../src/ledger/rules/ledger.ts';
+import { findItems } from '../../src/jobs/reader/results/item-query.ts';
+import { placeAmong, placeOfJob, type NamedPlace } from '../../src/jobs/reader/locate.ts';
+import { linkJobDirectories } from '../../src/host/fs/job-links.ts';
+import type { ItemState } from '../../src/base/records/items/item.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { emptyShard } from '../../src/protocol/ledger/rules/ledger.ts';
 import { goldenError } from '../support/golden.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

@@ -1,9 +1,9 @@
 /** The screen of `top` and the words of `status`, from what is known of a job: at every size, whatever it holds. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isStatus, whyStatus, type Status } from '../../src/records/generated/status.ts';
-import { widthOf } from '../../src/words/columns.ts';
-import { refusalWarnings } from '../../src/text/allocations.ts';
+import { isStatus, whyStatus, type Status } from '../../src/base/records/generated/status.ts';
+import { widthOf } from '../../src/base/strings/columns.ts';
+import { refusalWarnings } from '../../src/display/text/allocations.ts';
 import {
   entriesOf,
   helpLines,
@@ -12,8 +12,8 @@ import {
   divideRows,
   type JobScreen,
   type Line,
-} from '../../src/text/job-screen.ts';
-import { statusText } from '../../src/text/status-text.ts';
+} from '../../src/display/text/job-screen.ts';
+import { statusText } from '../../src/display/text/status-text.ts';
 import { golden } from '../support/golden.ts';
 
 const SIZES = [

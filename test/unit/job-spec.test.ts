@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { argumentsOfReleasedScript } from '../../src/allocations/arguments.ts';
-import { fromArguments } from '../../src/options/arguments.ts';
-import { FLAGS, JOB_FLAGS } from '../../src/options/flags.ts';
-import { joinFlags, toArguments } from '../../src/options/job-spec.ts';
-import { readSpec } from '../../src/options/parse.ts';
-import { digestOfWork, masterSpecOf } from '../../src/submit/work.ts';
+import { argumentsOfReleasedScript } from '../../src/jobs/batch/arguments.ts';
+import { fromArguments } from '../../src/library/options/arguments.ts';
+import { FLAGS, JOB_FLAGS } from '../../src/library/options/flags.ts';
+import { joinFlags, toArguments } from '../../src/library/options/job-spec.ts';
+import { readSpec } from '../../src/library/options/parse.ts';
+import { digestOfWork, masterSpecOf } from '../../src/frontends/submit/work.ts';
 import { projectRoot } from '../tidy/files.ts';
 
 /** The release f8b0a56 has submitted these lines in this directory. */

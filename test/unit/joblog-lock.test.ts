@@ -4,9 +4,9 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { JoblogLock } from '../../src/outputs/joblog-lock.ts';
-import { FileLocks } from '../../src/fs/locks/locks.ts';
-import { layout } from '../../src/records/layout.ts';
+import { JoblogLock } from '../../src/display/monitoring/joblog-lock.ts';
+import { FileLocks } from '../../src/host/fs/locks/locks.ts';
+import { layout } from '../../src/base/records/layout.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { waitUntil } from '../support/wait.ts';
 

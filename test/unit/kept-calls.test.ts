@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { test } from 'node:test';
-import { KeptCalls } from '../../src/executor/kept-calls.ts';
-import { doneState } from '../../src/ledger/rules/item-table.ts';
-import { emptyShard, type ShardState } from '../../src/ledger/rules/ledger.ts';
-import { keptSetOf, keysIn, unselectedIn } from '../../src/steering/rules/kept.ts';
+import { KeptCalls } from '../../src/frontends/executor/kept-calls.ts';
+import { doneState } from '../../src/protocol/ledger/rules/item-table.ts';
+import { emptyShard, type ShardState } from '../../src/protocol/ledger/rules/ledger.ts';
+import { keptSetOf, keysIn, unselectedIn } from '../../src/protocol/steering/rules/kept.ts';
 
 const PRESENT = 9;
 const keyOf = (number: number): string => hash('sha256', String(number));

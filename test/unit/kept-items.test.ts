@@ -1,21 +1,21 @@
 /** Selecting the finished items of an earlier run all at once. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ledgerCopy } from '../../src/ledger/copy.ts';
-import { checkState } from '../../src/ledger/rules/invariants.ts';
-import { Draft, emptyShard, type ShardState } from '../../src/ledger/rules/ledger.ts';
-import { prepare, type NewItem } from '../../src/ledger/rules/requests.ts';
+import { ledgerCopy } from '../../src/protocol/ledger/copy.ts';
+import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
+import { Draft, emptyShard, type ShardState } from '../../src/protocol/ledger/rules/ledger.ts';
+import { prepare, type NewItem } from '../../src/protocol/ledger/rules/requests.ts';
 import {
   atOnce,
   captureShard,
   decodeSnapshot,
   encodeSnapshot,
   type CapturedShard,
-} from '../../src/ledger/rules/snapshot.ts';
-import { Selector, type SelectorOptions } from '../../src/ledger/selection/selector.ts';
-import { silentLog } from '../../src/ports/log.ts';
-import { BINARY } from '../../src/records/items/snapshot-forms.ts';
-import type { Operation } from '../../src/records/items/item.ts';
+} from '../../src/protocol/ledger/rules/snapshot.ts';
+import { Selector, type SelectorOptions } from '../../src/protocol/ledger/selection/selector.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import { BINARY } from '../../src/base/records/items/snapshot-forms.ts';
+import type { Operation } from '../../src/base/records/items/item.ts';
 import { EPOCH, itemOf, newItem, ORIGIN, someResult } from '../support/ledger-world.ts';
 
 const RECORD = 'a'.repeat(64);

@@ -4,20 +4,20 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
-import { parse } from '../../src/options/parse.ts';
-import { quotaIn } from '../../src/site/control-group.ts';
+import { parse } from '../../src/library/options/parse.ts';
+import { quotaIn } from '../../src/jobs/site/control-group.ts';
 import {
   isInSlurmShell,
   LAUNCHERS,
   placementOf,
   runIdOf,
   type Launched,
-} from '../../src/site/launcher.ts';
-import { memoryGiven } from '../../src/site/memory.ts';
-import { withoutLauncher } from '../../src/workers/launcher-variables.ts';
-import { processorsGiven, processorsHere } from '../../src/site/processors.ts';
-import { placeOfMaster } from '../../src/options/settings.ts';
-import { isRunId } from '../../src/records/ids.ts';
+} from '../../src/jobs/site/launcher.ts';
+import { memoryGiven } from '../../src/jobs/site/memory.ts';
+import { withoutLauncher } from '../../src/host/workers/launcher-variables.ts';
+import { processorsGiven, processorsHere } from '../../src/jobs/site/processors.ts';
+import { placeOfMaster } from '../../src/library/options/settings.ts';
+import { isRunId } from '../../src/base/records/ids.ts';
 import { golden, goldenError } from '../support/golden.ts';
 
 const SLURM = { SLURM_JOB_ID: '77', SLURM_STEP_ID: '0', SLURM_PROCID: '2', SLURM_NTASKS: '4' };

@@ -10,8 +10,8 @@ import {
   isRefusal,
   releaseItem,
   type Step,
-} from '../../src/ledger/rules/lease.ts';
-import type { ItemState } from '../../src/records/items/item.ts';
+} from '../../src/protocol/ledger/rules/lease.ts';
+import type { ItemState } from '../../src/base/records/items/item.ts';
 
 const me = 'a'.repeat(32);
 const alive = 'b'.repeat(32);

@@ -4,14 +4,18 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openRecord, sealRecord } from '../../src/records/envelope.ts';
-import type { Transaction } from '../../src/records/generated/transaction.ts';
-import type { Operation } from '../../src/records/items/item.ts';
-import { TRANSACTION } from '../../src/records/record-kinds.ts';
-import { revokeLeases, surveyLeases } from '../../src/ledger/leases.ts';
-import { checkState } from '../../src/ledger/rules/invariants.ts';
-import { applyTransaction, emptyShard, type ShardState } from '../../src/ledger/rules/ledger.ts';
-import { prepare } from '../../src/ledger/rules/requests.ts';
+import { openRecord, sealRecord } from '../../src/base/records/envelope.ts';
+import type { Transaction } from '../../src/base/records/generated/transaction.ts';
+import type { Operation } from '../../src/base/records/items/item.ts';
+import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
+import { revokeLeases, surveyLeases } from '../../src/protocol/ledger/leases.ts';
+import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
+import {
+  applyTransaction,
+  emptyShard,
+  type ShardState,
+} from '../../src/protocol/ledger/rules/ledger.ts';
+import { prepare } from '../../src/protocol/ledger/rules/requests.ts';
 import { checkStep, imageOf } from '../support/ledger-steps.ts';
 import { golden } from '../support/golden.ts';
 import {

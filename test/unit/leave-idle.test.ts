@@ -1,10 +1,14 @@
 /** When `--leave-idle` gives a node back, in virtual time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { leavingWhenIdle, type MasterRunner, type ProgressEvent } from '../../src/run/idle.ts';
-import type { MasterOptions } from '../../src/master/options.ts';
-import type { MasterEvent, MasterOutcome } from '../../src/members/events.ts';
-import type { MasterPorts } from '../../src/ports/master.ts';
+import {
+  leavingWhenIdle,
+  type MasterRunner,
+  type ProgressEvent,
+} from '../../src/frontends/run/idle.ts';
+import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterEvent, MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterPorts } from '../../src/base/ports/master.ts';
 
 /** Another master runs the last item. */
 const IDLE: ProgressEvent = {

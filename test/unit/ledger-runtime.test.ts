@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sealRecord } from '../../src/records/envelope.ts';
-import { isFlockstepError } from '../../src/records/errors.ts';
-import type { Parameters } from '../../src/records/items/item.ts';
-import { layout } from '../../src/records/layout.ts';
-import { segmentName } from '../../src/records/segment.ts';
-import { Ledger } from '../../src/ledger/ledger.ts';
-import { readLedger } from '../../src/ledger/reader.ts';
-import { countsOf, ledgerDigest } from '../../src/ledger/rules/summary.ts';
-import { ensureJobRecord } from '../../src/ledger/selection/job-record.ts';
+import { sealRecord } from '../../src/base/records/envelope.ts';
+import { isFlockstepError } from '../../src/base/records/errors.ts';
+import type { Parameters } from '../../src/base/records/items/item.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { segmentName } from '../../src/base/records/segment.ts';
+import { Ledger } from '../../src/protocol/ledger/ledger.ts';
+import { readLedger } from '../../src/protocol/ledger/reader.ts';
+import { countsOf, ledgerDigest } from '../../src/protocol/ledger/rules/counts.ts';
+import { ensureJobRecord } from '../../src/protocol/ledger/selection/job-record.ts';
 import { goldenError } from '../support/golden.ts';
 import {
   ORIGIN,

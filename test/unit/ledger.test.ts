@@ -1,17 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openRecord, sealRecord, sealedDigest } from '../../src/records/envelope.ts';
-import type { Transaction } from '../../src/records/generated/transaction.ts';
-import type { Operation } from '../../src/records/items/item.ts';
-import { TRANSACTION } from '../../src/records/record-kinds.ts';
-import { checkState } from '../../src/ledger/rules/invariants.ts';
+import { openRecord, sealRecord, sealedDigest } from '../../src/base/records/envelope.ts';
+import type { Transaction } from '../../src/base/records/generated/transaction.ts';
+import type { Operation } from '../../src/base/records/items/item.ts';
+import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
+import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
 import {
   applyTransaction,
   emptyShard,
   shardOf,
   type ShardState,
-} from '../../src/ledger/rules/ledger.ts';
-import { prepare, REQUEST_OPERATIONS_MAX, type Request } from '../../src/ledger/rules/requests.ts';
+} from '../../src/protocol/ledger/rules/ledger.ts';
+import {
+  prepare,
+  REQUEST_OPERATIONS_MAX,
+  type Request,
+} from '../../src/protocol/ledger/rules/requests.ts';
 import { checkStep, imageOf } from '../support/ledger-steps.ts';
 import { golden } from '../support/golden.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';

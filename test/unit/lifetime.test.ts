@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RealClock } from '../../src/process/clock.ts';
-import { DirectoryWakeup } from '../../src/fs/registers/wakeup.ts';
-import { Lifetime } from '../../src/ports/lifetime.ts';
+import { RealClock } from '../../src/host/process/clock.ts';
+import { DirectoryWakeup } from '../../src/host/fs/registers/wakeup.ts';
+import { Lifetime } from '../../src/base/ports/lifetime.ts';
 
 const LONG_MS = 120_000;
 const timers = (): number =>

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LineSplitter } from '../../src/words/lines.ts';
+import { LineSplitter } from '../../src/base/strings/lines.ts';
 
 test('lines are found for every chunk size, and an overlong line is dropped alone', () => {
   const text = Buffer.from('one\ntwé\n\n12345678\n123456789\nnext\nno end');

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { completeListing, type ListingReport } from '../../src/records/items/input-share.ts';
+import { completeListing, type ListingReport } from '../../src/base/records/items/input-share.ts';
 import { ground, put, scan } from './support/inputs.ts';
 
 test('a listing is whole once each of its shares is in the ledger', () => {

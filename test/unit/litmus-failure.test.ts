@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FlockstepError } from '../../src/records/errors.ts';
-import { layout } from '../../src/records/layout.ts';
-import { containProof, observeInputs } from '../../src/proof/inputs.ts';
-import type { ProofInput } from '../../src/proof/prove.ts';
-import type { ProofResult } from '../../src/proof/rules/result.ts';
-import type { Capability } from '../../src/ports/identity.ts';
+import { FlockstepError } from '../../src/base/records/errors.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { containProof, observeInputs } from '../../src/protocol/proof/inputs.ts';
+import type { ProofInput } from '../../src/protocol/proof/prove.ts';
+import type { ProofResult } from '../../src/protocol/proof/rules/result.ts';
+import type { Capability } from '../../src/base/ports/identity.ts';
 import { golden } from '../support/golden.ts';
 import {
   Client,

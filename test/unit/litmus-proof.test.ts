@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { lockRecord, proofTranscript } from '../../src/records/digest.ts';
-import { layout } from '../../src/records/layout.ts';
-import { noFiles } from '../../src/proof/descriptors.ts';
-import type { ProofInput } from '../../src/proof/prove.ts';
-import { PHASE_NAMES } from '../../src/proof/rules/phases.ts';
+import { lockRecord, proofTranscript } from '../../src/base/records/digest.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { noFiles } from '../../src/protocol/proof/descriptors.ts';
+import type { ProofInput } from '../../src/protocol/proof/prove.ts';
+import { PHASE_NAMES } from '../../src/protocol/proof/rules/phases.ts';
 import { golden } from '../support/golden.ts';
 import { Disk, EPOCH, LOCK_PATH, runGeneration, VirtualClock } from './support/litmus-world.ts';
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { proofTranscript, type ProofFacts } from '../../src/records/digest.ts';
+import { proofTranscript, type ProofFacts } from '../../src/base/records/digest.ts';
 import {
   failedMessage,
   membershipMessage,
   passedMessage,
   transcriptMessage,
-} from '../../src/proof/rules/messages.ts';
+} from '../../src/protocol/proof/rules/messages.ts';
 import {
   admitMembership,
   admitPhase,
@@ -22,7 +22,7 @@ import {
   type Member,
   type Phase,
   type Progress,
-} from '../../src/proof/rules/phases.ts';
+} from '../../src/protocol/proof/rules/phases.ts';
 import {
   bindingError,
   failedResult,
@@ -31,8 +31,8 @@ import {
   verificationRefusal,
   verifiedResult,
   type Evidence,
-} from '../../src/proof/rules/result.ts';
-import { LOCAL_OPERATIONS } from '../../src/ports/identity.ts';
+} from '../../src/protocol/proof/rules/result.ts';
+import { LOCAL_OPERATIONS } from '../../src/base/ports/identity.ts';
 import { golden } from '../support/golden.ts';
 
 const member = (rank: number, client: string, synthetic = false): Member => ({

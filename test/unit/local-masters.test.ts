@@ -1,7 +1,7 @@
 /** What `run` makes of the reports of its masters. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mostSevere } from '../../src/terminal/exit-statuses.ts';
+import { mostSevere } from '../../src/frontends/terminal/exit-statuses.ts';
 import {
   combinedReport,
   endOf,
@@ -9,10 +9,10 @@ import {
   remarks,
   type LocalRun,
   type MasterEnd,
-} from '../../src/run/local-masters.ts';
-import { reportOf } from '../../src/job/report-record.ts';
-import type { ErrorCode } from '../../src/records/errors.ts';
-import type { Report } from '../../src/records/generated/report.ts';
+} from '../../src/frontends/run/local-masters.ts';
+import { reportOf } from '../../src/jobs/reader/report-record.ts';
+import type { ErrorCode } from '../../src/base/records/errors.ts';
+import type { Report } from '../../src/base/records/generated/report.ts';
 
 const report = (exitCode: number, code: ErrorCode | null, message = 'm'): Report =>
   reportOf(

@@ -1,9 +1,9 @@
 /** The real lock port keeps one contract for all kinds, also within one process. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LockProcess } from '../../src/fs/locks/lock-process.ts';
-import { FileLocks } from '../../src/fs/locks/locks.ts';
-import { LOCK_KINDS } from '../../src/records/lock-kinds.ts';
+import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
+import { FileLocks } from '../../src/host/fs/locks/locks.ts';
+import { LOCK_KINDS } from '../../src/base/records/lock-kinds.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 for (const kind of LOCK_KINDS)

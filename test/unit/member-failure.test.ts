@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Cluster } from '../../src/agent/cluster.ts';
-import { memberFiles } from '../../src/fs/member-files.ts';
+import { Cluster } from '../../src/library/agent/cluster.ts';
+import { memberFiles } from '../../src/host/fs/member-files.ts';
 
 /** A member whose agent is played by the test. */
 const enter = async () => {

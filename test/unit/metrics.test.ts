@@ -4,9 +4,13 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MetricsFile, mergeFigures, type FinalCounts } from '../../src/outputs/metrics-file.ts';
-import { FiguresPublisher } from '../../src/run/figures.ts';
-import { metricsText, type Figures } from '../../src/text/metrics.ts';
+import {
+  MetricsFile,
+  mergeFigures,
+  type FinalCounts,
+} from '../../src/display/monitoring/metrics-file.ts';
+import { FiguresPublisher } from '../../src/frontends/run/figures.ts';
+import { metricsText, type Figures } from '../../src/display/text/metrics.ts';
 import { parsePrometheus, valueOf } from '../support/prometheus.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

@@ -1,25 +1,25 @@
 /** What mounts say about themselves, and which of it a refused lock names. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { moosefsOptions } from '../../src/fs/mount/mount-options.ts';
-import { parseMountInfo } from '../../src/fs/mount/mount.ts';
-import { TEXT_CHARACTERS_MAX } from '../../src/words/error-text.ts';
+import { moosefsOptions } from '../../src/host/fs/mount/mount-options.ts';
+import { parseMountInfo } from '../../src/host/fs/mount/mount.ts';
+import { TEXT_CHARACTERS_MAX } from '../../src/base/strings/error-text.ts';
 import {
   FINDINGS,
   SEVERITIES,
   STATUS_OF_SEVERITY,
   worstSeverity,
   type FindingCode,
-} from '../../src/mounts/findings.ts';
+} from '../../src/base/mounts/diagnoses.ts';
 import {
   type HostFacts,
   likelyCause,
-  mountFindings,
+  mountDiagnoses,
   optionOf,
   optionsThatMatter,
   versionOf,
   withLikelyCause,
-} from '../../src/mounts/mount-findings.ts';
+} from '../../src/base/mounts/mount-diagnoses.ts';
 import { golden } from '../support/golden.ts';
 
 const NFS = 'rsize=1048576,wsize=1048576,namlen=255';
@@ -124,7 +124,7 @@ const mountFrom = (tail: string): HostFacts['mount'] => {
 describe('findings of a mount', () => {
   for (const [tail, codes] of MOUNTS)
     it(`${tail.slice(0, 90)}: ${codes.join(', ') || 'nothing'}`, () => {
-      const found = mountFindings(mountFrom(tail));
+      const found = mountDiagnoses(mountFrom(tail));
       assert.deepEqual(
         found.map(({ code }) => code),
         codes,
@@ -133,7 +133,7 @@ describe('findings of a mount', () => {
     });
 
   it('say so where the mount is unknown', () => {
-    const found = mountFindings({ type: 'unknown', source: 'unknown', options: '' });
+    const found = mountDiagnoses({ type: 'unknown', source: 'unknown', options: '' });
     assert.deepEqual(
       found.map(({ code }) => code),
       ['mount-unknown'],

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { RealCorpus } from '../../src/inputs/corpus.ts';
-import { inputSources } from '../../src/inputs/files/source.ts';
-import { Values } from '../../src/inputs/values/value-inputs.ts';
-import type { FoundInput, KnownVersion, ScanShare } from '../../src/ports/inputs.ts';
-import { sourcesOf } from '../../src/records/items/combinations.ts';
+import { RealCorpus } from '../../src/host/inputs/corpus.ts';
+import { inputSources } from '../../src/host/inputs/files/source.ts';
+import { Values } from '../../src/host/inputs/values/value-inputs.ts';
+import type { FoundInput, KnownVersion, ScanShare } from '../../src/base/ports/inputs.ts';
+import { sourcesOf } from '../../src/base/records/items/combinations.ts';
 import { command } from '../support/command.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

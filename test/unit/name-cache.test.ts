@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
-import { hashFile } from '../../src/fs/content.ts';
-import { freshInputStatus, freshStatus } from '../../src/fs/file-stamp.ts';
-import { forgetRenewedNames } from '../../src/fs/name-cache.ts';
+import { hashFile } from '../../src/host/fs/content.ts';
+import { freshInputStatus, freshStatus } from '../../src/host/fs/file-stamp.ts';
+import { forgetRenewedNames } from '../../src/host/fs/name-cache.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const LOOKS = {

@@ -1,7 +1,7 @@
 /** A number that is shortened keeps its magnitude. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fit } from '../../src/words/columns.ts';
+import { fit } from '../../src/base/strings/columns.ts';
 
 test('a number that does not fit loses digits, and keeps or gets an exponent', () => {
   const shown = {

@@ -8,8 +8,8 @@ import {
   cutMarker,
   lastLineOfCut,
   tailOf,
-} from '../../src/records/output-cut.ts';
-import { OutputLimit } from '../../src/workers/command/output-limit.ts';
+} from '../../src/base/records/output-cut.ts';
+import { OutputLimit } from '../../src/host/workers/command/output-limit.ts';
 
 const keep = (stream: Buffer, bytesMax: number, chunkBytes = stream.length): Buffer => {
   const limit = new OutputLimit(bytesMax);

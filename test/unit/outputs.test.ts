@@ -1,12 +1,12 @@
 /** What `run` passes on of its commands: order, job log, and a terminal that is shared with progress. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EndedItems, type EndedCommand } from '../../src/outputs/ended-items.ts';
-import { joblogLine } from '../../src/outputs/joblog.ts';
-import { InOrder } from '../../src/outputs/order.ts';
-import { requestedOutput } from '../../src/run/outputs.ts';
-import { SharedTerminal } from '../../src/run/terminal.ts';
-import type { CommandResult } from '../../src/ports/workers.ts';
+import { EndedItems, type EndedCommand } from '../../src/display/monitoring/ended-items.ts';
+import { joblogLine } from '../../src/display/monitoring/joblog.ts';
+import { InOrder } from '../../src/display/monitoring/order.ts';
+import { requestedOutput } from '../../src/frontends/run/outputs.ts';
+import { SharedTerminal } from '../../src/frontends/run/terminal.ts';
+import type { CommandResult } from '../../src/base/ports/workers.ts';
 import { goldenError } from '../support/golden.ts';
 
 const ordered = (masters: number): { order: InOrder<number>; passed: number[] } => {

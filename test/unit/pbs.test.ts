@@ -8,12 +8,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import type { AllocationRequest } from '../../src/allocations/batch-system.ts';
-import { batchScript } from '../../src/allocations/script.ts';
-import { pbsTimeLeftMs } from '../../src/allocations/systems/pbs-own-job.ts';
-import { pbs } from '../../src/allocations/systems/pbs.ts';
-import type { FlockstepError } from '../../src/records/errors.ts';
-import { jobEndIn } from '../../src/site/job-end.ts';
+import type { AllocationRequest } from '../../src/jobs/batch/batch-system.ts';
+import { batchScript } from '../../src/jobs/batch/script.ts';
+import { pbsTimeLeftMs } from '../../src/jobs/batch/systems/pbs-own-job.ts';
+import { pbs } from '../../src/jobs/batch/systems/pbs.ts';
+import type { FlockstepError } from '../../src/base/records/errors.ts';
+import { jobEndIn } from '../../src/jobs/site/job-end.ts';
 import { linesIn, temporaryDirectory } from '../support/fs.ts';
 
 const INHERITED = process.env;

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { Clock } from '../../src/ports/clock.ts';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import { REGISTER_PAGE_BYTES } from '../../src/records/limits.ts';
-import { PeerRegister } from '../../src/members/peers.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import { REGISTER_PAGE_BYTES } from '../../src/base/records/limits.ts';
+import { PeerRegister } from '../../src/protocol/members/peers.ts';
 import {
   encodeLine,
   frameBytesOf,
   newFrameState,
   type FrameBody,
-} from '../../src/members/rules/register.ts';
+} from '../../src/protocol/members/rules/register.ts';
 
 const INCARNATION = '0'.repeat(31) + '7';
 const CAPACITY = REGISTER_PAGE_BYTES;

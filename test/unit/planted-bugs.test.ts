@@ -6,11 +6,11 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { BugTable } from '../../src/explore/rules/bug-table.ts';
-import { OVERFLOW } from '../../src/records/exploration/bugs.ts';
-import { causeOf } from '../../src/targets/crashes/cause.ts';
-import { reportText } from '../../src/targets/crashes/examine.ts';
-import { hintOf, HINTS } from '../../src/targets/crashes/hints.ts';
+import { BugTable } from '../../src/protocol/explore/rules/bug-table.ts';
+import { OVERFLOW } from '../../src/base/records/exploration/bugs.ts';
+import { causeOf } from '../../src/host/fuzzing/crashes/cause.ts';
+import { reportText } from '../../src/host/fuzzing/crashes/examine.ts';
+import { hintOf, HINTS } from '../../src/host/fuzzing/crashes/hints.ts';
 import {
   BUILDS,
   nameOf,

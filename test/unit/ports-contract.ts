@@ -7,11 +7,11 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FlockstepError } from '../../src/records/errors.ts';
-import type { Clock } from '../../src/ports/clock.ts';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import type { LockPort } from '../../src/ports/locks.ts';
-import type { Wakeup } from '../../src/ports/wakeup.ts';
+import { FlockstepError } from '../../src/base/records/errors.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import type { LockPort } from '../../src/base/ports/locks.ts';
+import type { Wakeup } from '../../src/base/ports/wakeup.ts';
 import { nameCases } from './support/contract-names.ts';
 import { MAX, CAPACITY, text, bytesOf, line, eventually, isCode } from './support/contract.ts';
 

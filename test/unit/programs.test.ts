@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { programsOf } from '../../src/workers/command/programs.ts';
+import { programsOf } from '../../src/host/workers/command/programs.ts';
 
 test('scripts and binaries count wherever the command names them; data files do not', async (t) => {
   const place = mkdtempSync(join(tmpdir(), 'flockstep-programs-'));

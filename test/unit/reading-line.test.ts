@@ -1,7 +1,7 @@
 /** The line that shows how far a command has read a large job. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ReadingLine } from '../../src/terminal/reading-line.ts';
+import { ReadingLine } from '../../src/frontends/terminal/reading-line.ts';
 
 const ERASE = '\r\u001b[K';
 const SNAPSHOT = '/job/epochs/e/ledger/0/snapshot-9.jsonl';

@@ -1,11 +1,11 @@
 /** Records that were listed: waited for, named as damaged, or seen to be removed. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Clock } from '../../src/ports/clock.ts';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import { readRecord, readUnlessRemoved } from '../../src/ports/record-reader.ts';
-import { sealRecord } from '../../src/records/envelope.ts';
-import { ABORT } from '../../src/records/record-kinds.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import { readRecord, readUnlessRemoved } from '../../src/base/ports/record-reader.ts';
+import { sealRecord } from '../../src/base/records/envelope.ts';
+import { ABORT } from '../../src/base/records/record-kinds.ts';
 
 const PATH = 'aborts/1.json';
 

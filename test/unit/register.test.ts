@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sealText } from '../../src/records/envelope.ts';
+import { sealText } from '../../src/base/records/envelope.ts';
 import {
   newFrameState,
   capacityOf,
   decodeLine,
   encodeLine,
   type FrameBody,
-} from '../../src/members/rules/register.ts';
+} from '../../src/protocol/members/rules/register.ts';
 import { golden } from '../support/golden.ts';
 import { readRegister } from '../support/read-register.ts';
 

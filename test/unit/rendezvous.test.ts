@@ -4,17 +4,17 @@ import {
   configurationDigest,
   qualificationDigest,
   timingDigest,
-} from '../../src/members/rules/configuration.ts';
-import type { Roster } from '../../src/records/generated/roster.ts';
-import type { View } from '../../src/records/generated/view.ts';
+} from '../../src/protocol/members/rules/configuration.ts';
+import type { Roster } from '../../src/base/records/generated/roster.ts';
+import type { View } from '../../src/base/records/generated/view.ts';
 import {
   judgeJoin,
   judgeRendezvous,
   type Candidate,
   type PreviousMember,
   type RendezvousSnapshot,
-} from '../../src/members/rules/rendezvous.ts';
-import { latestViewNumber, viewFault } from '../../src/members/rules/view.ts';
+} from '../../src/protocol/members/rules/rendezvous.ts';
+import { latestViewNumber, viewFault } from '../../src/protocol/members/rules/view.ts';
 import { golden } from '../support/golden.ts';
 
 const id = (index: number): string => String(index).padStart(32, '0');

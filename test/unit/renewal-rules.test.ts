@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import {
   isRenewalMetrics,
   whyRenewalMetrics,
-} from '../../src/records/generated/renewal-metrics.ts';
-import { expectedCounts, topologyOf } from '../../src/proof/rules/phases.ts';
+} from '../../src/base/records/generated/renewal-metrics.ts';
+import { expectedCounts, topologyOf } from '../../src/protocol/proof/rules/phases.ts';
 import {
   begun,
   conceded,
@@ -21,15 +21,15 @@ import {
   requestRefusal,
   resultRefusal,
   type RenewalState,
-} from '../../src/proof/rules/renewal.ts';
+} from '../../src/protocol/proof/rules/renewal.ts';
 import {
   bindingError,
   failedResult,
   unverifiedResult,
   verifiedResult,
   type ProofResult,
-} from '../../src/proof/rules/result.ts';
-import { LOCAL_OPERATIONS } from '../../src/ports/identity.ts';
+} from '../../src/protocol/proof/rules/result.ts';
+import { LOCAL_OPERATIONS } from '../../src/base/ports/identity.ts';
 import { golden } from '../support/golden.ts';
 
 const EPOCH = 'ab'.repeat(32);

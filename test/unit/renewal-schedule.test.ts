@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { scheduledDelaySeconds } from '../../src/records/digest.ts';
-import { isDue, renewalOf, renewed } from '../../src/proof/rules/renewal.ts';
+import { scheduledDelaySeconds } from '../../src/base/records/digest.ts';
+import { isDue, renewalOf, renewed } from '../../src/protocol/proof/rules/renewal.ts';
 
 const EPOCH = 'ab'.repeat(32);
 

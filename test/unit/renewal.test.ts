@@ -1,15 +1,15 @@
 /** The renewals of several masters over one disk, from root's request to everybody's count. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { exchangeToken, lockIdentity } from '../../src/records/digest.ts';
-import { FlockstepError } from '../../src/records/errors.ts';
-import { silentLog } from '../../src/ports/log.ts';
-import { layout } from '../../src/records/layout.ts';
-import { createNonceFiles } from '../../src/proof/nonce-files.ts';
-import { Renewal, type RenewalContext } from '../../src/proof/renewal.ts';
-import { renewalTiming } from '../../src/proof/rules/renewal.ts';
-import type { ProofResult } from '../../src/proof/rules/result.ts';
-import type { ViewMembership } from '../../src/members/membership.ts';
+import { exchangeToken, lockIdentity } from '../../src/base/records/digest.ts';
+import { FlockstepError } from '../../src/base/records/errors.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { createNonceFiles } from '../../src/protocol/proof/nonce-files.ts';
+import { Renewal, type RenewalContext } from '../../src/protocol/proof/renewal.ts';
+import { renewalTiming } from '../../src/protocol/proof/rules/renewal.ts';
+import type { ProofResult } from '../../src/protocol/proof/rules/result.ts';
+import type { ViewMembership } from '../../src/protocol/members/membership.ts';
 import { golden } from '../support/golden.ts';
 import {
   Bus,

@@ -1,21 +1,21 @@
 /** What the page of `report` is told: pure, from results and records to columns, figures and words. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { causeOf, folded } from '../../src/report/causes.ts';
-import type { JobFacts } from '../../src/report/columns.ts';
+import { causeOf, folded } from '../../src/display/html/causes.ts';
+import type { JobFacts } from '../../src/display/html/columns.ts';
 import { reportData } from '../support/report-data.ts';
-import { eventsOf, machinesOf } from '../../src/report/events.ts';
-import { hostsOf, progressOf, spansOf, timesOf, totalsOf } from '../../src/report/figures.ts';
-import { headlineOf } from '../../src/report/headline.ts';
-import { History } from '../../src/report/history.ts';
-import { lanesOf } from '../../src/report/lanes.ts';
-import { EVERYTHING, Selection } from '../../src/report/selection.ts';
-import type { ItemResult } from '../../src/job/results/item-result.ts';
-import { NOT_MEASURED } from '../../src/job/results/measures.ts';
-import type { Dated } from '../../src/job/records.ts';
-import type { Evidence } from '../../src/records/generated/evidence.ts';
-import type { Transaction } from '../../src/records/generated/transaction.ts';
-import type { View } from '../../src/records/generated/view.ts';
+import { eventsOf, machinesOf } from '../../src/display/html/events.ts';
+import { hostsOf, progressOf, spansOf, timesOf, totalsOf } from '../../src/display/html/figures.ts';
+import { headlineOf } from '../../src/display/html/headline.ts';
+import { History } from '../../src/display/html/history.ts';
+import { lanesOf } from '../../src/display/html/lanes.ts';
+import { EVERYTHING, Selection } from '../../src/display/html/selection.ts';
+import type { ItemResult } from '../../src/jobs/reader/results/item-result.ts';
+import { NOT_MEASURED } from '../../src/jobs/reader/results/measures.ts';
+import type { Dated } from '../../src/jobs/reader/records.ts';
+import type { Evidence } from '../../src/base/records/generated/evidence.ts';
+import type { Transaction } from '../../src/base/records/generated/transaction.ts';
+import type { View } from '../../src/base/records/generated/view.ts';
 
 const BEGAN = 1_700_000_000_000;
 

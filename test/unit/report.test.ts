@@ -3,17 +3,22 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { wantsColour, jsonText } from '../../src/text/format.ts';
-import { counterLine, Progress, progressMode, type ProgressMode } from '../../src/text/progress.ts';
-import { textLine, textReport } from '../../src/text/report-text.ts';
-import { reportOf } from '../../src/job/report-record.ts';
-import { isPayloadStatistics } from '../../src/records/generated/payload-statistics.ts';
-import { isReport } from '../../src/records/generated/report.ts';
-import { shellWords } from '../../src/words/words.ts';
+import { wantsColour, jsonText } from '../../src/display/text/format.ts';
+import {
+  counterLine,
+  Progress,
+  progressMode,
+  type ProgressMode,
+} from '../../src/display/text/progress.ts';
+import { textLine, textReport } from '../../src/display/text/report-text.ts';
+import { reportOf } from '../../src/jobs/reader/report-record.ts';
+import { isPayloadStatistics } from '../../src/base/records/generated/payload-statistics.ts';
+import { isReport } from '../../src/base/records/generated/report.ts';
+import { shellWords } from '../../src/base/strings/words.ts';
 import { projectRoot } from '../tidy/files.ts';
-import { noCounters } from '../../src/work/attempt.ts';
-import { withRefusedInputs } from '../../src/master/summary.ts';
-import type { MasterEvent, MasterOutcome, RunSummary } from '../../src/members/events.ts';
+import { noCounters } from '../../src/protocol/scheduler/attempt.ts';
+import { withRefusedInputs } from '../../src/protocol/master/final-report.ts';
+import type { MasterEvent, MasterOutcome, RunSummary } from '../../src/protocol/members/events.ts';
 import { golden } from '../support/golden.ts';
 
 const statistics = (rank: number): RunSummary['statistics'][number] => ({
@@ -70,7 +75,7 @@ test('L8: JSON for scripts has no character that a terminal obeys or that ends a
 });
 
 test('L8: every command prints its JSON so', () => {
-  const folder = join(projectRoot, 'src/cli');
+  const folder = join(projectRoot, 'src/frontends/cli');
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
   for (const file of names.filter((name) => name.endsWith('.ts'))) {
     const source = readFileSync(join(folder, file), 'utf8');

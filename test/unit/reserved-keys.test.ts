@@ -1,22 +1,26 @@
 /** Keys of format 5 that this release does not originate: it passes them on, or refuses the record. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { endingsBetween, endingsOf } from '../../src/ledger/endings.ts';
-import { applyTransaction, emptyShard, type ShardState } from '../../src/ledger/rules/ledger.ts';
-import { prepare, type Request } from '../../src/ledger/rules/requests.ts';
+import { endingsBetween, endingsOf } from '../../src/protocol/ledger/endings.ts';
+import {
+  applyTransaction,
+  emptyShard,
+  type ShardState,
+} from '../../src/protocol/ledger/rules/ledger.ts';
+import { prepare, type Request } from '../../src/protocol/ledger/rules/requests.ts';
 import {
   captureShard,
   decodeSnapshot,
   difference,
   encodeSnapshot,
-} from '../../src/ledger/rules/snapshot.ts';
-import { Snapshots } from '../../src/ledger/shard/snapshots.ts';
-import { openRecord, sealRecord } from '../../src/records/envelope.ts';
-import type { Operation } from '../../src/records/items/item.ts';
-import { layout } from '../../src/records/layout.ts';
-import { TRANSACTION } from '../../src/records/record-kinds.ts';
-import { buildResult, openResult } from '../../src/records/result.ts';
-import { segmentName } from '../../src/records/segment.ts';
+} from '../../src/protocol/ledger/rules/snapshot.ts';
+import { Snapshots } from '../../src/protocol/ledger/shard/snapshots.ts';
+import { openRecord, sealRecord } from '../../src/base/records/envelope.ts';
+import type { Operation } from '../../src/base/records/items/item.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
+import { buildResult, openResult } from '../../src/base/records/result.ts';
+import { segmentName } from '../../src/base/records/segment.ts';
 import {
   claimSome,
   EPOCH,

@@ -1,13 +1,13 @@
 /** The fields of a last line that is a JSON object, and their columns in `results` and the report. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { columnsOf } from '../../src/cli/commands/results-columns.ts';
-import { csvText, jsonLines, linesText } from '../../src/cli/commands/results-text.ts';
-import { fieldNamesOf, fieldsOf } from '../../src/job/results/fields.ts';
-import type { ItemResult } from '../../src/job/results/item-result.ts';
-import { NOT_MEASURED } from '../../src/job/results/measures.ts';
+import { columnsOf } from '../../src/frontends/cli/commands/results-columns.ts';
+import { csvText, jsonLines, linesText } from '../../src/frontends/cli/commands/results-text.ts';
+import { fieldNamesOf, fieldsOf } from '../../src/jobs/reader/results/fields.ts';
+import type { ItemResult } from '../../src/jobs/reader/results/item-result.ts';
+import { NOT_MEASURED } from '../../src/jobs/reader/results/measures.ts';
 import { reportData } from '../support/report-data.ts';
-import { EVERYTHING, Selection } from '../../src/report/selection.ts';
+import { EVERYTHING, Selection } from '../../src/display/html/selection.ts';
 
 const result = (line: string, parameters: ItemResult['parameters'] = []): ItemResult => ({
   ...{ item: 'a'.repeat(64), content: 'a'.repeat(64), name: 'x', parameters, status: 'done' },

@@ -1,8 +1,8 @@
 /** The sealed result record: text or base64, cut output, refusals. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { sealRecord } from '../../src/records/envelope.ts';
-import { OUTPUT_FILES_MAX } from '../../src/records/limits.ts';
+import { sealRecord } from '../../src/base/records/envelope.ts';
+import { OUTPUT_FILES_MAX } from '../../src/base/records/limits.ts';
 import {
   buildResult,
   openResult,
@@ -10,7 +10,7 @@ import {
   RESULT_NAMES_BYTES_MAX,
   textOrBase64,
   wholeCharacters,
-} from '../../src/records/result.ts';
+} from '../../src/base/records/result.ts';
 
 const HEX = 'c'.repeat(64);
 const execution = (stdout: Uint8Array, truncated = false) => ({

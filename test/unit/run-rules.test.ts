@@ -7,7 +7,7 @@ import {
   verdictOf,
   type RunEvent,
   type RunState,
-} from '../../src/workers/rules/run.ts';
+} from '../../src/host/workers/rules/run.ts';
 
 const STARTED: RunEvent = { kind: 'started' };
 const LEADER_ENDED: RunEvent = { kind: 'leader-ended' };

@@ -1,24 +1,32 @@
 /** The selection in one shard of the ledger, and what else format 3 holds. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { silentLog } from '../../src/ports/log.ts';
-import type { Transaction } from '../../src/records/generated/transaction.ts';
-import type { Operation } from '../../src/records/items/item.ts';
-import { TRANSACTION } from '../../src/records/record-kinds.ts';
-import { segmentName } from '../../src/records/segment.ts';
-import { ledgerCopy } from '../../src/ledger/copy.ts';
-import { checkState } from '../../src/ledger/rules/invariants.ts';
-import { applyTransaction, emptyShard, type ShardState } from '../../src/ledger/rules/ledger.ts';
-import { prepare } from '../../src/ledger/rules/requests.ts';
-import { continuesRound, jobRoundOf, roundRequest } from '../../src/ledger/rules/rounds.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import type { Transaction } from '../../src/base/records/generated/transaction.ts';
+import type { Operation } from '../../src/base/records/items/item.ts';
+import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
+import { segmentName } from '../../src/base/records/segment.ts';
+import { ledgerCopy } from '../../src/protocol/ledger/copy.ts';
+import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
+import {
+  applyTransaction,
+  emptyShard,
+  type ShardState,
+} from '../../src/protocol/ledger/rules/ledger.ts';
+import { prepare } from '../../src/protocol/ledger/rules/requests.ts';
+import {
+  continuesRound,
+  jobRoundOf,
+  roundRequest,
+} from '../../src/protocol/ledger/rules/rounds.ts';
 import {
   decodeSnapshot,
   difference,
   encodeSnapshot,
   captureShard,
   type CapturedShard,
-} from '../../src/ledger/rules/snapshot.ts';
-import { countsOf } from '../../src/ledger/rules/summary.ts';
+} from '../../src/protocol/ledger/rules/snapshot.ts';
+import { countsOf } from '../../src/protocol/ledger/rules/counts.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 
 const epoch = 'e'.repeat(64);

@@ -4,15 +4,15 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import test from 'node:test';
 import * as fc from 'fast-check';
-import { configurationDigest } from '../../src/members/rules/configuration.ts';
+import { configurationDigest } from '../../src/protocol/members/rules/configuration.ts';
 import {
   commandExpander,
   programVaries,
   shellSyntaxWarner,
   usesOut,
-} from '../../src/command/expansion.ts';
-import { commandIdentity } from '../../src/command/template.ts';
-import { bytesOfText, textOfBytes } from '../../src/words/bytes.ts';
+} from '../../src/base/template/expansion.ts';
+import { commandIdentity } from '../../src/base/template/template.ts';
+import { bytesOfText, textOfBytes } from '../../src/base/strings/bytes.ts';
 import { golden } from '../support/golden.ts';
 import { amount } from '../support/long.ts';
 import { temporaryDirectory } from '../support/fs.ts';

@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { shortened } from '../../src/words/error-text.ts';
-import { isFrame, whyFrame } from '../../src/records/generated/frame.ts';
-import { registerCapacityBytes } from '../../src/records/limits.ts';
-import { FRAME, type Frame } from '../../src/records/record-kinds.ts';
-import { OwnRegister } from '../../src/members/register.ts';
-import { latestIn, newFrameState } from '../../src/members/rules/register.ts';
-import { LatestFailures } from '../../src/master/latest-failures.ts';
-import { busyOfAll, WorkStatus } from '../../src/work/work-status.ts';
+import { shortened } from '../../src/base/strings/error-text.ts';
+import { isFrame, whyFrame } from '../../src/base/records/generated/frame.ts';
+import { registerCapacityBytes } from '../../src/base/records/limits.ts';
+import { FRAME, type Frame } from '../../src/base/records/record-kinds.ts';
+import { OwnRegister } from '../../src/protocol/members/register.ts';
+import { latestIn, newFrameState } from '../../src/protocol/members/rules/register.ts';
+import { LatestFailures } from '../../src/protocol/master/latest-failures.ts';
+import { busyOfAll, WorkStatus } from '../../src/protocol/scheduler/work-status.ts';
 
 const jsonBytes = (text: string): number => Buffer.byteLength(JSON.stringify(text)) - 2;
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { shutdownToken } from '../../src/records/digest.ts';
+import { shutdownToken } from '../../src/base/records/digest.ts';
 import {
   beginShutdown,
   classifyAck,
@@ -11,7 +11,7 @@ import {
   type ShutdownEffect,
   type ShutdownEvent,
   type ShutdownState,
-} from '../../src/workers/rules/shutdown.ts';
+} from '../../src/host/workers/rules/shutdown.ts';
 
 const SEED = 'a'.repeat(64);
 const OTHER_SEED = 'b'.repeat(64);

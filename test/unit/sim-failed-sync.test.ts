@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { OUTPUT_ROOT, simulate } from '../../src/sim/index.ts';
-import { SimulatedOutputFiles } from '../../src/sim/output-files.ts';
+import { OUTPUT_ROOT, simulate } from '../../src/testing/sim/index.ts';
+import { SimulatedOutputFiles } from '../../src/testing/sim/output-files.ts';
 import { bytesOf, failsWith } from '../support/fs.ts';
 
 /** A power loss keeps a random part of what is not durable. */

@@ -1,7 +1,7 @@
 /** Each fault of the simulated files: that it can be seen, that it is counted, and where it ends. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FlockstepError } from '../../src/records/errors.ts';
+import { FlockstepError } from '../../src/base/records/errors.ts';
 import {
   NO_FAULTS,
   SHARED_ROOT,
@@ -9,7 +9,7 @@ import {
   type FaultPlan,
   type SimulatedPorts,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 import { bytesOf, CAPACITY, line, MAX, text } from './support/contract.ts';
 
 const always = (budget: number) => ({ probability: 1, budget });

@@ -1,7 +1,7 @@
 /** Locks of the simulated world: each way in which they may be broken, and what frees them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LockDescriptor } from '../../src/ports/locks.ts';
+import type { LockDescriptor } from '../../src/base/ports/locks.ts';
 import {
   SHARED_ROOT,
   simulate,
@@ -9,7 +9,7 @@ import {
   type LockMode,
   type SimulatedMaster,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 
 const acquired = { kind: 'acquired' };
 const contended = { kind: 'contended' };

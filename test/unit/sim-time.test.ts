@@ -1,8 +1,8 @@
 /** Virtual time: order, skew, pauses, death, and the ways in which a world can be stuck. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SeededRandom, simulate, type SimulatedWorld } from '../../src/sim/index.ts';
-import { EventHeap } from '../../src/sim/event-heap.ts';
+import { SeededRandom, simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
+import { EventHeap } from '../../src/testing/sim/event-heap.ts';
 
 const seed = 'time';
 

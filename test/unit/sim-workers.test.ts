@@ -1,11 +1,11 @@
 /** Workers and corpus of the simulated world: one execution from input to result, and its faults. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ScanEntry } from '../../src/ports/inputs.ts';
-import type { OutputFile } from '../../src/ports/results.ts';
-import type { Assignment, CommandResult, WorkerPool } from '../../src/ports/workers.ts';
-import { contentDigest } from '../../src/records/content.ts';
-import { buildResult } from '../../src/records/result.ts';
+import type { ScanEntry } from '../../src/base/ports/inputs.ts';
+import type { OutputFile } from '../../src/base/ports/results.ts';
+import type { Assignment, CommandResult, WorkerPool } from '../../src/base/ports/workers.ts';
+import { contentDigest } from '../../src/base/records/content.ts';
+import { buildResult } from '../../src/base/records/result.ts';
 import {
   INPUT_ROOT,
   OUTPUT_ROOT,
@@ -14,7 +14,7 @@ import {
   type MasterPlan,
   type SimulatedPorts,
   type SimulatedWorld,
-} from '../../src/sim/index.ts';
+} from '../../src/testing/sim/index.ts';
 
 const EPOCH = 'e'.repeat(64);
 const ITEM = 'ab'.repeat(32);

@@ -1,8 +1,13 @@
 /** Sizes and times as people write them for sbatch, in flags and in columns. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { allocationTime, bareMemoryNotice, bytes, seconds } from '../../src/options/values.ts';
-import { needsOfColumns } from '../../src/options/column-needs.ts';
+import {
+  allocationTime,
+  bareMemoryNotice,
+  bytes,
+  seconds,
+} from '../../src/library/options/values.ts';
+import { needsOfColumns } from '../../src/library/options/column-needs.ts';
 
 const GIB = 2 ** 30;
 const time = seconds(0, 7 * 86_400);

@@ -1,8 +1,8 @@
 /** How many assignments a worker may have at once, and what each trait of a pool changes. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { WorkerPool } from '../../src/ports/workers.ts';
-import { Slots } from '../../src/work/slots.ts';
+import type { WorkerPool } from '../../src/base/ports/workers.ts';
+import { Slots } from '../../src/protocol/scheduler/slots.ts';
 
 const slotsFor = (traits: Partial<WorkerPool>, { mayTakeAhead = true, masters = 1 } = {}): Slots =>
   new Slots({ pool: { size: 2, ...traits } as WorkerPool, mayTakeAhead, masters: () => masters });

@@ -7,10 +7,10 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import type { AllocationRequest, BatchJobs } from '../../src/allocations/batch-system.ts';
-import { slurm } from '../../src/allocations/systems/slurm.ts';
-import type { FlockstepError } from '../../src/records/errors.ts';
-import { NO_RESOURCES, type Resources } from '../../src/records/items/needs.ts';
+import type { AllocationRequest, BatchJobs } from '../../src/jobs/batch/batch-system.ts';
+import { slurm } from '../../src/jobs/batch/systems/slurm.ts';
+import type { FlockstepError } from '../../src/base/records/errors.ts';
+import { NO_RESOURCES, type Resources } from '../../src/base/records/items/needs.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const GIB = 2 ** 30;

@@ -1,21 +1,25 @@
 /** Rules by which a failure stays as small as it was: who runs alone, who takes what, when a job is stopped. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sealRecord, sealedDigest } from '../../src/records/envelope.ts';
-import { FailureLimit } from '../../src/records/failure-limit.ts';
-import type { Transaction } from '../../src/records/generated/transaction.ts';
-import type { Operation } from '../../src/records/items/item.ts';
-import { HostHealth } from '../../src/ledger/rules/host-health.ts';
-import { lossesAlone } from '../../src/ledger/rules/lease.ts';
-import { applyTransaction, emptyShard, type ShardState } from '../../src/ledger/rules/ledger.ts';
-import { prepare, type Request } from '../../src/ledger/rules/requests.ts';
+import { sealRecord, sealedDigest } from '../../src/base/records/envelope.ts';
+import { FailureLimit } from '../../src/base/records/failure-limit.ts';
+import type { Transaction } from '../../src/base/records/generated/transaction.ts';
+import type { Operation } from '../../src/base/records/items/item.ts';
+import { HostHealth } from '../../src/protocol/ledger/rules/host-health.ts';
+import { lossesAlone } from '../../src/protocol/ledger/rules/lease.ts';
+import {
+  applyTransaction,
+  emptyShard,
+  type ShardState,
+} from '../../src/protocol/ledger/rules/ledger.ts';
+import { prepare, type Request } from '../../src/protocol/ledger/rules/requests.ts';
 import {
   decodeSnapshot,
   difference,
   encodeSnapshot,
   captureShard,
-} from '../../src/ledger/rules/snapshot.ts';
-import { FailureBackoff } from '../../src/work/failure-backoff.ts';
+} from '../../src/protocol/ledger/rules/snapshot.ts';
+import { FailureBackoff } from '../../src/protocol/scheduler/failure-backoff.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 
 const epoch = 'e'.repeat(64);

@@ -1,18 +1,18 @@
 /** Root reads all registers, the others root's: who is looked at when, and what root says for all. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Clock } from '../../src/ports/clock.ts';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import {
   summarizeReports,
   withUnreadPending,
   hasReadOwnShards,
   type WorkReport,
-} from '../../src/ledger/rules/shard-owners.ts';
-import { REGISTER_PAGE_BYTES } from '../../src/records/limits.ts';
-import { PeerRegister, Peers } from '../../src/members/peers.ts';
-import { nextPollMs, paceFor } from '../../src/members/rules/pace.ts';
-import { encodeLine, newFrameState } from '../../src/members/rules/register.ts';
+} from '../../src/protocol/ledger/rules/shard-owners.ts';
+import { REGISTER_PAGE_BYTES } from '../../src/base/records/limits.ts';
+import { PeerRegister, Peers } from '../../src/protocol/members/peers.ts';
+import { nextPollMs, paceFor } from '../../src/protocol/members/rules/pace.ts';
+import { encodeLine, newFrameState } from '../../src/protocol/members/rules/register.ts';
 
 const SILENT_MS = 1_000;
 const TTL_MS = 4 * SILENT_MS;

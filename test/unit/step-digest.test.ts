@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { outputLayout } from '../../src/records/output-layout.ts';
-import { buildResult, openResult } from '../../src/records/result.ts';
-import { outputDigest } from '../../src/steps/output.ts';
+import { outputLayout } from '../../src/base/records/output-layout.ts';
+import { buildResult, openResult } from '../../src/base/records/result.ts';
+import { outputDigest } from '../../src/jobs/pipelines/output.ts';
 import { sha256, temporaryDirectory } from '../support/fs.ts';
 
 const BASE = {

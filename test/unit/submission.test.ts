@@ -4,12 +4,12 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { endingOf, historyOf, whyNoStart } from '../../src/allocations/rules/replacement.ts';
-import { batchScript } from '../../src/allocations/script.ts';
-import { slurm } from '../../src/allocations/systems/slurm.ts';
-import { FLAGS } from '../../src/options/flags.ts';
-import { jobEndIn } from '../../src/site/job-end.ts';
-import { ERRORS, type ErrorCode } from '../../src/records/errors.ts';
+import { endingOf, historyOf, whyNoStart } from '../../src/jobs/batch/rules/replacement.ts';
+import { batchScript } from '../../src/jobs/batch/script.ts';
+import { slurm } from '../../src/jobs/batch/systems/slurm.ts';
+import { FLAGS } from '../../src/library/options/flags.ts';
+import { jobEndIn } from '../../src/jobs/site/job-end.ts';
+import { ERRORS, type ErrorCode } from '../../src/base/records/errors.ts';
 import { golden, goldenError } from '../support/golden.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

@@ -1,14 +1,14 @@
 /** Sweeping, pass by pass, over registers that are scripted: who still moves, budgets, failures. [P-147] */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Clock } from '../../src/ports/clock.ts';
-import type { SharedDirectory } from '../../src/ports/directory.ts';
-import { silentLog } from '../../src/ports/log.ts';
-import type { View } from '../../src/records/generated/view.ts';
-import { layout } from '../../src/records/layout.ts';
-import { REGISTER_PAGE_BYTES } from '../../src/records/limits.ts';
-import { encodeLine, newFrameState } from '../../src/members/rules/register.ts';
-import { SWEEP_NAMES_MAX, Sweep } from '../../src/master/sweep.ts';
+import type { Clock } from '../../src/base/ports/clock.ts';
+import type { SharedDirectory } from '../../src/base/ports/directory.ts';
+import { silentLog } from '../../src/base/ports/log.ts';
+import type { View } from '../../src/base/records/generated/view.ts';
+import { layout } from '../../src/base/records/layout.ts';
+import { REGISTER_PAGE_BYTES } from '../../src/base/records/limits.ts';
+import { encodeLine, newFrameState } from '../../src/protocol/members/rules/register.ts';
+import { SWEEP_NAMES_MAX, Sweep } from '../../src/protocol/master/sweep.ts';
 
 const TTL_MS = 4_000;
 const epoch = 'e'.repeat(64);

@@ -2,23 +2,23 @@
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { test } from 'node:test';
-import { isUnstarted } from '../../src/explore/rules/unstarted.ts';
-import { withoutWrappers } from '../../src/process/wrappers.ts';
-import { campaignHints } from '../../src/text/campaign.ts';
-import { noResult } from '../../src/work/attempt.ts';
-import { splitWords } from '../../src/words/words.ts';
-import { BuildWatch } from '../../src/targets/coverage/build-watch.ts';
+import { isUnstarted } from '../../src/protocol/explore/rules/unstarted.ts';
+import { withoutWrappers } from '../../src/host/process/wrappers.ts';
+import { campaignHints } from '../../src/display/text/campaign.ts';
+import { noResult } from '../../src/protocol/scheduler/attempt.ts';
+import { splitWords } from '../../src/base/strings/words.ts';
+import { BuildWatch } from '../../src/host/fuzzing/coverage/build-watch.ts';
 import {
   clearTargetDirectory,
   returnMovedFiles,
   targetDirectory,
-} from '../../src/workers/target-directory.ts';
-import { withFormerVariables } from '../../src/targets/crashes/former-variables.ts';
+} from '../../src/host/workers/target-directory.ts';
+import { withFormerVariables } from '../../src/host/fuzzing/crashes/former-variables.ts';
 import {
   asksForLeaks,
   crashVariables,
   sanitizerVariables,
-} from '../../src/targets/crashes/sanitizer-options.ts';
+} from '../../src/host/fuzzing/crashes/sanitizer-options.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 test('quotes group words, and nothing is expanded', () => {

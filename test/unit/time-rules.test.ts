@@ -1,12 +1,16 @@
 /** When a master that has only so much time begins nothing more, and when it ends what runs. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { jobEndIn } from '../../src/site/job-end.ts';
-import { withTimeLimit, withTimeLimitMessage, timeLimitReason } from '../../src/master/deadline.ts';
-import type { MasterControl } from '../../src/master/membership.ts';
-import { reserveMs, DurationEstimate } from '../../src/master/rules/deadline.ts';
-import { timeText } from '../../src/words/error-text.ts';
-import type { MasterOutcome } from '../../src/members/events.ts';
+import { jobEndIn } from '../../src/jobs/site/job-end.ts';
+import {
+  withTimeLimit,
+  withTimeLimitMessage,
+  timeLimitReason,
+} from '../../src/protocol/master/deadline.ts';
+import type { MasterControl } from '../../src/protocol/master/membership.ts';
+import { reserveMs, DurationEstimate } from '../../src/protocol/master/rules/deadline.ts';
+import { timeText } from '../../src/base/strings/error-text.ts';
+import type { MasterOutcome } from '../../src/protocol/members/events.ts';
 
 const MINUTE = 60_000;
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isFlockstepError, storeError } from '../../src/records/errors.ts';
-import type { CreateOnceOutcome } from '../../src/ports/directory.ts';
-import { createTransaction } from '../../src/ledger/shard/transaction-file.ts';
-import type { LedgerContext } from '../../src/ledger/types.ts';
+import { isFlockstepError, storeError } from '../../src/base/records/errors.ts';
+import type { CreateOnceOutcome } from '../../src/base/ports/directory.ts';
+import { createTransaction } from '../../src/protocol/ledger/shard/transaction-file.ts';
+import type { LedgerContext } from '../../src/protocol/ledger/types.ts';
 
 const PATIENCE_MS = 1_000;
 

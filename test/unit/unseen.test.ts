@@ -1,16 +1,19 @@
 /** Leases whose content shows late: they wait beside the workers, bounded in time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { CorpusPort } from '../../src/ports/corpus.ts';
-import type { OpenedContent } from '../../src/ports/inputs.ts';
-import type { WorkerPool } from '../../src/ports/workers.ts';
-import type { Lease } from '../../src/records/items/item.ts';
-import type { Claims } from '../../src/ledger/claims.ts';
-import type { CommitBatch } from '../../src/ledger/commit-batch.ts';
-import type { Ledger } from '../../src/ledger/ledger.ts';
-import { PendingContents, contentTimeoutMs } from '../../src/work/pending-contents.ts';
-import { Work } from '../../src/work/work.ts';
-import { plainWorkload } from '../../src/work/workload.ts';
+import type { CorpusPort } from '../../src/base/ports/corpus.ts';
+import type { OpenedContent } from '../../src/base/ports/inputs.ts';
+import type { WorkerPool } from '../../src/base/ports/workers.ts';
+import type { Lease } from '../../src/base/records/items/item.ts';
+import type { Claims } from '../../src/protocol/ledger/claims.ts';
+import type { CommitBatch } from '../../src/protocol/ledger/commit-batch.ts';
+import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
+import {
+  PendingContents,
+  contentTimeoutMs,
+} from '../../src/protocol/scheduler/pending-contents.ts';
+import { Work } from '../../src/protocol/scheduler/work.ts';
+import { plainWorkload } from '../../src/protocol/scheduler/workload.ts';
 import { defaults } from '../model/cluster.ts';
 
 const leaseOf = (letter: string): Lease => ({

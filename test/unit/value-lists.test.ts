@@ -1,12 +1,15 @@
 /** The lists that the options of retries take, and what masters must agree on. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { masterOptionsOf, type GivenMasterOptions } from '../../src/api/defaults.ts';
-import { FLAGS } from '../../src/options/flags.ts';
-import { parse } from '../../src/options/parse.ts';
-import { settingsOf } from '../../src/options/settings.ts';
-import { configurationDigest, differingOptions } from '../../src/members/rules/configuration.ts';
-import { MemoryWarnings } from '../../src/workers/command/memory-warnings.ts';
+import { masterOptionsOf, type GivenMasterOptions } from '../../src/library/api/defaults.ts';
+import { FLAGS } from '../../src/library/options/flags.ts';
+import { parse } from '../../src/library/options/parse.ts';
+import { settingsOf } from '../../src/library/options/settings.ts';
+import {
+  configurationDigest,
+  differingOptions,
+} from '../../src/protocol/members/rules/configuration.ts';
+import { MemoryWarnings } from '../../src/host/workers/command/memory-warnings.ts';
 
 const G = 2 ** 30;
 const HOUR = 3_600_000;

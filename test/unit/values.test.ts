@@ -6,8 +6,12 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { test } from 'node:test';
-import { Values } from '../../src/inputs/values/value-inputs.ts';
-import { Combinations, beginOfSources, sourcesOf } from '../../src/records/items/combinations.ts';
+import { Values } from '../../src/host/inputs/values/value-inputs.ts';
+import {
+  Combinations,
+  beginOfSources,
+  sourcesOf,
+} from '../../src/base/records/items/combinations.ts';
 import { failsWith } from '../support/fs.ts';
 import { golden, goldenError } from '../support/golden.ts';
 import { ground, linesNamedIn, look, utf16, type Seen } from './support/values.ts';

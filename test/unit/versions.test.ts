@@ -4,17 +4,17 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
-import { Rechecks } from '../../src/inputs/files/rechecks.ts';
-import { realVersions } from '../../src/inputs/versions.ts';
-import type { Ledger } from '../../src/ledger/ledger.ts';
-import type { NewItem } from '../../src/ledger/rules/requests.ts';
-import type { VersionsPort } from '../../src/ports/inputs.ts';
-import { contentDigest } from '../../src/records/content.ts';
-import { UNKNOWN_VERSION, type Lease } from '../../src/records/items/item.ts';
-import { VersionRecorder } from '../../src/work/attempt-versions.ts';
-import { RewrittenInputs } from '../../src/work/rewritten-inputs.ts';
+import { Rechecks } from '../../src/host/inputs/files/rechecks.ts';
+import { realDependencies } from '../../src/host/inputs/dependencies.ts';
+import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
+import type { NewItem } from '../../src/protocol/ledger/rules/requests.ts';
+import type { DependenciesPort } from '../../src/base/ports/inputs.ts';
+import { contentDigest } from '../../src/base/records/content.ts';
+import { UNKNOWN_VERSION, type Lease } from '../../src/base/records/items/item.ts';
+import { DependencyRecorder } from '../../src/protocol/scheduler/attempt-dependencies.ts';
+import { RewrittenInputs } from '../../src/protocol/scheduler/rewritten-inputs.ts';
 import { ground } from './support/inputs.ts';
-import { FileFinder } from '../../src/inputs/file-finder.ts';
+import { FileFinder } from '../../src/host/inputs/file-finder.ts';
 
 test('a program that is edited and restored under a command counts as unknown; a new link does not', async (t) => {
   const path = join(ground(t).inputs, 'solve');
@@ -23,7 +23,7 @@ test('a program that is edited and restored under a command counts as unknown; a
     fs.utimesSync(path, 1000, 1000);
   };
   write('first');
-  const port = realVersions(async () => new Map([['./solve', path]]));
+  const port = realDependencies(async () => new Map([['./solve', path]]));
   const during = async (action: () => unknown): Promise<string | undefined> => {
     const programsRun = await port.beginCommand();
     await programsRun();
@@ -48,7 +48,7 @@ test('quick commands share one look, which comes after their end', async () => {
   let looks = 0;
   let wake = (): void => undefined;
   const clock = { now: () => 0, sleep: () => new Promise<void>((resolve) => (wake = resolve)) };
-  const port: VersionsPort = {
+  const port: DependenciesPort = {
     look: async () => void (looks += 1),
     beginCommand: async () => async () => [],
     beginFiles: async () => {
@@ -63,7 +63,7 @@ test('quick commands share one look, which comes after their end', async () => {
     namesFile: () => false,
   };
   let marks = 0;
-  const recorder = new VersionRecorder(
+  const recorder = new DependencyRecorder(
     { clock, corpus: {} },
     {
       port,

@@ -1,8 +1,8 @@
 /** Each transition of a view and each refusal of one. [P-170, P-171, P-172, P-173] */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Roster } from '../../src/records/generated/roster.ts';
-import type { View } from '../../src/records/generated/view.ts';
+import type { Roster } from '../../src/base/records/generated/roster.ts';
+import type { View } from '../../src/base/records/generated/view.ts';
 import {
   allLeave,
   endsJob,
@@ -11,7 +11,7 @@ import {
   turnOf,
   type MemberStatus,
   type MemberState,
-} from '../../src/members/rules/view-change.ts';
+} from '../../src/protocol/members/rules/view-change.ts';
 import { golden } from '../support/golden.ts';
 
 const name = (index: number): string => index.toString(16).padStart(32, '0');

@@ -1,7 +1,7 @@
 /** The visibility litmus as values: who does what, and what the words come to. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { VISIBILITY_DEADLINE_MS } from '../../src/records/limits.ts';
+import { VISIBILITY_DEADLINE_MS } from '../../src/base/records/limits.ts';
 import {
   admitVisibility,
   beginVisibility,
@@ -12,7 +12,7 @@ import {
   type Visibility,
   type VisibilityProgress,
   type VisibilityStep,
-} from '../../src/proof/rules/visibility.ts';
+} from '../../src/protocol/proof/rules/visibility.ts';
 import { golden } from '../support/golden.ts';
 
 type Word = Parameters<typeof visibilityMessage>[1];

@@ -1,8 +1,8 @@
 /** Which cause comes first, by what was seen; and that each has its sentence. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { whyWithAllocations } from '../../src/text/allocations.ts';
-import { describeCause } from '../../src/text/why.ts';
+import { whyWithAllocations } from '../../src/display/text/allocations.ts';
+import { describeCause } from '../../src/display/text/why.ts';
 import {
   causesOf,
   hasRunFailed,
@@ -11,7 +11,7 @@ import {
   type MasterFacts,
   type NoteFacts,
   type WhyFacts,
-} from '../../src/job/rules/why.ts';
+} from '../../src/jobs/reader/rules/why.ts';
 import { golden } from '../support/golden.ts';
 
 const master = (rank: number, more: Partial<MasterFacts> = {}): MasterFacts => ({

@@ -1,17 +1,17 @@
 /** A result between its commit and its publication when the lock's proof is lost. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FlockstepError } from '../../src/records/errors.ts';
-import type { Lease } from '../../src/records/items/item.ts';
-import type { CorpusPort } from '../../src/ports/corpus.ts';
-import type { CommandResult, WorkerPool } from '../../src/ports/workers.ts';
-import type { WorkContext } from '../../src/work/context.ts';
-import { Work } from '../../src/work/work.ts';
-import type { Claims } from '../../src/ledger/claims.ts';
-import type { CommitBatch } from '../../src/ledger/commit-batch.ts';
-import type { Ledger } from '../../src/ledger/ledger.ts';
-import type { ShardOwners } from '../../src/ledger/shard-owners.ts';
-import { plainWorkload } from '../../src/work/workload.ts';
+import { FlockstepError } from '../../src/base/records/errors.ts';
+import type { Lease } from '../../src/base/records/items/item.ts';
+import type { CorpusPort } from '../../src/base/ports/corpus.ts';
+import type { CommandResult, WorkerPool } from '../../src/base/ports/workers.ts';
+import type { WorkContext } from '../../src/protocol/scheduler/context.ts';
+import { Work } from '../../src/protocol/scheduler/work.ts';
+import type { Claims } from '../../src/protocol/ledger/claims.ts';
+import type { CommitBatch } from '../../src/protocol/ledger/commit-batch.ts';
+import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
+import type { ShardOwners } from '../../src/protocol/ledger/shard-owners.ts';
+import { plainWorkload } from '../../src/protocol/scheduler/workload.ts';
 import { defaults } from '../model/cluster.ts';
 
 const ITEM = 'a'.repeat(64);

@@ -202,7 +202,7 @@ test('a refused workbook is told its own cause', async (t) => {
 test('three cells take little memory, however far apart they are', (t) => {
   const file = join(ground(t).root, 'sparse.xlsx');
   writeFileSync(file, book(sheet([row(['a']), row(['x']), row([text('y', 'XFD1048576')])])));
-  const reader = new URL('../../src/inputs/values/table.js', import.meta.url).href;
+  const reader = new URL('../../src/host/inputs/values/table.js', import.meta.url).href;
   const script = `
     const { readTable } = await import(${JSON.stringify(reader)});
     const { rows } = await readTable(fs.readFileSync(process.argv[1]), {}, []);

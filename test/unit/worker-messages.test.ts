@@ -1,7 +1,7 @@
 /** The pipe between master and worker host: framing and refusals. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { parseFromHost, parseToHost } from '../../src/workers/messages.ts';
+import { parseFromHost, parseToHost } from '../../src/host/workers/messages.ts';
 
 const HEX = 'd'.repeat(64);
 const assign = {

@@ -1,9 +1,9 @@
 /** What `--workdir` does to the words of a command. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commandExpander, usesOut, usesScratch } from '../../src/command/expansion.ts';
-import { ItemNames } from '../../src/command/item-names.ts';
-import { commandIdentity } from '../../src/command/template.ts';
+import { commandExpander, usesOut, usesScratch } from '../../src/base/template/expansion.ts';
+import { ItemNames } from '../../src/base/template/item-names.ts';
+import { commandIdentity } from '../../src/base/template/template.ts';
 
 const HERE = '/here';
 const EXISTING = new Set(['a.txt', 'a b.txt', '1', 'cases', 'cases/', 'cases/a/', 'tree', 'tree/']);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { sourcesOf } from '../../src/records/items/combinations.ts';
+import { sourcesOf } from '../../src/base/records/items/combinations.ts';
 import { failsWith } from '../support/fs.ts';
 import { ground, linesNamedIn, look } from './support/values.ts';
 

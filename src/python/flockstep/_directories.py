@@ -1,6 +1,6 @@
 """Watches the directories that a call gets or names, by the names and stamps below them.
 
-The rule and the digests are those of inputs/path-states.ts, which compares them.
+The rule and the digests are those of host/inputs/path-states.ts, which compares them.
 """
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from typing import NamedTuple
 from ._file_stamp import ABSENT, UsedFile, fresh_status, size_and_time
 from ._store import Store, name_of
 
-# As DIRECTORY_NAMES_MAX in records/limits.ts.
+# As DIRECTORY_NAMES_MAX in base/records/limits.ts.
 ENTRIES_MAX = 1000
 # Ends the key of a directory, because the call may also list its path.
 DIRECTORY_ENDING = "/."

@@ -1,4 +1,4 @@
-"""Decides whether a file has changed, by the two rules of fs/file-stamp.ts."""
+"""Decides whether a file has changed, by the two rules of host/fs/file-stamp.ts."""
 from __future__ import annotations
 
 import contextlib
@@ -26,7 +26,7 @@ class OwnPath(str):
 
 @functools.lru_cache(maxsize=4096)
 def renew_directory(path: str) -> None:
-    """Makes an NFS client notice replaced names on the way, as fs/name-cache.ts does."""
+    """Makes an NFS client notice replaced names on the way, as host/fs/name-cache.ts does."""
     if os.path.dirname(path) != path:
         renew_directory(os.path.dirname(path))
     with contextlib.suppress(OSError):

@@ -48,7 +48,7 @@ def foreign_folders(project: str) -> tuple[str, ...]:
 
 
 def listing_of(path: str) -> str:
-    """As job/store/call-files.ts computes it. The last name of the path may have one `*`."""
+    """As store/python-files.ts computes it. The last name of the path may have one `*`."""
     start, star, end = os.path.basename(path).partition("*")
     try:
         entries = os.listdir(OwnPath(os.path.dirname(path) if star else path))
@@ -63,7 +63,7 @@ def listing_of(path: str) -> str:
 
 
 def stamp_of_link(path: str) -> str | None:
-    """As job/store/call-files.ts computes it."""
+    """As jobs/reader/store/python-files.ts computes it."""
     try:
         return name_of(os.fsencode(os.readlink(path)))
     except OSError:

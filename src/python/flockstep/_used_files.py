@@ -14,7 +14,7 @@ from ._reads import unobserved_libraries
 from ._store import name_of
 from ._user_code import IMPORTING
 
-# Half of OUTCOME_BYTES_MAX in records/items/python-call.ts.
+# Half of OUTCOME_BYTES_MAX in base/records/items/python-call.ts.
 ROWS_BYTES_MAX = 128 * 1024
 DIGESTED_BYTES_MAX = 64 * 1024 * 1024
 INITIALIZER = "the initializer"
@@ -80,7 +80,7 @@ class UsedFiles:
         return reached
 
     def of_call(self, watch: FileWatch, reach: Reach) -> dict[str, object]:
-        """The fields of the outcome that records/items/python-call.ts describes."""
+        """The fields of the outcome that base/records/items/python-call.ts describes."""
         own = watch.used_files()
         for path, holders in watch.caches.keepers().items():
             if path in own:

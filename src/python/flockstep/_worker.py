@@ -1,7 +1,7 @@
 """The command of an executor's job: `python _worker.py DIR --flockstep-resident FUNCTION ARGS`.
 
 With all these words it makes one call. The worker host leaves out the last two, and sends them
-for one call after another (workers/command/resident-starter.ts).
+for one call after another (host/workers/command/resident-starter.ts).
 """
 from __future__ import annotations
 
@@ -40,9 +40,9 @@ from flockstep._starts import Starts
 from flockstep._store import Store
 
 CHANNEL = 3
-# The exit statuses of a call, as executor/outcomes.ts reads them.
+# The exit statuses of a call, as frontends/executor/outcomes.ts reads them.
 RETURNED, RAISED, HOST_FAILED = 0, 1, 69
-# As in records/items/python-call.ts.
+# As in base/records/items/python-call.ts.
 IDENTITY_IN_KEY = slice(12, 44)
 CANCELLED_WAIT_SECONDS = 30
 

@@ -1,10 +1,10 @@
 /** Envelope and RPC layer. */
 import assert from 'node:assert/strict';
-import { sealReply } from '../../../src/calls/rules/envelope.ts';
-import { matchAnswer } from '../../../src/calls/rules/requester/match.ts';
-import { ACCEPT, AUTH, REJECT, STATUS } from '../../../src/calls/rules/status.ts';
-import type { Call } from '../../../src/records/generated/call.ts';
-import type { Reply } from '../../../src/records/generated/reply.ts';
+import { sealReply } from '../../../src/protocol/rpc/rules/envelope.ts';
+import { matchAnswer } from '../../../src/protocol/rpc/rules/requester/match.ts';
+import { ACCEPT, AUTH, REJECT, STATUS } from '../../../src/protocol/rpc/rules/status.ts';
+import type { Call } from '../../../src/base/records/generated/call.ts';
+import type { Reply } from '../../../src/base/records/generated/reply.ts';
 import {
   acceptSays,
   add,

@@ -3,12 +3,17 @@
  * what may lie there, judged after every single change.
  */
 import assert from 'node:assert/strict';
-import { stemOf } from '../../../src/calls/folders.ts';
-import { OPENING_REPLIES_MAX } from '../../../src/calls/publisher.ts';
-import { parseMailName } from '../../../src/calls/rules/envelope.ts';
-import { STRAY_REFUSALS_MAX } from '../../../src/calls/rules/replier/admission.ts';
-import type { Clock } from '../../../src/ports/clock.ts';
-import type { Announcement, MailKind, MailPort, ReplierMail } from '../../../src/ports/mail.ts';
+import { stemOf } from '../../../src/protocol/rpc/folders.ts';
+import { OPENING_REPLIES_MAX } from '../../../src/protocol/rpc/publisher.ts';
+import { parseMailName } from '../../../src/protocol/rpc/rules/envelope.ts';
+import { STRAY_REFUSALS_MAX } from '../../../src/protocol/rpc/rules/replier/admission.ts';
+import type { Clock } from '../../../src/base/ports/clock.ts';
+import type {
+  Announcement,
+  MailKind,
+  MailPort,
+  ReplierMail,
+} from '../../../src/base/ports/mail.ts';
 
 /** Of one session, and of one sender outside of any, how many files and bytes may lie there. */
 export interface Bounds {

@@ -9,12 +9,12 @@ import {
   mailNameText,
   sealCall,
   workDigestOf,
-} from '../../../src/calls/rules/envelope.ts';
-import { refusalWithdrawn } from '../../../src/calls/rules/replier/admission.ts';
-import type { Answer } from '../../../src/calls/rules/replier/state.ts';
-import { applyChanges, type Change } from '../../../src/calls/rules/replier/table.ts';
-import { statusName } from '../../../src/calls/rules/status.ts';
-import type { Call } from '../../../src/records/generated/call.ts';
+} from '../../../src/protocol/rpc/rules/envelope.ts';
+import { refusalWithdrawn } from '../../../src/protocol/rpc/rules/replier/admission.ts';
+import type { Answer } from '../../../src/protocol/rpc/rules/replier/state.ts';
+import { applyChanges, type Change } from '../../../src/protocol/rpc/rules/replier/table.ts';
+import { statusName } from '../../../src/protocol/rpc/rules/status.ts';
+import type { Call } from '../../../src/base/records/generated/call.ts';
 import { EPOCH, LIMITS, REPLIER, REQUESTER, reduce } from './replier-rules.ts';
 import type { ReplierWorld } from './replier-world.ts';
 

@@ -3,8 +3,12 @@
  * comes back. A request is judged, executed and answered in one move; what is searched is the order in
  * which notices, acknowledgements and retries meet. The verdict is the product's own.
  */
-import { FREE_SLOT, judge, type SlotRecord } from '../../../src/calls/rules/replier/judge.ts';
-import { statusName } from '../../../src/calls/rules/status.ts';
+import {
+  FREE_SLOT,
+  judge,
+  type SlotRecord,
+} from '../../../src/protocol/rpc/rules/replier/judge.ts';
+import { statusName } from '../../../src/protocol/rpc/rules/status.ts';
 import type { Model, Move } from './search.ts';
 import { LIMITS } from './restart-world.ts';
 

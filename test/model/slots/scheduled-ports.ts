@@ -3,10 +3,15 @@
  * its poster is told, what is appended is durable before its writer is told.
  */
 import type * as fc from 'fast-check';
-import { recover } from '../../../src/calls/rules/replier/recovery.ts';
-import type { CallTable, Reducer } from '../../../src/calls/rules/replier/table.ts';
-import type { JournalPort } from '../../../src/ports/journal.ts';
-import type { Announcement, MailKind, MailReading, ReplierMail } from '../../../src/ports/mail.ts';
+import { recover } from '../../../src/protocol/rpc/rules/replier/recovery.ts';
+import type { CallTable, Reducer } from '../../../src/protocol/rpc/rules/replier/table.ts';
+import type { JournalPort } from '../../../src/base/ports/journal.ts';
+import type {
+  Announcement,
+  MailKind,
+  MailReading,
+  ReplierMail,
+} from '../../../src/base/ports/mail.ts';
 import { REPLIER, REQUESTER } from './replier-rules.ts';
 
 type Schedule = (label: string) => Promise<void>;

@@ -1,7 +1,7 @@
 /** A user on the login node of a cluster, with inputs and a command that leaves a witness. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Status } from '../../../src/records/generated/status.ts';
+import type { Status } from '../../../src/base/records/generated/status.ts';
 import type { Ended } from '../../support/processes.ts';
 import { PATIENCE_MS, type Cluster } from './cluster.ts';
 import { NATIVE, type Queued } from './native.ts';

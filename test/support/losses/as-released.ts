@@ -5,8 +5,8 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fsyncDirectory } from '../../../src/fs/durable.ts';
-import { outputLayout } from '../../../src/records/output-layout.ts';
+import { fsyncDirectory } from '../../../src/host/fs/durable.ts';
+import { outputLayout } from '../../../src/base/records/output-layout.ts';
 import { sha256 } from '../fs.ts';
 
 const storedAt = (content: string): string => join('out', outputLayout.file(sha256(content)));

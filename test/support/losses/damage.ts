@@ -5,8 +5,8 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { fsyncDirectory } from '../../../src/fs/durable.ts';
-import { segmentStart, snapshotNumber } from '../../../src/records/segment.ts';
+import { fsyncDirectory } from '../../../src/host/fs/durable.ts';
+import { segmentStart, snapshotNumber } from '../../../src/base/records/segment.ts';
 
 const COPY = 'out/copy-of-damaged';
 

@@ -4,10 +4,10 @@
  */
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { ResultStore } from '../../../src/commit/result-store.ts';
-import { fsyncDirectory } from '../../../src/fs/durable.ts';
-import { RealOutputFiles } from '../../../src/fs/output-files.ts';
-import { outputLayout } from '../../../src/records/output-layout.ts';
+import { ResultStore } from '../../../src/protocol/commit/result-store.ts';
+import { fsyncDirectory } from '../../../src/host/fs/durable.ts';
+import { RealOutputFiles } from '../../../src/host/fs/output-files.ts';
+import { outputLayout } from '../../../src/base/records/output-layout.ts';
 import { sha256 } from '../fs.ts';
 
 /** Saves making 100 000 files. */

@@ -1,7 +1,7 @@
 /** The input directories of a seeded user: edits them, names them in a command line, and moves them. */
 import { cpSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { SeededRandom } from '../../../src/sim/index.ts';
+import type { SeededRandom } from '../../../src/testing/sim/index.ts';
 import { CONTENTS, leftBy } from './solver.ts';
 import type { Input } from './terms.ts';
 

@@ -7,30 +7,30 @@
 import { cpSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { ItemResult } from '../../../src/job/results/item-result.ts';
-import { isCoordination } from '../../../src/job/locate.ts';
+import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';
+import { isCoordination } from '../../../src/jobs/reader/locate.ts';
 import { readResults } from '../../../src/index.ts';
-import { listingOf } from '../../../src/job/results/listing.ts';
-import { mostSevere } from '../../../src/terminal/exit-statuses.ts';
-import { parse } from '../../../src/options/parse.ts';
-import { placementOf } from '../../../src/site/launcher.ts';
-import { hostOptions } from '../../../src/run/run.ts';
-import { settingsOf, type Settings } from '../../../src/options/settings.ts';
-import { FileLocks } from '../../../src/fs/locks/locks.ts';
-import { openHost, runMaster } from '../../../src/api/host.ts';
-import { previewHost } from '../../../src/api/preview.ts';
-import { silentLog } from '../../../src/ports/log.ts';
+import { listingOf } from '../../../src/jobs/reader/results/listing.ts';
+import { mostSevere } from '../../../src/frontends/terminal/exit-statuses.ts';
+import { parse } from '../../../src/library/options/parse.ts';
+import { placementOf } from '../../../src/jobs/site/launcher.ts';
+import { hostOptions } from '../../../src/frontends/run/run.ts';
+import { settingsOf, type Settings } from '../../../src/library/options/settings.ts';
+import { FileLocks } from '../../../src/host/fs/locks/locks.ts';
+import { openHost, runMaster } from '../../../src/library/api/host.ts';
+import { previewHost } from '../../../src/library/api/preview.ts';
+import { silentLog } from '../../../src/base/ports/log.ts';
 import type {
   Assignment,
   ShutdownOutcome,
   WorkerEvents,
   WorkerPool,
-} from '../../../src/ports/workers.ts';
-import { contentDigest } from '../../../src/records/content.ts';
-import { commandExpander } from '../../../src/command/expansion.ts';
-import { noResult } from '../../../src/work/attempt.ts';
-import type { MasterOutcome } from '../../../src/members/events.ts';
-import { programsOf } from '../../../src/workers/command/programs.ts';
+} from '../../../src/base/ports/workers.ts';
+import { contentDigest } from '../../../src/base/records/content.ts';
+import { commandExpander } from '../../../src/base/template/expansion.ts';
+import { noResult } from '../../../src/protocol/scheduler/attempt.ts';
+import type { MasterOutcome } from '../../../src/protocol/members/events.ts';
+import { programsOf } from '../../../src/host/workers/command/programs.ts';
 import { isListed } from '../listed.ts';
 import { fails, inputOf, leftBy, versionIn } from './solver.ts';
 import type { Invocation, Observation, Product } from './terms.ts';

@@ -1,7 +1,7 @@
 /** A seeded user who works in rounds: changes something, then types the next command line. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SeededRandom } from '../../../src/sim/index.ts';
+import { SeededRandom } from '../../../src/testing/sim/index.ts';
 import { Files } from './files.ts';
 import { fails, SCRIPT, scriptText } from './solver.ts';
 import type { Input, Interruption, Invocation, Request } from './terms.ts';

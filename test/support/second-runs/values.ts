@@ -1,7 +1,7 @@
 /** The lines, table and `:::` values of a seeded user: edits them, and names them in a command line. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SeededRandom } from '../../../src/sim/index.ts';
+import type { SeededRandom } from '../../../src/testing/sim/index.ts';
 import type { Input } from './terms.ts';
 
 export type ValuesKind = 'lines' | 'table' | 'combinations';

@@ -1,6 +1,6 @@
 /** A clock that moves only when nothing else can, and an exchange in memory under it. */
-import type { Clock } from '../../../src/ports/clock.ts';
-import type { Exchange, ExchangeResult } from '../../../src/ports/exchange.ts';
+import type { Clock } from '../../../src/base/ports/clock.ts';
+import type { Exchange, ExchangeResult } from '../../../src/base/ports/exchange.ts';
 
 /** Time moves to the next sleeper only when every other task waits. */
 export class VirtualClock implements Clock {

@@ -1,7 +1,7 @@
 /** What the cases of the ports' contract share. */
 import assert from 'node:assert/strict';
-import { FlockstepError } from '../../../src/records/errors.ts';
-import type { Clock } from '../../../src/ports/clock.ts';
+import { FlockstepError } from '../../../src/base/records/errors.ts';
+import type { Clock } from '../../../src/base/ports/clock.ts';
 
 export const MAX = 1 << 20;
 export const CAPACITY = 4096;

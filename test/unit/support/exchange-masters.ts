@@ -1,17 +1,17 @@
 /** Masters in one process, each with its own register and its own sight of the others', on real files. */
 import type { TestContext } from 'node:test';
-import { RealDirectory } from '../../../src/fs/directory.ts';
-import { RealClock } from '../../../src/process/clock.ts';
-import { DirectoryWakeup } from '../../../src/fs/registers/wakeup.ts';
-import type { Clock } from '../../../src/ports/clock.ts';
-import type { Exchange } from '../../../src/ports/exchange.ts';
-import type { Wakeup } from '../../../src/ports/wakeup.ts';
-import { layout } from '../../../src/records/layout.ts';
-import { registerCapacityBytes } from '../../../src/records/limits.ts';
-import { makeExchange } from '../../../src/members/exchange.ts';
-import { PeerRegister, Peers } from '../../../src/members/peers.ts';
-import { OwnRegister } from '../../../src/members/register.ts';
-import { newFrameState } from '../../../src/members/rules/register.ts';
+import { RealDirectory } from '../../../src/host/fs/directory.ts';
+import { RealClock } from '../../../src/host/process/clock.ts';
+import { DirectoryWakeup } from '../../../src/host/fs/registers/wakeup.ts';
+import type { Clock } from '../../../src/base/ports/clock.ts';
+import type { Exchange } from '../../../src/base/ports/exchange.ts';
+import type { Wakeup } from '../../../src/base/ports/wakeup.ts';
+import { layout } from '../../../src/base/records/layout.ts';
+import { registerCapacityBytes } from '../../../src/base/records/limits.ts';
+import { makeExchange } from '../../../src/protocol/members/exchange.ts';
+import { PeerRegister, Peers } from '../../../src/protocol/members/peers.ts';
+import { OwnRegister } from '../../../src/protocol/members/register.ts';
+import { newFrameState } from '../../../src/protocol/members/rules/register.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 export const TOKEN = 'a1'.repeat(32);

@@ -2,9 +2,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { RealCorpus, type CorpusOptions } from '../../../src/inputs/corpus.ts';
-import { inputSources } from '../../../src/inputs/files/source.ts';
-import type { FoundInput, ScanEntry, ScanShare } from '../../../src/ports/inputs.ts';
+import { RealCorpus, type CorpusOptions } from '../../../src/host/inputs/corpus.ts';
+import { inputSources } from '../../../src/host/inputs/files/source.ts';
+import type { FoundInput, ScanEntry, ScanShare } from '../../../src/base/ports/inputs.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 const EPOCH = 'e'.repeat(64);

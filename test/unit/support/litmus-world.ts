@@ -5,16 +5,16 @@
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { exchangeToken, lockIdentity } from '../../../src/records/digest.ts';
-import { FlockstepError } from '../../../src/records/errors.ts';
-import { layout } from '../../../src/records/layout.ts';
-import type { Clock } from '../../../src/ports/clock.ts';
-import type { CreateOnceOutcome, SharedDirectory } from '../../../src/ports/directory.ts';
+import { exchangeToken, lockIdentity } from '../../../src/base/records/digest.ts';
+import { FlockstepError } from '../../../src/base/records/errors.ts';
+import { layout } from '../../../src/base/records/layout.ts';
+import type { Clock } from '../../../src/base/ports/clock.ts';
+import type { CreateOnceOutcome, SharedDirectory } from '../../../src/base/ports/directory.ts';
 import {
   type ClientIdentity,
   type LocalObservation,
   LOCAL_OPERATIONS,
-} from '../../../src/ports/identity.ts';
+} from '../../../src/base/ports/identity.ts';
 import type {
   DirectoryAnchor,
   FileIdentity,
@@ -22,9 +22,9 @@ import type {
   LockOutcome,
   LockPort,
   RootObserver,
-} from '../../../src/ports/locks.ts';
-import { prove, type ProofInput } from '../../../src/proof/prove.ts';
-import type { ProofResult } from '../../../src/proof/rules/result.ts';
+} from '../../../src/base/ports/locks.ts';
+import { prove, type ProofInput } from '../../../src/protocol/proof/prove.ts';
+import type { ProofResult } from '../../../src/protocol/proof/rules/result.ts';
 import { Bus, VirtualClock } from './barrier.ts';
 
 export { Bus, VirtualClock };

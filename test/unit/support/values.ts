@@ -2,10 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { ValuesSpec } from '../../../src/inputs/values/load.ts';
-import type { TableOptions } from '../../../src/inputs/values/table.ts';
-import { Values } from '../../../src/inputs/values/value-inputs.ts';
-import type { FoundInput, ScanEntry } from '../../../src/ports/inputs.ts';
+import type { ValuesSpec } from '../../../src/host/inputs/values/load.ts';
+import type { TableOptions } from '../../../src/host/inputs/values/table.ts';
+import { Values } from '../../../src/host/inputs/values/value-inputs.ts';
+import type { FoundInput, ScanEntry } from '../../../src/base/ports/inputs.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 export interface Seen {

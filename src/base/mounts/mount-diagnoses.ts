@@ -1,0 +1,315 @@
+/**
+ * Derives findings from a mount's type, source and options, and the likely cause of a failed proof.
+ *
+ * This is only diagnosis: the proof alone decides whether a lock is trusted. An option may be in
+ * force although it is not listed, because FUSE daemons do not report theirs to the kernel.
+ */
+import { isSlowText } from '../records/timeout-texts.ts';
+import { FINDINGS, severityOf, type Finding, type FindingCode } from './diagnoses.ts';
+import { bounded, TEXT_CHARACTERS_MAX } from '../strings/error-text.ts';
+import { GRANTED_TWICE, type LockOption } from '../records/lock-kinds.ts';
+
+export type MountDescription = HostFacts['mount'];
+
+/**
+ * Decodes the octal escapes in which the kernel lists spaces, backslashes, '#' and, in option
+ * values, commas. Split a text into its fields before decoding it.
+ */
+export const unescaped = (text: string): string =>
+  text.replaceAll(/\\([0-7]{3})/g, (_, digits: string) =>
+    String.fromCharCode(Number.parseInt(digits, 8)),
+  );
+
+/** The value of an option's last occurrence: '' if it has no value, and null if it is absent. */
+export const optionOf = (options: string, name: string): string | null => {
+  let found: string | null = null;
+  for (const option of options.split(',')) {
+    const [key, ...rest] = option.split('=');
+    if (key === name) found = unescaped(rest.join('='));
+  }
+  return found;
+};
+
+type Reader = (mount: MountDescription) => readonly Finding[];
+
+const when = (condition: boolean, code: FindingCode, detail: string): Finding[] =>
+  condition ? [{ code, detail }] : [];
+
+const always =
+  (code: FindingCode): Reader =>
+  ({ type, source }) => [{ code, detail: source === '' ? type : `${type} ${source}` }];
+
+/**
+ * The NFS version as a number, such as 4.2. Without an option it is 4 for type nfs4, and 3 for type
+ * nfs.
+ */
+const nfsVersion = ({ type, options }: MountDescription): number => {
+  const value = optionOf(options, 'vers') ?? optionOf(options, 'nfsvers');
+  return value === null ? (type === 'nfs4' ? 4 : 3) : Number.parseFloat(value);
+};
+
+const nfs: Reader = (mount) => {
+  const { options } = mount;
+  const has = (name: string): boolean => optionOf(options, name) !== null;
+  const isOld = nfsVersion(mount) < 4;
+  const localLock = optionOf(options, 'local_lock');
+  const isLocal = localLock === 'flock' || localLock === 'all';
+  const lookup = optionOf(options, 'lookupcache');
+  // The kernel lists actimeo=0 as these four options.
+  const times = ['acregmin', 'acregmax', 'acdirmin', 'acdirmax'];
+  const isUncached = has('noac') || times.every((name) => optionOf(options, name) === '0');
+  const keepsNames = lookup === null || lookup === 'all';
+  return [
+    ...when(isOld && has('nolock'), 'nfs-nolock', 'nolock'),
+    ...when(isLocal && !has('nolock'), 'nfs-local-lock', `local_lock=${localLock}`),
+    ...when(isOld, 'nfs-v3', `vers=${nfsVersion(mount)}`),
+    ...when(has('soft') || has('softerr'), 'nfs-soft', has('softerr') ? 'softerr' : 'soft'),
+    ...when(has('nocto'), 'nfs-nocto', 'nocto'),
+    ...when(isUncached, 'nfs-noac', has('noac') ? 'noac' : 'actimeo=0'),
+    ...when(!isUncached && keepsNames, 'nfs-names-cached', 'lookupcache=all, the default'),
+  ];
+};
+
+const smb: Reader = ({ options }) => {
+  const version = optionOf(options, 'vers') ?? '';
+  // A lease key belongs to one path, and a handle whose close is deferred keeps it after the file
+  // gets a second name.
+  const keepsLeases =
+    optionOf(options, 'nolease') === null && optionOf(options, 'closetimeo') !== '0';
+  return [
+    ...when(optionOf(options, 'nobrl') !== null, 'smb-nobrl', 'nobrl'),
+    ...when(optionOf(options, 'cache') === 'loose', 'smb-cache-loose', 'cache=loose'),
+    ...when(/^1(\.|$)/.test(version), 'smb-version', `vers=${version}`),
+    ...when(keepsLeases, 'smb-linked-names', 'neither nolease nor closetimeo=0'),
+  ];
+};
+
+const lustre: Reader = ({ options }) => {
+  const isLocal = optionOf(options, 'localflock') !== null;
+  const isGlobal = optionOf(options, 'flock') !== null;
+  return [
+    ...when(isLocal, 'lustre-localflock', 'localflock'),
+    ...when(!isLocal && !isGlobal, 'lustre-no-flock', 'no flock among the options'),
+  ];
+};
+
+const cluster: Reader = ({ options }) => {
+  const isAlone = optionOf(options, 'lockproto') === 'lock_nolock';
+  const detail = isAlone ? 'lockproto=lock_nolock' : 'localflocks';
+  return when(isAlone || optionOf(options, 'localflocks') !== null, 'cluster-localflocks', detail);
+};
+
+const moosefs: Reader = ({ options }) => {
+  const value = optionOf(options, 'mfsnobsdlocks');
+  return [
+    ...when(value !== null && value !== '0', 'moosefs-no-bsd-locks', 'mfsnobsdlocks'),
+    ...always('moosefs-session')({ type: 'MooseFS', source: '', options }),
+  ];
+};
+
+const plan9: Reader = (mount) =>
+  /drvfs/.test(`${mount.source},${mount.options}`) || /^[A-Za-z]:/.test(mount.source)
+    ? always('wsl-drive')(mount)
+    : always('plan9-locks')(mount);
+
+const rows = (types: string, reader: Reader): (readonly [string, Reader])[] =>
+  types.split(' ').map((type) => [type, reader]);
+
+/** The key is the file system's type. A FUSE type is 'fuse.' and a subtype. */
+const READERS: ReadonlyMap<string, Reader> = new Map([
+  ...rows('nfs nfs4', nfs),
+  ...rows('cifs smb3 smb2', smb),
+  ...rows('lustre', lustre),
+  ...rows('gfs2 ocfs2', cluster),
+  ...rows('gpfs', always('gpfs-locks')),
+  ...rows('beegfs', always('beegfs-locks')),
+  ...rows('fuse.mfs fuse.moosefs fuse.mfsmount', moosefs),
+  ...rows('fuse.glusterfs glusterfs', always('gluster-cache')),
+  ...rows('ceph fuse.ceph fuse.ceph-fuse', always('ceph-late')),
+  ...rows('afs fuse.afs', always('afs-locks')),
+  ...rows('overlay fuse.fuse-overlayfs aufs', always('overlay')),
+  ...rows('tmpfs ramfs devtmpfs hugetlbfs', always('memory-file-system')),
+  ...rows(
+    'ext2 ext3 ext4 xfs btrfs zfs f2fs jfs nilfs2 reiserfs bcachefs vfat exfat ntfs ntfs3 fuseblk hfsplus',
+    always('local-file-system'),
+  ),
+  ...rows('drvfs lxfs wslfs', always('wsl-drive')),
+  ...rows('9p', plan9),
+  ...rows('vboxsf vmhgfs prl_fs fuse.vmhgfs-fuse fuse.prl_fsd', always('vm-shared-folder')),
+]);
+
+/** MooseFS may have the bare type "fuse", and is then recognised by its source or options. */
+const kindOf = ({ type, source, options }: MountDescription): string =>
+  type === 'fuse' && (source.startsWith('mfs#') || optionOf(options, 'mfsmaster') !== null)
+    ? 'fuse.mfs'
+    : type;
+
+/** FUSE file systems that keep flock local to each mount by default. */
+const KEEPS_LOCKS =
+  /^(fuse|virtiofs|fuse\.(bindfs|mergerfs|sshfs|unionfs|rclone|s3fs|gcsfuse|goofys|encfs|gocryptfs|portal|virtiofs))$/;
+
+const general: Reader = ({ options }) => [
+  ...when(optionOf(options, 'ro') !== null, 'mount-read-only', 'ro'),
+  ...when(optionOf(options, 'noexec') !== null, 'mount-noexec', 'noexec'),
+];
+
+/**
+ * A probe checks the locks of FUSE (`lock-kept-here`). The type alone gives only a likely cause
+ * (`likelyOfMount`).
+ */
+export const isFuse = (type: string): boolean => type === 'virtiofs' || /^fuse(\.|$)/.test(type);
+
+export const mountDiagnoses = (mount: MountDescription): Finding[] => {
+  if (mount.type === 'unknown' || mount.type === '')
+    return [{ code: 'mount-unknown', detail: 'no line of /proc/self/mountinfo fits' }];
+  const reader =
+    READERS.get(kindOf(mount)) ?? (isFuse(mount.type) ? null : always('unknown-file-system'));
+  return [...(reader?.(mount) ?? []), ...general(mount)];
+};
+
+/** The protocol version in a mount's options, such as "4.2" or "3.1.1"; '' if there is none. */
+export const versionOf = (mount: MountDescription): string =>
+  optionOf(mount.options, 'vers') ?? optionOf(mount.options, 'nfsvers') ?? '';
+
+const MATTERS: ReadonlySet<string> = new Set(
+  [
+    'ro noexec sync errors size nr_inodes',
+    'vers nfsvers proto hard soft softerr timeo lock nolock local_lock nocto noac actimeo acregmin acregmax',
+    'acdirmin acdirmax lookupcache sharecache nosharecache sec addr clientaddr fsc',
+    'brl nobrl cache nosharesock serverino noserverino uid gid forceuid mfsymlinks',
+    'flock noflock localflock localflocks lockproto locktable mfsmaster mfsbsdlocks mfsnobsdlocks',
+    'trans aname access allow_other default_permissions upperdir lowerdir workdir',
+  ].flatMap((line) => line.split(' ')),
+);
+
+/** The options that affect sharing, in the mount's order. */
+export const optionsThatMatter = ({ options }: MountDescription): string[] =>
+  options.split(',').filter((option) => MATTERS.has(option.split('=')[0] ?? ''));
+
+/**
+ * A likely cause of a failed proof, or null. A certain cause takes precedence over one guessed from
+ * the type.
+ */
+const likelyOfMount = (mount: MountDescription): Finding | null => {
+  const found = mountDiagnoses(mount);
+  const unfit = found.find(({ code }) => ['unusable', 'unfit'].includes(severityOf(code)));
+  if (unfit !== undefined) return unfit;
+  if (KEEPS_LOCKS.test(kindOf(mount)))
+    return { code: 'fuse-locks', detail: `${mount.type} ${mount.source}`.trim() };
+  return found.find(({ code }) => /^(gpfs|beegfs|plan9|afs)-locks$/.test(code)) ?? null;
+};
+
+/** The finding that an errno or a hang in the error text points to. */
+const likelyOfText = (text: string): FindingCode | null => {
+  if (/\bENOLCK\b/.test(text)) return 'lock-no-service';
+  if (/\b(ENOSYS|EOPNOTSUPP)\b/.test(text)) return 'lock-unsupported';
+  if (/(flock|fcntl) hangs|did not return/.test(text)) return 'lock-hangs';
+  return null;
+};
+
+/** Leaves room for the failure itself within a bounded text. */
+const DETAIL_CHARACTERS_MAX = 80;
+
+const place = (rank: number, { host }: HostFacts): string =>
+  host === '' ? `master ${rank}` : `master ${rank} on ${host}`;
+
+/**
+ * The likely cause of a failed proof with its remedy, or ''. `facts` are the hosts that the masters
+ * reported, and `text` is the failure. Masters with the same facts return the same cause.
+ */
+export const likelyCause = (facts: ReadonlyMap<number, HostFacts>, text: string): string => {
+  const ranks = [...facts.keys()].toSorted((a, b) => a - b);
+  const hosts = new Set([...facts.values()].map(({ host }) => host));
+  const suspects = ranks.flatMap((rank) => {
+    const host = facts.get(rank);
+    const found = host === undefined ? null : likelyOfMount(host.mount);
+    if (host === undefined || found === null) return [];
+    return hosts.size < 2 && OF_ONE_HOST.has(found.code) ? [] : [{ rank, host, found }];
+  });
+  // An explicit mount option is stronger evidence than the file system's type.
+  const [first] = suspects.toSorted(
+    (a, b) => Number(OF_KIND.has(a.found.code)) - Number(OF_KIND.has(b.found.code)),
+  );
+  if (first !== undefined && !OF_KIND.has(first.found.code)) return sentence(first);
+  const code = likelyOfText(text);
+  if (code !== null) return `likely cause: ${FINDINGS[code].cause} ${FINDINGS[code].remedy}`;
+  // Blame the file system's type only if a lock was actually granted twice.
+  return first === undefined || !GRANTED_TWICE.test(text) ? '' : sentence(first);
+};
+
+/** Why a master may never see masters on other hosts or mounts; '' if no cause is known. */
+export const whyAlone = (mount: MountDescription): string => {
+  const found = mountDiagnoses(mount).find(({ code }) => code === 'overlay');
+  if (found === undefined) return '';
+  const { cause, remedy } = FINDINGS[found.code];
+  return `likely cause: ${cause} (${bounded(found.detail).slice(0, DETAIL_CHARACTERS_MAX)}) ${remedy}`;
+};
+
+/**
+ * Matches the failures that a mount can explain: of a lock, of data read under a lock, or after a
+ * remount.
+ */
+const CONCERNS_LOCKS = new RegExp(
+  [
+    GRANTED_TWICE.source,
+    'lock state was',
+    // The word boundaries exclude the directory name `.flockstep`.
+    '\\b(flock|fcntl)\\b',
+    'advisory_lock',
+    'taking the cluster lock',
+    'data was not current',
+    'was mounted anew',
+  ].join('|'),
+);
+
+/** Findings that follow from a file system's type, not from a mount option. */
+const OF_KIND: ReadonlySet<FindingCode> = new Set<FindingCode>([
+  'local-file-system',
+  'memory-file-system',
+  'overlay',
+  'wsl-drive',
+  'vm-shared-folder',
+  'fuse-locks',
+  'gpfs-locks',
+  'beegfs-locks',
+  'plan9-locks',
+  'afs-locks',
+]);
+/**
+ * File systems of a single host. They explain a failure only if the masters run on several hosts.
+ */
+const OF_ONE_HOST: ReadonlySet<FindingCode> = new Set<FindingCode>([
+  'local-file-system',
+  'memory-file-system',
+  'overlay',
+]);
+
+const sentence = (suspect: { rank: number; host: HostFacts; found: Finding }): string => {
+  const { rank, host, found } = suspect;
+  const { cause, remedy } = FINDINGS[found.code];
+  const detail = bounded(found.detail).slice(0, DETAIL_CHARACTERS_MAX);
+  return `likely cause: ${cause} (${detail}; ${place(rank, host)}) ${remedy}`;
+};
+
+/**
+ * Appends the likely cause to the text of a lock failure, and returns any other text unchanged. The
+ * cause is omitted if both do not fit into a bounded text.
+ */
+export const withLikelyCause = (text: string, facts: ReadonlyMap<number, HostFacts>): string => {
+  if (!CONCERNS_LOCKS.test(text) || text.includes('likely cause: ') || isSlowText(text))
+    return text;
+  const cause = likelyCause(facts, text);
+  const whole = `${bounded(text)}; ${cause}`;
+  return cause === '' || whole.length > TEXT_CHARACTERS_MAX ? text : whole;
+};
+
+/** A description of a host. Its names and its mount are only displayed, never compared. */
+export interface HostFacts {
+  readonly host: string;
+  readonly kernel: string;
+  readonly mount: { readonly type: string; readonly source: string; readonly options: string };
+  /** The duration of one poll of the shared directory. */
+  readonly roundTripMs?: number;
+  /** The kind of lock that the host's master asks for. Default: flock. */
+  readonly lock?: LockOption;
+}

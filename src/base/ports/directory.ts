@@ -1,0 +1,159 @@
+/**
+ * The coordination directory that the masters share (docs/internals/protocol.md).
+ *
+ * Every implementation keeps the promises below across independent clients of one file system,
+ * given a bounded but unknown visibility delay. Two things are not guaranteed:
+ *
+ * - A read may miss a write that has already returned. It only sees that write eventually.
+ * - A return code may be false: after a lost reply, a call that succeeded reports a failure. This
+ *   is why some operations verify their effect by reading.
+ *
+ * Paths are relative to the coordination directory, because mount points differ between hosts.
+ * Their segments are joined by '/' and are never '.' or '..'.
+ */
+import type { Frame } from '../records/record-kinds.ts';
+
+export type SharedPath = string;
+
+/**
+ * A register file has two lines of fixed capacity. Its only writer rewrites them alternately, in
+ * place.
+ */
+export interface RegisterWriter {
+  /**
+   * Writes one line (exactly `capacity` bytes, ending in a newline) into slot `sequence % 2`. If
+   * another client may read the file, also sets its length to `2 * capacity + sequence % 32`, so
+   * that the length changes with every write. Synchronous, and synced if the mount needs it. Throws
+   * a store error.
+   */
+  write(line: Uint8Array, sequence: number): void;
+  close(): void;
+}
+
+/** Writes each frame of a register to a new file, named by the frame's sequence number. */
+export interface TrailWriter {
+  /**
+   * Writes one frame, and removes all but the last few. An early reader may find the file half
+   * written. Synchronous, and synced if the mount needs it. Throws a store error.
+   */
+  write(frame: Uint8Array, sequence: number): void;
+}
+
+export type CreateOnceOutcome =
+  /** The file now holds exactly our bytes, whatever the link call reported. */
+  | { readonly outcome: 'created' }
+  /** The file holds another writer's bytes, which are returned as read. */
+  | { readonly outcome: 'exists'; readonly bytes: Uint8Array };
+
+/** The result of reading a path that may hold any kind of file. */
+export type FileReading =
+  | {
+      readonly kind: 'bytes';
+      readonly bytes: Uint8Array;
+      /**
+       * Time since the last write, by the file's mtime and this host's clock. Omitted if unknown.
+       */
+      readonly ageMs?: number;
+    }
+  | { readonly kind: 'absent' }
+  /** Decided by the file's size, without reading it. */
+  | { readonly kind: 'too-large'; readonly bytes: number }
+  /** A symbolic link, directory, FIFO, socket, device or unreadable file. It was not followed. */
+  | { readonly kind: 'odd'; readonly reason: string };
+
+export interface SharedDirectory {
+  /**
+   * Opens the file by name, reads it and closes it. Returns null if the name is absent (ENOENT) or
+   * the handle went stale (ESTALE). A client may cache a miss for 30 s, so call `listFresh` first
+   * unless the name is known to exist.
+   *
+   * Throws E_RECORD if the file is larger than `maxBytes` or not a regular file. May return `known`
+   * itself if the file still holds exactly those bytes.
+   */
+  readFresh(path: SharedPath, maxBytes: number, known?: Uint8Array | null): Uint8Array | null;
+  /** Like `readFresh`, for `length` bytes from `offset`. Returns fewer only at the end of the file. */
+  readPart?(path: SharedPath, offset: number, length: number): Uint8Array | null;
+  /**
+   * Reads files concurrently, each as `readFresh` does. Omits a file that is absent or unreadable;
+   * call `readFresh` to get the reason.
+   */
+  readTogether?(
+    files: readonly { readonly path: SharedPath; readonly known: Uint8Array | null }[],
+    maxBytes: number,
+  ): Promise<ReadonlyMap<SharedPath, Uint8Array>>;
+  /**
+   * Decodes one line of a register as protocol/members/rules/register.ts does. Lets several masters in one
+   * process share the decoding of the same bytes.
+   */
+  decodeLine?(line: Uint8Array): LineReading;
+  /** Opens a directory anew and returns its sorted names, or null if it is absent. */
+  listFresh(path: SharedPath): string[] | null;
+  /** Looks past a cached absence of the name or of a directory above it. A miss costs several requests. */
+  existsNow?(path: SharedPath): boolean;
+  /** Creates the register file and keeps it open. Fails if the name exists. */
+  createRegister(path: SharedPath, capacity: number): RegisterWriter;
+  /** Creates the directory for a register's frame files. Its parent must exist. */
+  createTrail(path: SharedPath): TrailWriter;
+  /**
+   * Publishes `bytes` under `path` if and only if the name is free. Writes and syncs a temporary
+   * file, calls link(2) (or creates with O_EXCL where links are refused), syncs the name, and
+   * verifies by reading back. The file is durable on return unless `durable` is false.
+   *
+   * 'created' means "created by this caller" only if the bytes contain something unique to the
+   * caller.
+   *
+   * `alone` says that no other writer can use this name, because it was just drawn at random. The
+   * file is then created with O_EXCL and without a temporary file, so an early reader may find it
+   * half written.
+   *
+   * Where links are refused, a file whose sync fails is removed. `staysIfWhole` keeps it, because
+   * readers may have acted on it.
+   */
+  createOnce(
+    path: SharedPath,
+    bytes: Uint8Array,
+    options?: { durable?: boolean; maxBytes?: number; alone?: boolean; staysIfWhole?: boolean },
+  ): Promise<CreateOnceOutcome>;
+  /**
+   * Renames a complete file over `path`, without syncing. Used only to measure visibility: the
+   * protocol never renames over a file, because that is slow on some mounts and refused on others.
+   */
+  replace(path: SharedPath, bytes: Uint8Array): Promise<void>;
+  /** Durably creates a directory and its missing parents. The directory may already exist. */
+  makeDirectory(path: SharedPath): Promise<void>;
+  /**
+   * Like `readFresh`, for a path that may hold any kind of file. Returns refusals instead of
+   * throwing.
+   */
+  examine(path: SharedPath, maxBytes: number): FileReading;
+  /** Whether this host's clock sets file times, rather than a server's. False if unknown. */
+  keepsOwnTime?(): boolean;
+  /** Whether one clock sets all file times, whichever host writes. False if unknown. */
+  hasOneClock?(): boolean;
+  /**
+   * Renames `path`, which may be a link or a directory, to the free name `target` on the same file
+   * system. Not synced. Does nothing if `path` is absent.
+   */
+  move(path: SharedPath, target: SharedPath): Promise<void>;
+  /**
+   * Durably renames a directory to `target` on the same file system, without replacing any data.
+   * Returns 'taken' if `target` exists, and 'absent' if the directory does not.
+   */
+  retire(path: SharedPath, target: SharedPath): Promise<'moved' | 'absent' | 'taken'>;
+  /**
+   * Removes a directory if it is empty. Returns false if it has entries, and true if it is absent.
+   */
+  removeDirectory(path: SharedPath): Promise<boolean>;
+  /** Removes a name if present. */
+  remove(path: SharedPath): Promise<void>;
+  /** Appends to a file that only this process writes, such as a log. Not synced. */
+  append(path: SharedPath, bytes: Uint8Array): Promise<void>;
+  /** The path on this host, for messages and commands. It is never written into a record. */
+  hostPath(path: SharedPath): string;
+}
+
+export type LineReading =
+  | { readonly kind: 'frame'; readonly frame: Frame }
+  /** Never written: the line holds spaces or zero bytes. */
+  | { readonly kind: 'blank' }
+  | { readonly kind: 'damaged'; readonly reason: string };

@@ -1,0 +1,146 @@
+/**
+ * The file operations on which the commit path is built (protocol/commit/commit.ts), below one root directory.
+ *
+ * Paths are relative to the root and '/'-separated; '' is the root. No operation follows a symbolic
+ * link in the last component. A new or removed name is durable only after `syncDirectory` of its
+ * directory. Failures are store errors, and an operation that failed may have taken effect. No
+ * operation waits for a file server on the event loop.
+ *
+ * `walk`, `hash` and `copyTemporary` read what a command has left. They return what is wrong with such
+ * a file (it is gone, of an odd type, forbidden, or its path is too long), and throw for a failure of
+ * the file system, so that the step is retried and the command is not blamed.
+ */
+
+/** Bytes if a name in the path is not UTF-8. */
+export type FilePath = string | Buffer;
+
+export interface ContentFacts {
+  readonly kind: 'content';
+  readonly sha256: string;
+  readonly bytes: number;
+  /**
+   * The number of hard links. With more than one, the content may be changed through another name.
+   */
+  readonly links: number;
+}
+
+export interface ContentRefusal {
+  readonly kind: 'absent' | 'unreadable' | 'too-large' | 'not-a-file';
+  readonly text: string;
+  /** The errno of the call that failed, if one did. */
+  readonly errno?: string;
+}
+
+export interface Attributes {
+  /** The permission bits. */
+  readonly mode: number;
+  /** Unix microseconds. */
+  readonly modifiedUs: number;
+}
+
+export interface TreeEntry {
+  /** Relative to the directory that was walked. */
+  readonly name: string;
+  /** 'closed' is a directory that cannot be listed. */
+  readonly kind: 'file' | 'link' | 'other' | 'closed';
+  readonly utf8: boolean;
+  /** The exact name, if `name` has escapes. */
+  readonly nameBytes?: Buffer;
+  /** Why a directory cannot be listed. */
+  readonly errno?: string;
+}
+
+/** A file that one process holds open and appends to. Calls must not overlap. */
+export interface AppendOnlyFile {
+  append(bytes: Uint8Array): Promise<void>;
+  sync(): Promise<void>;
+  close(): void;
+}
+
+export interface OutputFiles {
+  /** For commands and for messages. Never written into a record. */
+  hostPath(path: string): string;
+  /** Yields to the event loop, so that a long series of synchronous calls delays no heartbeat. */
+  turn(): Promise<void>;
+  /** 16 hex digits that no other call in any process returns. */
+  randomName(): string;
+  exists(path: string): Promise<boolean>;
+  isDirectory(path: string): Promise<boolean>;
+  /** Empty when the directory is absent. */
+  list(path: string): Promise<string[]>;
+  /**
+   * Everything but directories below `path`, sorted; null for more than `entriesMax` entries. If `path`
+   * itself cannot be listed, the only entry is closed and has the name ''. `onDirectory` gets
+   * each directory below `path`.
+   */
+  walk(
+    path: string,
+    entriesMax: number,
+    onDirectory?: (entry: Pick<TreeEntry, 'name' | 'nameBytes'>, attributes: Attributes) => void,
+  ): Promise<TreeEntry[] | null>;
+  /** Null when it is absent. Throws E_RECORD unless it is a regular file of at most `maxBytes`. */
+  read(path: string, maxBytes: number): Promise<Uint8Array | null>;
+  /** The target of a symbolic link; null if `path` is none. */
+  readLink(path: FilePath): Promise<Uint8Array | null>;
+  /** A text that changes when the file is written, replaced or linked. Null if it cannot be told. */
+  versionOf(path: FilePath): Promise<string | null>;
+  /** Waits up to `timeoutMs` for a file that this host does not see yet. */
+  hash(
+    path: FilePath,
+    maxBytes: number,
+    timeoutMs?: number,
+    onAttributes?: (attributes: Attributes) => void,
+  ): Promise<ContentFacts | ContentRefusal>;
+
+  /** The parent must exist. An existing directory is fine; anything else throws E_DIRECTORY. */
+  makeDirectory(path: string): Promise<void>;
+  /** Like `makeDirectory`, but removes whatever has the name. */
+  makeEmptyDirectory(path: string): Promise<void>;
+  /** Creates an empty file unless the name exists. Syncs nothing. */
+  touch(path: string): Promise<void>;
+  /**
+   * For a stored file whose content a command has made again as `source`. If `stored` shows that it is
+   * not recent, it gets the time of `source`, so that a purge of old files spares it.
+   */
+  renewTime?(path: string, stored: Attributes, source: FilePath): Promise<void>;
+  /** Writes a new file and syncs its data. False when the name is taken. */
+  create(path: string, bytes: Uint8Array): Promise<boolean>;
+  /** Writes a file under a new hidden name in `directory`, syncs its data, and returns its path. */
+  writeTemporary(directory: string, bytes: Uint8Array): Promise<string>;
+  /**
+   * Like `writeTemporary`, for a copy of `source`. Null unless the copy has the expected digest.
+   */
+  copyTemporary(
+    directory: string,
+    source: FilePath,
+    expected: { readonly sha256: string; readonly bytes: number },
+  ): Promise<string | null>;
+  /** Creates an empty file under a name that no other process uses. */
+  createAppendOnly(path: string): Promise<AppendOnlyFile>;
+
+  /** 'refused' means that the file system has no hard links. */
+  link(source: FilePath, target: string): Promise<'linked' | 'exists' | 'refused'>;
+  /** Renames a temporary file over `target`; removes it when that fails. */
+  replace(temporary: string, target: string): Promise<void>;
+  /** Renames `source`, if it is there, whatever its permissions. */
+  move(source: string, target: string): Promise<void>;
+  /** Does nothing if the name is absent. */
+  remove(path: string): Promise<void>;
+  /**
+   * Removes a tree of any depth and permissions, if it is there. `expected` are paths that it probably
+   * holds; a directory that has nothing else need not be listed.
+   */
+  removeTree(path: string, expected?: readonly FilePath[]): Promise<void>;
+
+  /**
+   * Does nothing if the file is absent. If the fsync itself fails, the error's `operation` is
+   * 'sync', and the data must count as lost: a second fsync may report success without writing
+   * anything. A small file may be read for `onRead` after the sync, which saves opening it again.
+   */
+  syncFile(
+    path: FilePath,
+    onRead?: (content: ContentFacts, attributes: Attributes) => void,
+  ): Promise<void>;
+  /** Does nothing if the directory is absent. May be called again after a failure. */
+  syncDirectory(path: FilePath): Promise<void>;
+}

@@ -1,0 +1,354 @@
+/**
+ * Retries file operations that fail transiently. base/records/file-failure.ts decides which errors are
+ * retried and for how long.
+ *
+ * Each master makes one RetryPolicy (protocol/master/enter.ts) and passes it to `retryingPorts`. The wrapped
+ * ports retry each asynchronous call as a whole, with new temporary files. A synchronous call cannot
+ * wait, so it only gets a few immediate tries; a caller that needs backoff uses `withRetry` or `PolledRead`.
+ * test/model/outage-sites.test.ts and test/fault/outage-sites.test.ts find a caller that forgets this.
+ * Commands that inspect a job from outside use plain ports, which have no policy and never retry.
+ *
+ * Retrying is safe when an operation reported a failure although it succeeded: a create-once
+ * recognises its own bytes, and an absent file counts as removed.
+ */
+import {
+  FlockstepError,
+  boundedText,
+  isFlockstepError,
+  storeErrnoOf,
+  wrapFileError,
+} from '../records/errors.ts';
+import { isMomentary, mayBeTransient, verdictOn } from '../records/file-failure.ts';
+import type { Clock } from './clock.ts';
+import type { CorpusPort } from './corpus.ts';
+import type { SharedDirectory } from './directory.ts';
+import type { Log } from './log.ts';
+import type { MasterPorts } from './master.ts';
+
+const DELAY_MS = 20;
+const DELAY_MS_MAX = 1_000;
+/** A brief retry waits 50, 100, 200, 400 and 800 ms, about 1.5 s in all. */
+const BRIEF_DELAY_MS = 50;
+const BRIEF_RETRIES = 5;
+const IMMEDIATE_TRIES = 3;
+/** A call that has not returned after this time is logged. */
+const SLOW_CALL_MS = 5_000;
+/** These methods read all of a command's output, so a long call is no sign of a hung file system. */
+const UNBOUNDED_METHODS: ReadonlySet<string> = new Set<keyof CorpusPort>([
+  'inventory',
+  'spooled',
+  'seal',
+]);
+
+/** '' unless the error is a failed file operation. */
+const storeErrno = (error: unknown): string =>
+  isFlockstepError(error) && error.code === 'E_STORE' ? storeErrnoOf(error) : '';
+
+/** Whether the error is a failed file operation that a retry may cure. */
+export const isTransientStoreError = (error: unknown): boolean => mayBeTransient(storeErrno(error));
+
+/** Adds to the error's message how long the operation was retried. */
+export const withRetryTime = (error: unknown, lastedMs: number): unknown => {
+  if (!isFlockstepError(error) || lastedMs < DELAY_MS) return error;
+  const text = `${error.message}; tried again for ${(lastedMs / 1000).toFixed(1)} s`;
+  return new FlockstepError(error.code, boundedText(text), {
+    details: { ...error.details },
+    cause: error,
+  });
+};
+
+/** `backOff` runs after each failure. It either waits for the next try or throws to give up. */
+const retryLoop = async <T>(
+  step: () => T | Promise<T>,
+  backOff: (error: unknown, failures: number) => Promise<unknown>,
+): Promise<T> => {
+  for (let failures = 1; ; failures++)
+    try {
+      return await step();
+    } catch (error) {
+      await backOff(error, failures);
+    }
+};
+
+const retryAtOnce = <T>(call: () => T): T => {
+  for (let tries = 1; ; tries++)
+    try {
+      return call();
+    } catch (thrown) {
+      const error = wrapFileError(thrown);
+      if (tries === IMMEDIATE_TRIES || !isTransientStoreError(error)) throw error;
+    }
+};
+
+/** For a step whose failure must be reported soon. */
+export const retryBriefly = <T>(
+  step: () => Promise<T>,
+  sleep: (ms: number) => Promise<unknown>,
+  isTransient: (error: unknown) => boolean,
+): Promise<T> =>
+  retryLoop(step, (error, failures) => {
+    if (failures > BRIEF_RETRIES || !isTransient(error)) throw error;
+    return sleep(BRIEF_DELAY_MS * 2 ** (failures - 1));
+  });
+
+/**
+ * Retries a step of the proof, which has a deadline that all masters share. A momentary file error is
+ * retried for half the time that is left, so that the failure can still be reported to the others. Any
+ * other transient error, also of a lock call, is retried briefly.
+ */
+export const retryProofStep = <T>(
+  { clock, deadlineMs }: { readonly clock: Clock; readonly deadlineMs: number },
+  step: () => T | Promise<T>,
+): Promise<T> => {
+  const untilMs = (clock.now() + deadlineMs) / 2;
+  return retryLoop(step, (error, failures) => {
+    const isBrief = failures <= BRIEF_RETRIES && mayBeTransient(storeErrnoOf(error));
+    if (!isBrief && !(isMomentary(storeErrno(error)) && clock.now() < untilMs)) throw error;
+    return clock.sleep(BRIEF_DELAY_MS * 2 ** (isBrief ? failures - 1 : 1));
+  });
+};
+
+interface RetryOptions {
+  readonly clock: Clock;
+  readonly memberTtlMs: number;
+  readonly log: Log;
+  /** Aborted when the master has ended. Nothing is retried afterwards. */
+  readonly signal: AbortSignal;
+}
+
+interface RunningCall {
+  readonly method: string;
+  readonly path: string;
+  readonly sinceMs: number;
+}
+
+export class RetryPolicy {
+  readonly #options: RetryOptions;
+  /** Calls that have not returned, oldest first. */
+  readonly #running = new Set<RunningCall>();
+  #loggedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: RetryOptions) {
+    this.#options = options;
+  }
+
+  get clock(): Clock {
+    return this.#options.clock;
+  }
+
+  /** `sinceMs` is the start of the first of `failures` consecutive failed tries. */
+  shouldRetry(error: unknown, sinceMs: number, failures: number): boolean {
+    const { clock, memberTtlMs, signal } = this.#options;
+    const lastedMs = clock.now() - sinceMs;
+    const verdict = verdictOn({ errno: storeErrno(error), lastedMs, memberTtlMs, failures });
+    return !signal.aborted && verdict === 'again';
+  }
+
+  retry<T>(step: () => T | Promise<T>): Promise<T> {
+    const { clock, signal, log } = this.#options;
+    const sinceMs = clock.now();
+    return retryLoop(step, (thrown, failures) => {
+      const error = wrapFileError(thrown);
+      if (!this.shouldRetry(error, sinceMs, failures))
+        throw withRetryTime(error, clock.now() - sinceMs);
+      if (failures === 1)
+        log.info({ error: (error as Error).message }, 'a file operation is repeated');
+      return clock.sleep(Math.min(DELAY_MS * 2 ** (failures - 1), DELAY_MS_MAX), signal);
+    });
+  }
+
+  /** Makes one call of a port's method, which may be synchronous or asynchronous. */
+  call(method: string, path: string, invoke: () => unknown): unknown {
+    let first: unknown = retryAtOnce(invoke);
+    if (!(first instanceof Promise)) return first;
+    const result = this.retry(() => {
+      const current = first ?? invoke();
+      first = null;
+      return current;
+    });
+    if (UNBOUNDED_METHODS.has(method)) return result;
+    const running = { method, path, sinceMs: this.clock.now() };
+    this.#running.add(running);
+    const forget = (): void => void this.#running.delete(running);
+    result.then(forget, forget);
+    return result;
+  }
+
+  /**
+   * Logs the oldest slow call, and again while it lasts, so that `why` can tell a present hang from
+   * a past one. The heartbeat loop calls this.
+   */
+  logSlowCalls(): void {
+    const { clock, log } = this.#options;
+    const now = clock.now();
+    const [call] = this.#running;
+    if (call === undefined || now - Math.max(call.sinceMs, this.#loggedAtMs) < SLOW_CALL_MS) return;
+    this.#loggedAtMs = now;
+    log.info(
+      { isLateCall: true, path: call.path },
+      `a file call has not returned for ${Math.floor((now - call.sinceMs) / 1000)} s (${call.method})`,
+    );
+  }
+}
+
+/** Says for each method of a port whether it is safe to call again after a failure. */
+type Retryable<Port> = Readonly<Record<keyof Port, boolean>>;
+
+const DIRECTORY_METHODS: Retryable<SharedDirectory> = {
+  readFresh: true,
+  readPart: true,
+  readTogether: true,
+  decodeLine: true,
+  listFresh: true,
+  existsNow: true,
+  createRegister: true,
+  createTrail: true,
+  createOnce: true,
+  replace: true,
+  makeDirectory: true,
+  examine: true,
+  keepsOwnTime: true,
+  hasOneClock: true,
+  move: true,
+  retire: true,
+  removeDirectory: true,
+  remove: true,
+  // A failed append may have written part of its bytes.
+  append: false,
+  hostPath: true,
+};
+
+const CORPUS_METHODS: Retryable<CorpusPort> = {
+  namesInputs: true,
+  inputOptions: true,
+  enterJob: true,
+  // A scan retries its own steps, through ScanShare.persist.
+  scan: false,
+  sources: true,
+  open: true,
+  layOut: true,
+  prepareDeclared: true,
+  copyToStage: true,
+  isStep: true,
+  hasChanged: true,
+  keep: true,
+  lacksRoom: true,
+  stage: true,
+  inventory: true,
+  isStageIntact: true,
+  spool: true,
+  spooled: true,
+  seal: true,
+  upgradeStage: true,
+  // The commit path retries these itself, because each try needs a valid proof.
+  publish: false,
+  publishFailure: false,
+  settle: true,
+  supersede: true,
+  mayHaveTableLine: true,
+  resultFiles: true,
+  stored: true,
+  expose: true,
+  discard: true,
+};
+
+/** The wrapper keeps the policy in its property `retryPolicy`. */
+const wrap = <Port extends object>(
+  port: Port,
+  methods: Retryable<Port>,
+  retryPolicy: RetryPolicy,
+): Port => {
+  const wrapper: Record<string, unknown> = { retryPolicy };
+  const target = port as Record<string, ((...args: unknown[]) => unknown) | undefined>;
+  for (const [name, isRetryable] of Object.entries(methods)) {
+    if (target[name] === undefined) continue;
+    wrapper[name] = (...args: unknown[]): unknown => {
+      const invoke = (): unknown => target[name]?.(...args);
+      const path = typeof args[0] === 'string' ? args[0] : '';
+      return isRetryable ? retryPolicy.call(name, path, invoke) : invoke();
+    };
+  }
+  return wrapper as Port;
+};
+
+const policyOf = (port: { readonly retryPolicy?: RetryPolicy }): RetryPolicy | null =>
+  port.retryPolicy ?? null;
+
+/** Wraps the ports that use shared file systems, so that their calls are retried. */
+export const retryingPorts = <P extends Pick<MasterPorts, 'directory'> & Partial<MasterPorts>>(
+  ports: P,
+  policy: RetryPolicy,
+): P => {
+  const { corpus } = ports;
+  const wrapped = { ...ports, directory: wrap(ports.directory, DIRECTORY_METHODS, policy) };
+  if (corpus === undefined) return wrapped;
+  return { ...wrapped, corpus: (epoch: string) => wrap(corpus(epoch), CORPUS_METHODS, policy) };
+};
+
+/** Whether `port` threw this error only after it had retried for as long as its policy allows. */
+export const wasRetried = (port: object, error: unknown): boolean =>
+  policyOf(port) !== null && isTransientStoreError(error);
+
+/** Retries an idempotent step with the policy of `port`. */
+export const withRetry = <T>(port: object, step: () => T | Promise<T>): Promise<T> | T =>
+  policyOf(port)?.retry(step) ?? step();
+
+/**
+ * Retries a step that returns its failure instead of throwing it. `errnoIn` gives the errno of an
+ * outcome, or ''. Resolves to the first outcome without a momentary errno or, once `persist` gives up,
+ * to the last one.
+ */
+export const retryOutcome = async <T>(
+  persist: (step: () => Promise<T>) => Promise<T> | T,
+  step: () => Promise<T>,
+  errnoIn: (outcome: T) => string,
+): Promise<T> => {
+  const last: { failed?: { readonly outcome: T } } = {};
+  try {
+    return await persist(async () => {
+      delete last.failed;
+      const outcome = await step();
+      const errno = errnoIn(outcome);
+      if (!isMomentary(errno)) return outcome;
+      last.failed = { outcome };
+      throw new FlockstepError('E_STORE', errno, { details: { errno } });
+    });
+  } catch (error) {
+    if (last.failed === undefined) throw error;
+    return last.failed.outcome;
+  }
+};
+
+/** Applies the policy of a port to a synchronous read that is polled: the next poll is the retry. */
+export class PolledRead {
+  readonly #policy: RetryPolicy | null;
+  #failingSinceMs: number | null = null;
+  #failures = 0;
+
+  constructor(port: object) {
+    this.#policy = policyOf(port);
+  }
+
+  /** Whether the last read failed. */
+  get isFailing(): boolean {
+    return this.#failingSinceMs !== null;
+  }
+
+  /** Returns null after a transient failure. Throws once the policy gives up. */
+  poll<T>(read: () => T): T | null {
+    if (this.#policy === null) return read();
+    const { clock } = this.#policy;
+    const beganMs = clock.now();
+    try {
+      const value = read();
+      this.#failingSinceMs = null;
+      this.#failures = 0;
+      return value;
+    } catch (error) {
+      this.#failingSinceMs ??= beganMs;
+      this.#failures += 1;
+      if (this.#policy.shouldRetry(error, this.#failingSinceMs, this.#failures)) return null;
+      throw withRetryTime(error, clock.now() - this.#failingSinceMs);
+    }
+  }
+}

@@ -1,0 +1,153 @@
+/**
+ * Seals and opens records.
+ *
+ * A record is one JSON object whose last key is `digest`: the SHA-256 of "flockstep-envelope-v1\0"
+ * followed by the canonical text of the object without that key. Canonical text is what
+ * JSON.stringify yields for the parsed object, so a duplicate key, -0, 2^53+1, white space or a
+ * changed byte is refused.
+ *
+ * A torn, truncated, partly stale or edited record never opens. The digest has no key, so it does
+ * not prove authenticity.
+ *
+ * Any record may list capabilities in `requires`, and may then have keys and values that its schema
+ * lacks. A record that does not fit its schema for that reason is refused like an unknown version.
+ */
+import { createHash, hash } from 'node:crypto';
+import { readableVersions } from './legacy/versions.ts';
+import { parseJson } from '../strings/json.ts';
+
+const DOMAIN = 'flockstep-envelope-v1\0';
+
+const digestOf = (canonicalBody: string): string => hash('sha256', DOMAIN + canonicalBody, 'hex');
+
+/**
+ * The canonical text of `body`, with its digest appended as the last key. `body` must not have a
+ * digest.
+ */
+export const sealText = (body: object): string => sealCanonical(JSON.stringify(body));
+
+/** Like `sealText`, for text that is already canonical. */
+export const sealCanonical = (canonical: string): string => {
+  const separator = canonical === '{}' ? '' : ',';
+  return `${canonical.slice(0, -1)}${separator}"digest":"${digestOf(canonical)}"}`;
+};
+
+/** The bytes of a record file: the sealed text and one newline. */
+export const sealRecord = (body: object): Uint8Array => Buffer.from(`${sealText(body)}\n`, 'utf8');
+
+/** Extracts the digest from the output of `sealRecord` without parsing it. */
+export const sealedDigest = (record: Uint8Array): string =>
+  Buffer.from(record.buffer, record.byteOffset, record.byteLength).toString(
+    'latin1',
+    record.length - 67,
+    record.length - 3,
+  );
+
+/** Checks the digest of a record file without parsing it. */
+export const hasValidDigest = (record: Uint8Array): boolean => {
+  const body = record.subarray(0, -(',"digest":"'.length + 67));
+  const digest = createHash('sha256').update(DOMAIN).update(body).update('}').digest('hex');
+  return Buffer.from(`,"digest":"${digest}"}\n`).equals(record.subarray(body.length));
+};
+
+/**
+ * The reason given for an empty file. It is distinct because some clients show a file's name before
+ * its size.
+ */
+export const EMPTY = 'empty';
+
+export type Opened<T> =
+  | { readonly ok: true; readonly value: T; readonly digest: string }
+  | { readonly ok: false; readonly reason: string };
+
+export interface RecordKind<T> {
+  /**
+   * The `schema` key that this release writes. All earlier versions are read too
+   * (legacy/versions.ts).
+   */
+  readonly schema: string;
+  readonly is: (value: unknown) => value is T;
+  readonly why: () => string;
+}
+
+/** The start of the reason given for a record of an unknown version. */
+export const UNKNOWN_VERSION = 'unknown version';
+
+const unknownVersion = (schema: unknown, kind: { readonly schema: string }): string => {
+  const found =
+    typeof schema === 'string'
+      ? JSON.stringify(schema.slice(0, 80))
+      : schema === undefined
+        ? 'absent'
+        : 'no text';
+  return `${UNKNOWN_VERSION}: schema is ${found}, this program reads ${kind.schema}`;
+};
+
+const LACKING = `${UNKNOWN_VERSION}: it requires `;
+
+/** The reason given for a job or a record that needs what this release cannot do. */
+export const lackingReason = (capabilities: readonly string[]): string =>
+  `${LACKING}${JSON.stringify(capabilities.join(', ').slice(0, 80))}, which this program lacks`;
+
+export const isLackingReason = (reason: string): boolean => reason.startsWith(LACKING);
+
+/** The capabilities that an undamaged record requires. */
+const requiredBy = (parsed: { requires?: unknown; digest?: unknown }, text: string): string[] => {
+  const { digest: _, ...body } = parsed;
+  const isRequiring = Array.isArray(body.requires) && sealText(body) === text;
+  return isRequiring ? (body.requires as unknown[]).filter((name) => typeof name === 'string') : [];
+};
+
+/**
+ * Returns null for nesting that JSON.parse accepts but that overflows the stack of JSON.stringify.
+ */
+const textOf = (parsed: object): string | null => {
+  try {
+    return JSON.stringify(parsed);
+  } catch {
+    return null;
+  }
+};
+
+/**
+ * Opens sealed text after checking its syntax, version, canonical form, schema and digest. Never
+ * throws.
+ */
+export const openText = <T extends { digest: string }>(
+  text: string,
+  kind: RecordKind<T>,
+): Opened<T> => {
+  const parsed = parseJson(text);
+  if (parsed === undefined)
+    return { ok: false, reason: text.length === 0 ? EMPTY : 'not whole JSON' };
+  if (typeof parsed !== 'object' || parsed === null) return { ok: false, reason: 'not an object' };
+  const schema = (parsed as { schema?: unknown }).schema;
+  if (schema !== kind.schema && !readableVersions(kind).includes(schema as string))
+    return { ok: false, reason: unknownVersion(schema, kind) };
+  const again = textOf(parsed);
+  if (again === null) return { ok: false, reason: 'nested too deep' };
+  if (again !== text)
+    return { ok: false, reason: 'not canonical (duplicate key, white space or odd number)' };
+  if (!kind.is(parsed)) {
+    const required = requiredBy(parsed, text);
+    const reason = required.length > 0 ? lackingReason(required) : `malformed: ${kind.why()}`;
+    return { ok: false, reason };
+  }
+  const marker = text.lastIndexOf(',"digest":"');
+  if (marker < 0 || marker + 11 + 64 + 2 !== text.length)
+    return { ok: false, reason: 'digest is not the last key' };
+  if (digestOf(`${text.slice(0, marker)}}`) !== parsed.digest)
+    return { ok: false, reason: 'digest does not fit the content' };
+  return { ok: true, value: parsed, digest: parsed.digest };
+};
+
+/** Opens the bytes of a record file, which must end with exactly one newline. */
+export const openRecord = <T extends { digest: string }>(
+  bytes: Uint8Array,
+  kind: RecordKind<T>,
+): Opened<T> => {
+  const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8');
+  if (!text.endsWith('\n'))
+    return { ok: false, reason: text.length === 0 ? EMPTY : 'truncated (no final newline)' };
+  return openText(text.slice(0, -1), kind);
+};

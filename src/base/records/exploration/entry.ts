@@ -1,0 +1,63 @@
+/** The entries of the coverage log (protocol/explore/log.ts), and the figures that users see of them. */
+import type { Coverage } from '../generated/coverage.ts';
+import type { Status } from '../generated/status.ts';
+
+export type CoverageEntry = Coverage;
+export type KeptInput = Coverage['inputs'][number];
+export type CoverageTotals = Coverage['totals'];
+export type Campaign = NonNullable<Status['campaign']>;
+
+/** Bugs that were found together. `id` and `title` are those of the last. */
+export type NewBugs = { readonly count: number } & NonNullable<Campaign['newestBug']>;
+
+export const COVERAGE_BYTES_MAX = 256 * 1024 * 1024;
+export const ENTRY_INPUTS_MAX = 1024;
+export const INPUT_NAME_CHARACTERS_MAX = 256;
+
+export const NO_TOTALS: CoverageTotals = {
+  edges: 0,
+  kept: 0,
+  discarded: 0,
+  imported: 0,
+  crashes: 0,
+  hangs: 0,
+  bugs: 0,
+  fixedBugs: 0,
+  unreproduced: 0,
+  discardedFindings: 0,
+  unexamined: 0,
+  features: 0,
+  newEdgeAt: 0,
+};
+
+/** `now` is in Unix milliseconds. */
+export const campaignOf = (totals: CoverageTotals, now: number): Campaign => {
+  const { features: _, newEdgeAt, ...counts } = totals;
+  if (newEdgeAt === 0) return counts;
+  return { ...counts, secondsSinceNewEdge: Math.max(0, Math.round(now - newEdgeAt)) / 1000 };
+};
+
+/**
+ * The flat directory of the output that shows a kept file. A repeated finding is in none: it would
+ * end a fuzzer that reads `corpus/`.
+ */
+export const folderOf = ({ finding }: KeptInput): 'corpus' | 'crashes' | 'hangs' | null => {
+  if (finding === undefined) return 'corpus';
+  if (finding.signature === undefined) return null;
+  return finding.kind === 'crash' ? 'crashes' : 'hangs';
+};
+
+/** The digests of the stored files that belong to a kept one: itself, and its report. */
+export const contentsOf = ({ content, finding }: KeptInput): string[] =>
+  finding?.report === undefined ? [content] : [content, finding.report];
+
+/** Where the output directory shows the report of a finding. Each build gives another one. */
+export const reportPlaceOf = ({
+  content,
+  finding,
+}: KeptInput): { folder: string; name: string; sha256: string; bytes: number } | null => {
+  if (finding?.bug === undefined || finding.report === undefined) return null;
+  const { bug, report: sha256, reportBytes: bytes = 0 } = finding;
+  const name = `${content.slice(0, 16)}-${sha256.slice(0, 16)}.txt`;
+  return { folder: `bugs/${bug}`, name, sha256, bytes };
+};

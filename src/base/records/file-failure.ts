@@ -1,0 +1,93 @@
+/**
+ * Decides what a master does after a failed file operation:
+ *
+ *   again     the error may be transient: the whole step is retried, with a new file
+ *   give up   the error is permanent or has lasted too long: this master exits, and the others continue
+ *
+ * A master gives up before the others can take over its leases, and reports the failure as the
+ * cause. It gives up at once on a full disk, so that the user can free space and resume the job.
+ */
+import { NO_SPACE_ERRNOS } from './errors.ts';
+
+export type FailureVerdict = 'again' | 'give up';
+
+/**
+ * The fraction of the member TTL for which a failing step is retried. It is below the fraction at
+ * which a silent master evicts itself (protocol/members/register.ts), so that the master exits with the
+ * errno as its cause.
+ */
+const RETRY_SHARE_OF_TTL = 0.8;
+
+/** Errors of the connection to a server, and momentary errors of the server. */
+const SERVER_ERRNOS = [
+  'EIO',
+  'ESTALE',
+  'EAGAIN',
+  'EINTR',
+  'ETIMEDOUT',
+  'ENOTCONN',
+  'EREMOTEIO',
+  'EPROTO',
+  'EPIPE',
+  'ECONNABORTED',
+  'ECONNREFUSED',
+  'ECONNRESET',
+  'ESHUTDOWN',
+  'EHOSTDOWN',
+  'EHOSTUNREACH',
+  'ENETDOWN',
+  'ENETRESET',
+  'ENETUNREACH',
+];
+const MOMENTARY: ReadonlySet<string> = new Set(SERVER_ERRNOS);
+/** Adds errors that may be transient but are usually permanent. */
+const TRANSIENT: ReadonlySet<string> = new Set([
+  ...SERVER_ERRNOS,
+  'EROFS',
+  'EACCES',
+  'EPERM',
+  'EBUSY',
+  'ENOMEM',
+  'ENOBUFS',
+  'EMFILE',
+  'ENFILE',
+]);
+
+/**
+ * The least number of attempts, because a master that was suspended between two attempts has hardly
+ * tried.
+ */
+const FAILURES_MIN = 5;
+
+export const isMomentary = (errno: string): boolean => MOMENTARY.has(errno);
+
+/** The errnos that a text names as a store error or Node does. */
+const errnosIn = (text: string): string[] =>
+  [...text.matchAll(/: (E[A-Z]+)(?: \(|: )/g)].map(([, errno = '']) => errno);
+
+/** '' if the text names none. */
+export const momentaryErrnoIn = (text: string): string => errnosIn(text).find(isMomentary) ?? '';
+
+/** Whether the text names a full disk. A proof that failed this way says nothing about the lock. */
+export const isFullDisk = (text: string): boolean =>
+  errnosIn(text).some((errno) => NO_SPACE_ERRNOS.has(errno));
+
+export const mayBeTransient = (errno: string): boolean => TRANSIENT.has(errno);
+
+/** Whether the errno is a failure of the host or server, and so says nothing about the file. */
+export const isOfFileSystem = (errno: string): boolean =>
+  TRANSIENT.has(errno) && errno !== 'EACCES' && errno !== 'EPERM';
+
+export interface Failing {
+  /** Consecutive failures. */
+  readonly failures: number;
+  /** The time since the first failed attempt began. */
+  readonly lastedMs: number;
+  readonly memberTtlMs: number;
+}
+
+export const lastsTooLong = ({ failures, lastedMs, memberTtlMs }: Failing): boolean =>
+  failures >= FAILURES_MIN && lastedMs >= memberTtlMs * RETRY_SHARE_OF_TTL;
+
+export const verdictOn = (failing: Failing & { readonly errno: string }): FailureVerdict =>
+  mayBeTransient(failing.errno) && !lastsTooLong(failing) ? 'again' : 'give up';

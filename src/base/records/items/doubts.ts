@@ -1,0 +1,32 @@
+/** Says what the results of a job do not vouch for. */
+import { printable } from '../../strings/words.ts';
+import { DIRECTORY_NAMES_MAX } from '../limits.ts';
+
+/** What a result does not vouch for. None of these causes a rerun. */
+export interface Doubts {
+  /** The paths that have changed while a command ran. */
+  readonly doubted: readonly string[];
+  /** The directories that are too large to compare. */
+  readonly unlisted: readonly string[];
+  /** The paths that a command has read, and that no longer exist. */
+  readonly gone: readonly string[];
+}
+
+const NAMES_SHOWN = 3;
+
+export const fewNames = (names: readonly string[]): string =>
+  printable(names.slice(0, NAMES_SHOWN).join(', ')) +
+  (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '');
+
+/** `line` names the command line of the job. */
+export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the line'): string[] =>
+  [
+    doubted.length > 0 &&
+      `in doubt: ${fewNames(doubted)} changed while a command ran; if that is output, declare it ` +
+        `with --makes, and if it was edited, repeat ${line} with --rerun all`,
+    unlisted.length > 0 &&
+      `not compared: flockstep does not look into ${fewNames(unlisted)}, which has more than ` +
+        `${DIRECTORY_NAMES_MAX} names or too many changes; give input to --with, and output to --makes`,
+    gone.length > 0 &&
+      `missing or a dangling link: ${fewNames(gone)}; the results that were made from it are kept`,
+  ].filter((text) => text !== false);

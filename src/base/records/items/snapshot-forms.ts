@@ -1,0 +1,65 @@
+/**
+ * The two ways to store the lines of a shard (protocol/ledger/rules/snapshot-lines.ts) after a header:
+ *
+ *   text      Each line ends with a newline. A tagged line is its tag and the base64 of its bytes.
+ *             The header's SHA-256 covers all of it.
+ *   binary    Each line is tag (1) ‖ length (4) ‖ CRC-32 of its bytes (4) ‖ bytes. The header's SHA-256
+ *             covers the first nine bytes of each, so that a reader neither decodes nor hashes the rest.
+ */
+import type { Hash } from 'node:crypto';
+import { crc32 } from 'node:zlib';
+
+export const NEWLINE = 0x0a;
+const HEAD_BYTES = 9;
+
+/** Stands for the tag of an item line, and of a done line of an older version. */
+export const UNTAGGED = 'i';
+
+export interface Line {
+  readonly tag: string;
+  readonly bytes: Buffer;
+}
+
+/** Both functions update `sum` with what the header's SHA-256 covers. */
+export interface Form {
+  write(line: Line, sum: Hash): Buffer[];
+  /** Null if the line at `start` is not whole. */
+  read(body: Buffer, start: number, sum: Hash): (Line & { readonly end: number }) | null;
+}
+
+export const TEXT: Form = {
+  write({ tag, bytes }, sum) {
+    const text = tag === UNTAGGED ? bytes.toString() : tag + bytes.toString('base64');
+    const chunk = Buffer.from(`${text}\n`);
+    sum.update(chunk);
+    return [chunk];
+  },
+  read(body, start, sum) {
+    const end = body.indexOf(NEWLINE, start) + 1;
+    if (end === 0) return null;
+    sum.update(body.subarray(start, end));
+    const tag = body.toString('latin1', start, start + 1);
+    return 'pft'.includes(tag)
+      ? { tag, bytes: Buffer.from(body.toString('latin1', start + 1, end - 1), 'base64'), end }
+      : { tag: UNTAGGED, bytes: body.subarray(start, end - 1), end };
+  },
+};
+
+export const BINARY: Form = {
+  write({ tag, bytes }, sum) {
+    const head = Buffer.alloc(HEAD_BYTES, tag, 'latin1');
+    head.writeUInt32BE(bytes.length, 1);
+    head.writeUInt32BE(crc32(bytes), 5);
+    sum.update(head);
+    return [head, bytes];
+  },
+  read(body, start, sum) {
+    const head = body.subarray(start, start + HEAD_BYTES);
+    if (head.length < HEAD_BYTES) return null;
+    sum.update(head);
+    const end = start + HEAD_BYTES + head.readUInt32BE(1);
+    const bytes = body.subarray(start + HEAD_BYTES, end);
+    const isWhole = end <= body.length && crc32(bytes) === head.readUInt32BE(5);
+    return isWhole ? { tag: String.fromCodePoint(head[0] as number), bytes, end } : null;
+  },
+};

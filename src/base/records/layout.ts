@@ -1,0 +1,170 @@
+/** The names inside the coordination directory. All modules build their paths here. */
+type SharedPath = string;
+
+export const layout = {
+  marker: 'flockstep.json',
+  /** Begins the name of an empty directory for each capability that the job requires. */
+  requiresPrefix: 'requires.',
+  rosters: 'roster',
+  roster: (run: string): SharedPath => `roster/${run}`,
+  rosterRecord: (run: string, incarnation: string): SharedPath =>
+    `roster/${run}/${incarnation}.json`,
+  registers: 'registers',
+  register: (incarnation: string): SharedPath => `registers/${incarnation}.json`,
+  /** The frames of a register, each in a file of its own. */
+  trail: (incarnation: string): SharedPath => `registers/${incarnation}.d`,
+  trailFrame: (incarnation: string, sequence: number): SharedPath =>
+    `registers/${incarnation}.d/${sequence}.json`,
+  views: 'views',
+  view: (view: number): SharedPath => `views/${view}.json`,
+  aborts: 'aborts',
+  abort: (view: number): SharedPath => `aborts/${view}.json`,
+  payloads: 'payloads',
+  /** `root` is the writer's incarnation, so that the name is never used again once it is dropped. */
+  payload: (root: string, digest: string): SharedPath => `payloads/${root}.${digest}.json`,
+  /** See protocol/steering/log.ts. It is outside the epochs, because a stop also binds masters that have none yet. */
+  requests: 'requests',
+  request: (position: number): SharedPath => `requests/${position}.json`,
+  /** See jobs/batch/submission.ts. */
+  submissions: 'submissions',
+  submission: (number: number): SharedPath => `submissions/${number}`,
+  /** An empty directory that keeps the number of a removed submission from being used again. */
+  retiredSubmission: (number: number): SharedPath => `submissions/${number}.retired`,
+  /** See library/api/status/command-line.ts. `folder` is that of an epoch or of a submission. */
+  commandLine: (folder: SharedPath): SharedPath => `${folder}/command-line.json`,
+  /** See jobs/batch/later-steps.ts. */
+  laterSteps: 'submissions/later',
+  /** Unpublished temporary files of create-once. */
+  temporary: 'tmp',
+  epochs: 'epochs',
+  /** Retired epochs, until they are removed. */
+  retired: 'retired',
+  retiredEpoch: (epoch: string): SharedPath => `retired/${epoch}`,
+  /** The state root of one epoch. */
+  state: (epoch: string): SharedPath => `epochs/${epoch}`,
+  job: (epoch: string): SharedPath => `epochs/${epoch}/job.json`,
+  /** The job's progress, as the root master of this view sees it. */
+  overview: (epoch: string, view: number): SharedPath => `epochs/${epoch}/overview.${view}.json`,
+  /** See protocol/ledger/rules/rounds.ts. */
+  rounds: (epoch: string): SharedPath => `epochs/${epoch}/rounds`,
+  round: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.json`,
+  roundEnd: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.ended`,
+  /** See protocol/ledger/selection/verdicts.ts. */
+  versionsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
+  doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,
+  /** See protocol/ledger/selection/published-names.ts. */
+  republished: (epoch: string): SharedPath => `epochs/${epoch}/republished`,
+  /** An empty directory for each selection, and another one once all its inputs are listed. */
+  selections: (epoch: string): SharedPath => `epochs/${epoch}/selections`,
+  selection: (epoch: string, selection: number): SharedPath =>
+    `epochs/${epoch}/selections/${selection}`,
+  selectionListed: (epoch: string, selection: number): SharedPath =>
+    `epochs/${epoch}/selections/${selection}.listed`,
+  selectionRefused: (epoch: string, selection: number): SharedPath =>
+    `epochs/${epoch}/selections/${selection}.refused`,
+  /** The list of items of each `add`. */
+  additions: (epoch: string): SharedPath => `epochs/${epoch}/additions`,
+  addition: (epoch: string, digest: string): SharedPath =>
+    `epochs/${epoch}/additions/${digest}.json`,
+  /** Format 4: an empty directory that exists while the job is paused. */
+  paused: (epoch: string): SharedPath => `epochs/${epoch}/paused`,
+  listing: (epoch: string): SharedPath => `epochs/${epoch}/derived/listing`,
+  /** See jobs/reader/store/content-index.ts. */
+  contentIndex: (epoch: string): SharedPath => `epochs/${epoch}/derived/contents-2`,
+  neededResults: (epoch: string): SharedPath => `epochs/${epoch}/derived/needed`,
+  /** An empty directory for each older version of a Python function whose results a script has used again. */
+  reusedVersions: (epoch: string): SharedPath => `epochs/${epoch}/reused`,
+  reusedVersion: (epoch: string, version: string): SharedPath =>
+    `epochs/${epoch}/reused/${version}`,
+  /** See jobs/reader/step-record.ts. */
+  steps: (epoch: string): SharedPath => `epochs/${epoch}/steps`,
+  step: (epoch: string, selection: number): SharedPath => `epochs/${epoch}/steps/${selection}`,
+  sharedVersions: (epoch: string, selection: number): SharedPath =>
+    `epochs/${epoch}/steps/${selection}/with`,
+  sources: (epoch: string): SharedPath => `epochs/${epoch}/sources`,
+  sourcesRecord: (epoch: string, number: number): SharedPath =>
+    `epochs/${epoch}/sources/${number}.json`,
+  /**
+   * Names relative to the state root: the locks that a proof holds, and those that each master must
+   * be able to acquire meanwhile. They include the view, because a stopped master of an earlier
+   * view may hold its lock forever. A probation extends the view's number to a label of its own.
+   */
+  clusterLock: (view: number | string, file: number): string => `cluster.${view}.${file}.lock`,
+  freeLock: (view: number | string, rank: number): string => `cluster.${view}.free-${rank}.lock`,
+  /** A name that the masters contend for in one generation of a proof by names. */
+  provedName: (view: number | string, generation: bigint, name: string): string =>
+    `cluster.${view}.${generation}-${name}.lock`,
+  evidences: (epoch: string): SharedPath => `epochs/${epoch}/evidence`,
+  /** `name` includes the view, because generations restart at 0 in each. */
+  evidence: (epoch: string, name: string): SharedPath => `epochs/${epoch}/evidence/${name}`,
+  /** Its files have the names of the evidence. */
+  proofDelays: (epoch: string): SharedPath => `epochs/${epoch}/derived/delays`,
+  litmus: (epoch: string): SharedPath => `epochs/${epoch}/litmus`,
+  ledger: (epoch: string): SharedPath => `epochs/${epoch}/ledger`,
+  shard: (epoch: string, shard: number): SharedPath => `epochs/${epoch}/ledger/${shard}`,
+  /** A directory of transactions. Its name is never reused. */
+  segment: (epoch: string, shard: number, segment: string): SharedPath =>
+    `epochs/${epoch}/ledger/${shard}/${segment}`,
+  /** A retired segment, until it is removed. */
+  retiredSegment: (epoch: string, shard: number, segment: string): SharedPath =>
+    `epochs/${epoch}/ledger/${shard}/retired-${segment}`,
+  transaction: (
+    epoch: string,
+    place: { readonly shard: number; readonly segment: string },
+    number: number,
+  ): SharedPath => `epochs/${epoch}/ledger/${place.shard}/${place.segment}/${number}.json`,
+  snapshot: (epoch: string, shard: number, number: number): SharedPath =>
+    `epochs/${epoch}/ledger/${shard}/snapshot-${number}.jsonl`,
+  /** See protocol/ledger/shard/deltas.ts. */
+  summaries: (epoch: string, shard: number): SharedPath =>
+    `epochs/${epoch}/derived/summaries/${shard}`,
+  checkpoint: (epoch: string, shard: number, number: number): SharedPath =>
+    `epochs/${epoch}/derived/summaries/${shard}/${number}.checkpoint`,
+  summary: (
+    epoch: string,
+    shard: number,
+    { since, number }: { readonly since: number; readonly number: number },
+  ): SharedPath => `epochs/${epoch}/derived/summaries/${shard}/${since}-${number}.jsonl`,
+  /** The endings of a retired segment, named after its first transaction. */
+  endings: (epoch: string, shard: number, first: number): SharedPath =>
+    `epochs/${epoch}/ledger/${shard}/endings-${first}.json`,
+  /** The coverage log of an exploration (protocol/explore/log.ts). */
+  coverage: (epoch: string): SharedPath => `epochs/${epoch}/coverage`,
+  coverageSegment: (epoch: string, segment: number): SharedPath =>
+    `epochs/${epoch}/coverage/${segment}`,
+  locks: (epoch: string): SharedPath => `epochs/${epoch}/locks`,
+  /** Includes the view, because a stopped master of an earlier view may hold its lock forever. */
+  shardLock: (epoch: string, shard: number, view: number): SharedPath =>
+    `epochs/${epoch}/locks/${shard}.${view}.lock`,
+  logs: (epoch: string): SharedPath => `epochs/${epoch}/logs`,
+  log: (epoch: string, incarnation: string): SharedPath =>
+    `epochs/${epoch}/logs/${incarnation}.ndjson`,
+  /** A master's notable events, for people to read. */
+  notes: (epoch: string, incarnation: string): SharedPath =>
+    `epochs/${epoch}/logs/${incarnation}.notes`,
+  /** The files that coordinate the writers of `--print` and `--joblog`. */
+  outputs: (epoch: string): SharedPath => `epochs/${epoch}/outputs`,
+  outputMarker: (epoch: string, incarnation: string, flag: 'print' | 'joblog'): SharedPath =>
+    `epochs/${epoch}/outputs/${incarnation}.${flag}`,
+  joblogLock: (epoch: string, number: number): SharedPath =>
+    `epochs/${epoch}/outputs/joblog.${number}.lock`,
+  inputs: (epoch: string): SharedPath => `epochs/${epoch}/inputs`,
+  input: (epoch: string, id: string): SharedPath =>
+    `epochs/${epoch}/inputs/${id.slice(0, 2)}/${id}`,
+  /** A stored input that keeps its file name, in a directory of its own. */
+  namedInput: (epoch: string, id: string, name: { digest: string; leaf: string }): SharedPath =>
+    `epochs/${epoch}/inputs/${id.slice(0, 2)}/${id}-${name.digest}/${name.leaf}`,
+  calls: (epoch: string): SharedPath => `epochs/${epoch}/calls`,
+  /** The journal of a replier, if it is kept in the state root. */
+  callJournal: (epoch: string, endpoint: string): SharedPath =>
+    `epochs/${epoch}/call-journals/${endpoint}`,
+  /** A requester's outboxes: one journal for each peer. */
+  callOutboxes: (epoch: string, endpoint: string): SharedPath =>
+    `epochs/${epoch}/call-outboxes/${endpoint}`,
+  callOutbox: (epoch: string, endpoint: string, peer: string): SharedPath =>
+    `epochs/${epoch}/call-outboxes/${endpoint}/${peer}`,
+  /** A replier's mail: one folder for each requester. */
+  callsTo: (epoch: string, replier: string): SharedPath => `epochs/${epoch}/calls/${replier}`,
+  mailbox: (epoch: string, replier: string, requester: string): SharedPath =>
+    `epochs/${epoch}/calls/${replier}/${requester}`,
+} as const;

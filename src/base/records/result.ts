@@ -1,0 +1,288 @@
+/**
+ * The published result of one execution: `results/<2 hex>/<item>.json` in the output directory.
+ *
+ * A sealed record names everything that belongs to the result, with contents by digest. It holds no
+ * host path except the name under which the input was listed.
+ *
+ * The record holds the beginning of each output stream. `truncated` means that there was more, and
+ * `file` says where more of it is kept. `bytes` and `sha256` cover the whole stream.
+ */
+import { openRecord, sealedDigest, sealRecord, type Opened } from './envelope.ts';
+import type { AttemptResult, Parameters } from './items/item.ts';
+import { isResult, RESULT, type Result } from './generated/result.ts';
+import { lastLineOfCut, tailOf } from './output-cut.ts';
+import { StageLayout } from './output-layout.ts';
+import { lastLine } from '../strings/error-text.ts';
+import { parseJson } from '../strings/json.ts';
+
+export { RESULT, type Result };
+
+/**
+ * The largest sealed result: OUTPUT_FILES_MAX files with digests and attributes (180 MiB), their names
+ * (RESULT_NAMES_BYTES_MAX), parameters, and two kept streams at up to six characters per byte (0.4
+ * MiB each).
+ */
+export const RESULT_BYTES_MAX = 320 * 1024 * 1024;
+/** The limit for all file names of one result, in JSON. */
+export const RESULT_NAMES_BYTES_MAX = 96 * 1024 * 1024;
+
+/** The largest table that readers accept. A writer starts a new file at a quarter of this size. */
+export const TABLE_BYTES_MAX = 1024 * 1024 * 1024;
+
+/**
+ * What the record needs to know about an execution. A CommandResult (base/ports/workers.ts) satisfies
+ * it.
+ */
+export interface Execution {
+  readonly exitStatus: number | null;
+  readonly signal: string | null;
+  readonly timedOut: boolean;
+  readonly durationMs: number;
+  readonly stdout: { readonly bytes: number; readonly sha256: string; readonly truncated: boolean };
+  readonly stderr: {
+    readonly bytes: number;
+    readonly sha256: string;
+    readonly truncated?: boolean;
+  };
+  readonly stdoutBase64: string;
+  readonly stderrBase64?: string;
+  readonly directories?: Result['directories'];
+}
+
+const STRICT = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+
+/** Returns text if the bytes are valid UTF-8, and otherwise base64. */
+export const textOrBase64 = (
+  bytes: Uint8Array,
+):
+  | { readonly text: string; readonly base64: null }
+  | { readonly text: null; readonly base64: string } => {
+  try {
+    const text = STRICT.decode(bytes);
+    return { text, base64: null };
+  } catch {
+    return { text: null, base64: Buffer.from(bytes).toString('base64') };
+  }
+};
+
+/** Length of the longest prefix of `bytes` that does not end inside a UTF-8 sequence. */
+export const wholeCharacters = (bytes: Uint8Array): number => {
+  for (let back = 1; back <= 3 && back <= bytes.length; back++) {
+    const byte = bytes[bytes.length - back] as number;
+    if ((byte & 0b1100_0000) === 0b1000_0000) continue;
+    const needed = byte >= 0xf0 ? 4 : byte >= 0xe0 ? 3 : byte >= 0xc0 ? 2 : 1;
+    return needed > back ? bytes.length - back : bytes.length;
+  }
+  return bytes.length;
+};
+
+/** The file that holds a stream which is too long for its record. */
+export interface KeptStream {
+  readonly sha256: string;
+  readonly bytes: number;
+}
+
+/** Drops a character that the cut has split, so that truncated text is still stored as text. */
+const keptText = (base64: string, isCut: boolean): ReturnType<typeof textOrBase64> => {
+  const kept = Buffer.from(base64, 'base64');
+  const isBeginning = isCut && tailOf(kept) === null;
+  return textOrBase64(isBeginning ? kept.subarray(0, wholeCharacters(kept)) : kept);
+};
+
+const pick = <K extends keyof AttemptResult>(
+  attempt: Partial<Pick<AttemptResult, K>> | undefined,
+  keys: readonly K[],
+): Pick<AttemptResult, K> => {
+  const picked: Partial<Pick<AttemptResult, K>> = {};
+  for (const key of keys) if (attempt?.[key] !== undefined) picked[key] = attempt[key];
+  return picked as Pick<AttemptResult, K>;
+};
+
+/**
+ * The keys of `attemptDetails` in schemas/shared.json, which an attempt and its result have alike.
+ */
+const DETAIL_KEYS = [
+  'origin',
+  'leftoversKilled',
+  'usage',
+  'cause',
+  'resources',
+  'programs',
+  'namedFiles',
+  'made',
+  'paths',
+  'inputChanged',
+  'watchedNs',
+] as const;
+
+export interface ResultParts {
+  readonly epoch: string;
+  readonly lease: {
+    readonly item: string;
+    readonly name: string | null;
+    readonly token: number;
+    readonly parent?: string | null;
+    readonly parameters?: Parameters;
+  };
+  readonly result: Execution;
+  /** The details of the attempt, which the ledger also stores. */
+  readonly attempt?: AttemptResult;
+  readonly streams?: { readonly stdout: KeptStream | null; readonly stderr: KeptStream | null };
+  /** Why the item failed. */
+  readonly reason?: string;
+  readonly files: readonly Readonly<ResultFile>[];
+}
+
+type ResultFile = Result['files'][number];
+
+/** Appends to `directory` the exact name of a file in {out}. Returns bytes unless it is UTF-8. */
+export const pathOfFile = (
+  directory: string,
+  { name, nameBase64 }: Pick<ResultFile, 'name' | 'nameBase64'>,
+): string | Buffer =>
+  nameBase64 === undefined
+    ? `${directory}/${name}`
+    : Buffer.concat([Buffer.from(`${directory}/`), Buffer.from(nameBase64, 'base64')]);
+
+/** The contents that a result names, with their paths in its attempt's stage. */
+export const stagedOf = (
+  result: Result,
+): { path: string | Buffer; sha256: string; bytes: number }[] => {
+  const { epoch, item, token, files } = result;
+  const stages = new StageLayout(epoch);
+  const out = stages.out(item, token);
+  return [
+    ...files.map((file) => ({
+      path:
+        file.link === true ? `${stages.links(item, token)}/${file.sha256}` : pathOfFile(out, file),
+      sha256: file.sha256,
+      bytes: file.bytes,
+    })),
+    ...(['stdout', 'stderr'] as const).flatMap((stream) => {
+      const { file } = result[stream];
+      return file === undefined ? [] : [{ path: stages.stream(item, token, stream), ...file }];
+    }),
+  ];
+};
+
+/** A sealed record, and the value that opening it would give. */
+export interface BuiltResult {
+  readonly record: Uint8Array;
+  readonly value: Result;
+}
+
+export const sealResult = (parts: ResultParts): BuiltResult => {
+  const { epoch, lease, result, files, attempt, streams, reason } = parts;
+  const { parent = null, parameters } = lease;
+  const { stderrBase64 } = result;
+  const truncated = result.stderr.truncated === true;
+  const fileOf = (stream: KeptStream | null | undefined) =>
+    stream === null || stream === undefined ? {} : { file: { ...stream } };
+  const body: Omit<Result, 'digest'> = {
+    schema: 'flockstep-result-v4',
+    epoch,
+    item: lease.item,
+    name: lease.name,
+    token: lease.token,
+    exitStatus: result.exitStatus,
+    signal: result.signal,
+    timedOut: result.timedOut,
+    durationMs: Math.round(result.durationMs),
+    stdout: {
+      bytes: result.stdout.bytes,
+      sha256: result.stdout.sha256,
+      truncated: result.stdout.truncated,
+      ...keptText(result.stdoutBase64, result.stdout.truncated),
+      ...fileOf(streams?.stdout),
+    },
+    stderr: {
+      bytes: result.stderr.bytes,
+      sha256: result.stderr.sha256,
+      ...(stderrBase64 === undefined
+        ? {}
+        : { truncated, ...keptText(stderrBase64, truncated), ...fileOf(streams?.stderr) }),
+    },
+    files: files.map(({ name, sha256, bytes, link, nameBase64, mode, modifiedUs }) => ({
+      name,
+      sha256,
+      bytes,
+      ...(link === undefined ? {} : { link }),
+      ...(nameBase64 === undefined ? {} : { nameBase64 }),
+      ...(mode === undefined || modifiedUs === undefined ? {} : { mode, modifiedUs }),
+    })),
+    ...(result.directories === undefined ? {} : { directories: result.directories }),
+    ...(parent === null ? {} : { parent }),
+    ...(parameters === undefined ? {} : { parameters }),
+    ...(attempt === undefined ? {} : { content: attempt.content ?? lease.item }),
+    ...pick(attempt, ['attempts', 'startedAt', 'host', 'worker', 'finding']),
+    ...pick(attempt, DETAIL_KEYS),
+    ...(reason === undefined ? {} : { reason }),
+  };
+  const record = sealRecord(body);
+  return { record, value: Object.assign(body, { digest: sealedDigest(record) }) };
+};
+
+/** For a caller that needs only the sealed bytes. */
+export const buildResult = (parts: ResultParts): Uint8Array => sealResult(parts).record;
+
+export const openResult = (bytes: Uint8Array): Opened<Result> => openRecord(bytes, RESULT);
+
+const NEWLINE = 0x0a;
+
+/** Yields each line with its newline, and omits an incomplete last line. */
+export function* linesOfTable(bytes: Uint8Array): Generator<Uint8Array> {
+  for (let start = 0; ;) {
+    const end = bytes.indexOf(NEWLINE, start) + 1;
+    if (end === 0) return;
+    yield bytes.subarray(start, end);
+    start = end;
+  }
+}
+
+/**
+ * Parses a result that a transaction holds, or returns null. The transaction's digest already
+ * covers it.
+ */
+export const parseInlineResult = (sealed: string): Result | null => {
+  const value = parseJson(sealed);
+  return isResult(value) ? value : null;
+};
+
+/**
+ * The stream that summarises an attempt: standard error if the attempt failed and wrote any, else
+ * standard output.
+ */
+export const summaryStreamOf = (result: Result): Result['stdout'] | Result['stderr'] =>
+  result.reason === undefined || result.stderr.bytes === 0 ? result.stdout : result.stderr;
+
+/** The part of an output that the record itself holds. */
+export const inlineBytesOf = ({ text, base64 }: Result['stdout' | 'stderr']): Buffer =>
+  typeof text === 'string' ? Buffer.from(text) : Buffer.from(base64 ?? '', 'base64');
+
+/** The last line of that stream; '' if it is empty or the record does not hold its end. */
+export const lastLineOfResult = (result: Result): string => {
+  const { truncated = false, text, base64 } = summaryStreamOf(result);
+  if (!truncated) return lastLine(text ?? Buffer.from(base64 ?? '', 'base64').toString('utf8'));
+  return lastLineOfCut(inlineBytesOf(summaryStreamOf(result)));
+};
+
+/** Extracts how the attempt ended, in the ledger's form. */
+export const attemptIn = (result: Result): AttemptResult => {
+  const { exitStatus, signal, durationMs, stdout, stderr, timedOut, name, item, content } = result;
+  return {
+    exitStatus,
+    signal,
+    durationMs,
+    stdout: { bytes: stdout.bytes, sha256: stdout.sha256 },
+    stderr: { bytes: stderr.bytes, sha256: stderr.sha256 },
+    ...pick(result, ['worker', 'attempts', 'startedAt', 'finding', 'host', 'parameters']),
+    ...pick(result, DETAIL_KEYS),
+    ...(timedOut ? { timedOut } : {}),
+    ...(name === null ? {} : { name }),
+    ...(content === undefined || content === item ? {} : { content }),
+  };
+};
+
+/** Whether only a part of the stream is stored, in the record or in a file. */
+export const isCut = ({ file, truncated, sha256 }: Result['stdout' | 'stderr']): boolean =>
+  truncated === true && file?.sha256 !== sha256;

@@ -1,0 +1,12 @@
+/** Records and keys know each `--with` by a name, so one that the user has not named gets one. */
+import { hash } from 'node:crypto';
+import { tidy } from '../strings/paths.ts';
+
+const OF_PATH = /^_path_[0-9a-f]{16}$/;
+
+export const nameOfPath = (path: string): string =>
+  `_path_${hash('sha256', tidy(path)).slice(0, 16)}`;
+
+export const isUnnamed = (name: string): boolean => OF_PATH.test(name);
+
+export const withText = (name: string): string => (isUnnamed(name) ? '--with' : `--with ${name}`);

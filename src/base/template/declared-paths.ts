@@ -1,0 +1,146 @@
+/** `--makes`: expands the paths that an item's command is declared to write. */
+import { dirname, resolve } from 'node:path';
+import type { AttemptResult, Declarations } from '../records/items/item.ts';
+import { replacementOf, textOf, withSource, type CommandValues } from './expansion.ts';
+import { parseMakes, slotsIn, type Argument, type CommandSource } from './template.ts';
+import { inputFileOf } from '../records/items/values.ts';
+import { isAtOrBelow, tidy } from '../strings/paths.ts';
+import { below } from './working-directory.ts';
+
+export interface DeclaredPath {
+  /** The value of `--makes`. */
+  readonly template: string;
+  /** Absolute, or relative to where the user stands. It has no final slash. */
+  readonly path: string;
+  /**
+   * `own`: the item must make it, and is lost without it. `out`: it must make it in `{out}`, which
+   * the job stores. `common`: all items may write it, and it is only exempt from comparison.
+   */
+  readonly kind: 'own' | 'out' | 'common';
+  /** Why the item must not run. */
+  readonly refusal?: string;
+}
+
+export type DeclaredPaths = (values: CommandValues) => DeclaredPath[];
+
+/** A path that `{}` has made absolute is kept relative, so that it moves with the project. */
+const spelled = (text: string, template: string, here?: string): string => {
+  const isMadeAbsolute =
+    here !== undefined && !template.startsWith('/') && text.startsWith(`${here}/`);
+  return tidy(isMadeAbsolute ? `.${text.slice(here.length)}` : text);
+};
+
+const whyUnfit = (
+  parts: Argument,
+  path: string,
+  values: CommandValues,
+  here?: string,
+): string | null => {
+  const slots = slotsIn([parts]);
+  const unknown = slots.find(({ word }) => replacementOf(word, values) === undefined);
+  if (unknown !== undefined) return `${unknown.text} is no placeholder of this item`;
+  if (values.from !== undefined && slots.some(({ word }) => word === ''))
+    return 'with --from, {} is removed after the command';
+  if (path === '') return 'the path is empty';
+  const isShared = Object.values(values.shared ?? {}).some(
+    (shared) => here !== undefined && isAtOrBelow(resolve(here, path), shared),
+  );
+  return isShared ? `--with names ${path}, so every item would depend on it` : null;
+};
+
+/** Parses `--makes`, and returns the function that expands it for an item. `here` is the working directory. */
+export const declaredPathsOf = (
+  source: Omit<CommandSource, 'command'>,
+  here?: string,
+): DeclaredPaths => {
+  const parsed = parseMakes(source);
+  return (given) => {
+    const values = withSource(given, source);
+    return parsed.map((parts, at): DeclaredPath => {
+      const template = source.makes?.[at] ?? '';
+      const words = slotsIn([parts]).map(({ word }) => word);
+      const path = spelled(textOf(parts, values), template, here);
+      const isOwn = words.length > 0 || source.hasOneItem === true;
+      const kind = words.includes('out') ? 'out' : isOwn ? 'own' : 'common';
+      const why = kind === 'out' && path === '' ? null : whyUnfit(parts, path, values, here);
+      return {
+        template,
+        path,
+        kind,
+        ...(why !== null && { refusal: `--makes ${template}: ${why}` }),
+      };
+    });
+  };
+};
+
+type DeclaringOptions = Omit<CommandSource, 'command'> & Pick<Declarations, 'items' | 'input'>;
+
+/** What a round stores of `--makes`. Undefined without that option. */
+export const declarationsOf = (options: DeclaringOptions): Declarations | undefined => {
+  const { makes = [], placeholder, shared, hasOneItem, inputPrefixes, items, input } = options;
+  if (makes.length === 0) return undefined;
+  return {
+    makes: [...makes],
+    ...(placeholder !== undefined && { placeholder }),
+    ...(shared !== undefined && {
+      shared: Object.entries(shared).map(([name, path]) => ({ name, path })),
+    }),
+    ...(hasOneItem === true && { hasOneItem }),
+    ...(inputPrefixes !== undefined && { inputPrefixes: [...inputPrefixes] }),
+    ...(items !== undefined && { items }),
+    ...(input !== undefined && { input }),
+  };
+};
+
+export const sourceOf = ({ shared, ...source }: Declarations): Omit<CommandSource, 'command'> => ({
+  ...source,
+  shared: shared && Object.fromEntries(shared.map(({ name, path }) => [name, path])),
+});
+
+export type KnownItem = Pick<CommandValues, 'id' | 'name' | 'origin' | 'parameters' | 'from'>;
+
+/**
+ * Expands `--makes` for an item whose input is not open. A list may name files beside itself or from
+ * the working directory, so a template with the input's path gives a path for each, the likeliest first.
+ */
+export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => DeclaredPath[]) => {
+  const { input, items } = declared;
+  const source = sourceOf(declared);
+  const expand = declaredPathsOf(source);
+  const usesPath = slotsIn(parseMakes(source)).some(({ word }) => ['', '.', '//'].includes(word));
+  const bases =
+    input === undefined ? ['.'] : [input, dirname(input), '.'].slice(0, usesPath ? 3 : 1);
+  return (item) => {
+    const name = inputFileOf(item.parameters)?.value ?? item.name ?? item.id;
+    const from = item.from ?? (items === 'results' ? [] : undefined);
+    return bases.flatMap((base) =>
+      expand({ ...item, from, out: '/dev/null', path: below(base, name) }),
+    );
+  };
+};
+
+/** The declarations of the last round. A run without input options does not know the kind of its items. */
+export const presentDeclarations = (
+  rounds: readonly { readonly declared?: Declarations }[],
+): Declarations | undefined => {
+  const last = rounds.at(-1)?.declared;
+  const isSame = (other?: Declarations): boolean =>
+    other?.makes.join('\0') === last?.makes.join('\0');
+  return (
+    last &&
+    (rounds.findLast(({ declared }) => declared?.items && isSame(declared))?.declared ?? last)
+  );
+};
+
+/** The paths that the last round declares for the item of an attempt. Null if it has no `--makes`. */
+export const declaredByAttempts = (
+  rounds: readonly { readonly declared?: Declarations }[],
+): ((result: AttemptResult, item?: string) => DeclaredPath[]) | null => {
+  const declared = presentDeclarations(rounds);
+  if (declared === undefined) return null;
+  const expand = declaredOfItems(declared);
+  return ({ content, name = null, origin, parameters = [] }, item = '') =>
+    expand({ id: content ?? item, name, origin, parameters }).filter(
+      ({ refusal }) => refusal === undefined,
+    );
+};

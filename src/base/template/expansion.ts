@@ -1,0 +1,498 @@
+/**
+ * Expands the command template `-- CMD …` for one item.
+ *
+ * Placeholders are replaced anywhere in any argument, including the program:
+ *
+ *   {}                  the path of the item's input, or its values
+ *   {/} {//} {.} {/.}   base name, directory, without extension, base name without extension (as in GNU parallel)
+ *   {rel} {rel.}        the path below its input directory, and that without extension
+ *   {id} {out}          the SHA-256 of its content, the attempt's own output directory
+ *   {x}                 parameter x: a column, {1} {2} … of lines and combinations, {#} the input position
+ *                       or the path that --with calls x
+ *   {x/} {x//} …        the same parts of that parameter
+ *
+ * If no placeholder occurs, `{}` is appended, as xargs does, and after a file its values. Several
+ * values become separate arguments where `{}` is a whole argument, and are joined by a space inside a
+ * longer one.
+ *
+ * Anything else in braces passes unchanged, as do braces after a dollar sign. A command that needs a
+ * literal `{}` chooses another placeholder (-I). Replaced text is not scanned again, so a file
+ * called `{id}` is safe.
+ *
+ * In the script of `sh -c`, a path is quoted for its place (`shell/`), and so is a value that
+ * names an existing file. Other values are inserted as they are, because they may be lists of arguments.
+ *
+ * host/workers/command/check.ts checks whether the program exists.
+ */
+import type { Parameters } from '../records/items/item.ts';
+import { inputFileOf, valuesOf, variablesOf } from '../records/items/values.ts';
+import { shortened } from '../strings/error-text.ts';
+import { holdsSyntax, limitAgainst, quoted, type Limit, type Place } from './shell/quoting.ts';
+import { bytesOfText, escapeRawBytes, hasRawBytes } from '../strings/bytes.ts';
+import { forBaseName } from './base-names.ts';
+import { below, continuesPath, isRelativePath } from './working-directory.ts';
+import {
+  parseCommand,
+  parseMakes,
+  parseWorkdir,
+  slotsIn,
+  type Argument,
+  type CommandSource,
+  type Slot,
+} from './template.ts';
+import { refuseUsage } from '../records/errors.ts';
+import { relativePathOf } from './relative-path.ts';
+
+export interface CommandValues {
+  /** The input's path on this host, or the text of an item of values. */
+  readonly path: string;
+  /** The file of which `path` is a copy. `{//}` and the like use it. */
+  readonly original?: string;
+  readonly id: string;
+  /** Null when the command does not get an output directory. */
+  readonly out: string | null;
+  readonly name?: string | null;
+  readonly origin?: string | undefined;
+  /** Default: those of the command's source. */
+  readonly inputPrefixes?: CommandSource['inputPrefixes'];
+  /**
+   * If `adopted` or `stored` is set, `path` is a copy, so `{/}` and the like use the name instead.
+   */
+  readonly adopted?: boolean;
+  readonly stored?: boolean;
+  /** Present for the item of a step. `path` is then a directory of copies, whatever its parameters. */
+  readonly from?: readonly unknown[] | undefined;
+  /** A fresh directory on this host's local disk, if the command asks for one. */
+  readonly scratch?: string | null;
+  readonly parameters?: Parameters;
+  /** Default: the paths of the command's source. */
+  readonly shared?: CommandSource['shared'];
+  /** The names of inherited environment variables. An item's values never replace them. */
+  readonly inherited?: ReadonlySet<string> | undefined;
+}
+
+/** Splits a placeholder into a parameter name and a suffix such as `/.`. */
+const PART = /^(.*?)(\/\/|\/\.|\/|\.)$/s;
+
+const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+const withoutExtension = (path: string): string => path.replace(/\.[^/.]*$/, '');
+const directoryOf = (path: string): string => {
+  const found = /^(.*?)\/+[^/]+\/*$/s.exec(path);
+  if (found === null) return /^\/+$/.test(path) ? '/' : '.';
+  return found[1] === '' ? '/' : (found[1] as string);
+};
+
+const PARTS: Readonly<Record<string, (text: string) => string>> = {
+  '/': baseName,
+  '//': directoryOf,
+  '.': withoutExtension,
+  '/.': (path) => withoutExtension(baseName(path)),
+};
+
+/** Whether `{}` is a path although the item may have values. */
+const hasPath = ({
+  parameters,
+  from,
+}: { readonly parameters?: Parameters | undefined } & Pick<CommandValues, 'from'>): boolean =>
+  from !== undefined || inputFileOf(parameters) !== undefined;
+
+/** The replacement of `{}`. */
+const textsOf = ({ path, parameters, from }: CommandValues): readonly string[] => {
+  const values = hasPath({ parameters, from }) ? [] : valuesOf(parameters);
+  return values.length === 0 ? [path] : values.map(({ value }) => value);
+};
+
+/** What a command without placeholders gets. A file is followed by its values. */
+const appendedOf = (values: CommandValues): readonly string[] => {
+  const file = inputFileOf(values.parameters);
+  const further =
+    file === undefined ? [] : valuesOf(values.parameters).filter((each) => each !== file);
+  return [...textsOf(values), ...further.map(({ value }) => value)];
+};
+
+const isShared = ({ shared }: CommandValues, name: string): boolean =>
+  shared !== undefined && Object.hasOwn(shared, name);
+
+const parameterOf = (values: CommandValues, wanted: string): string | undefined =>
+  isShared(values, wanted)
+    ? values.shared?.[wanted]
+    : values.parameters?.find(({ name }) => name === wanted)?.value;
+
+/** Throws E_USAGE if a placeholder would have two meanings. */
+export const checkSharedNames = (shared: readonly string[], columns: readonly string[]): void => {
+  const name = shared.find((each) => columns.includes(each));
+  if (name !== undefined) refuseUsage(`--with ${name}: a column has that name, so choose another`);
+};
+
+/** Undefined for an item of values. */
+const relativeOf = (values: CommandValues): string | undefined => {
+  const { name = null, origin, inputPrefixes, from, parameters } = values;
+  const file = inputFileOf(parameters);
+  if (file !== undefined) return relativePathOf({ ...file, name: file.value, inputPrefixes });
+  const isValues = (inputPrefixes ?? from) === undefined && valuesOf(parameters).length > 0;
+  return name === null || isValues ? undefined : relativePathOf({ name, origin, inputPrefixes });
+};
+
+/** The replacement of `{word}`, or undefined if that is not a placeholder. */
+export const replacementOf = (
+  word: string,
+  values: CommandValues,
+): readonly string[] | undefined => {
+  if (word === '') return textsOf(values);
+  if (word === 'out') return [values.out ?? ''];
+  if (word === 'scratch' && typeof values.scratch === 'string') return [values.scratch];
+  const parameter = parameterOf(values, word);
+  if (parameter !== undefined) return [parameter];
+  if (word === 'id') return [values.id];
+  if ((word === 'rel' || word === 'rel.') && parameterOf(values, 'rel') === undefined) {
+    const path = relativeOf(values);
+    return path === undefined ? undefined : [word === 'rel' ? path : withoutExtension(path)];
+  }
+  const [, whole = '', part = ''] = PART.exec(word) ?? [];
+  const cut = PARTS[part];
+  if (cut === undefined) return undefined;
+  if (whole !== '') {
+    const text = parameterOf(values, whole);
+    return text === undefined ? undefined : [cut(text)];
+  }
+  const { adopted = false, stored = false, name = null } = values;
+  const isCopy = (adopted || stored || values.from !== undefined) && name !== null;
+  if (isCopy) return [cut(inputFileOf(values.parameters)?.value ?? name)];
+  return textsOf({ ...values, path: values.original ?? values.path }).map(cut);
+};
+
+/** Returns '' if `command` can be expanded, and otherwise a message for the user. */
+export const whyNotCommand = (command: readonly string[]): string => {
+  if (command.length === 0) return 'no command given: put it after `--`';
+  if (command[0] === '') return 'the program name is empty';
+  const withNul = command.findIndex((argument) => argument.includes('\0'));
+  return withNul < 0 ? '' : `argument ${withNul} contains a NUL character`;
+};
+
+/** True when the program itself may depend on the item and so cannot be checked in advance. */
+export const programVaries = (source: CommandSource): boolean =>
+  slotsIn(parseCommand(source).slice(0, 1)).length > 0;
+
+/** True if the command has the placeholder `{word}`. */
+const uses = (source: CommandSource, word: string): boolean =>
+  slotsIn([...parseCommand(source), ...parseWorkdir(source), ...parseMakes(source)]).some(
+    (slot) => slot.word === word,
+  );
+
+const mentions = ({ command }: CommandSource, variable: RegExp): boolean =>
+  command.some((argument) => variable.test(argument));
+
+/**
+ * True if each attempt needs an output directory. With a chosen placeholder there is no `{out}`, so
+ * the variable asks for the directory.
+ */
+export const usesOut = (source: CommandSource): boolean =>
+  source.placeholder === undefined ? uses(source, 'out') : mentions(source, /\bFLOCKSTEP_OUT\b/);
+
+/** True if the command uses the digest of its input, by placeholder or by variable. */
+export const usesId = (source: CommandSource): boolean =>
+  uses(source, 'id') || mentions(source, /\bFLOCKSTEP_ITEM\b/);
+
+/** True if the command takes the directory from its input's path, which a copy does not have. */
+export const usesDirectory = (source: CommandSource): boolean =>
+  uses(source, '//') || uses(source, '.');
+
+/** True if the command uses its scratch directory, by placeholder or by variable. */
+export const usesScratch = (source: CommandSource): boolean =>
+  uses(source, 'scratch') || mentions(source, /\bFLOCKSTEP_SCRATCH\b/);
+
+/** These placeholders always mean directories, even if a column has the same name. */
+const DIRECTORIES: readonly string[] = ['out', 'scratch'];
+const NAME_LIKE = /^(?:[\p{L}_][\p{L}\p{N}_ .-]*|\d+[/.]{0,2})$/u;
+
+/**
+ * Finds likely mistakes in placeholders, given the parameter `names`. `unknown` match no parameter.
+ * `hidden` match a parameter but mean a directory.
+ */
+export const suspectPlaceholders = (
+  command: readonly string[],
+  names: readonly string[],
+): { unknown: string[]; hidden: string[] } => {
+  const parameters = names.map((name) => ({ name, value: '' }));
+  const values = { path: '', id: '', out: '', scratch: '', parameters };
+  const words = slotsIn(parseCommand({ command })).map(({ word }) => word);
+  const isUnknown = (word: string): boolean =>
+    NAME_LIKE.test(word) && replacementOf(word, values) === undefined;
+  return {
+    unknown: [...new Set(words.filter(isUnknown))],
+    hidden: DIRECTORIES.filter((word) => words.includes(word) && names.includes(word)),
+  };
+};
+
+const VALUE_BYTES_SHOWN = 80;
+
+const safeForm = (placeholder: string): string =>
+  `pass it as an argument: sh -c '… "$1" …' sh ${placeholder}`;
+
+/**
+ * The program and its arguments for one item, or the reason why the item must not run. `directory`
+ * is the expanded `--workdir`, which may be relative to where the user stands.
+ */
+export type Expansion =
+  { readonly argv: string[]; readonly directory?: string } | { readonly refusal: string };
+
+const isValue = ({ word }: Slot, values: CommandValues): boolean =>
+  !DIRECTORIES.includes(word) &&
+  !isShared(values, PART.exec(word)?.[1] ?? word) &&
+  (!/^rel\.?$/.test(word) || parameterOf(values, 'rel') !== undefined) &&
+  (!hasPath(values) || (word !== '' && !Object.hasOwn(PARTS, word))) &&
+  valuesOf(values.parameters).length > 0;
+
+/** Whether a value is the path of an existing file. */
+export type NamesFile = (value: string) => boolean;
+
+/** The values of which `{word}` gives the whole or a part, in the order of its replacement. */
+const wholeValuesOf = (word: string, values: CommandValues): readonly string[] => {
+  const whole = parameterOf(values, word) === undefined ? PART.exec(word)?.[1] : word;
+  return replacementOf(whole ?? word, values) ?? [];
+};
+
+/** Joins the texts for a place in a script, with the paths quoted. Returns a limit that refuses one. */
+const inScript = (
+  texts: readonly string[],
+  slot: Slot,
+  place: Place,
+  isPath: (at: number) => boolean,
+): string | Limit => {
+  const words: string[] = [];
+  for (const [at, text] of texts.entries()) {
+    const asPath = limitAgainst(text, place) ?? quoted(text, place) ?? slot.text;
+    // Most texts need no quotes, and so no request to the file server.
+    const word = asPath === text || isPath(at) ? asPath : text;
+    if (typeof word !== 'string') return word;
+    words.push(word);
+  }
+  return words.join(' ');
+};
+
+/** The values for a command that starts in another directory. */
+export const withAbsolutePaths = (
+  values: CommandValues,
+  here: string,
+  namesFile: NamesFile,
+): CommandValues => {
+  const absolute = (text: string): string =>
+    isRelativePath(text, namesFile) ? below(here, text) : text;
+  const parameters = values.parameters?.map((each) =>
+    each.origin === undefined ? { ...each, value: absolute(each.value) } : each,
+  );
+  const paths = { path: absolute(values.path), original: absolute(values.original ?? values.path) };
+  return { ...values, ...paths, ...(parameters && { parameters }) };
+};
+
+export const textOf = (parts: Argument, values: CommandValues): string =>
+  parts
+    .map((part) =>
+      typeof part === 'string'
+        ? part
+        : (replacementOf(part.word, forBaseName(part.word, values))?.join(' ') ?? part.text),
+    )
+    .join('');
+
+/** Whether `{}` or a whole column occurs, so that the command needs no argument for its item. */
+const namesItem = (parts: Argument, { parameters }: CommandValues): boolean =>
+  slotsIn([parts]).some(
+    ({ word }) => word === '' || valuesOf(parameters).some(({ name }) => name === word),
+  );
+
+const inDirectory = (
+  [program = '', ...rest]: readonly string[],
+  directory: string,
+  here: string,
+): Expansion =>
+  directory === ''
+    ? { refusal: 'not run: its --workdir is empty' }
+    : { argv: [program.includes('/') ? below(here, program) : program, ...rest], directory };
+
+/** Adds what is the same for all items. */
+export const withSource = (
+  values: CommandValues,
+  { shared, inputPrefixes }: Omit<CommandSource, 'command'>,
+): CommandValues =>
+  (shared ?? inputPrefixes) === undefined
+    ? values
+    : { ...values, shared: values.shared ?? shared, inputPrefixes };
+
+/** Parses a command, and returns the function that expands it for an item. */
+export const commandExpander = (
+  source: CommandSource,
+  namesFile: NamesFile = () => false,
+): ((values: CommandValues) => Expansion) => {
+  const parsed = parseCommand(source);
+  const [workdir] = parseWorkdir(source);
+  const { here = '.' } = source;
+  return (given) => {
+    const typed = withSource(given, source);
+    const absolute = workdir === undefined ? typed : withAbsolutePaths(typed, here, namesFile);
+    const argv: string[] = [];
+    let isNamed = workdir !== undefined && namesItem(workdir, typed);
+    for (const parts of parsed) {
+      let words = [''];
+      for (const part of parts) {
+        const isScript = typeof part !== 'string' && part.place !== null && parts.length === 1;
+        const staysTyped = absolute === typed || isScript || continuesPath(words[0] ?? '');
+        const values = staysTyped ? typed : absolute;
+        const texts = typeof part === 'string' ? undefined : replacementOf(part.word, values);
+        isNamed ||= texts !== undefined;
+        if (typeof part === 'string') words[0] += part;
+        else if (texts === undefined) words[0] += part.text;
+        else if (part.place !== null && (parts.length > 1 || !isValue(part, values))) {
+          const isPath = (at: number): boolean => {
+            if (!isValue(part, values)) return true;
+            const whole = wholeValuesOf(part.word, typed)[at] ?? '';
+            return (!staysTyped && isRelativePath(whole, namesFile)) || namesFile(whole);
+          };
+          const text = inScript(texts, part, part.place, isPath);
+          if (typeof text !== 'string') return { refusal: refusalOf(part, text) };
+          words[0] += text;
+        } else if (parts.length === 1) words = [...texts];
+        else words[0] += texts.join(' ');
+      }
+      argv.push(...words);
+    }
+    if (!isNamed) argv.push(...appendedOf(absolute));
+    return workdir === undefined ? { argv } : inDirectory(argv, textOf(workdir, typed), here);
+  };
+};
+
+const refusalOf = ({ text }: Slot, { where, remedy = safeForm }: Limit): string =>
+  `not run: ${text} stands ${where}, and this path cannot be quoted there; ${remedy(text)}`;
+
+/** Matches `day one.txt`, but neither `-o a.out` nor `a.c b.c`. */
+const LIKE_FILE_NAME = /^[^-.][^.]*\.[a-z]\S*$/i;
+
+/** Whether the script builds a file name from the slot at `at`, as `>{}`, `in/{}` and `{}.txt` do. */
+const isInFileName = (parts: Argument, at: number): boolean => {
+  const [before, after] = [parts[at - 1], parts[at + 1]];
+  return (
+    (typeof before === 'string' && /(?:[<>] *|\/)$/.test(before)) ||
+    (typeof after === 'string' && /^[\w./-]/.test(after))
+  );
+};
+
+/**
+ * Returns a function to be called with the values of each item. It calls `warn` for the first
+ * unquoted value that a shell would interpret, or would split within a file name.
+ */
+export const shellSyntaxWarner = (
+  source: CommandSource,
+  namesFile: NamesFile,
+  warn: (text: string, fields: { overridesQuiet: boolean }) => void,
+  from?: CommandValues['from'],
+): ((parameters: Parameters) => void) => {
+  // If a placeholder is the whole script, its values are meant as code.
+  const partial = parseCommand(source).filter((parts) => parts.length > 1);
+  let slots = partial.flatMap((parts) =>
+    parts.flatMap((part, at) =>
+      typeof part === 'string' || part.place === null
+        ? []
+        : [{ ...part, place: part.place, isName: isInFileName(parts, at) }],
+    ),
+  );
+  return (parameters) => {
+    const values = { path: '', id: '', out: '', parameters, from };
+    for (const { text, word, place, isName } of slots)
+      for (const [at, value] of (replacementOf(word, values) ?? []).entries()) {
+        const isCode = holdsSyntax(value, place);
+        const isSplit =
+          (isName || LIKE_FILE_NAME.test(value)) && place.quoting === 'bare' && /[ \t]/.test(value);
+        if (!(isCode || isSplit) || namesFile(wholeValuesOf(word, values)[at] ?? '')) continue;
+        const shown = shortened(escapeRawBytes(value), VALUE_BYTES_SHOWN, 'beginning');
+        const reading = isCode ? 'code' : 'several words';
+        warn(
+          `the shell reads the value ${shown} of ${text} as ${reading}; if it is text, ${safeForm(text)}`,
+          { overridesQuiet: isSplit },
+        );
+        slots = [];
+        return;
+      }
+  };
+};
+
+const PLAIN = /^[\w@%+=:,./-]+$/;
+const CONTROL = /\p{Cc}/gu;
+
+const shellWord = (word: string): string => {
+  if (PLAIN.test(word)) return word;
+  if (word.search(CONTROL) < 0 && !hasRawBytes(word))
+    return `'${word.replaceAll("'", String.raw`'\''`)}'`;
+  const escaped = word
+    .replaceAll(/[\\']/g, String.raw`\$&`)
+    .replaceAll(CONTROL, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  return `$'${escapeRawBytes(escaped)}'`;
+};
+
+/** Quotes a command as one shell line. */
+export const shellLine = (argv: readonly string[]): string => argv.map(shellWord).join(' ');
+
+/** Puts the change to a command's working directory before its shell line. */
+export const lineIn = (directory: string | undefined, line: string): string => {
+  if (directory === undefined) return line;
+  const path = shellWord(directory);
+  return `(mkdir -p ${path} && cd ${path} && ${line})`;
+};
+
+/** The variables that a command gets in addition to the master's environment. */
+export const commandEnvironment = (
+  values: CommandValues,
+  token: number,
+): Record<string, string> => ({
+  ...variablesOf(values.parameters, values.inherited),
+  ...(values.shared &&
+    variablesOf(
+      Object.entries(values.shared).map(([name, value]) => ({ name, value })),
+      values.inherited,
+    )),
+  FLOCKSTEP_ITEM: values.id,
+  FLOCKSTEP_TOKEN: String(token),
+  FLOCKSTEP_INPUT: values.path,
+  ...(typeof values.name === 'string' ? { FLOCKSTEP_NAME: values.name } : {}),
+  ...(values.out === null ? {} : { FLOCKSTEP_OUT: values.out }),
+  ...(typeof values.scratch === 'string' ? { FLOCKSTEP_SCRATCH: values.scratch } : {}),
+});
+
+/** The kernel's limits for starting a program, in bytes. */
+export interface StartLimits {
+  /** One argument or variable, with its terminating NUL. */
+  readonly textBytesMax: number;
+  /** All arguments and variables, each with its NUL and a pointer. */
+  readonly totalBytesMax: number;
+}
+
+const POINTER_BYTES = 8;
+const NUL_BYTES = 1;
+
+/**
+ * Returns '' if the kernel can start `argv` in `environment`, and otherwise what exceeds which
+ * limit.
+ */
+export const whyTooLong = (
+  argv: readonly string[],
+  environment: Readonly<Record<string, string>>,
+  { textBytesMax, totalBytesMax }: StartLimits,
+): string => {
+  let total = 0;
+  const isTooLong = (text: string): boolean => {
+    const bytes = bytesOfText(text).length + NUL_BYTES;
+    total += bytes + POINTER_BYTES;
+    return bytes > textBytesMax;
+  };
+  const describe = (what: string, text: string): string =>
+    `${what} has ${bytesOfText(text).length} bytes, the system takes ${textBytesMax - NUL_BYTES}`;
+  for (const [index, argument] of argv.entries())
+    if (isTooLong(argument))
+      return describe(index === 0 ? 'its name' : `argument ${index}`, argument);
+  for (const [name, value] of Object.entries(environment)) {
+    const variable = `${name}=${value}`;
+    if (isTooLong(variable)) return describe(`the environment variable ${name}`, variable);
+  }
+  return total <= totalBytesMax
+    ? ''
+    : `its ${argv.length} words and the environment have ${total} bytes, the system takes ${totalBytesMax} ` +
+        '(a quarter of `ulimit -s`, at most 6 MiB)';
+};

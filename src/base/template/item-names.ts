@@ -1,0 +1,60 @@
+/** `--name`: names items after their columns. */
+import { refuseUsage } from '../records/errors.ts';
+import type { Parameters } from '../records/items/item.ts';
+import { valuesOf } from '../records/items/values.ts';
+import { escapeRawBytes } from '../strings/bytes.ts';
+import { shortened } from '../strings/error-text.ts';
+import { replacementOf } from './expansion.ts';
+import { forBaseName } from './base-names.ts';
+import { parseCommand, type Argument } from './template.ts';
+
+export const NAME_CHARACTERS_MAX = 4000;
+const BYTES_SHOWN = 80;
+
+const shown = (text: string): string => shortened(text, BYTES_SHOWN, 'beginning');
+
+export class ItemNames {
+  private readonly template: string;
+  private readonly parts: Argument;
+  /** The row that has taken each name. */
+  private readonly rows = new Map<string, string>();
+
+  constructor(template: string) {
+    this.template = template;
+    this.parts = parseCommand({ command: [template] }).flat();
+  }
+
+  /**
+   * `{}` stands for `usual`: the values, or an earlier name. `row` tells the item from all others, also
+   * for the user. Throws E_USAGE.
+   */
+  take(usual: string, parameters: Parameters, row: string): string {
+    const columns = valuesOf(parameters);
+    const texts = this.parts.map((part) =>
+      typeof part === 'string' ? part : this.replace(part.word, usual, columns),
+    );
+    const name = escapeRawBytes(texts.join(''));
+    if (name.trim() === '') this.refuse(`${shown(row)} gets an empty name`);
+    if (name.length > NAME_CHARACTERS_MAX)
+      this.refuse(`${shown(row)} gets a name of more than ${NAME_CHARACTERS_MAX} characters`);
+    const first = this.rows.get(name) ?? row;
+    if (first !== row)
+      this.refuse(`${shown(first)} and ${shown(row)} both get the name ${shown(name)}`);
+    this.rows.set(name, row);
+    return name;
+  }
+
+  private replace(word: string, usual: string, parameters: Parameters): string {
+    const column = parameters.find(({ name }) => name === word);
+    if (column !== undefined) return column.value;
+    const given = { path: usual, id: '', out: null, from: [], parameters };
+    const values = forBaseName(word, given);
+    const [text] = word === 'id' || word === 'out' ? [] : (replacementOf(word, values) ?? []);
+    const columns = parameters.map(({ name }) => name).join(', ');
+    return text ?? this.refuse(`no column is called ${word}; the items have ${columns || 'none'}`);
+  }
+
+  private refuse(why: string): never {
+    return refuseUsage(`--name ${shown(this.template)}: ${why}`);
+  }
+}

@@ -1,7 +1,0 @@
-import { readFileSync } from 'node:fs';
-import { packageFile } from '../process/package-files.ts';
-
-export const version = (): string => {
-  const file = packageFile('manifest');
-  return (JSON.parse(readFileSync(file, 'utf8')) as { version: string }).version;
-};

@@ -1,0 +1,120 @@
+/**
+ * The section of bugs, with which the report of an exploration begins. It is markup and not data for
+ * the page's script, so that `grep` and a viewer without scripts show the bugs too.
+ *
+ * Guarantee: text from the target reaches the markup only through `tag`, which escapes it.
+ */
+import { reportPathOf, type Bug } from '../../jobs/reader/exploration/bugs.ts';
+import { frameText, titleOf } from '../../base/records/exploration/bugs.ts';
+import type { Campaign } from '../../base/records/exploration/entry.ts';
+import { findingsText, limitTexts, shownTitle } from '../text/campaign.ts';
+import { plural, printable, shellWords } from '../../base/strings/words.ts';
+import { countText } from './headline.ts';
+import { momentText, zoneText } from './time.ts';
+
+/** These bound the size of the page, which people send by mail. */
+export const BUGS_SHOWN = 200;
+export const REPORTS_SHOWN = 50;
+export const REPORT_BYTES_SHOWN = 32 * 1024;
+
+export interface BugFacts {
+  /** Oldest first. */
+  readonly bugs: readonly Bug[];
+  readonly campaign: Campaign;
+  /** Output directory. */
+  readonly place: string;
+  /** The beginning of a file in the output directory; null if it cannot be read. */
+  readonly readHead: (path: string, bytesMax: number) => Buffer | null;
+}
+
+type Markup = { readonly html: string };
+type Child = Markup | string;
+
+const escaped = (text: string): string =>
+  text
+    .replaceAll(/[^\n\t]+/g, printable)
+    .replaceAll(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+
+/** `opening` is the name, with any fixed attributes. */
+const tag = (opening: string, ...children: readonly Child[]): Markup => {
+  const inner = children.map((child) => (typeof child === 'string' ? escaped(child) : child.html));
+  return { html: `<${opening}>${inner.join('')}</${opening.split(' ')[0]}>` };
+};
+
+const isGone = ({ fixedAt, movedTo }: Bug): boolean => fixedAt !== null || movedTo.length > 0;
+
+export const isOpenBug = (bug: Bug): boolean => bug.kind === 'crash' && !isGone(bug);
+
+const ORDER: readonly Bug['kind'][] = ['crash', 'unreproduced', 'hang'];
+const rankOf = (bug: Bug): number => (isGone(bug) ? ORDER.length : ORDER.indexOf(bug.kind));
+
+const timeOf = (at: number): string => `${momentText(at)} ${zoneText(at)}`;
+
+const commandOf = (place: string, ...id: string[]): Markup =>
+  tag('code', shellWords(['flockstep', 'findings', place, ...id]));
+
+const reportOf = (bug: Bug, facts: BugFacts, isShown: boolean): Markup[] => {
+  const path = reportPathOf(bug);
+  if (path === null) return [];
+  const note = (...children: Child[]): Markup => tag('p class="quiet"', ...children);
+  const command = commandOf(facts.place, bug.id);
+  if (!isShown) return [note('Its report is left out; ', command, ' prints it.')];
+  const head = facts.readHead(path, REPORT_BYTES_SHOWN + 1);
+  if (head === null) return [note('Its report ', tag('code', path), ' cannot be read.')];
+  const cut = `These are its first ${REPORT_BYTES_SHOWN / 1024} KiB; the whole report is `;
+  return [
+    tag(
+      'details',
+      tag('summary', 'Report'),
+      tag('pre', head.toString('utf8', 0, REPORT_BYTES_SHOWN)),
+      ...(head.length > REPORT_BYTES_SHOWN ? [note(cut, tag('code', path), '.')] : []),
+    ),
+  ];
+};
+
+const headingOf = (bug: Bug): string => {
+  const title = shownTitle(titleOf(bug));
+  if (bug.fixedAt !== null) return `Fixed: ${title}`;
+  if (bug.movedTo.length > 0) return `Moved: ${title}`;
+  return bug.kind === 'unreproduced' ? `Not reproduced: ${title}` : title;
+};
+
+const articleOf = (bug: Bug, report: readonly Markup[]): Markup => {
+  const { id, frames, count, inputs, foundAt, fixedAt, movedTo, smallest } = bug;
+  const row = (name: string, ...values: Child[]): Markup[] => [
+    tag('dt', name),
+    tag('dd', ...values),
+  ];
+  const stack = frames.map((frame) => tag('div', tag('code', frameText(frame))));
+  const seen = `${countText(count)} ${count === 1 ? 'time' : 'times'}, first ${timeOf(foundAt)}`;
+  return tag(
+    isOpenBug(bug) ? 'article class="bug open"' : 'article class="bug"',
+    tag('h3', headingOf(bug)),
+    tag(
+      'dl',
+      ...row('id', tag('code', id)),
+      ...(stack.length === 0 ? [] : row('frames', ...stack)),
+      ...(smallest.signal === null ? [] : row('signal', smallest.signal)),
+      ...row('seen', `${seen}; ${plural(inputs.length, 'input')} kept`),
+      ...(fixedAt === null ? [] : row('fixed', timeOf(fixedAt))),
+      ...(movedTo.length === 0 ? [] : row('now shows as', tag('code', movedTo.join(', ')))),
+      ...row('smallest', tag('code', smallest.path), ` (${plural(smallest.bytes, 'byte')})`),
+    ),
+    ...report,
+  );
+};
+
+/** Open bugs come first and fixed ones last. Returns '' if nothing was found. */
+export const bugsSection = (facts: BugFacts): string => {
+  const { bugs, campaign, place } = facts;
+  if (bugs.length === 0) return '';
+  const shown = bugs.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, BUGS_SHOWN);
+  const more = `${countText(bugs.length - shown.length)} more are left out; `;
+  return tag(
+    'section id="bugs" aria-labelledby="bugs-title"',
+    tag('h2 id="bugs-title"', 'Bugs'),
+    tag('p', [findingsText(campaign), ...limitTexts(campaign)].map((text) => `${text}.`).join(' ')),
+    ...shown.map((bug, index) => articleOf(bug, reportOf(bug, facts, index < REPORTS_SHOWN))),
+    ...(bugs.length > shown.length ? [tag('p', more, commandOf(place), ' lists all.')] : []),
+  ).html;
+};

@@ -1,0 +1,292 @@
+/** Converts the results of a job into the columns of its report. */
+import { callOf } from '../../base/records/items/python-call.ts';
+import { beginningOf } from '../../base/strings/numbers.ts';
+import { itemWord } from '../../base/strings/words.ts';
+import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
+import { causeOf } from './causes.ts';
+import type { AttemptColumns, Cause, ItemColumns, Parameter, ReportData } from './data.ts';
+import { PackedList, type Packed } from './packed-list.ts';
+
+/** An attempt after which the item was tried again. */
+export interface EarlierAttempt {
+  readonly item: string;
+  readonly startedAt: number;
+  readonly durationMs: number;
+  readonly host: string;
+  readonly worker: number;
+}
+
+/**
+ * The input of `packedReport`. Inherited fields are copied as they are. Times are Unix milliseconds.
+ */
+export interface JobFacts extends Pick<
+  ReportData,
+  'madeAt' | 'place' | 'state' | 'commands' | 'machines' | 'proof' | 'coverage' | 'bugs'
+> {
+  /** They are read twice, and none is kept. */
+  readonly results: Iterable<ItemResult>;
+  readonly attempts: readonly EarlierAttempt[];
+  /** Takes the end of the last command. */
+  readonly events: (endedAt: number) => ReportData['events'];
+}
+
+const LETTERS: Readonly<Record<ItemResult['status'], string>> = {
+  done: 'd',
+  failed: 'f',
+  running: 'r',
+  waiting: 'w',
+};
+
+/**
+ * Limits on the last lines of items that did not fail, each and in total, so the file can be
+ * mailed.
+ */
+const LINE_CHARACTERS = 100;
+const LINES_CHARACTERS = 4_000_000;
+const CAUSES_MAX = 200;
+const PARAMETERS_MAX = 8;
+const FIELDS_MAX = 24;
+/** The other headings of the table of items (page/items.ts). */
+const HEADINGS = ['item', 'status', 'exit', 'took', 'tries', 'host', 'began', 'last line'];
+
+const REMEMBERED_TEXTS_MAX = 100_000;
+
+/** Gives each text an index. A text is stored again only if very many others came in between. */
+class StringTable {
+  readonly list = new PackedList<string>();
+  private readonly indexes = new Map<string, number>();
+
+  indexOf(text: string): number {
+    const known = this.indexes.get(text);
+    if (known !== undefined) return known;
+    if (this.indexes.size === REMEMBERED_TEXTS_MAX) this.indexes.clear();
+    this.indexes.set(text, this.list.length);
+    this.list.push(text);
+    return this.list.length - 1;
+  }
+}
+
+/** Returns a function like `indexOf`, which stores `otherwise` once the texts exceed LINES_CHARACTERS. */
+const budgeted = (otherwise: string): ((words: StringTable, text: string) => number) => {
+  let left = LINES_CHARACTERS;
+  return (words, text) => {
+    if (left < text.length) return words.indexOf(otherwise);
+    const known = words.list.length;
+    const place = words.indexOf(text);
+    if (words.list.length > known) left -= text.length;
+    return place;
+  };
+};
+
+const outcomeOf = (result: ItemResult): string => {
+  if (result.timedOut) return 'timed out';
+  return result.signal ?? (result.exitStatus === null ? '' : `exit ${result.exitStatus}`);
+};
+
+const nameOf = ({ name, item }: ItemResult): string => name ?? item.slice(0, 12);
+
+const shortLine = (line: string): string =>
+  line.length > LINE_CHARACTERS ? `${beginningOf(line, LINE_CHARACTERS)}…` : line;
+
+/** A Python call's values, and all of its last line but the result or error, are only for its executor. */
+const forPeople = (result: ItemResult): ItemResult => {
+  if (callOf(result) === null) return result;
+  const fields = (result.fields ?? []).filter(({ name }) => /^result(?:$|\.)/.test(name));
+  const error = result.fields?.find(({ name }) => name === 'error')?.text;
+  const lastLine = result.status === 'failed' ? (error ?? result.lastLine) : '';
+  return { ...result, parameters: [], fields, lastLine };
+};
+
+const OTHERS = 'other causes';
+
+/** The failures by their text. `number` counts them in the order of their first items. */
+type Failures = Map<string, { readonly first: Cause; readonly number: number; count: number }>;
+
+/** Returns the number of the cause. */
+const noteFailure = (failures: Failures, result: ItemResult, item: number): number => {
+  const { reason, finding, lastLine: said } = result;
+  const text = causeOf({ name: nameOf(result), reason, finding, last: said });
+  const failure = failures.get(text) ?? {
+    first: { text, item, said },
+    number: failures.size,
+    count: 0,
+  };
+  failures.set(text, failure);
+  failure.count += 1;
+  return failure.number;
+};
+
+/** The causes with the most frequent first, and the column of their `numbers` as places in that list. */
+const causesOf = (
+  failures: Failures,
+  numbers: PackedList<number>,
+): { causes: Cause[]; cause: PackedList<number> } => {
+  const sorted = [...failures.values()].toSorted((a, b) => b.count - a.count);
+  const places = new Map(sorted.map(({ number }, place) => [number, Math.min(place, CAUSES_MAX)]));
+  return {
+    causes: sorted
+      .slice(0, CAUSES_MAX + 1)
+      .map(({ first }, place) => (place < CAUSES_MAX ? first : { ...first, text: OTHERS })),
+    cause: numbers.map((number) => places.get(number) ?? -1),
+  };
+};
+
+interface TextColumn {
+  readonly words: StringTable;
+  readonly value: PackedList<number>;
+  readonly store: ReturnType<typeof budgeted>;
+}
+
+/** The columns of the first parameters and of the first fields. */
+class NamedColumns {
+  private readonly parameters = new Map<string, TextColumn>();
+  private readonly fields = new Map<string, TextColumn>();
+
+  add({ parameters, fields = [] }: ItemResult, index: number): void {
+    for (const { name, value } of parameters) {
+      const column =
+        name === '#' ? undefined : this.columnIn(this.parameters, name, PARAMETERS_MAX);
+      column?.value.padTo(index, -1).padTo(index + 1, column.words.indexOf(value));
+    }
+    for (const { name, text } of fields) {
+      const column = this.columnIn(this.fields, name, FIELDS_MAX);
+      if (column !== undefined && text !== '')
+        column.value.padTo(index, -1).padTo(index + 1, column.store(column.words, shortLine(text)));
+    }
+  }
+
+  /** As in `results`, a field with another column's name gets a leading dot. */
+  all(count: number): Packed<Parameter>[] {
+    const taken = new Set([...HEADINGS, ...this.parameters.keys()]);
+    // The fields share one budget, which the first of them use first.
+    const store = budgeted('…');
+    const fields = [...this.fields].map(([name, column]) => {
+      const words = new StringTable();
+      const texts = [...column.words.list];
+      const value = column.value
+        .padTo(count, -1)
+        .map((at) => (at < 0 ? at : store(words, texts[at] ?? '')));
+      const heading = taken.has(name) || /^$|^\./.test(name) ? `.${name}` : name;
+      return { name: shortLine(heading), values: words.list, value };
+    });
+    const parameters = [...this.parameters].map(([name, { words, value }]) => ({
+      name,
+      values: words.list,
+      value: value.padTo(count, -1),
+    }));
+    return [...parameters, ...fields];
+  }
+
+  private columnIn(
+    columns: Map<string, TextColumn>,
+    name: string,
+    most: number,
+  ): TextColumn | undefined {
+    if (!columns.has(name) && columns.size < most)
+      columns.set(name, {
+        words: new StringTable(),
+        value: new PackedList(),
+        store: budgeted('…'),
+      });
+    return columns.get(name);
+  }
+}
+
+interface Survey {
+  readonly count: number;
+  /** The earliest start. */
+  readonly from: number;
+  readonly endedAt: number;
+  /** The attempts that are not the last of their item, which the item columns have. */
+  readonly earlier: readonly (EarlierAttempt & { readonly index: number })[];
+}
+
+const surveyOf = ({ results, attempts, madeAt }: JobFacts): Survey => {
+  const attempted = new Set(attempts.map(({ item }) => item));
+  const lasts = new Map<string, { index: number; startedAt: number | null }>();
+  let from = madeAt;
+  let count = 0;
+  let endedAt = 0;
+  for (const { item, startedAt, durationMs, current } of results) {
+    const index = count++;
+    if (!current) continue;
+    if (attempted.has(item)) lasts.set(item, { index, startedAt });
+    from = Math.min(from, startedAt ?? from);
+    endedAt = Math.max(endedAt, (startedAt ?? 0) + (durationMs ?? 0));
+  }
+  const earlier = attempts.flatMap((attempt) => {
+    const last = lasts.get(attempt.item);
+    const isEarlier = last !== undefined && last.startedAt !== attempt.startedAt;
+    return isEarlier ? [{ ...attempt, index: last.index }] : [];
+  });
+  for (const { startedAt } of earlier) from = Math.min(from, startedAt);
+  return { count, from, endedAt, earlier };
+};
+
+const retriedOf = ({ earlier, from }: Survey, hosts: StringTable): AttemptColumns => ({
+  item: earlier.map(({ index }) => index),
+  start: earlier.map(({ startedAt }) => startedAt - from),
+  took: earlier.map(({ durationMs }) => durationMs),
+  host: earlier.map(({ host }) => hosts.indexOf(host)),
+  worker: earlier.map(({ worker }) => worker),
+});
+
+type NumberColumn = Exclude<keyof ItemColumns, 'names' | 'status'>;
+
+export const packedReport = (facts: JobFacts): Packed<ReportData> => {
+  const { results, attempts: _, events, ...rest } = facts;
+  const survey = surveyOf(facts);
+  const { count, from, endedAt } = survey;
+  const [hosts, outcomes, lines] = [new StringTable(), new StringTable(), new StringTable()];
+  const storeLine = budgeted('');
+  const failures: Failures = new Map();
+  const numberOf: Record<NumberColumn, (result: ItemResult, index: number) => number> = {
+    start: ({ startedAt, current }) => (startedAt === null || !current ? -1 : startedAt - from),
+    took: ({ durationMs }) => durationMs ?? -1,
+    host: ({ host }) => (host === null ? -1 : hosts.indexOf(host)),
+    worker: ({ worker }) => worker ?? -1,
+    attempts: ({ attempts }) => attempts ?? -1,
+    outcome: (result) => outcomes.indexOf(outcomeOf(result)),
+    line: ({ status, lastLine }) =>
+      status === 'failed' ? lines.indexOf(lastLine) : storeLine(lines, shortLine(lastLine)),
+    cpu: ({ cpuMs }) => cpuMs ?? -1,
+    memory: ({ peakMemoryBytes: bytes }) => (bytes === null ? -1 : Math.round(bytes / 2 ** 20)),
+    cause: (result, index) =>
+      result.status === 'failed' ? noteFailure(failures, result, index) : -1,
+  };
+  const keys = Object.keys(numberOf) as NumberColumn[];
+  const empty = Object.fromEntries(keys.map((key) => [key, new PackedList<number>()]));
+  const numbers = empty as Record<NumberColumn, PackedList<number>>;
+  const names = new PackedList<string>();
+  const letters = Buffer.alloc(count);
+  const words: Record<number, string> = {};
+  const named = new NamedColumns();
+  for (const stored of results) {
+    const result = forPeople(stored);
+    const index = names.length;
+    names.push(nameOf(result));
+    letters.write(result.current ? LETTERS[result.status] : 'e', index);
+    for (const key of keys) numbers[key].push(numberOf[key](result, index));
+    const word = itemWord(result.name, result.item);
+    if (result.name !== null && word !== result.name) words[index] = word;
+    named.add(result, index);
+  }
+  const { causes, cause } = causesOf(failures, numbers.cause);
+  return {
+    version: 1,
+    ...rest,
+    from,
+    items: { names, status: letters.toString(), ...numbers, cause },
+    retried: retriedOf(survey, hosts),
+    parameters: named.all(count),
+    words,
+    hosts: hosts.list,
+    outcomes: outcomes.list,
+    lines: lines.list,
+    causes,
+    events: events(endedAt).map((event) => ({
+      ...event,
+      at: event.at === null ? null : event.at - from,
+    })),
+  };
+};

@@ -1,0 +1,96 @@
+/** Events of the masters of a job, in words: views, proofs of the lock, losses, ends by a failure. Pure. */
+import { lockText } from '../text/status-text.ts';
+import { plural, printable } from '../../base/strings/words.ts';
+import type { Evidence, View } from '../../base/records/record-kinds.ts';
+import type { JobEvent, Machines } from './data.ts';
+import { hostsText } from './headline.ts';
+import type { Dated, JobRecords } from '../../jobs/reader/records.ts';
+
+const viewEvents = (
+  { views, losses }: JobRecords,
+  hostOf: (incarnation: string) => string,
+): JobEvent[] =>
+  views.flatMap(({ record: { view, members, cause }, at }, index) => {
+    const names = (incarnations: readonly string[]): string => {
+      const who = plural(incarnations.length, 'master');
+      return `${who} on ${hostsText(incarnations.map(hostOf))}`;
+    };
+    const lost = [...(losses.get(view) ?? [])];
+    const items = lost.reduce((sum, [, count]) => sum + count, 0);
+    const all = names(members.map(({ incarnation }) => incarnation));
+    const parts =
+      cause.kind === 'founded'
+        ? [`${all} ${index === 0 ? 'began' : 'resumed'}`]
+        : [
+            ...(cause.joined.length === 0 ? [] : [`${names(cause.joined)} joined`]),
+            ...(cause.left.length === 0 ? [] : [`${names(cause.left)} left`]),
+          ];
+    const gone = [
+      ...(cause.evicted.length === 0 ? [] : [`${names(cause.evicted)} lost`]),
+      ...(items === 0
+        ? []
+        : [
+            `${plural(items, 'item')} leased on ${hostsText(lost.map(([who]) => hostOf(who)))} ran again`,
+          ]),
+    ];
+    return [
+      ...(parts.length === 0 ? [] : [{ at, kind: 'view', text: parts.join(', ') } as const]),
+      ...(gone.length === 0 ? [] : [{ at, kind: 'loss', text: gone.join(', ') } as const]),
+    ];
+  });
+
+/** The files of a copied directory may all be as old as the copy. */
+const COPIED_MS = 60_000;
+
+/** `endedAt`: of the last command. Oldest first; what has no time stands last. */
+export const eventsOf = (records: JobRecords, endedAt: number): JobEvent[] => {
+  const hosts = new Map(
+    records.views.flatMap(({ record }) =>
+      record.members.map(({ incarnation, host }) => [incarnation, host] as const),
+    ),
+  );
+  const events: JobEvent[] = [
+    ...viewEvents(records, (incarnation) => hosts.get(incarnation) ?? 'an unknown host'),
+    ...records.evidence
+      .filter(({ record }) => record.verified || record.error !== '')
+      .map(({ record, at }) => ({ at, kind: 'proof', text: `lock: ${lockText(record)}` }) as const),
+    ...records.aborts.map(({ record: { rank, code, text }, at }) => {
+      const words = `ended by master ${rank}, ${code}: ${printable(text)}`;
+      return { at, kind: 'end', text: words } as const;
+    }),
+  ];
+  const isCopied = events.every(({ at }) => at === null || at > endedAt + COPIED_MS);
+  const dated = isCopied ? events.map((event) => ({ ...event, at: null })) : events;
+  return dated.toSorted((a, b) => (a.at ?? Infinity) - (b.at ?? Infinity));
+};
+
+/** Where the masters ran, from the newest evidence that has each host. */
+export const machinesOf = (
+  views: readonly Dated<View>[],
+  evidence: readonly Dated<Evidence>[],
+): Machines[] => {
+  const masters = new Map<string, Set<string>>();
+  for (const { record } of views)
+    for (const { host, incarnation } of record.members)
+      masters.set(host, (masters.get(host) ?? new Set()).add(incarnation));
+  const facts = new Map(
+    evidence.flatMap(({ record }) =>
+      record.members.map((member) => [member.host, member] as const),
+    ),
+  );
+  const alike = new Map<string, Machines>();
+  for (const [host, incarnations] of masters) {
+    const { kernel = '', mount: found } = facts.get(host) ?? {};
+    const { type = '', source = '', options = '' } = found ?? {};
+    const words = [source, type, options === '' ? '' : `(${options})`];
+    const mount = words.filter((word) => word !== '').join(' ');
+    const key = JSON.stringify([kernel, mount]);
+    const known = alike.get(key) ?? { hosts: [], masters: 0, kernel, mount };
+    alike.set(key, {
+      ...known,
+      hosts: [...known.hosts, host],
+      masters: known.masters + incarnations.size,
+    });
+  }
+  return [...alike.values()];
+};

@@ -1,0 +1,241 @@
+/** Statistics derived from the columns of a report: totals, progress, hosts and durations. */
+import { compareNames } from '../../base/strings/name-order.ts';
+import type { AttemptColumns, ReportData } from './data.ts';
+
+/** An execution with a known start and duration. All times in this file are milliseconds. */
+export interface Span {
+  readonly start: number;
+  readonly end: number;
+  /** Index into the item columns; `host` is an index into the hosts. */
+  readonly item: number;
+  readonly host: number;
+  readonly worker: number;
+  /** `retried` is a failed attempt that was followed by another one. */
+  readonly kind: 'done' | 'failed' | 'retried';
+}
+
+/** Sorted by start. */
+export const spansOf = ({ items, retried }: ReportData): Span[] => {
+  const spans: Span[] = [];
+  const take = (
+    { start, took, host, worker }: Omit<AttemptColumns, 'item'>,
+    about: (index: number) => { readonly item: number; readonly kind: Span['kind'] },
+  ): void => {
+    for (const [index, begun] of start.entries()) {
+      const length = took[index] ?? -1;
+      if (begun < 0 || length < 0) continue;
+      const { item, kind } = about(index);
+      const [place = -1, number = -1] = [host[index], worker[index]];
+      spans.push({ start: begun, end: begun + length, item, host: place, worker: number, kind });
+    }
+  };
+  take(items, (item) => ({ item, kind: items.status[item] === 'f' ? 'failed' : 'done' }));
+  take(retried, (index) => ({ item: retried.item[index] ?? -1, kind: 'retried' }));
+  return spans.sort((a, b) => a.start - b.start);
+};
+
+/** A gap of this length in which nothing ran counts as a pause, such as that between two runs. */
+const PAUSE_MS = 60_000;
+
+export interface Totals {
+  readonly done: number;
+  readonly failed: number;
+  readonly running: number;
+  readonly waiting: number;
+  readonly earlier: number;
+  /** From the first start to the last end, or to the time of the report if the job is running. */
+  readonly wallMs: number;
+  readonly pausedMs: number;
+  readonly commandMs: number;
+  /** Mean number of concurrent commands, excluding pauses. */
+  readonly atOnce: number;
+}
+
+export type StatusCounts = Pick<Totals, 'done' | 'failed' | 'running' | 'waiting' | 'earlier'>;
+
+export const statusCounts = (letters: string): StatusCounts => {
+  const count = { d: 0, f: 0, r: 0, w: 0, e: 0 };
+  for (const letter of letters) count[letter as keyof typeof count] += 1;
+  return { done: count.d, failed: count.f, running: count.r, waiting: count.w, earlier: count.e };
+};
+
+export const totalsOf = (
+  { items, state, madeAt, from }: ReportData,
+  spans: readonly Span[],
+): Totals => {
+  let commandMs = 0;
+  let pausedMs = 0;
+  let last = 0;
+  for (const { start, end } of spans) {
+    if (start - last >= PAUSE_MS) pausedMs += start - last;
+    commandMs += end - start;
+    last = Math.max(last, end);
+  }
+  const wallMs = state === 'running' ? Math.max(last, madeAt - from) : last;
+  // Uses `last` and not `wallMs`, because the start times of running commands are unknown.
+  const atOnce = last > pausedMs ? commandMs / (last - pausedMs) : 0;
+  return {
+    ...statusCounts(items.status),
+    wallMs,
+    pausedMs,
+    commandMs,
+    atOnce,
+  };
+};
+
+export interface Progress {
+  /** Evenly spaced times since the job began. */
+  readonly at: readonly number[];
+  /** Cumulative counts. */
+  readonly done: readonly number[];
+  readonly failed: readonly number[];
+  /** Mean number of concurrent commands since the previous point. */
+  readonly running: readonly number[];
+}
+
+const add = (sums: Float64Array, place: number, amount: number): void => {
+  sums[place] = (sums[place] ?? 0) + amount;
+};
+
+const summed = (changes: Float64Array): number[] => {
+  let sum = 0;
+  return Array.from(changes, (change) => (sum += change));
+};
+
+export const progressOf = (spans: readonly Span[], wallMs: number, steps: number): Progress => {
+  const step = Math.max(1, wallMs) / steps;
+  const done = new Float64Array(steps + 1);
+  const failed = new Float64Array(steps + 1);
+  const busy = new Float64Array(steps + 1);
+  /** A difference array for the steps that executions cover fully. `busy` has the partial steps. */
+  const changes = new Float64Array(steps + 1);
+  const placeOf = (at: number): number => Math.min(steps, Math.max(1, Math.ceil(at / step)));
+  for (const { start, end, kind } of spans) {
+    const first = placeOf(start);
+    const last = placeOf(end);
+    if (first === last) add(busy, first, end - start);
+    else {
+      add(busy, first, first * step - start);
+      add(busy, last, end - (last - 1) * step);
+      add(changes, first + 1, step);
+      add(changes, last, -step);
+    }
+    if (kind !== 'retried') add(kind === 'failed' ? failed : done, last, 1);
+  }
+  const whole = summed(changes);
+  return {
+    at: Array.from(busy, (_, place) => place * step),
+    done: summed(done),
+    failed: summed(failed),
+    running: Array.from(busy, (part, place) => (part + (whole[place] ?? 0)) / step),
+  };
+};
+
+export interface HostFigures {
+  readonly host: string;
+  readonly done: number;
+  readonly failed: number;
+  /** Number of attempts that were followed by another one. */
+  readonly retried: number;
+  readonly commandMs: number;
+}
+
+/** Sorted by most failures, then by name in natural order: node9 before node10. */
+export const hostsOf = ({ hosts, items, retried }: ReportData): HostFigures[] => {
+  const figures = hosts.map((host) => ({ host, done: 0, failed: 0, retried: 0, commandMs: 0 }));
+  for (const [index, place] of items.host.entries()) {
+    const figure = figures[place];
+    if (figure === undefined || items.status[index] === 'e') continue;
+    if (items.status[index] === 'd') figure.done += 1;
+    if (items.status[index] === 'f') figure.failed += 1;
+    figure.commandMs += Math.max(0, items.took[index] ?? 0);
+  }
+  for (const [index, place] of retried.host.entries()) {
+    const figure = figures[place];
+    if (figure === undefined) continue;
+    figure.retried += 1;
+    figure.commandMs += Math.max(0, retried.took[index] ?? 0);
+  }
+  return figures.sort((a, b) => b.failed - a.failed || compareNames(a.host, b.host));
+};
+
+export interface Times {
+  readonly count: number;
+  readonly meanMs: number;
+  readonly medianMs: number;
+  readonly p90Ms: number;
+  readonly p99Ms: number;
+  readonly maxMs: number;
+  /** A histogram; `fromMs` is inclusive and `toMs` exclusive. */
+  readonly bins: readonly {
+    readonly fromMs: number;
+    readonly toMs: number;
+    readonly count: number;
+  }[];
+  /** Item indexes, slowest first. */
+  readonly slowest: readonly number[];
+}
+
+const SLOWEST = 10;
+
+const [SECOND, MINUTE, HOUR] = [1000, 60_000, 3_600_000];
+/** Round durations for the boundaries of the histogram. */
+const STEPS = [
+  ...[1, 2, 5, 10, 20, 50, 100, 200, 500],
+  ...[1, 2, 5, 10, 20].map((seconds) => seconds * SECOND),
+  ...[1, 2, 5, 10, 20].map((minutes) => minutes * MINUTE),
+  ...[1, 2, 5, 10, 24, 48, 120, 240].map((hours) => hours * HOUR),
+];
+/**
+ * Durations within this ratio get bins of equal width; otherwise the bins grow with the duration.
+ */
+const WIDE = 20;
+const PARTS_MAX = 12;
+
+const boundariesOf = (least: number, most: number): number[] => {
+  if (most > WIDE * Math.max(1, least)) {
+    const from = STEPS.findLastIndex((step) => step <= least);
+    const to = STEPS.findIndex((step) => step > most);
+    const chosen = STEPS.slice(Math.max(0, from), to < 0 ? undefined : to + 1);
+    return [...(from < 0 ? [0] : []), ...chosen, ...(to < 0 ? [Infinity] : [])];
+  }
+  // Narrower bins would have identical labels.
+  const finest = most < SECOND ? 1 : most < 10 * SECOND ? SECOND / 10 : SECOND;
+  const step = STEPS.find((each) => each >= finest && (most - least) / each <= PARTS_MAX) ?? HOUR;
+  const first = Math.floor(least / step);
+  const count = Math.floor(most / step) - first + 1;
+  return Array.from({ length: count + 1 }, (_, part) => (first + part) * step);
+};
+
+/** Covers the current items that have ended. */
+export const timesOf = ({ items }: ReportData): Times => {
+  const times = items.took.map((took, item) => (items.status[item] === 'e' ? -1 : took));
+  const ended = Float64Array.from(times.filter((took) => took >= 0)).sort();
+  const at = (part: number): number =>
+    ended[Math.min(ended.length - 1, Math.floor(ended.length * part))] ?? 0;
+  const boundaries = boundariesOf(at(0), at(1));
+  const bins = boundaries
+    .slice(1)
+    .map((toMs, place) => ({ fromMs: boundaries[place] ?? 0, toMs, count: 0 }));
+  let place = 0;
+  for (const took of ended) {
+    while (took >= (bins[place]?.toMs ?? Infinity)) place += 1;
+    const bin = bins[place];
+    if (bin !== undefined) bin.count += 1;
+  }
+  const sum = ended.reduce((total, took) => total + took, 0);
+  const slow = ended.at(-SLOWEST) ?? 0;
+  const slowest = times
+    .flatMap((took, item) => (took >= slow ? [{ took, item }] : []))
+    .sort((a, b) => b.took - a.took);
+  return {
+    count: ended.length,
+    meanMs: ended.length === 0 ? 0 : sum / ended.length,
+    medianMs: at(0.5),
+    p90Ms: at(0.9),
+    p99Ms: at(0.99),
+    maxMs: at(1),
+    bins,
+    slowest: slowest.slice(0, SLOWEST).map(({ item }) => item),
+  };
+};

@@ -1,0 +1,47 @@
+/** Collects from the ledger's transactions what results lack: earlier attempts and lost leases. */
+import { isOnItem } from '../../base/records/items/item.ts';
+import type { Transaction } from '../../base/records/record-kinds.ts';
+import type { EarlierAttempt } from './columns.ts';
+
+export class History {
+  readonly attempts: EarlierAttempt[] = [];
+  /** Number of items that a master held when it left the view, by view and incarnation. */
+  readonly losses = new Map<number, Map<string, number>>();
+  /** The holder of each leased item, by shard. */
+  private readonly holders = new Map<number, Map<string, string>>();
+
+  /** Must be called for each shard's transactions in order. */
+  apply({ shard, view, incarnation, operations }: Transaction): void {
+    const holders = this.holders.get(shard) ?? new Map<string, string>();
+    this.holders.set(shard, holders);
+    for (const operation of operations) {
+      if (operation.kind === 'view') this.countLosses(holders, view, new Set(operation.members));
+      else if (operation.kind === 'claim') holders.set(operation.item, incarnation);
+      else if (isOnItem(operation)) holders.delete(operation.item);
+      if (operation.kind !== 'fail' && operation.kind !== 'complete') continue;
+      const { startedAt, durationMs, host, worker } = operation.result ?? {};
+      if (startedAt !== undefined && durationMs !== undefined && host !== undefined)
+        this.attempts.push({
+          item: operation.item,
+          startedAt,
+          durationMs,
+          host,
+          worker: worker ?? -1,
+        });
+    }
+  }
+
+  private countLosses(
+    holders: Map<string, string>,
+    view: number,
+    members: ReadonlySet<string>,
+  ): void {
+    for (const [item, holder] of holders) {
+      if (members.has(holder)) continue;
+      holders.delete(item);
+      const lost = this.losses.get(view) ?? new Map<string, number>();
+      lost.set(holder, (lost.get(holder) ?? 0) + 1);
+      this.losses.set(view, lost);
+    }
+  }
+}

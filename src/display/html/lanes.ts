@@ -1,0 +1,35 @@
+/**
+ * Assigns executions to the lanes of the timeline, one lane per worker of each host. Masters on one
+ * host share worker numbers, and results do not name the master, so executions that overlap get
+ * separate lanes.
+ */
+import { compareNames } from '../../base/strings/name-order.ts';
+import type { Span } from './figures.ts';
+
+export interface HostLanes {
+  readonly host: string;
+  /** The executions of each worker, in order of time. */
+  readonly lanes: readonly (readonly Span[])[];
+}
+
+/** Overlap that is tolerated: times are whole milliseconds of a host clock that may be adjusted. */
+const OVERLAP_MS = 20;
+
+/** `spans` must be sorted by start. */
+export const lanesOf = (hosts: readonly string[], spans: readonly Span[]): HostLanes[] => {
+  const found = hosts.map(() => new Map<number, Span[][]>());
+  for (const span of spans) {
+    const ofHost = found[span.host];
+    const lanes = ofHost?.get(span.worker) ?? [];
+    const free = lanes.find((lane) => (lane.at(-1)?.end ?? 0) <= span.start + OVERLAP_MS);
+    if (free !== undefined) free.push(span);
+    else if (lanes.push([span]) === 1) ofHost?.set(span.worker, lanes);
+  }
+  return found
+    .map((ofHost, place) => ({
+      host: hosts[place] ?? '',
+      lanes: [...ofHost].toSorted(([a], [b]) => a - b).flatMap(([, lanes]) => lanes),
+    }))
+    .filter(({ lanes }) => lanes.length > 0)
+    .toSorted((a, b) => compareNames(a.host, b.host));
+};

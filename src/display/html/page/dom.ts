@@ -1,0 +1,123 @@
+/** Builds the elements of the page. Strings always become text nodes, never markup. */
+import { printable } from '../../../base/strings/words.ts';
+
+export type Child = Node | string | number;
+export type Attributes = Readonly<Record<string, string | number | boolean>>;
+
+/** A false attribute is omitted; a true one is set without a value. */
+export const el = <K extends keyof HTMLElementTagNameMap>(
+  tag: K,
+  attributes: Attributes = {},
+  ...children: readonly Child[]
+): HTMLElementTagNameMap[K] => {
+  const element = document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes))
+    if (value !== false) element.setAttribute(name, value === true ? '' : String(value));
+  element.append(
+    ...children.map((child) => (child instanceof Node ? child : printable(String(child)))),
+  );
+  return element;
+};
+
+export const button = (text: string, press: () => void, attributes: Attributes = {}) => {
+  const element = el('button', { type: 'button', ...attributes }, text);
+  element.addEventListener('click', press);
+  return element;
+};
+
+export interface TableColumn {
+  readonly title: string;
+  readonly isNumber?: boolean;
+  /** The column is only as wide as its content. */
+  readonly isNarrow?: boolean;
+  /** The column is hidden on a narrow screen, but still read aloud and printed. */
+  readonly isMinor?: boolean;
+}
+
+const classOf = ({ isNumber, isNarrow, isMinor }: TableColumn): Attributes => {
+  const all = { number: isNumber, narrow: isNarrow, minor: isMinor };
+  const words = Object.entries(all).flatMap(([word, is]) => (is === true ? [word] : []));
+  return words.length === 0 ? {} : { class: words.join(' ') };
+};
+
+export const table = (
+  caption: string,
+  columns: readonly TableColumn[],
+  rows: readonly (readonly Child[])[],
+): HTMLElement =>
+  el(
+    'div',
+    { class: 'wide' },
+    el(
+      'table',
+      {},
+      el('caption', { class: 'unseen' }, caption),
+      el(
+        'thead',
+        {},
+        el(
+          'tr',
+          {},
+          ...columns.map((column) => el('th', { scope: 'col', ...classOf(column) }, column.title)),
+        ),
+      ),
+      el(
+        'tbody',
+        {},
+        ...rows.map((row) =>
+          el(
+            'tr',
+            {},
+            ...row.map((cell, index) => el('td', classOf(columns[index] ?? { title: '' }), cell)),
+          ),
+        ),
+      ),
+    ),
+  );
+
+const ROWS_SHOWN = 12;
+
+/** Shows the first rows, with a button that reveals the rest. */
+export const longTable = (
+  caption: string,
+  columns: readonly TableColumn[],
+  rows: readonly (readonly Child[])[],
+): HTMLElement[] => {
+  const first = table(caption, columns, rows.slice(0, ROWS_SHOWN));
+  if (rows.length <= ROWS_SHOWN) return [first];
+  const more = button(`Show all ${rows.length}`, () => {
+    first.replaceWith(table(caption, columns, rows));
+    more.remove();
+  });
+  return [first, more];
+};
+
+/** A collapsed table with the data of a chart, for readers who cannot use the chart. */
+export const asTable = (
+  caption: string,
+  titles: readonly string[],
+  rows: readonly (readonly Child[])[],
+): HTMLElement => {
+  const columns = titles.map((title, index) => ({ title, isNumber: index > 0 }));
+  return el('details', {}, el('summary', {}, 'As a table'), table(caption, columns, rows));
+};
+
+/** A stacked bar; each `part` is a fraction of 1. It is decorative: the numbers are beside it. */
+export const bar = (parts: readonly { readonly part: number; readonly kind: string }[]) => {
+  const element = el('span', { class: 'bar', 'aria-hidden': 'true' });
+  for (const { part, kind } of parts) {
+    if (part <= 0) continue;
+    const filled = el('span', { class: kind });
+    filled.style.width = `${(part * 100).toFixed(2)}%`;
+    element.append(filled);
+  }
+  return element;
+};
+
+export const section = (id: string, title: string, ...children: readonly Child[]): HTMLElement =>
+  el(
+    'section',
+    { id, 'aria-labelledby': `${id}-title` },
+    el('h2', { id: `${id}-title` }, title),
+    ...children,
+  );

@@ -1,0 +1,384 @@
+/**
+ * The searchable, sortable table of items. Only the visible rows are in the DOM, because a job may
+ * have far more items than a browser renders quickly.
+ */
+import { shortNumber } from '../../../base/strings/numbers.ts';
+import { printable, shellWords, sizeText } from '../../../base/strings/words.ts';
+import type { ReportData } from '../data.ts';
+import { countText } from '../headline.ts';
+import { EVERYTHING, Selection, type Filter, type Order, type SortKey } from '../selection.ts';
+import { button, el, section, type Child } from './dom.ts';
+import { momentText, timeText } from '../time.ts';
+
+const ROW_PX = 28;
+/** A horizontal scroll bar must not hide the last row. */
+const SCROLLBAR_PX = 20;
+/** Extra rows rendered above and below the visible ones. */
+const OVERSCAN_ROWS = 10;
+/** What fits into the narrowest column of values (page.css). */
+const NUMBER_CHARACTERS = 11;
+const ROWS_PRINTED = 200;
+/** Delay between showing the page and building the search index. */
+const PREPARE_MS = 200;
+/** Browsers limit the height of an element. A longer table scales its scroll position instead. */
+const HEIGHT_MAX = 12_000_000;
+
+const STATUS: Readonly<Record<string, string>> = {
+  d: 'done',
+  f: 'failed',
+  r: 'running',
+  w: 'waiting',
+  e: 'earlier',
+};
+
+interface Column {
+  readonly title: string;
+  readonly key: SortKey | null;
+  readonly text: (item: number) => string;
+  readonly className: string;
+}
+
+const columnsOf = (data: ReportData): Column[] => {
+  const { items, hosts, outcomes, lines, causes } = data;
+  const known = (column: readonly number[], item: number, text: (value: number) => string) => {
+    const value = column[item] ?? -1;
+    return value < 0 ? '' : text(value);
+  };
+  const lastLine = (item: number): string => {
+    const line = known(items.line, item, (place) => lines[place] ?? '');
+    return line === '' ? known(items.cause, item, (place) => causes[place]?.text ?? '') : line;
+  };
+  const column = (title: string, key: SortKey | null, className: string, text: Column['text']) => ({
+    title,
+    key,
+    className,
+    text,
+  });
+  const usage = [
+    { title: 'cpu time', key: 'cpu', text: timeText },
+    {
+      title: 'peak memory',
+      key: 'memory',
+      text: (mebibytes: number) => sizeText(mebibytes * 2 ** 20),
+    },
+  ] as const;
+  return [
+    column('item', 'names', 'name', (item) => items.names[item] ?? ''),
+    column('status', 'status', 'status', (item) => STATUS[items.status[item] ?? ''] ?? ''),
+    ...data.parameters.map(({ name, values, value }, parameter) =>
+      column(name, { parameter }, 'value minor', (item) =>
+        known(value, item, (place) => values[place] ?? ''),
+      ),
+    ),
+    column('exit', 'outcome', 'exit minor', (item) =>
+      known(items.outcome, item, (place) => outcomes[place] ?? ''),
+    ),
+    column('took', 'took', 'number', (item) => known(items.took, item, timeText)),
+    column('tries', 'attempts', 'number tries minor', (item) =>
+      known(items.attempts, item, String),
+    ),
+    column('host', 'host', 'host minor', (item) =>
+      known(items.host, item, (place) => hosts[place] ?? ''),
+    ),
+    column('began', 'start', 'began minor', (item) =>
+      known(items.start, item, (since) => momentText(data.from + since)),
+    ),
+    column('last line', null, 'line minor', lastLine),
+    ...usage
+      .filter(({ key }) => items[key].some((value) => value >= 0))
+      .map(({ title, key, text }) =>
+        column(title, key, 'number usage minor', (item) => known(items[key], item, text)),
+      ),
+  ];
+};
+
+/** The browser would cut the exponent of a long number. The details show all digits. */
+const cellOf = (text: string, className: string): string =>
+  (className === 'name' ? null : shortNumber(text, NUMBER_CHARACTERS)) ?? text;
+
+export class ItemTable {
+  readonly element: HTMLElement;
+  private readonly data: ReportData;
+  private readonly columns: readonly Column[];
+  private readonly selection: Selection;
+  private filter = EVERYTHING;
+  private order: Order = { key: 'input', isDescending: false };
+  private rows: Uint32Array;
+  private chosen: number | null = null;
+  private isPrinted = false;
+
+  private readonly search = el('input', {
+    type: 'search',
+    id: 'search',
+    placeholder: 'Search',
+    'aria-label': 'Search items',
+    autocomplete: 'off',
+    spellcheck: 'false',
+  });
+  private readonly status = el('select', { 'aria-label': 'Status' });
+  private readonly chips = el('span', { class: 'chips' });
+  private readonly count = el('output', { for: 'search' });
+  private readonly head = el('tr', { 'aria-rowindex': 1 });
+  private readonly above = el('tbody', { 'aria-hidden': 'true' });
+  private readonly body = el('tbody');
+  private readonly below = el('tbody', { 'aria-hidden': 'true' });
+  private readonly table = el('table', {
+    class: 'items',
+    role: 'grid',
+    tabindex: 0,
+    'aria-label': 'Items: up and down choose one',
+  });
+  private readonly pane = el('div', { class: 'pane', tabindex: -1 });
+  private readonly details = el('div', { class: 'details', 'aria-live': 'polite' });
+
+  constructor(data: ReportData) {
+    this.data = data;
+    this.columns = columnsOf(data);
+    this.selection = new Selection(data);
+    this.rows = this.selection.rows(this.filter, this.order);
+    this.table.append(el('thead', {}, this.head), this.above, this.body, this.below);
+    this.table.style.setProperty('--values', String(data.parameters.length));
+    this.pane.append(this.table);
+    this.fillStatus();
+    this.element = section(
+      'items',
+      'Items',
+      el(
+        'div',
+        { class: 'tools', role: 'search' },
+        this.search,
+        this.status,
+        this.chips,
+        this.count,
+      ),
+      this.pane,
+      this.details,
+    );
+    this.search.addEventListener('input', () => this.narrow({ text: this.search.value }));
+    this.status.addEventListener('change', () => this.narrow({ status: this.status.value }));
+    this.pane.addEventListener('scroll', () => this.draw(), { passive: true });
+    this.table.addEventListener('keydown', (event) => this.press(event));
+    this.body.addEventListener('click', (event) => this.click(event));
+    addEventListener('beforeprint', () => this.print(true));
+    addEventListener('afterprint', () => this.print(false));
+    this.drawHead();
+  }
+
+  /** Call this once the element is in the document. */
+  fit(): void {
+    // The height depends on all items and not on the matches, so that searching does not move the
+    // page.
+    this.pane.style.maxHeight = `${(this.data.items.names.length + 1) * ROW_PX + SCROLLBAR_PX}px`;
+    this.draw();
+    setTimeout(() => this.selection.prepare(), PREPARE_MS);
+  }
+
+  private fillStatus(): void {
+    const found = new Set(this.data.items.status);
+    const options = [
+      ['', 'all'],
+      ...Object.entries(STATUS).filter(([letter]) => found.has(letter)),
+    ];
+    this.status.append(...options.map(([value = '', text = '']) => el('option', { value }, text)));
+  }
+
+  /** Filters by a cause or a host, and scrolls to the table. */
+  only(part: Partial<Filter>): void {
+    this.search.value = '';
+    this.status.value = '';
+    this.narrow({ ...EVERYTHING, ...part });
+    this.element.scrollIntoView();
+    this.table.focus({ preventScroll: true });
+  }
+
+  /** Scrolls to an item, and clears the filter if that hides it. */
+  show(item: number): void {
+    if (!this.rows.includes(item)) this.only({});
+    this.choose(this.rows.indexOf(item));
+    this.element.scrollIntoView();
+  }
+
+  private narrow(part: Partial<Filter>): void {
+    this.filter = { ...this.filter, ...part };
+    const { cause, host } = this.filter;
+    const chip = (text: string, without: Partial<Filter>): HTMLElement =>
+      button(`${text} ×`, () => this.narrow(without), { 'aria-label': `Without ${text}` });
+    this.chips.replaceChildren(
+      ...(cause === null ? [] : [chip(this.data.causes[cause]?.text ?? '', { cause: null })]),
+      ...(host === null ? [] : [chip(this.data.hosts[host] ?? '', { host: null })]),
+    );
+    this.arrange();
+  }
+
+  private arrange(): void {
+    this.rows = this.selection.rows(this.filter, this.order);
+    this.chosen = null;
+    this.details.replaceChildren();
+    this.pane.scrollTop = 0;
+    this.draw();
+  }
+
+  private sort(key: SortKey): void {
+    const isSame = this.order.key === key;
+    // The third click restores the order of the inputs.
+    if (isSame && this.order.isDescending) this.order = { key: 'input', isDescending: false };
+    else this.order = { key, isDescending: isSame };
+    this.drawHead();
+    this.arrange();
+  }
+
+  private drawHead(): void {
+    const { key: sorted, isDescending } = this.order;
+    const focused = this.head.contains(document.activeElement)
+      ? document.activeElement?.textContent
+      : null;
+    this.head.replaceChildren(
+      ...this.columns.map(({ title, key, className }) => {
+        const isSorted = key !== null && key === sorted;
+        const order = isSorted ? (isDescending ? 'descending' : 'ascending') : 'none';
+        const content = key === null ? title : button(title, () => this.sort(key));
+        return el('th', { scope: 'col', class: className, 'aria-sort': order }, content);
+      }),
+    );
+    if (focused !== null)
+      for (const each of this.head.querySelectorAll('button'))
+        if (each.textContent === focused) each.focus();
+  }
+
+  private get height(): number {
+    return Math.min(HEIGHT_MAX, this.rows.length * ROW_PX);
+  }
+
+  /** Index of the first visible row; may be fractional. */
+  private get first(): number {
+    const viewportPx = this.pane.clientHeight - ROW_PX;
+    const room = this.height - viewportPx;
+    if (room <= 0) return 0;
+    const all = this.rows.length * ROW_PX - viewportPx;
+    return Math.min(1, this.pane.scrollTop / room) * (all / ROW_PX);
+  }
+
+  /**
+   * On paper the table does not scroll, so every row would count as visible. A fixed number is
+   * drawn.
+   */
+  private print(isPrinted: boolean): void {
+    this.isPrinted = isPrinted;
+    this.draw();
+  }
+
+  private draw(): void {
+    const printed = this.isPrinted ? ROWS_PRINTED : undefined;
+    const { length } = this.rows;
+    const total = this.data.items.names.length;
+    this.count.textContent =
+      length === total
+        ? `${countText(total)} items`
+        : `${countText(length)} of ${countText(total)} items`;
+    this.table.setAttribute('aria-rowcount', String(length + 1));
+    const visibleRows = Math.ceil(this.pane.clientHeight / ROW_PX);
+    const from = printed === undefined ? Math.max(0, Math.floor(this.first) - OVERSCAN_ROWS) : 0;
+    const to = Math.min(length, printed ?? Math.floor(this.first) + visibleRows + OVERSCAN_ROWS);
+    const rows = Array.from(this.rows.subarray(from, to), (item, index) =>
+      this.rowOf(item, from + index),
+    );
+    this.body.replaceChildren(...rows);
+    const isScaled = this.rows.length * ROW_PX > HEIGHT_MAX;
+    const before = isScaled
+      ? Math.max(0, this.pane.scrollTop - (this.first - from) * ROW_PX)
+      : from * ROW_PX;
+    const after = Math.max(0, this.height - before - (to - from) * ROW_PX);
+    for (const [spacer, height] of [
+      [this.above, before],
+      [this.below, after],
+    ] as const) {
+      const row = el('tr');
+      row.style.height = `${printed === undefined ? height : 0}px`;
+      spacer.replaceChildren(...(height > 0 ? [row] : []));
+    }
+    if (printed !== undefined && length > printed)
+      this.count.textContent += `, the first ${printed} printed`;
+    this.mark();
+  }
+
+  private rowOf(item: number, place: number): HTMLElement {
+    const row = el(
+      'tr',
+      {
+        id: `row-${place}`,
+        'aria-rowindex': place + 2,
+        class: STATUS[this.data.items.status[item] ?? ''] ?? '',
+      },
+      ...this.columns.map(({ className, text }) =>
+        el('td', { class: className }, cellOf(text(item), className)),
+      ),
+    );
+    row.dataset['place'] = String(place);
+    return row;
+  }
+
+  private mark(): void {
+    for (const row of this.body.rows)
+      row.setAttribute('aria-selected', String(Number(row.dataset['place']) === this.chosen));
+    if (this.chosen === null) this.table.removeAttribute('aria-activedescendant');
+    else this.table.setAttribute('aria-activedescendant', `row-${this.chosen}`);
+  }
+
+  private click(event: Event): void {
+    const row = event.target instanceof Element ? event.target.closest('tr') : null;
+    if (row?.dataset['place'] !== undefined) this.choose(Number(row.dataset['place']));
+  }
+
+  private press(event: KeyboardEvent): void {
+    if (event.target !== this.table) return;
+    const page = Math.floor(this.pane.clientHeight / ROW_PX) - 2;
+    const now = this.chosen ?? -1;
+    const wanted: Readonly<Record<string, number>> = {
+      ArrowDown: now + 1,
+      ArrowUp: now - 1,
+      PageDown: now + page,
+      PageUp: now - page,
+      Home: 0,
+      End: this.rows.length - 1,
+    };
+    const next = wanted[event.key];
+    if (next === undefined) return;
+    event.preventDefault();
+    this.choose(Math.min(this.rows.length - 1, Math.max(0, next)));
+  }
+
+  private choose(place: number): void {
+    const item = this.rows[place];
+    if (item === undefined) return;
+    this.chosen = place;
+    const viewportPx = this.pane.clientHeight - ROW_PX;
+    const first = this.first;
+    if (place < first || place + 1 > first + viewportPx / ROW_PX) {
+      const top = place < first ? place : place + 1 - viewportPx / ROW_PX;
+      const all = this.rows.length - viewportPx / ROW_PX;
+      this.pane.scrollTop = (top / all) * (this.height - viewportPx);
+      this.draw();
+    } else this.mark();
+    this.showDetails(item);
+  }
+
+  /** Fills the details pane. */
+  private showDetails(item: number): void {
+    const { place, items } = this.data;
+    const name = items.names[item] ?? '';
+    const rows = this.columns
+      .map(({ title, text }) => [title, text(item)] as const)
+      .filter(([, text]) => text !== '');
+    const cause = this.data.causes[items.cause[item] ?? -1]?.text ?? '';
+    const logs = shellWords(['flockstep', 'logs', place, this.data.words[item] ?? name]);
+    const isPlain = printable(logs) === logs;
+    const facts: (readonly [string, Child])[] = [
+      ...rows,
+      ...(cause === '' ? [] : [['cause', cause] as const]),
+      ...(isPlain ? [['what it wrote', el('code', {}, logs)] as const] : []),
+    ];
+    this.details.replaceChildren(
+      el('dl', {}, ...facts.flatMap(([title, text]) => [el('dt', {}, title), el('dd', {}, text)])),
+    );
+  }
+}

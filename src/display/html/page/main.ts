@@ -1,0 +1,238 @@
+/** Entry point of the report page: decompresses the embedded data and builds the sections. */
+import { plural } from '../../../base/strings/words.ts';
+import type { ReportData } from '../data.ts';
+import { hostsOf, spansOf, timesOf, totalsOf, type Totals } from '../figures.ts';
+import { countText, headlineOf, hostsText } from '../headline.ts';
+import { coverageSection } from './coverage.ts';
+import { bar, button, el, longTable, section, table, type Child, type TableColumn } from './dom.ts';
+import { ItemTable } from './items.ts';
+import { progressSection } from './progress.ts';
+import { TimeCharts } from './time-charts.ts';
+import { momentText, timeText, zoneText } from '../time.ts';
+import { timelineSection } from './timeline.ts';
+
+const unpacked = async (packed: string): Promise<ReportData> => {
+  const text = atob(packed);
+  const bytes = new Uint8Array(text.length);
+  for (let index = 0; index < text.length; index++) bytes[index] = text.charCodeAt(index);
+  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
+  return (await new Response(stream).json()) as ReportData;
+};
+
+const figure = (value: string, name: string, kind = ''): HTMLElement =>
+  el('div', kind === '' ? {} : { class: kind }, el('dt', {}, name), el('dd', {}, value));
+
+const header = (data: ReportData, totals: Totals): HTMLElement[] => {
+  const { done, failed, running, waiting, earlier, wallMs, pausedMs, commandMs, atOnce } = totals;
+  const left = running + waiting;
+  const { from, madeAt, state, place } = data;
+  const began = wallMs === 0 ? '' : `From ${momentText(from)} to ${momentText(from + wallMs)}. `;
+  const notes: Readonly<Record<ReportData['state'], string>> = {
+    finished: '',
+    queued: 'The job waits for its nodes. ',
+    running: 'The job is still running: the charts omit commands that have not ended. ',
+    stopped: 'No master was running when this report was made; the same command resumes the job. ',
+    unknown: 'Only its results are left, so the masters are not shown. ',
+  };
+  return [
+    el('h1', {}, headlineOf(data, totals)),
+    el('p', { class: 'place' }, place),
+    el(
+      'p',
+      { class: 'quiet' },
+      `${began}${notes[state]}Report made ${momentText(madeAt)} (${zoneText(madeAt)}).`,
+    ),
+    el(
+      'dl',
+      { class: 'figures' },
+      figure(countText(done), 'done'),
+      figure(countText(failed), 'failed', failed > 0 ? 'bad' : ''),
+      figure(countText(left), running > 0 ? `left, ${countText(running)} in progress` : 'left'),
+      ...(earlier === 0 ? [] : [figure(countText(earlier), 'earlier results, not counted')]),
+      ...(wallMs === 0
+        ? []
+        : [
+            figure(
+              timeText(wallMs),
+              pausedMs > 0 ? `wall time, ${timeText(pausedMs)} idle` : 'wall time',
+            ),
+            figure(timeText(commandMs), 'command time'),
+            figure(atOnce.toFixed(1), 'at once, mean'),
+          ]),
+    ),
+  ];
+};
+
+const causesSection = (data: ReportData, items: ItemTable): HTMLElement | null => {
+  const { causes } = data;
+  if (causes.length === 0) return null;
+  const counts = causes.map(() => 0);
+  for (const cause of data.items.cause) if (cause >= 0) counts[cause] = (counts[cause] ?? 0) + 1;
+  const rows = causes.map(({ text, item, said }, cause): Child[] => [
+    button(countText(counts[cause] ?? 0), () => items.only({ cause }), {
+      'aria-label': `Show ${plural(counts[cause] ?? 0, 'item')}`,
+    }),
+    el('span', { class: 'cause' }, text),
+    el(
+      'span',
+      { class: 'example' },
+      el('b', {}, data.items.names[item] ?? ''),
+      said === '' ? '' : `: ${said}`,
+    ),
+  ]);
+  const columns = [
+    { title: 'items', isNumber: true },
+    { title: 'cause' },
+    { title: 'for example' },
+  ];
+  return section(
+    'causes',
+    'Why items failed',
+    ...longTable('Failed items by cause', columns, rows),
+  );
+};
+
+const hostsSection = (data: ReportData, items: ItemTable): HTMLElement | null => {
+  const hosts = hostsOf(data);
+  if (hosts.length === 0) return null;
+  const most = Math.max(...hosts.map(({ done, failed }) => done + failed), 1);
+  const hasRetried = data.retried.item.length > 0;
+  const rows = hosts.map(({ host, done, failed, retried, commandMs }): Child[] => [
+    button(host, () => items.only({ host: data.hosts.indexOf(host) })),
+    bar([
+      { part: done / most, kind: 'done' },
+      { part: failed / most, kind: 'failed' },
+    ]),
+    countText(done),
+    countText(failed),
+    ...(hasRetried ? [countText(retried)] : []),
+    timeText(commandMs),
+  ]);
+  const columns: TableColumn[] = [
+    { title: 'host' },
+    { title: '' },
+    { title: 'done', isNumber: true },
+    { title: 'failed', isNumber: true },
+    ...(hasRetried ? [{ title: 'tried again', isNumber: true, isMinor: true }] : []),
+    { title: 'command time', isNumber: true, isMinor: true },
+  ];
+  return section('hosts', 'Hosts', ...longTable('Items by host', columns, rows));
+};
+
+const timesSection = (data: ReportData, items: ItemTable): HTMLElement | null => {
+  const times = timesOf(data);
+  if (times.count === 0) return null;
+  const most = Math.max(...times.bins.map(({ count }) => count));
+  const bins = times.bins.map(({ fromMs, toMs, count }): Child[] => [
+    `${timeText(fromMs)} to ${timeText(toMs)}`,
+    bar([{ part: count / most, kind: 'busy' }]),
+    countText(count),
+  ]);
+  const slowest = times.slowest.map((item): Child[] => [
+    button(data.items.names[item] ?? '', () => items.show(item)),
+    timeText(data.items.took[item] ?? 0),
+    data.hosts[data.items.host[item] ?? -1] ?? '',
+  ]);
+  return section(
+    'times',
+    'How long items took',
+    el(
+      'p',
+      {},
+      `Half of them took at most ${timeText(times.medianMs)}, nine of ten ${timeText(times.p90Ms)}, ` +
+        `99 of 100 ${timeText(times.p99Ms)}; the mean is ${timeText(times.meanMs)}.`,
+    ),
+    el(
+      'div',
+      { class: 'pair' },
+      table(
+        'Items by time',
+        [{ title: 'time', isNarrow: true }, { title: '' }, { title: 'items', isNumber: true }],
+        bins,
+      ),
+      table(
+        'The slowest items',
+        [{ title: 'slowest' }, { title: 'took', isNumber: true }, { title: 'host' }],
+        slowest,
+      ),
+    ),
+  );
+};
+
+const runSection = (data: ReportData): HTMLElement | null => {
+  const { commands, machines, proof } = data;
+  if (commands.length + machines.length === 0) return null;
+  const rows = machines.map(({ hosts, masters, kernel, mount }): Child[] => [
+    hostsText(hosts),
+    countText(masters),
+    mount,
+    kernel,
+  ]);
+  const columns = [
+    { title: 'hosts' },
+    { title: 'masters', isNumber: true },
+    { title: 'job directory on' },
+    { title: 'kernel', isMinor: true },
+  ];
+  const latest = commands.at(-1);
+  return section(
+    'run',
+    'How it was run',
+    el(
+      'dl',
+      {},
+      ...(latest === undefined
+        ? []
+        : [el('dt', {}, 'command'), el('dd', {}, el('code', {}, latest))]),
+      ...commands
+        .slice(0, -1)
+        .reverse()
+        .flatMap((command) => [el('dt', {}, 'before'), el('dd', {}, el('code', {}, command))]),
+      ...(proof === '' ? [] : [el('dt', {}, 'lock'), el('dd', {}, proof)]),
+    ),
+    ...(rows.length === 0 ? [] : [table('Hosts and mounts', columns, rows)]),
+  );
+};
+
+const show = (place: HTMLElement, data: ReportData): void => {
+  const spans = spansOf(data);
+  const totals = totalsOf(data, spans);
+  const items = new ItemTable(data);
+  const isBegun = totals.wallMs > 0;
+  const progress = isBegun ? progressSection(data, spans, totals) : null;
+  const timeline = timelineSection(data, spans, totals.wallMs, (item) => items.show(item));
+  const coverage = isBegun ? coverageSection(data, totals) : null;
+  const sections = [
+    document.getElementById('bugs'),
+    coverage?.element ?? null,
+    causesSection(data, items),
+    progress?.element ?? null,
+    hostsSection(data, items),
+    timesSection(data, items),
+    timeline?.element ?? null,
+    items.element,
+    runSection(data),
+  ];
+  place.replaceChildren(...header(data, totals), ...sections.filter((part) => part !== null));
+  items.fit();
+  const charts = new TimeCharts(data.from / 1000, (data.from + totals.wallMs) / 1000);
+  coverage?.draw(charts);
+  progress?.draw(charts);
+  timeline?.draw(charts);
+};
+
+const packed = document.getElementById('data');
+const place = document.getElementById('report');
+if (packed !== null && place !== null) {
+  const text = packed.textContent ?? '';
+  packed.remove();
+  unpacked(text).then(
+    (data) => {
+      show(place, data);
+      document.documentElement.dataset['shown'] = '';
+    },
+    (error: unknown) => {
+      place.append(el('p', {}, `This browser cannot show the rest: ${String(error)}`));
+    },
+  );
+}

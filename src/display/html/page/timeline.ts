@@ -1,0 +1,285 @@
+/**
+ * The timeline: one lane per worker with its executions, and marks for the events of the masters.
+ */
+import type uPlot from 'uplot';
+import { plural, printable } from '../../../base/strings/words.ts';
+import type { JobEvent, ReportData } from '../data.ts';
+import { countText } from '../headline.ts';
+import type { Span } from '../figures.ts';
+import { lanesOf, type HostLanes } from '../lanes.ts';
+import { asTable, el, longTable, section, type Child } from './dom.ts';
+import {
+  axisOf,
+  chartPlace,
+  colourOf,
+  TIME_AXIS_PX,
+  type TimeChart,
+  type TimeCharts,
+} from './time-charts.ts';
+import { momentText, timeText } from '../time.ts';
+
+const HEIGHT = 640;
+const LANE_MAX = 12;
+const LANE_MIN = 0.5;
+/** Minimum height of a host's band, so that its name fits. */
+const BAND_MIN = 15;
+const GAP = 3;
+const NAME_CHARACTERS = 20;
+const NEAR_PX = 4;
+
+interface Band {
+  readonly host: HostLanes;
+  readonly top: number;
+  readonly lane: number;
+}
+
+const bandsOf = (hosts: readonly HostLanes[]): { bands: Band[]; height: number } => {
+  const lanes = hosts.reduce((sum, host) => sum + host.lanes.length, 0);
+  const lane = Math.min(LANE_MAX, Math.max(LANE_MIN, HEIGHT / lanes));
+  let top = 0;
+  const bands = hosts.map((host) => {
+    const band = { host, top, lane: Math.max(lane, BAND_MIN / host.lanes.length) };
+    top += band.lane * host.lanes.length + GAP;
+    return band;
+  });
+  return { bands, height: Math.max(BAND_MIN, top - GAP) };
+};
+
+/** In drawing order: later kinds cover earlier ones. */
+const KINDS = ['done', 'retried', 'failed'] as const satisfies readonly Span['kind'][];
+
+interface Stretch {
+  /** Width in canvas pixels; `at` maps a time to its offset from the left edge. */
+  readonly width: number;
+  readonly at: (time: number) => number;
+}
+
+/** The fraction of each pixel that executions cover. Many commands are shorter than one pixel. */
+const coverage = (spans: readonly Span[], kind: Span['kind'], { width, at }: Stretch) => {
+  const covered = new Float32Array(width);
+  for (const span of spans) {
+    if (span.kind !== kind) continue;
+    const from = Math.max(0, at(span.start));
+    let to = Math.min(width, at(span.end));
+    if (to <= 0 || from >= width) continue;
+    // Leave a gap before the next execution, and widen a short failure so that it is visible.
+    if (to - from > 4) to -= 1;
+    else if (kind !== 'done') to = Math.max(to, from + 1.5);
+    for (let pixel = Math.floor(from); pixel < to && pixel < width; pixel++)
+      covered[pixel] = (covered[pixel] ?? 0) + Math.min(to, pixel + 1) - Math.max(from, pixel);
+  }
+  return covered;
+};
+
+/**
+ * An image with one pixel row per lane, to be stretched. One rectangle per span would be too slow.
+ */
+const picture = (lanes: readonly (readonly Span[])[], stretch: Stretch): HTMLCanvasElement => {
+  const canvas = el('canvas', { width: stretch.width, height: lanes.length });
+  const context = canvas.getContext('2d');
+  if (context === null) return canvas;
+  const image = context.createImageData(canvas.width, canvas.height);
+  const pixels = new Uint32Array(image.data.buffer);
+  for (const kind of KINDS) {
+    const colour = colourOf(kind);
+    const [red = 0, green = 0, blue = 0] = [1, 3, 5].map((place) =>
+      Number.parseInt(colour.slice(place, place + 2), 16),
+    );
+    const opaque = (blue << 16) | (green << 8) | red;
+    for (const [row, spans] of lanes.entries()) {
+      const covered = coverage(spans, kind, stretch);
+      for (let column = 0; column < covered.length; column++) {
+        const part = Math.min(255, Math.ceil((covered[column] ?? 0) * 255));
+        if (part > 0) pixels[row * covered.length + column] = (part << 24) | opaque;
+      }
+    }
+  }
+  context.putImageData(image, 0, 0);
+  return canvas;
+};
+
+const drawBands = (plot: uPlot, bands: readonly Band[], from: number): void => {
+  const { ctx: context, bbox } = plot;
+  const ratio = devicePixelRatio;
+  const { min = 0, max = 1 } = plot.scales['x'] ?? {};
+  const scale = bbox.width / (((max ?? 1) - (min ?? 0)) * 1000);
+  const begin = (min ?? 0) * 1000 - from;
+  const all = bands.flatMap(({ host }) => host.lanes);
+  const stretch = { width: Math.round(bbox.width), at: (time: number) => (time - begin) * scale };
+  const image = picture(all, stretch);
+  context.imageSmoothingEnabled = false;
+  let row = 0;
+  for (const { host, top, lane } of bands)
+    for (const index of host.lanes.keys()) {
+      const height = lane * ratio;
+      // Leave a gap between lanes if they are high enough.
+      const shown = height > 4 * ratio ? height - ratio : height;
+      const [x, y] = [bbox.left, bbox.top + top * ratio + index * height];
+      context.drawImage(image, 0, row, image.width, 1, x, y, image.width, shown);
+      row += 1;
+    }
+};
+
+const drawEvents = (plot: uPlot, events: readonly JobEvent[], from: number): void => {
+  const { ctx: context, bbox } = plot;
+  for (const { at, kind } of events) {
+    if (at === null) continue;
+    const left = Math.round(plot.valToPos((from + at) / 1000, 'x', true));
+    if (left < bbox.left || left > bbox.left + bbox.width) continue;
+    const isShort = kind === 'proof';
+    context.fillStyle = colourOf(kind === 'loss' || kind === 'end' ? 'failed' : 'quiet');
+    const height = isShort ? 5 * devicePixelRatio : bbox.height;
+    context.fillRect(left, bbox.top, devicePixelRatio, height);
+  }
+};
+
+/** The execution under the pointer. */
+const spanAt = (
+  bands: readonly Band[],
+  y: number,
+  time: number,
+): { band: Band; span: Span } | null => {
+  const band = bands.find(({ host, top, lane }) => y >= top && y < top + lane * host.lanes.length);
+  if (band === undefined) return null;
+  const spans = band.host.lanes[Math.floor((y - band.top) / band.lane)] ?? [];
+  const span = spans.findLast(({ start }) => start <= time);
+  return span === undefined || span.end < time ? null : { band, span };
+};
+
+const laneRows = (hosts: readonly HostLanes[], wallMs: number): Child[][] =>
+  hosts.map(({ host, lanes }) => {
+    const spans = lanes.flat();
+    const busy = spans.reduce((sum, { start, end }) => sum + end - start, 0);
+    const first = spans.reduce((least, { start }) => Math.min(least, start), Infinity);
+    const last = spans.reduce((most, { end }) => Math.max(most, end), 0);
+    const share = wallMs === 0 ? 0 : busy / (wallMs * lanes.length);
+    return [
+      host,
+      countText(lanes.length),
+      countText(spans.length),
+      timeText(first),
+      timeText(last),
+      `${Math.round(share * 100)} %`,
+    ];
+  });
+
+const eventList = ({ events, from }: ReportData): HTMLElement[] => {
+  // The proof is renewed periodically; only the last one is listed.
+  const proofs = events.filter(({ kind }) => kind === 'proof');
+  const shown = events.filter((event) => event.kind !== 'proof' || event === proofs.at(-1));
+  if (shown.length === 0) return [];
+  return longTable(
+    'Events of the masters',
+    [{ title: 'when', isNarrow: true }, { title: 'event' }],
+    shown.map(({ at, text }) => [at === null ? '' : momentText(from + at), text]),
+  );
+};
+
+const legend = (): HTMLElement =>
+  el(
+    'p',
+    { class: 'legend' },
+    ...['done', 'failed', 'retried'].flatMap((kind) => [
+      el('span', { class: `key ${kind}`, 'aria-hidden': 'true' }),
+      `${kind === 'retried' ? 'failed, and tried again' : kind} `,
+    ]),
+  );
+
+interface Pointed {
+  readonly span: Span | null;
+  readonly text: string;
+}
+
+/** The execution under the pointer, and a text for it and for any nearby event. */
+const pointedAt = (plot: uPlot, data: ReportData, bands: readonly Band[]): Pointed => {
+  const { left = -1, top = -1 } = plot.cursor;
+  if (left < 0) return { span: null, text: '' };
+  const found = spanAt(bands, top, plot.posToVal(left, 'x') * 1000 - data.from);
+  const near = data.events.find(
+    ({ at }) =>
+      at !== null && Math.abs(plot.valToPos((data.from + at) / 1000, 'x') - left) < NEAR_PX,
+  );
+  const texts = near === undefined ? [] : [near.text];
+  if (found !== null) {
+    const { band, span } = found;
+    const took = timeText(span.end - span.start);
+    texts.push(`${data.items.names[span.item]} on ${band.host.host}: ${span.kind}, ${took}`);
+  }
+  return { span: found?.span ?? null, text: texts.join(' · ') };
+};
+
+const chartOf = (
+  data: ReportData,
+  wallMs: number,
+  { bands, height }: ReturnType<typeof bandsOf>,
+  point: (plot: uPlot) => void,
+): TimeChart => {
+  const workers = bands.reduce((sum, { host }) => sum + host.lanes.length, 0);
+  const names = bands.map(({ host }) => {
+    const name = printable(host.host);
+    return name.length > NAME_CHARACTERS ? `${name.slice(0, NAME_CHARACTERS - 1)}…` : name;
+  });
+  const hosts = axisOf({
+    size: 14 + Math.max(...names.map((name) => name.length)) * 7,
+    gap: 6,
+    grid: { show: false },
+    splits: () => bands.map(({ host, top, lane }) => top + (lane * host.lanes.length) / 2),
+    values: () => names,
+  });
+  const draw = (plot: uPlot): void => {
+    // uPlot caches the canvas state, so it must be restored.
+    plot.ctx.save();
+    drawBands(plot, bands, data.from);
+    drawEvents(plot, data.events, data.from);
+    plot.ctx.restore();
+  };
+  const ends = [data.from / 1000, (data.from + Math.max(1, wallMs)) / 1000];
+  return {
+    label: `What ${plural(workers, 'worker')} on ${plural(bands.length, 'host')} did when.`,
+    height: height + TIME_AXIS_PX,
+    data: [ends, [0, 0]],
+    options: {
+      legend: { show: false },
+      padding: [0, null, 0, null],
+      series: [{}, { paths: () => null, points: { show: false } }],
+      scales: { y: { range: () => [0, height], dir: -1 } },
+      axes: [hosts],
+      cursor: { y: false, points: { show: false } },
+      hooks: { draw: [draw], setCursor: [point] },
+    },
+  };
+};
+
+export const timelineSection = (
+  data: ReportData,
+  spans: readonly Span[],
+  wallMs: number,
+  choose: (item: number) => void,
+): { element: HTMLElement; draw: (charts: TimeCharts) => void } | null => {
+  const hosts = lanesOf(data.hosts, spans);
+  if (hosts.length === 0) return null;
+  const bands = bandsOf(hosts);
+  const place = chartPlace();
+  const readout = el('p', { class: 'readout' });
+  const columns = ['host', 'workers', 'commands', 'first began after', 'last ended after', 'busy'];
+  const element = section(
+    'timeline',
+    'Workers',
+    legend(),
+    place,
+    readout,
+    asTable('What the workers of each host did', columns, laneRows(hosts, wallMs)),
+    ...eventList(data),
+  );
+  const draw = (charts: TimeCharts): void => {
+    const point = (plot: uPlot): void => {
+      readout.textContent = printable(pointedAt(plot, data, bands.bands).text);
+    };
+    const plot = charts.add(place, chartOf(data, wallMs, bands, point));
+    plot.over.addEventListener('click', () => {
+      const { span } = pointedAt(plot, data, bands.bands);
+      if (span !== null) choose(span.item);
+    });
+  };
+  return { element, draw };
+};

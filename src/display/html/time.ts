@@ -1,0 +1,30 @@
+/** Formats times in the reader's time zone, and durations. */
+import { duration } from '../../base/strings/words.ts';
+
+const two = (number: number): string => String(number).padStart(2, '0');
+
+export const dayText = (at: Date): string =>
+  `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())}`;
+
+export const clockText = (at: Date, hasSeconds = true): string =>
+  `${two(at.getHours())}:${two(at.getMinutes())}${hasSeconds ? `:${two(at.getSeconds())}` : ''}`;
+
+/** Spreadsheets parse this format. */
+export const momentText = (milliseconds: number): string => {
+  const at = new Date(milliseconds);
+  return `${dayText(at)} ${clockText(at)}`;
+};
+
+/** For example "UTC+1". */
+export const zoneText = (milliseconds: number): string => {
+  const minutes = -new Date(milliseconds).getTimezoneOffset();
+  const sign = minutes < 0 ? '−' : '+';
+  const [hours, rest] = [Math.floor(Math.abs(minutes) / 60), Math.abs(minutes) % 60];
+  return minutes === 0 ? 'UTC' : `UTC${sign}${hours}${rest === 0 ? '' : `:${two(rest)}`}`;
+};
+
+/** Like `duration`, but in milliseconds below one second, and without a trailing zero unit. */
+export const timeText = (milliseconds: number): string =>
+  milliseconds < 1000
+    ? `${Math.round(milliseconds)} ms`
+    : duration(milliseconds / 1000).replace(/(?<=[a-z]) 0 (s|min)$/, '');

@@ -1,0 +1,93 @@
+/**
+ * Makes one master at a time the writer of a job log. NFS does not append atomically: a client writes at
+ * the size that it knows. It does promise that a client which opens a file sees all that another one wrote
+ * before closing it, so each writer opens, appends and closes while it holds this lock.
+ *
+ * The lock file is in the coordination directory, where the job has proved that locks exclude. A dead or
+ * suspended host can keep a lock for ever, so after one member TTL the waiting masters move on to a lock
+ * file with the next number. Not guaranteed: exclusion from a master that wakes up in the middle of its
+ * append after that, or from the masters of another job.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type { LockDescriptor, LockPort } from '../../base/ports/locks.ts';
+import { silentLog } from '../../base/ports/log.ts';
+import { RetryPolicy } from '../../base/ports/retry-policy.ts';
+import { RealClock } from '../../host/process/clock.ts';
+import { layout } from '../../base/records/layout.ts';
+
+const RETRY_MS_MIN = 10;
+const RETRY_MS_MAX = 500;
+
+export interface JoblogLockPorts {
+  readonly directory: Pick<SharedDirectory, 'listFresh'>;
+  readonly locks: LockPort;
+}
+
+export class JoblogLock {
+  private readonly ports: JoblogLockPorts;
+  private readonly epoch: string;
+  private readonly memberTtlMs: number;
+  private readonly retries: RetryPolicy;
+
+  constructor(ports: JoblogLockPorts, epoch: string, memberTtlMs: number) {
+    this.ports = ports;
+    this.epoch = epoch;
+    this.memberTtlMs = memberTtlMs;
+    const { signal } = new AbortController();
+    this.retries = new RetryPolicy({ clock: new RealClock(), log: silentLog, memberTtlMs, signal });
+  }
+
+  async hold(work: () => Promise<void>): Promise<void> {
+    const lock = await this.retries.retry(() => this.acquire());
+    try {
+      await work();
+    } finally {
+      await lock.close();
+    }
+  }
+
+  close(): void {
+    this.ports.locks.close?.();
+  }
+
+  private latestNumber(): number {
+    const names = this.ports.directory.listFresh(layout.outputs(this.epoch)) ?? [];
+    return Math.max(
+      0,
+      ...names.map((name) => Number(/^joblog\.(\d+)\.lock$/.exec(name)?.[1] ?? 0)),
+    );
+  }
+
+  private async acquire(): Promise<LockDescriptor> {
+    for (let number = this.latestNumber(); ;) {
+      const path = layout.joblogLock(this.epoch, number);
+      const lock = await this.ports.locks.open(path, { create: true });
+      let isHeld = false;
+      try {
+        isHeld = (await this.waitFor(lock, number)) && this.latestNumber() <= number;
+        if (isHeld) return lock;
+      } finally {
+        if (!isHeld) await lock.close();
+      }
+      number = Math.max(number + 1, this.latestNumber());
+    }
+  }
+
+  /** False if the lock stays taken for the member TTL, or another master has given it up. */
+  private async waitFor(lock: LockDescriptor, number: number): Promise<boolean> {
+    // Counts pauses and not the clock, so that time in which this process was suspended is left out.
+    for (let waitedMs = 0; waitedMs < this.memberTtlMs;) {
+      const outcome = await lock.tryExclusive();
+      if (outcome.kind === 'acquired') return true;
+      if (outcome.kind === 'failed')
+        throw new FlockstepError('E_LOCK', `lock for the job log: ${outcome.text}`);
+      if (this.latestNumber() > number) return false;
+      const pauseMs = RETRY_MS_MIN + Math.random() * Math.min(waitedMs, RETRY_MS_MAX);
+      await sleep(pauseMs);
+      waitedMs += pauseMs;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * `--joblog`: a line for each item that has ended, in the columns of GNU parallel.
+ *
+ * Guarantee: the masters of a job write to a regular file one at a time (joblog-lock.ts), and only whole
+ * lines. After a failure nothing more is written.
+ */
+import { closeSync, fstatSync, openSync } from 'node:fs';
+import { constants } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { invariant } from '../../base/records/assert.ts';
+import { storeError, type FlockstepError } from '../../base/records/errors.ts';
+import { closeQuietly } from '../../host/fs/read.ts';
+import { appendLines, isClosedPipe, writeAll } from '../../host/fs/user-files.ts';
+import type { JoblogLock } from './joblog-lock.ts';
+import type { EndedCommand } from './ended-items.ts';
+
+/** Between two appends, so that quick items share one sync. */
+const PAUSE_MS_MIN = 20;
+
+const TITLES = [
+  'Seq',
+  'Host',
+  'Starttime',
+  'JobRuntime',
+  'Send',
+  'Receive',
+  'Exitval',
+  'Signal',
+  'Command',
+].join('\t');
+
+/** GNU parallel logs a timeout with these values. */
+const TIMED_OUT = { exit: -1, signal: constants.signals.SIGTERM };
+
+/** 0 for none. The name of a real-time signal is its number: SIG35. */
+const signalNumber = (name: string | null): number => {
+  const signals = constants.signals as Readonly<Record<string, number | undefined>>;
+  return name === null ? 0 : (signals[name] ?? Number(name.slice('SIG'.length)));
+};
+
+export const joblogLine = (ended: EndedCommand): string => {
+  const { exit, signal } = ended.timedOut
+    ? TIMED_OUT
+    : { exit: ended.exitStatus ?? 0, signal: signalNumber(ended.signal) };
+  return [
+    ended.place ?? 0,
+    ended.host.replaceAll(/\s/g, '?'),
+    (ended.startedAt / 1000).toFixed(3),
+    (ended.durationMs / 1000).toFixed(3).padStart(10),
+    0,
+    ended.stdout.bytes,
+    exit,
+    signal,
+    // Keeps each entry on one line.
+    ended.command.replaceAll('\n', '\0'),
+  ].join('\t');
+};
+
+export class Joblog {
+  private readonly path: string;
+  private readonly onFailure: (failure: FlockstepError) => void;
+  /** Set for a pipe or a device, which stays open. A regular file is opened for each append. */
+  private readonly descriptor: number | null = null;
+  private lock: JoblogLock | null = null;
+  /** Lines that wait for the next append. */
+  private pending = '';
+  private writing: Promise<void> | null = null;
+  private isBroken = false;
+
+  /** Throws E_STORE at once if the file cannot be opened for appending. */
+  constructor(path: string, onFailure: (failure: FlockstepError) => void) {
+    this.path = path;
+    this.onFailure = onFailure;
+    try {
+      const descriptor = openSync(path, 'a');
+      if (fstatSync(descriptor).isFile()) closeSync(descriptor);
+      else this.descriptor = descriptor;
+    } catch (error) {
+      throw storeError('open', path, error);
+    }
+  }
+
+  /** Writes the header if the file is empty. Must be called before `add`. */
+  begin(lock: JoblogLock): void {
+    this.lock = lock;
+    if (this.descriptor !== null) this.pending = `${TITLES}\n`;
+    this.writing = this.writePending(lock);
+  }
+
+  add(ended: EndedCommand): void {
+    invariant(this.lock !== null, 'a master begins before it ends an item');
+    if (this.isBroken) return;
+    this.pending += `${joblogLine(ended)}\n`;
+    this.writing ??= this.writePending(this.lock);
+  }
+
+  /** Resolves when every line is written, or `onFailure` was called. */
+  async close(): Promise<void> {
+    await this.writing;
+    this.lock?.close();
+    if (this.descriptor !== null) closeQuietly(this.descriptor);
+  }
+
+  private async writePending(lock: JoblogLock): Promise<void> {
+    try {
+      do {
+        if (this.descriptor === null) await this.appendInTurn(lock);
+        else await writeAll(this.descriptor, Buffer.from(this.takePending()));
+      } while (this.pending !== '');
+    } catch (error) {
+      this.isBroken = true;
+      if (!isClosedPipe(error)) this.onFailure(storeError('write to', this.path, error));
+    }
+    this.writing = null;
+  }
+
+  private async appendInTurn(lock: JoblogLock): Promise<void> {
+    let heldSinceMs = 0;
+    await lock.hold(() => {
+      heldSinceMs = performance.now();
+      return appendLines(this.path, `${TITLES}\n`, this.takePending());
+    });
+    // Leaves the lock free at least half of the time, so that other masters get their turn.
+    await sleep(Math.max(PAUSE_MS_MIN, performance.now() - heldSinceMs));
+  }
+
+  private takePending(): string {
+    const lines = this.pending;
+    this.pending = '';
+    return lines;
+  }
+}

@@ -1,0 +1,174 @@
+/**
+ * `--metrics`: writes the figures of one master, or of all that `run` has started on this host.
+ *
+ * Guarantee: a reader always sees a complete file. A write failure is reported once and does not
+ * stop the job. The file is never removed: its last version says how the job ended.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { FlockstepError, storeError } from '../../base/records/errors.ts';
+import { replaceFile } from '../../host/fs/user-files.ts';
+import type { JobProgress } from '../../jobs/reader/state.ts';
+import { metricsText, NO_FIGURES, type Figures } from '../text/metrics.ts';
+
+const WRITE_MS_MIN = 4_000;
+const RECENT_MS = 60_000;
+/** Deadline for the final write. */
+const FINAL_WRITE_MS = 30_000;
+
+/**
+ * All masters take part in the same renewals, so their counts are not summed. Each counter is the highest
+ * of any master, because Prometheus takes a decrease for a restart.
+ */
+const mergeRenewals = (all: readonly Figures[]): Figures['renewals'] => {
+  const each = all.flatMap((figures) => figures.renewals ?? []);
+  const [latest] = each.toSorted((a, b) => b.attempts - a.attempts || b.failures - a.failures);
+  if (latest === undefined) return undefined;
+  const highest = (key: 'successes' | 'failures' | 'totalSeconds'): number =>
+    Math.max(...each.map((counters) => counters[key]));
+  return {
+    ...latest,
+    successes: highest('successes'),
+    failures: highest('failures'),
+    totalSeconds: highest('totalSeconds'),
+  };
+};
+
+const mergeCounters = (all: readonly Figures[]): Pick<Figures, 'renewals' | 'calls'> => {
+  const renewals = mergeRenewals(all);
+  const calls = all.flatMap((figures) => figures.calls ?? []);
+  const sum = (key: keyof (typeof calls)[number]): number =>
+    calls.reduce((total, each) => total + each[key], 0);
+  const sums = {
+    resent: sum('resent'),
+    replayed: sum('replayed'),
+    cachedBytes: sum('cachedBytes'),
+    cachedBytesMax: sum('cachedBytesMax'),
+  };
+  return { ...(renewals && { renewals }), ...(calls.length > 0 && { calls: sums }) };
+};
+
+/**
+ * Takes the job's counts from the master that is furthest ahead, and sums the per-master counters.
+ */
+export const mergeFigures = (all: readonly Figures[]): Figures => {
+  const ended = ({ done, failed }: Figures): number => done + failed;
+  const known = (figures: Figures): number => ended(figures) + figures.pending + figures.running;
+  const [latest] = all.toSorted((a, b) => ended(b) - ended(a) || known(b) - known(a));
+  if (latest === undefined) return NO_FIGURES;
+  const sum = (key: 'workers' | 'busy' | 'failures' | 'commandMs'): number =>
+    all.reduce((total, figures) => total + figures[key], 0);
+  const judged = ({ campaign }: Figures): number => {
+    if (campaign === undefined) return -1;
+    const { kept, imported, discarded, crashes, hangs } = campaign;
+    return kept + imported + discarded + crashes + hangs;
+  };
+  const campaign = all.toSorted((a, b) => judged(b) - judged(a))[0]?.campaign;
+  return {
+    ...latest,
+    ...mergeCounters(all),
+    ...(campaign === undefined ? {} : { campaign }),
+    rank: Math.min(...all.map(({ rank }) => rank)),
+    workers: sum('workers'),
+    busy: sum('busy'),
+    failures: sum('failures'),
+    commandMs: sum('commandMs'),
+    provedAt: Math.max(0, ...all.map(({ provedAt }) => provedAt)),
+  };
+};
+
+/** The job's counts in the last report of a process. */
+export type FinalCounts = Pick<Figures, 'done' | 'failed'> & { readonly items: number };
+
+/** The masters' last figures are older than the report, which has no counts if it has no items. */
+const finalFigures = (figures: Figures, counts: FinalCounts | null): Figures => {
+  const { done, failed, pending, running } = figures;
+  const reported = counts !== null && counts.items > 0 ? counts : null;
+  const last = reported ?? { items: pending + running + done + failed, done, failed };
+  const left = Math.max(0, last.items - last.done - last.failed);
+  const idle = { running: 0, masters: 0, workers: 0, busy: 0 };
+  return { ...figures, ...idle, done: last.done, failed: last.failed, pending: left };
+};
+
+export class MetricsFile {
+  private readonly path: string;
+  /** Number of masters that must report before the first write. */
+  private awaited: number;
+  /** Output directory of the job. */
+  private readonly output: string;
+  private readonly onFailure: (error: FlockstepError) => void;
+  private readonly known = new Map<number, Figures>();
+  private samples: { readonly ended: number; readonly atMs: number }[] = [];
+  private writtenAtMs = Number.NEGATIVE_INFINITY;
+  private writing: Promise<void> | null = null;
+  private hasFailed = false;
+
+  constructor(
+    path: string,
+    { output, localMasters }: { readonly output: string; readonly localMasters: number },
+    onFailure: (error: FlockstepError) => void,
+  ) {
+    this.path = path;
+    this.output = output;
+    this.awaited = localMasters;
+    this.onFailure = onFailure;
+  }
+
+  update(master: number, figures: Figures): void {
+    this.known.set(master, figures);
+    const now = performance.now();
+    if (this.known.size < this.awaited) return;
+    if (this.writing !== null || now - this.writtenAtMs < WRITE_MS_MIN) return;
+    this.writtenAtMs = now;
+    this.writing = this.write(mergeFigures([...this.known.values()]), null).then((failure) => {
+      if (failure !== null && !this.hasFailed) this.onFailure(failure);
+      this.hasFailed = failure !== null;
+      this.writing = null;
+    });
+  }
+
+  /** Zeroes the master's workers here, because a killed master sends no final figures. */
+  hasEnded(master: number): void {
+    const figures = this.known.get(master);
+    if (figures === undefined) this.awaited -= 1;
+    else this.known.set(master, { ...figures, busy: 0, workers: 0 });
+  }
+
+  /** Writes the file for the last time; resolves to the failure of that write, if any. */
+  end(exitStatus: number, counts: FinalCounts | null = null): Promise<FlockstepError | null> {
+    const ended = async (): Promise<FlockstepError | null> => {
+      await this.writing;
+      return this.write(finalFigures(mergeFigures([...this.known.values()]), counts), exitStatus);
+    };
+    const message = `write the metrics to ${this.path}: no answer within ${FINAL_WRITE_MS / 1000} s`;
+    const late = sleep(FINAL_WRITE_MS, new FlockstepError('E_STORE', message), { ref: false });
+    return Promise.race([ended(), late]);
+  }
+
+  private write(figures: Figures, exitStatus: number | null): Promise<FlockstepError | null> {
+    const { pending, running, done, failed, provedAt } = figures;
+    const items = pending + running + done + failed;
+    const text = metricsText({
+      labels: { output: this.output, master: `${figures.rank}` },
+      figures,
+      // The figures count committing items as done.
+      items: { items, pending, leased: running, committing: 0, done, failed },
+      // The final file stays in place, so a rate in it would soon be wrong. Before the first
+      // counts there is none either, because those include the items of earlier runs.
+      recent: exitStatus === null && items > 0 ? this.recent(figures) : null,
+      ...(figures.campaign === undefined ? {} : { campaign: figures.campaign }),
+      proofAgeSeconds: provedAt === 0 ? null : Math.max(0, Date.now() - provedAt) / 1000,
+      exitStatus,
+    });
+    return replaceFile(this.path, Buffer.from(text)).then(
+      () => null,
+      (error: unknown) => storeError('write the metrics to', this.path, error),
+    );
+  }
+
+  private recent({ done, failed }: Figures): JobProgress['recent'] {
+    const now = { ended: done + failed, atMs: performance.now() };
+    this.samples = [...this.samples.filter(({ atMs }) => now.atMs - atMs <= RECENT_MS), now];
+    const first = this.samples[0] ?? now;
+    return { ended: Math.max(0, now.ended - first.ended), ms: now.atMs - first.atMs };
+  }
+}

@@ -1,0 +1,166 @@
+/**
+ * `--notify`: runs a command when the job has ended or needs attention, with the facts in its
+ * environment and the message on its standard input.
+ *
+ * This process sends each kind of event once, except `bug`, and the job does not wait for the command.
+ * A command that fails or times out causes a one-line warning.
+ */
+import { Child } from '../../host/process/child.ts';
+import { boundedText, messageOf } from '../../base/records/errors.ts';
+import { duration, printable } from '../../base/strings/words.ts';
+import type { Report } from '../../jobs/reader/report-record.ts';
+import type { Campaign } from '../../base/records/exploration/entry.ts';
+import { bugCountOf, shownTitle } from '../text/campaign.ts';
+import { lastLine } from '../../base/strings/error-text.ts';
+import { exactEnvironment } from '../../host/process/raw-bytes.ts';
+
+interface JobDirectories {
+  readonly output: string;
+  readonly dir: string;
+}
+
+const LIMIT_MS = 30_000;
+const LAST_WORDS_MS = 500;
+const STDERR_CHARACTERS_MAX = 4_096;
+
+export type Event =
+  | 'done'
+  | 'failures'
+  | 'finding'
+  | 'time'
+  | 'disk-full'
+  | 'lock'
+  | 'stopped'
+  | 'failed'
+  | 'alone'
+  | 'bug';
+
+export interface Notice {
+  readonly event: Event;
+  readonly message: string;
+  readonly counts: { readonly done: number; readonly failed: number; readonly left: number };
+  /** Null while the job continues. */
+  readonly exitStatus: number | null;
+  /** Present if the job explores. */
+  readonly campaign?: Campaign | undefined;
+}
+
+const EVENTS: Readonly<Record<string, Event>> = {
+  E_FAILURES: 'failures',
+  E_NO_SPACE: 'disk-full',
+  E_LOCK: 'lock',
+  E_NOT_QUALIFIED: 'lock',
+  E_SLOW: 'lock',
+  E_INTERRUPTED: 'stopped',
+  E_FINDING: 'finding',
+  E_EARLIER_FAILED: 'done',
+  E_EARLIER_UNFINISHED: 'stopped',
+};
+
+/** `whyTime` is the text by which a run's error names its time limit. */
+export const endEvent = (
+  { error, renewals }: Pick<Report, 'error' | 'renewals'>,
+  whyTime: string | null,
+): Event => {
+  if (error === null) return 'done';
+  if (renewals !== null && renewals.failures > 0) return 'lock';
+  if (error.code === 'E_INTERRUPTED' && whyTime !== null && error.message.includes(whyTime))
+    return 'time';
+  return EVENTS[error.code] ?? 'failed';
+};
+
+/**
+ * FLOCKSTEP_NOTIFY and FLOCKSTEP_METRICS are removed, so that a flockstep in the command does not
+ * notify again.
+ */
+const environmentOf = (
+  { event, message, counts, exitStatus, campaign }: Notice,
+  { output, dir }: JobDirectories,
+): NodeJS.ProcessEnv => {
+  const environment: NodeJS.ProcessEnv = {
+    ...exactEnvironment(),
+    FLOCKSTEP_EVENT: event,
+    FLOCKSTEP_MESSAGE: boundedText(message.split('\n')[0] ?? ''),
+    FLOCKSTEP_DONE: `${counts.done}`,
+    FLOCKSTEP_FAILED: `${counts.failed}`,
+    FLOCKSTEP_LEFT: `${counts.left}`,
+    FLOCKSTEP_EXIT: exitStatus === null ? '' : `${exitStatus}`,
+    FLOCKSTEP_BUGS: `${(campaign && bugCountOf(campaign)) ?? ''}`,
+    FLOCKSTEP_CRASHES: `${campaign?.crashes ?? ''}`,
+    FLOCKSTEP_HANGS: `${campaign?.hangs ?? ''}`,
+    FLOCKSTEP_BUG_ID: campaign?.newestBug?.id ?? '',
+    FLOCKSTEP_BUG_TITLE: shownTitle(campaign?.newestBug?.title ?? ''),
+    FLOCKSTEP_JOB: output,
+    FLOCKSTEP_JOB_DIR: dir,
+  };
+  delete environment['FLOCKSTEP_NOTIFY'];
+  delete environment['FLOCKSTEP_METRICS'];
+  return environment;
+};
+
+/** Returns why the command failed, or ''. */
+const runCommand = async (
+  command: string,
+  environment: NodeJS.ProcessEnv,
+  text: string,
+  limitMs: number,
+): Promise<string> => {
+  const child = new Child('/bin/sh', ['-c', command], {
+    env: environment,
+    // In its own group, the command can be killed whole and does not get the terminal's signals.
+    detached: true,
+    signalsGroup: true,
+    stdio: ['pipe', 'ignore', 'pipe'],
+    stderrCharactersMax: STDERR_CHARACTERS_MAX,
+    pipeWaitMs: (status) => (status === 0 ? 0 : LAST_WORDS_MS),
+  });
+  child.setDeadline(limitMs);
+  child.process.stdin?.end(text);
+  const { status, signal, startError, timedOut } = await child.ended;
+  // A background process of the command may still hold this pipe.
+  child.process.stderr?.destroy();
+  if (startError !== null) return messageOf(startError);
+  if (timedOut) return `did not end within ${duration(limitMs / 1000)}`;
+  if (status === 0) return '';
+  const last = lastLine(child.stderrTail, Infinity);
+  const how = signal === null ? `ended with ${status}` : `was ended by ${signal}`;
+  return `${how}${last === '' ? '' : `: ${last}`}`;
+};
+
+export class Notifier {
+  private readonly command: string;
+  private readonly settings: JobDirectories;
+  private readonly print: (line: string) => void;
+  private readonly limitMs: number;
+  /** The command of each kind of event that was sent. */
+  private readonly sent = new Map<Event, Promise<void>>();
+
+  constructor(
+    command: string,
+    settings: JobDirectories,
+    print: (line: string) => void,
+    limitMs = LIMIT_MS,
+  ) {
+    this.limitMs = limitMs;
+    this.command = command;
+    this.settings = settings;
+    this.print = print;
+  }
+
+  notify(notice: Notice): void {
+    if (!this.sent.has(notice.event)) this.sent.set(notice.event, this.send(notice));
+  }
+
+  /** Resolves when the command has ended or timed out. */
+  async send(notice: Notice): Promise<void> {
+    const environment = environmentOf(notice, this.settings);
+    const text = `${notice.message}\n`;
+    const why = await runCommand(this.command, environment, text, this.limitMs);
+    if (why !== '') this.print(`flockstep: warning: the command of --notify ${printable(why)}\n`);
+  }
+
+  /** Resolves when every command of `notify` has ended or timed out. */
+  async settled(): Promise<void> {
+    await Promise.all(this.sent.values());
+  }
+}

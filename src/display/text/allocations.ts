@@ -1,0 +1,224 @@
+/** Adds the batch jobs of `submit` to the records of `status` and `why`, and renders them as text. */
+import type { Status } from '../../base/records/generated/status.ts';
+import type { Why } from '../../base/records/generated/why.ts';
+import { MEMORY_REMEDY } from '../../base/strings/error-text.ts';
+import { plural } from '../../base/strings/words.ts';
+
+export type Allocations = NonNullable<Status['allocations']>;
+
+const REASONS_SHOWN = 5;
+
+const reasonsText = ({ reasons, startsAt }: Allocations): string => {
+  const named = reasons
+    .slice(0, REASONS_SHOWN)
+    .map(({ reason, count }) => (reasons.length === 1 ? reason : `${count} ${reason}`));
+  return `${named.join(', ')}${startsAt === undefined ? '' : `; expected at ${startsAt}`}`;
+};
+
+export const allocationsText = (allocations: Allocations): string => {
+  const { system, running, suspended = 0, waiting, trouble, lastEnd } = allocations;
+  if (trouble !== undefined) return `unknown (${system} gives no answer: ${trouble})`;
+  if (allocations.isDeferred === true) return 'none until an earlier step asks for them';
+  if (running + waiting === 0) return `none is left${lastEnd === undefined ? '' : `: ${lastEnd}`}`;
+  const queued =
+    waiting === 0 ? '' : `, ${waiting} queued (${system}: ${reasonsText(allocations)})`;
+  const stopped = suspended === 0 ? '' : `, ${suspended} suspended by ${system}`;
+  return `${running - suspended} running${stopped}${queued}`;
+};
+
+/** True if all batch jobs wait, each for a permanent reason. */
+export const areAllStuck = ({ running, waiting, reasons }: Allocations): boolean =>
+  running === 0 && waiting > 0 && reasons.every(({ isStuck }) => isStuck);
+
+/** True if none is left, and one has exceeded its memory limit. The same request would fail again. */
+const hasExceededMemory = ({ lastEnd }: Allocations): boolean =>
+  lastEnd?.endsWith(MEMORY_REMEDY) === true;
+
+const GENERAL_REMEDY = 'Submit the line again with other limits.';
+
+/** The batch jobs with such a reason do not start unless somebody acts. */
+const needsAction = ({ isStuck, remedy }: Allocations['reasons'][number]): boolean =>
+  isStuck || remedy !== undefined;
+
+/** In whole sentences. Empty if all batch jobs start by themselves. */
+const remedyOf = ({ reasons }: Allocations): string => {
+  const shown = reasons.filter(needsAction).slice(0, REASONS_SHOWN);
+  return [...new Set(shown.map(({ remedy = GENERAL_REMEDY }) => remedy))].join(' ');
+};
+
+/** The message of `submit` and `wait` about batch jobs that do not start by themselves, or ''. */
+export const stuckText = (allocations: Allocations): string => {
+  const { running, reasons } = allocations;
+  const blocked = reasons.filter(needsAction);
+  if (blocked.length === 0) return '';
+  const who = running === 0 && blocked.length === reasons.length ? 'the' : 'some';
+  const how = blocked.every(({ isStuck }) => isStuck) ? 'never' : 'do not';
+  const state = allocationsText(allocations);
+  return `${who} batch jobs ${how} start like this: ${state}. ${remedyOf(allocations)}`;
+};
+
+/** The status of a submitted job before its first master has arrived. */
+const STATUS_BEFORE_JOB: Status = {
+  schema: 'flockstep-status-v1',
+  exitCode: 1,
+  state: 'resumable',
+  epoch: null,
+  run: null,
+  view: null,
+  watchedSeconds: 0,
+  masters: [],
+  items: { items: 0, pending: 0, leased: 0, committing: 0, done: 0, failed: 0 },
+  incomplete: true,
+  proof: null,
+  abort: null,
+};
+
+export const statusBeforeJob = (isPaused: boolean): Status =>
+  isPaused ? { ...STATUS_BEFORE_JOB, paused: true } : STATUS_BEFORE_JOB;
+
+export const statusWithAllocations = (status: Status, allocations: Allocations | null): Status => {
+  if (allocations === null) return status;
+  // A paused job gets its batch jobs back with `resume`, so it needs no new start.
+  const isHeld = status.paused === true && status.state !== 'done';
+  const isExpected = allocations.running + allocations.waiting > 0 || isHeld;
+  if (status.state === 'running' || !isExpected) return { ...status, allocations };
+  return { ...status, state: 'queued', exitCode: areAllStuck(allocations) ? 1 : 0, allocations };
+};
+
+/** How batch jobs are kept off a host. PBS has no option for that. */
+const EXCLUDING: Readonly<Record<string, string>> = {
+  Slurm: '--batch-option=--exclude=HOST for the host at fault',
+  'Grid Engine': `--batch-option='-l h=!HOST' for the host at fault`,
+};
+
+const afterRefusal = ({ system }: Allocations): string => {
+  const how =
+    EXCLUDING[system] ?? 'a --partition or --batch-option that leaves out the host at fault';
+  return `Its batch job is not replaced. Submit again with ${how}; if that host is at work, stop the job first.`;
+};
+
+/** A node that was refused before any job had begun is not among the absent hosts. */
+export const earlyRefusals = ({ absent = [], allocations }: Status): string[] =>
+  allocations?.refusal === undefined || absent.some(({ cause }) => cause === 'refused')
+    ? []
+    : [allocations.refusal];
+
+/** One text for each host that a running job has refused. */
+export const refusalWarnings = (status: Status): string[] => {
+  const { state, absent = [], allocations } = status;
+  const refused = absent.filter(({ cause }) => state === 'running' && cause === 'refused');
+  return [...earlyRefusals(status), ...refused.map(({ text }) => text)].map((text) =>
+    allocations === undefined ? text : `${text.replace(/\.$/, '')}. ${afterRefusal(allocations)}`,
+  );
+};
+
+type Cause = Why['causes'][number];
+
+const causeOf = (allocations: Allocations): Cause => {
+  const { system, running, waiting, trouble, reasons } = allocations;
+  const text = `Allocations: ${allocationsText(allocations).replace(/\.$/, '')}.`;
+  const common = { text, master: null, item: null };
+  if (trouble !== undefined)
+    return {
+      ...common,
+      cause: 'queued',
+      remedy: `Ask again as the user who submitted them, on a host that reaches ${system}.`,
+    };
+  if (hasExceededMemory(allocations))
+    return {
+      ...common,
+      cause: 'allocations-ended',
+      text: text.replace(`; ${MEMORY_REMEDY}`, ''),
+      remedy: `${MEMORY_REMEDY.replace(/^s/, 'S')}.`,
+    };
+  if (running + waiting === 0)
+    return {
+      ...common,
+      cause: 'allocations-ended',
+      remedy:
+        'Submit the same line again, or use `flockstep resume`, which keeps the stored lists.',
+    };
+  const cause = reasons.some(needsAction) ? 'never-starts' : 'queued';
+  const verdict = reasons.some(({ isStuck }) => isStuck) ? 'They never start like this. ' : '';
+  return { ...common, cause, remedy: `${verdict}${remedyOf(allocations)}` };
+};
+
+/** These causes say that no master is alive. While allocations are queued, that is no fault. */
+const NOBODY: ReadonlySet<Cause['cause']> = new Set(['nobody-works', 'finished']);
+
+/** Nobody starts the masters of a submitted job by hand. */
+const withRemedy = (cause: Cause, allocations: Allocations): Cause => {
+  const remedies: Partial<Record<Cause['cause'], string>> = {
+    'refused-hosts': afterRefusal(allocations),
+    'lost-hosts':
+      'The batch job of a failed node is replaced; the same submit line adds those that are missing.',
+  };
+  return { ...cause, remedy: remedies[cause.cause] ?? cause.remedy };
+};
+
+const withRefusal = (causes: Cause[], { refusal }: Allocations): Cause[] => {
+  if (refusal === undefined || causes.some(({ cause }) => cause === 'refused-hosts')) return causes;
+  const text = `It has refused a node: ${refusal}`;
+  return [...causes, { cause: 'refused-hosts', text, remedy: '', master: null, item: null }];
+};
+
+/** `end` is why a submission has ended before any of its masters began, or ''. */
+export const whyWithEarlyEnd = (why: Why, end: string): Why => {
+  if (end === '') return why;
+  const text = `The submission has ended before any node began: ${end.replace(/\.$/, '')}.`;
+  const remedy = 'Submit it again.';
+  const cause: Cause = { cause: 'allocations-ended', text, remedy, master: null, item: null };
+  const others = why.causes.filter((each) => each.cause !== 'nobody-works');
+  return { ...why, exitCode: 1, causes: [cause, ...others] };
+};
+
+/** How the master of a suspended batch job appears on its own host, and on the others. */
+const SILENT: ReadonlySet<Cause['cause']> = new Set(['sleeping-master', 'silent-master']);
+
+const whyWithSuspension = (why: Why, allocations: Allocations): Why => {
+  const { system, running, suspended = 0 } = allocations;
+  const queued = causeOf(allocations);
+  const cause: Cause = {
+    ...queued,
+    text: `${system} has suspended ${plural(suspended, 'batch job')}. ${queued.text}`,
+    remedy:
+      `Wait until ${system} resumes them, or submit the line with more --nodes. ${queued.remedy}`.trim(),
+  };
+  const isExplained = why.causes.filter((each) => SILENT.has(each.cause)).length <= suspended;
+  const others = why.causes.filter(
+    (each) =>
+      !NOBODY.has(each.cause) &&
+      !(isExplained && SILENT.has(each.cause)) &&
+      !(suspended === running && each.cause === 'goes-well'),
+  );
+  const needsUser = why.exitCode !== 0 && others[0] === why.causes[0];
+  return needsUser
+    ? { ...why, causes: [...others, cause] }
+    : { ...why, exitCode: 0, causes: [cause, ...others] };
+};
+
+export const whyWithAllocations = (given: Why, allocations: Allocations | null): Why => {
+  if (allocations === null) return given;
+  const causes = withRefusal(given.causes, allocations).map((each) =>
+    withRemedy(each, allocations),
+  );
+  const why = { ...given, causes };
+  if (allocations.suspended !== undefined) return whyWithSuspension(why, allocations);
+  const { running, waiting, reasons, trouble } = allocations;
+  const cause = causeOf(allocations);
+  const others = why.causes.filter((each) => !NOBODY.has(each.cause));
+  if (others.length === why.causes.length)
+    return waiting === 0 ? why : { ...why, causes: [...why.causes, cause] };
+  if (running + waiting === 0) {
+    if (why.causes[0]?.cause === 'finished') return why;
+    if (trouble === undefined && others.some((each) => each.cause === 'paused'))
+      return { ...why, causes: others };
+    if (hasExceededMemory(allocations))
+      return { ...why, causes: [cause, ...others.filter((each) => !SILENT.has(each.cause))] };
+    // Without an answer, the advice to start the job again may be wrong.
+    return { ...why, causes: trouble === undefined ? [...causes, cause] : [cause, ...others] };
+  }
+  const main = { ...cause, text: `It waits for its nodes. ${cause.text}` };
+  const exitCode = running === 0 && reasons.every(needsAction) ? 1 : 0;
+  return { ...why, exitCode, causes: [main, ...others] };
+};

@@ -1,0 +1,109 @@
+/** The figures of an exploration as text, for progress, the final report, `status` and `top`. */
+import type { Campaign, NewBugs } from '../../base/records/exploration/entry.ts';
+import type { Status } from '../../base/records/generated/status.ts';
+import { duration, plural, printable, shellWords } from '../../base/strings/words.ts';
+
+/** A title may hold the whole name of a C++ template. */
+const TITLE_CHARACTERS_MAX = 160;
+
+export const crashesText = (count: number): string =>
+  `${count} ${count === 1 ? 'crash' : 'crashes'}`;
+
+/** A title comes from the target. Its type is at the beginning, and its file and line at the end. */
+export const shownTitle = (title: string): string => {
+  const characters = Array.from(printable(title));
+  const half = TITLE_CHARACTERS_MAX / 2;
+  if (characters.length > TITLE_CHARACTERS_MAX)
+    characters.splice(half, characters.length - TITLE_CHARACTERS_MAX + 1, '…');
+  return characters.join('');
+};
+
+/** Undefined if an earlier release has found the crashes, because it did not group them. */
+export const bugCountOf = ({ bugs, crashes }: Campaign): number | undefined =>
+  bugs ?? (crashes === 0 ? 0 : undefined);
+
+export const findingsText = (campaign: Campaign): string => {
+  const { crashes, hangs, unreproduced = 0, fixedBugs = 0, places } = campaign;
+  const bugs = bugCountOf(campaign);
+  const where = places === undefined ? '' : ` at ${plural(places, 'place')}`;
+  const counts = [
+    ...(bugs === undefined ? [] : [plural(bugs, 'bug') + where]),
+    crashesText(crashes) + (unreproduced === 0 ? '' : ` (${unreproduced} not reproduced)`),
+    plural(hangs, 'hang'),
+  ];
+  return counts.join(', ') + (fixedBugs === 0 ? '' : `; ${plural(fixedBugs, 'bug')} fixed`);
+};
+
+/** What the limits on findings have discarded. */
+export const limitTexts = ({ discardedFindings = 0, unexamined = 0 }: Campaign): string[] => [
+  ...(discardedFindings === 0
+    ? []
+    : [
+        `${plural(discardedFindings, 'finding')} not kept: a known path, or a bug with enough inputs`,
+      ]),
+  ...(unexamined === 0
+    ? []
+    : [`${crashesText(unexamined)} not examined: the same edges as a frequent bug`]),
+];
+
+/** `place` holds the arguments that name the job. */
+export const findingsHint = (
+  { crashes, hangs, fixedBugs = 0 }: Campaign,
+  place: readonly string[],
+): string[] =>
+  crashes + hangs + fixedBugs > 0
+    ? [`findings:         ${shellWords(['flockstep', 'findings', ...place])}`]
+    : [];
+
+/** The short form, for a line that has other figures too. */
+export const campaignBrief = ({ edges, bugs, crashes, hangs }: Campaign): string =>
+  [
+    plural(edges, 'edge'),
+    ...(bugs === undefined || crashes === 0 ? [] : [plural(bugs, 'bug')]),
+    ...(crashes === 0 ? [] : [crashesText(crashes)]),
+    ...(hangs === 0 ? [] : [plural(hangs, 'hang')]),
+  ].join(', ');
+
+export const newBugsText = ({ count, id, title }: NewBugs): string =>
+  `${count === 1 ? 'new bug' : `${count} new bugs, the last is`} ${id}: ${shownTitle(title)}`;
+
+const fuzzersLine = ({ instances, active, executions }: NonNullable<Status['fuzzers']>): string =>
+  `fuzz   ${active} of ${plural(instances, 'fuzzer')} at work, ${plural(executions, 'execution')}`;
+
+/** Each line has a label of seven columns. */
+export const campaignLines = (campaign: Campaign, fuzzers?: Status['fuzzers']): string[] => {
+  const { edges, kept, discarded, imported, newestBug, secondsSinceNewEdge: seconds } = campaign;
+  const last = seconds === undefined ? '' : `, the last new one ${duration(seconds)} ago`;
+  const imports = imported === 0 ? '' : `; ${plural(imported, 'import')}`;
+  return [
+    `edges  ${edges}${last}`,
+    `kept   ${kept} ${kept === 1 ? 'child' : 'children'}, ${discarded} discarded${imports}`,
+    `found  ${findingsText(campaign)}`,
+    ...limitTexts(campaign).map((text) => `       ${text}`),
+    // Once all bugs are fixed, a title would read as if one were left.
+    ...(newestBug === undefined || campaign.bugs === 0
+      ? []
+      : [`newest ${shownTitle(newestBug.title)}`]),
+    ...(fuzzers === undefined ? [] : [fuzzersLine(fuzzers)]),
+  ];
+};
+
+/** Names the likely mistake if executions have run and the figures show nothing. */
+export const campaignHints = (campaign: Campaign, executions: number): string[] => {
+  const { edges, kept, discarded, imported, crashes, hangs } = campaign;
+  if (executions === 0) return [];
+  if (kept + discarded + crashes + hangs === 0)
+    return [
+      'no execution left a child: a target must be built with SymCC and open {}',
+      '(or give --stdin); any other executor must write into {out}.',
+      'Once that is corrected, --rerun all runs the seeds again',
+    ];
+  if (edges > 0 && kept + imported + crashes + hangs === 0)
+    return [
+      'no child reached anything new. If all inputs look alike to the coverage build,',
+      "give it its arguments, as in --coverage './app-afl -x {}'",
+    ];
+  return edges === 0 && kept > 0
+    ? ['no child was measured, so every content was kept: give --coverage']
+    : [];
+};

@@ -1,0 +1,65 @@
+/** The text of `gc`. */
+import type { Collection } from '../../base/records/generated/collection.ts';
+import { plural, sizeText } from '../../base/strings/words.ts';
+
+const ACTIONS_SHOWN = 50;
+
+const ROWS = [
+  ['current', 'current results', null],
+  ['files', '  of which output files', '--yes --files (the items stay done)'],
+  ['replaced', 'replaced results', '--yes --replaced'],
+  ['attempts', 'unfinished attempts', '--yes'],
+  ['logs', 'logs', '--yes --retire'],
+  ['bookkeeping', 'bookkeeping', '--yes --retire (the next run begins anew)'],
+] as const;
+
+const bytesText = (bytes: number): string =>
+  bytes < 2 ** 20 ? `${Math.ceil(bytes / 1024)} KiB` : sizeText(bytes);
+
+const spaceLines = ({ space, committing }: Collection): string[] => {
+  if (space === undefined) return [];
+  const freedBy = (key: string, option: string | null): string | null =>
+    key === 'attempts' && committing !== undefined
+      ? `a run of the job (it completes ${plural(committing, 'result')}), then --yes`
+      : option;
+  const line = (title: string, size: string, inodes: string, option: string | null): string =>
+    `${title.padEnd(24)}${size.padStart(11)}${inodes.padStart(10)}  ${option ?? ''}`.trimEnd();
+  return [
+    '',
+    line('the job takes', 'size', 'inodes', 'freed by'),
+    // The directory of the attempts itself stays.
+    ...ROWS.filter(([key]) => key !== 'attempts' || space.attempts.inodes > 1).map(
+      ([key, title, option]) =>
+        line(title, bytesText(space[key].bytes), String(space[key].inodes), freedBy(key, option)),
+    ),
+  ];
+};
+
+const freedLines = ({ freed, dryRun }: Collection): string[] => {
+  if (freed === undefined || freed.inodes === 0) return [];
+  const { bytes, inodes, linkedBytes } = freed;
+  const linked = `; ${bytesText(linkedBytes)} of that stays in use through hard links, as in an export`;
+  const amount = `${bytesText(bytes)} and ${plural(inodes, 'inode')} of results`;
+  return [`  ${dryRun ? 'would free' : 'freed'} ${amount}${linkedBytes > 0 ? linked : ''}`];
+};
+
+export const collectionText = (record: Collection): string => {
+  const { actions, dryRun, live, removed, failures } = record;
+  const verb = dryRun ? 'would ' : '';
+  const freed = freedLines(record);
+  const things = actions.length + freed.length;
+  const planned =
+    things === 0 ? 'nothing to remove' : `${plural(things, 'thing')} to do; give --yes to do so`;
+  const head = `flockstep: ${dryRun ? planned : `removed ${plural(removed, 'name')}`}`;
+  const more = actions.length - ACTIONS_SHOWN;
+  return [
+    `${head}${live > 0 ? ` (${plural(live, 'live master')}: nothing of theirs is touched)` : ''}`,
+    ...actions.slice(0, ACTIONS_SHOWN).map(({ kind, path }) => `  ${verb}${kind} ${path}`),
+    ...(more > 0 ? [`  and ${more} more`] : []),
+    ...freed,
+    ...failures.map(({ path, text }) => `  cannot remove ${path}: ${text}`),
+    ...(record.budgetEnded ? ['  the budget ended; run the same command again to go on'] : []),
+    ...spaceLines(record),
+    '',
+  ].join('\n');
+};

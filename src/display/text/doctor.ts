@@ -1,0 +1,212 @@
+/**
+ * The output of `doctor`: the JSON record (flockstep-doctor-v1), and the text with the verdict
+ * first.
+ *
+ * Guarantee: the record fits its schema. The worst finding alone decides verdict and exit status.
+ */
+import { invariant } from '../../base/records/assert.ts';
+import { serverOf } from '../../protocol/proof/rules/evidence.ts';
+import { type HostFacts, optionsThatMatter, versionOf } from '../../base/mounts/mount-diagnoses.ts';
+import {
+  FINDINGS,
+  STATUS_OF_SEVERITY,
+  severityOf,
+  worstSeverity,
+  type Finding,
+  type Severity,
+} from '../../base/mounts/diagnoses.ts';
+import { isDoctor, whyDoctor, type Doctor } from '../../base/records/generated/doctor.ts';
+import { bounded } from '../../base/strings/error-text.ts';
+import { paint } from './format.ts';
+import { duration, printable } from '../../base/strings/words.ts';
+import {
+  isShownByPeer,
+  lacksOnlyLocks,
+  LEADS_TO_FCNTL,
+  lockToUse,
+} from '../../base/mounts/lock-advice.ts';
+import type { LockKind } from '../../base/records/lock-kinds.ts';
+
+type MountOf = HostFacts['mount'] & { readonly mountPoint: string };
+
+export interface DoctorSources {
+  readonly directory: string;
+  readonly peerDirectory: string | null;
+  readonly host: string;
+  readonly kernel: string;
+  readonly mount: MountOf | null;
+  readonly peerMount: MountOf | null;
+  readonly readings: Doctor['probes'];
+  readonly findings: readonly Finding[];
+  readonly elapsedMs: number;
+}
+
+const OPTIONS_CHARACTERS_MAX = 4096;
+const OPTIONS_LISTED_MAX = 200;
+
+const mountOf = (mount: MountOf | null): Doctor['mount'] => {
+  if (mount === null) return null;
+  const { type, source, mountPoint, options } = mount;
+  return {
+    type,
+    source,
+    server: serverOf(mount),
+    version: versionOf(mount),
+    mountPoint,
+    options: options.slice(0, OPTIONS_CHARACTERS_MAX),
+    telling: optionsThatMatter(mount).slice(0, OPTIONS_LISTED_MAX),
+  };
+};
+
+/** Keeps the first finding of each code, and sorts the most severe first. */
+const distinct = (findings: readonly Finding[], lock: LockKind | null): Doctor['findings'] => {
+  const order: readonly Severity[] = ['unusable', 'unfit', 'remark', 'note'];
+  const seen = new Map(findings.toReversed().map((finding) => [finding.code, finding]));
+  return findings
+    .filter((finding) => seen.get(finding.code) === finding)
+    .map(({ code, detail }) => ({
+      code,
+      ...FINDINGS[code],
+      severity: severityWith(lock, code),
+      detail: bounded(detail),
+    }))
+    .toSorted((a, b) => order.indexOf(a.severity) - order.indexOf(b.severity));
+};
+
+/** Where `--lock auto` ends up with fcntl, what is wrong with flock stops no job. */
+const severityWith = (lock: LockKind | null, code: Finding['code']): Severity =>
+  lock === 'fcntl' && LEADS_TO_FCNTL.has(code) ? 'remark' : severityOf(code);
+
+const worstOf = (findings: readonly Finding[], lock: LockKind | null): Severity =>
+  worstSeverity(findings, (code) => severityWith(lock, code));
+
+/**
+ * A lock that excludes on one host may not exclude between two, unless a second client has shown
+ * it.
+ */
+const unproven = (sources: DoctorSources, lock: LockKind | null): Finding[] => {
+  const isUnfit = STATUS_OF_SEVERITY[worstOf(sources.findings, lock)] > 1;
+  if (lock === null || isUnfit || isShownByPeer(sources, lock)) return [];
+  return [{ code: 'lock-unproven', detail: 'looked at from one client' }];
+};
+
+const VERDICTS = { unusable: 'unusable', unfit: 'unfit', remark: 'remarks', note: 'fit' } as const;
+
+export const doctorOf = (sources: DoctorSources): Doctor => {
+  const lock = lockToUse(sources);
+  const findings = [...sources.findings, ...unproven(sources, lock)];
+  const worst = worstOf(findings, lock);
+  const record: Doctor = {
+    schema: 'flockstep-doctor-v1',
+    exitCode: STATUS_OF_SEVERITY[worst],
+    verdict: VERDICTS[worst],
+    directory: sources.directory,
+    peerDirectory: sources.peerDirectory,
+    host: sources.host,
+    kernel: sources.kernel,
+    mount: mountOf(sources.mount),
+    peerMount: mountOf(sources.peerMount),
+    probes: sources.readings.map((reading) => ({ ...reading })),
+    lock,
+    findings: distinct(findings, lock),
+    elapsedMs: sources.elapsedMs,
+  };
+  invariant(isDoctor(record), `the record fits its schema (${whyDoctor()})`);
+  return record;
+};
+
+const LOCAL_CODES = /^(local-file-system|memory-file-system|overlay)$/;
+
+/** True if the only serious finding is that the file system is local to this host. */
+const isForOneHost = (record: Doctor): boolean =>
+  record.findings.some(({ code }) => LOCAL_CODES.test(code)) &&
+  record.findings.every(
+    ({ code, severity }) =>
+      severityOf(code as Finding['code']) === 'note' ||
+      severity === 'remark' ||
+      LOCAL_CODES.test(code),
+  );
+
+const verdictText = (record: Doctor, colour: boolean): string => {
+  const where = printable(record.directory);
+  const ending = `(${duration(record.elapsedMs / 1000)}, exit ${record.exitCode})`;
+  const isProved = !record.findings.some(({ code }) => code === 'lock-unproven');
+  const how = isProved ? 'shown by two mounts' : 'as far as one host can tell';
+  const several = 'for masters on several hosts';
+  if (
+    record.exitCode > 1 &&
+    record.lock &&
+    record.lock !== 'flock' &&
+    lacksOnlyLocks(record.findings)
+  )
+    return `${where} ${paint(`needs --lock ${record.lock}`, 'yellow', colour)} ${several} ${ending}`;
+  switch (record.verdict) {
+    case 'fit':
+      return `${where} ${paint('is fit', 'green', colour)} ${several}, ${how} ${ending}`;
+    case 'remarks':
+      return `${where} ${paint('is fit, with remarks', 'yellow', colour)}, ${several}, ${how} ${ending}`;
+    case 'unfit': {
+      const local = paint('is for masters on this host alone', 'yellow', colour);
+      return isForOneHost(record)
+        ? `${where} ${local}: other hosts do not share it ${ending}`
+        : `${where} ${paint('is NOT fit', 'red', colour)} ${several} ${ending}`;
+    }
+    case 'unusable':
+      return `${where} ${paint('cannot be used', 'red', colour)} ${ending}`;
+  }
+};
+
+const mountRows = (label: string, mount: Doctor['mount']): string[] => {
+  if (mount === null) return [];
+  const { type, source, server, version, mountPoint, telling } = mount;
+  const parts = [
+    `${type}${version === '' ? '' : ` ${version}`}`,
+    source,
+    `on ${mountPoint}`,
+    ...(server === '' ? [] : [`server ${server}`]),
+  ];
+  return [
+    `  ${label.padEnd(10)}${printable(parts.join(', '))}`,
+    `  ${'options'.padEnd(10)}${printable(telling.join(',') || 'none that matter')}`,
+  ];
+};
+
+const LOCK_ADVICE: Readonly<Record<LockKind, string>> = {
+  flock: 'flock, which jobs use by default',
+  fcntl: 'fcntl: give `--lock fcntl` to `qualify`; jobs change to it if flock is local or missing',
+  names: 'names: give `--lock names` to `qualify` and to jobs, or change the mount',
+};
+
+const lockRows = ({ lock }: Doctor): string[] =>
+  lock ? [`  ${'lock'.padEnd(10)}${LOCK_ADVICE[lock]}`] : [];
+
+const findingRows = ({ findings }: Doctor): string[] =>
+  findings.flatMap(({ code, severity, cause, remedy, detail }) => [
+    `  ${severity.padEnd(10)}${cause} [${code}: ${printable(detail)}]`,
+    `  ${''.padEnd(10)}→ ${remedy}`,
+  ]);
+
+const labelOf = (probe: string): string => probe.replaceAll('_', ' ');
+
+const MARKS = { passed: 'ok', failed: 'FAILED', skipped: '-' } as const;
+
+const probeRows = ({ probes }: Doctor): string[] => {
+  const width = Math.max(0, ...probes.map(({ probe }) => probe.length)) + 2;
+  return probes.map(
+    ({ probe, outcome, figure }) =>
+      `    ${labelOf(probe).padEnd(width)}${MARKS[outcome].padEnd(8)}${printable(figure)}`,
+  );
+};
+
+/** Ends with a newline. */
+export const doctorText = (record: Doctor, how: { readonly colour: boolean }): string =>
+  [
+    `${paint('flockstep', 'bold', how.colour)}: ${verdictText(record, how.colour)}`,
+    ...mountRows('mount', record.mount),
+    ...mountRows('peer', record.peerMount),
+    ...lockRows(record),
+    ...findingRows(record),
+    ...(record.probes.length === 0 ? [] : ['  probes']),
+    ...probeRows(record),
+    '',
+  ].join('\n');

@@ -1,0 +1,189 @@
+/** The text of `findings`. Types, frames and reports come from the target, and are not trusted. */
+import type { Bug } from '../../jobs/reader/exploration/bugs.ts';
+import {
+  byPlace,
+  frameText,
+  OVERFLOW,
+  titleOf,
+  type Frame,
+} from '../../base/records/exploration/bugs.ts';
+import type { Campaign } from '../../base/records/exploration/entry.ts';
+import type { Findings } from '../../base/records/generated/findings.ts';
+import { plural, printable, shellWords, sizeText } from '../../base/strings/words.ts';
+import { crashesText } from './campaign.ts';
+
+export type ListedBug = Findings['bugs'][number];
+
+export interface FindingsView {
+  /** The arguments by which an advised command finds the job. */
+  readonly place: readonly string[];
+  /** The number of digits that tell all ids of the job apart. */
+  readonly idCharacters: number;
+  readonly canMinimize: boolean;
+  readonly momentText: (milliseconds: number) => string;
+  /** What `status` counts. */
+  readonly totals: Pick<Campaign, 'crashes' | 'hangs'>;
+}
+
+const ID_CHARACTERS_MIN = 8;
+const IDS_NAMED = 3;
+
+export const idCharactersOf = (ids: readonly string[]): number => {
+  let count = ID_CHARACTERS_MIN;
+  while (count < 16 && new Set(ids.map((id) => id.slice(0, count))).size < ids.length) count += 1;
+  return count;
+};
+
+export const stateOf = ({ kind, fixedAt, movedTo }: Bug): ListedBug['state'] => {
+  if (fixedAt !== null) return 'fixed';
+  if (movedTo.length > 0) return 'moved';
+  return kind === 'crash' ? 'open' : kind;
+};
+
+const movedText = ({ movedTo }: ListedBug, { idCharacters }: FindingsView): string =>
+  movedTo.length === 0
+    ? ''
+    : `; its inputs now show ${movedTo.map((id) => id.slice(0, idCharacters)).join(', ')}`;
+
+const stateText = ({ state }: ListedBug): string =>
+  state === 'unreproduced' ? 'not reproduced' : state;
+
+const textOf = (lines: readonly string[]): string =>
+  lines.map((line) => `${line.split('\t').map(printable).join('\t')}\n`).join('');
+
+const command = ({ place }: FindingsView, ...words: string[]): string =>
+  shellWords(['flockstep', 'findings', ...place, ...words]);
+
+/** Adds as many callers as tell the bug from the others with its title. */
+const distinctTitle = (bug: ListedBug, namesakes: readonly ListedBug[]): string => {
+  const depth = namesakes.reduce((most, { frames }) => {
+    const at = bug.frames.findIndex((frame, index) => frame.function !== frames[index]?.function);
+    return Math.max(most, at);
+  }, 0);
+  return [titleOf(bug), ...bug.frames.slice(1, depth + 1).map(frameText)].join(' from ');
+};
+
+/** The lines of a recursion belong to several functions. */
+const otherLinesText = ({ type, lines, frames: [top] }: ListedBug): string => {
+  const others = lines.filter((line) => line !== top?.line);
+  return type === OVERFLOW || lines.length < 2 ? '' : `, also at line ${others.join(', ')}`;
+};
+
+/** The title comes last and is never cut, because it ends with the line number. */
+const tableLines = (bugs: readonly ListedBug[], view: FindingsView): string[] => {
+  const head = ['id', 'state', 'count', 'first seen', 'smallest', 'bug'];
+  const byTitle = new Map<string, ListedBug[]>(bugs.map((bug) => [titleOf(bug), []]));
+  for (const bug of bugs) byTitle.get(titleOf(bug))?.push(bug);
+  const rows = bugs.map((bug) => [
+    bug.id.slice(0, view.idCharacters),
+    stateText(bug),
+    `${bug.count}`,
+    view.momentText(bug.foundAt),
+    sizeText(bug.bytes),
+    printable(distinctTitle(bug, byTitle.get(titleOf(bug)) ?? [])) +
+      otherLinesText(bug) +
+      movedText(bug, view),
+  ]);
+  const widths = head.map((name, at) =>
+    rows.reduce((most, row) => Math.max(most, row[at]?.length ?? 0), name.length),
+  );
+  const padded = (cell: string, at: number): string => cell.padEnd(widths[at] ?? 0);
+  return [head, ...rows].map((row) => row.map(padded).join('  ').trimEnd());
+};
+
+const limitLines = ({ discardedFindings, unexamined }: Findings): string[] => [
+  ...(discardedFindings === 0
+    ? []
+    : [
+        `not kept:   ${plural(discardedFindings, 'input')} of these, with a known path or beyond a limit`,
+      ]),
+  ...(unexamined === 0
+    ? []
+    : [
+        `unexamined: ${plural(unexamined, 'input')} that crashed with the same edges as a frequent bug`,
+      ]),
+];
+
+const countLines = (bugs: readonly ListedBug[], { totals }: FindingsView): string[] => {
+  const { crashes, hangs } = totals;
+  const seen = bugs.reduce((sum, { count }) => sum + count, 0);
+  const kept = `${crashesText(crashes)}, ${plural(hangs, 'hang')}`;
+  return seen === crashes + hangs
+    ? []
+    : [`count:      ${seen} in all; status counts only the kept inputs that still fail: ${kept}`];
+};
+
+const hintLines = (bugs: readonly ListedBug[], { idCharacters }: FindingsView): string[] =>
+  [...new Set(bugs.flatMap(({ hint }) => hint ?? []))].map((hint) => {
+    const ids = bugs.filter((bug) => bug.hint === hint).map(({ id }) => id.slice(0, idCharacters));
+    const more = ids.length > IDS_NAMED ? ` and ${ids.length - IDS_NAMED} more` : '';
+    return `hint:       ${ids.slice(0, IDS_NAMED).join(', ')}${more}: ${hint}`;
+  });
+
+const placeLines = (groups: readonly ListedBug[][], { idCharacters }: FindingsView): string[] =>
+  groups.flatMap((bugs) => {
+    const top = bugs[0]?.frames[0];
+    if (bugs.length < 2 || top === undefined) return [];
+    const ids = bugs.map(({ id }) => id.slice(0, idCharacters)).join(', ');
+    return [`one place:  ${ids} crash in ${frameText(top)}, and may be one fault`];
+  });
+
+export const listText = (record: Findings, view: FindingsView): string => {
+  const { bugs } = record;
+  const [first] = bugs;
+  if (first === undefined) return textOf(['no crash or hang was found', ...limitLines(record)]);
+  const isLarge = bugs.some(({ state, isMinimized }) => state === 'open' && !isMinimized);
+  const groups = byPlace(bugs.filter(({ state }) => state === 'open'));
+  return textOf([
+    ...tableLines([...groups.flat(), ...bugs.filter(({ state }) => state !== 'open')], view),
+    '',
+    ...placeLines(groups, view),
+    ...countLines(bugs, view),
+    ...limitLines(record),
+    ...hintLines(bugs, view),
+    `details:    ${command(view, first.id.slice(0, view.idCharacters))}`,
+    ...(isLarge && view.canMinimize ? [`minimise:   ${command(view, '--minimize')}`] : []),
+  ]);
+};
+
+const frameLine = ({ function: name, file, line }: Frame, at: number): string =>
+  `  #${at} ${name}${file === undefined ? '' : ` ${file}${line === undefined ? '' : `:${line}`}`}`;
+
+const reportLines = (text: string | undefined): string[] =>
+  text === undefined ? [] : ['', ...text.trim().split(/\r?\n/)];
+
+/** The report comes before the input and the command, so that it does not push them off the screen. */
+export const detailText = (bug: ListedBug, view: FindingsView): string => {
+  const { id, state, fixedAt, isMinimized, report } = bug;
+  const since = fixedAt === null ? '' : ` since ${view.momentText(fixedAt)}`;
+  const seen = `${plural(bug.count, 'time')}, first ${view.momentText(bug.foundAt)}`;
+  const shrink = command(view, id.slice(0, view.idCharacters), '--minimize');
+  return textOf([
+    `${id}: ${titleOf(bug)}`,
+    ...bug.frames.map(frameLine),
+    ...reportLines(bug.reportText),
+    '',
+    `state:      ${stateText(bug)}${since}${movedText(bug, view)}`,
+    `seen:       ${seen}; ${plural(bug.kept, 'input')} kept`,
+    ...(otherLinesText(bug) !== ''
+      ? [`lines:      ${bug.lines.join(', ')}; each may be a fault of its own`]
+      : []),
+    ...(bug.hint === undefined ? [] : [`hint:       ${bug.hint}`]),
+    `report:     ${report ?? 'none'}`,
+    `input:      ${bug.input} (${sizeText(bug.bytes)})`,
+    `reproduce:  ${bug.command ?? 'run your target on that input; the job does not record its command'}`,
+    ...(state === 'open' && !isMinimized && view.canMinimize ? [`minimise:   ${shrink}`] : []),
+  ]);
+};
+
+/** One line about a bug on which --minimize has worked. */
+export const minimizationText = (bug: ListedBug, { idCharacters }: FindingsView): string => {
+  const { minimization, bytes, input } = bug;
+  if (minimization === undefined) return '';
+  const { outcome, bytesBefore, reason } = minimization;
+  const id = bug.id.slice(0, idCharacters);
+  if (outcome === 'impossible') return textOf([`${id}  not minimised: ${reason}`]);
+  const change = bytes < bytesBefore ? `from ${bytesBefore} to` : 'still';
+  const rest = outcome === 'unfinished' ? ', unfinished' : '';
+  return textOf([`${id}  ${change} ${plural(bytes, 'byte')}${rest}: ${input}`]);
+};

@@ -1,0 +1,360 @@
+/**
+ * Describes any single file that flockstep writes. `ROWS` maps each `schema` value to a function
+ * that opens the record as its normal reader would, and then describes it.
+ *
+ * Guarantee: a record without findings is complete and canonical, and matches its schema and
+ * digest.
+ *
+ * Not guaranteed: that it is true, current or consistent with other records; `verify` checks that.
+ */
+import { COVERAGE_BYTES_MAX } from '../../../base/records/exploration/entry.ts';
+import { openRecord, openText, type RecordKind } from '../../../base/records/envelope.ts';
+import { NONCE } from '../../../base/records/generated/nonce.ts';
+import {
+  EVIDENCE_BYTES_MAX,
+  RECORD_BYTES_MAX,
+  REGISTER_PAGE_BYTES,
+  SOURCES_BYTES_MAX,
+  TRANSACTION_BYTES_MAX,
+} from '../../../base/records/limits.ts';
+import {
+  ABORT,
+  ALLOCATION_END,
+  ADDITION,
+  STORED_REQUEST,
+  ENDINGS,
+  EVIDENCE,
+  FRAME,
+  JOB,
+  OVERVIEW,
+  PROOF,
+  QUEUE,
+  RENEWAL_MANIFEST,
+  ROSTER,
+  ROUND,
+  SOURCES,
+  SUBMISSION,
+  TICKET,
+  TRANSACTION,
+  WANTED,
+  VIEW,
+} from '../../../base/records/record-kinds.ts';
+import { RESULT, RESULT_BYTES_MAX } from '../../../base/records/result.ts';
+import {
+  describeAllocationEnd,
+  describeQueue,
+  describeSubmission,
+  describeTicket,
+  describeWanted,
+  describeStep,
+} from './allocations.ts';
+import {
+  describeCall,
+  describeReply,
+  describeJournal,
+  describeLife,
+  describeOutbox,
+} from '../../../protocol/rpc/index.ts';
+import {
+  describeAbort,
+  describeCoverage,
+  describeAddition,
+  describeRequest,
+  describeEndings,
+  describeEvidence,
+  describeJob,
+  describeManifest,
+  describeNonce,
+  describeOverview,
+  describeProof,
+  describeProofDelays,
+  describeRegister,
+  describeResult,
+  describeRoster,
+  describeCommandLine,
+  describeRetiredResults,
+  describeRound,
+  describeSources,
+  describeTransaction,
+  describeView,
+} from './records.ts';
+import {
+  describeSchemaless,
+  describeMarker,
+  describeLog,
+  describeListing,
+  describeSnapshot,
+  describeLogIndex,
+  describeNotes,
+  textOf,
+} from './plain.ts';
+import {
+  fact,
+  describeOpened,
+  type InspectContext,
+  type Description,
+  type Describe,
+  type Fact,
+} from '../../../base/records/inspection.ts';
+import { plural, printable } from '../../../base/strings/words.ts';
+import { readableVersions } from '../../../base/records/legacy/versions.ts';
+import { PROOF_DELAYS } from '../../../base/records/generated/proof-delays.ts';
+import { CALL } from '../../../base/records/generated/call.ts';
+import { REPLY } from '../../../base/records/generated/reply.ts';
+import { CALL_COMMIT } from '../../../base/records/generated/call-commit.ts';
+import { CALL_LIFE } from '../../../base/records/generated/call-life.ts';
+import { CALL_SNAPSHOT } from '../../../base/records/generated/call-snapshot.ts';
+import { SNAPSHOT } from '../../../base/records/generated/snapshot.ts';
+import { STORED_LISTING } from '../../../base/records/generated/stored-listing.ts';
+import { COVERAGE } from '../../../base/records/generated/coverage.ts';
+import { parseJson } from '../../../base/strings/json.ts';
+import { PIPELINE_STEP } from '../../../base/records/generated/pipeline-step.ts';
+import { COMMAND_LINE } from '../../../base/records/generated/command-line.ts';
+import { RETIRED_RESULTS } from '../../../base/records/generated/retired-results.ts';
+
+/** Larger files are not read. The largest record is a result with many files. */
+export const INSPECT_BYTES_MAX = RESULT_BYTES_MAX;
+
+export interface Inspection
+  extends Required<Omit<Description, 'verdict'>>, Pick<Description, 'verdict'> {
+  readonly facts: readonly Fact[];
+  /** 0: valid; 1: there are findings; 69: not a file of flockstep. */
+  readonly exitCode: 0 | 1 | 69;
+  readonly bytes: number;
+  /** The schema that the file names, or ''. */
+  readonly record: string;
+  /** '' if it is not a file of flockstep. */
+  readonly kind: string;
+  /** Whether the record could be opened; if not, the first finding says why. */
+  readonly isOpen: boolean;
+}
+
+interface Row {
+  readonly kind: string;
+  readonly bytesMax: number;
+  /** Returns the description, or the reason why the record cannot be opened. */
+  readonly describe: (bytes: Uint8Array, context: InspectContext) => Description | string;
+}
+
+/** One row for all of these schemas. */
+const rows = (
+  kind: string,
+  schemas: readonly string[],
+  describe: Row['describe'],
+  bytesMax = RECORD_BYTES_MAX,
+): [string, Row][] => schemas.map((schema) => [schema, { kind, bytesMax, describe }]);
+
+/** Rows for every version of a sealed record, which is stored as canonical text and a newline. */
+const sealed = <T extends { digest: string }>(
+  kind: string,
+  record: RecordKind<T>,
+  describe: Describe<T>,
+  bytesMax = RECORD_BYTES_MAX,
+): [string, Row][] =>
+  rows(
+    kind,
+    readableVersions(record),
+    (bytes, context) => describeOpened(openRecord(bytes, record), describe, context),
+    bytesMax,
+  );
+
+/** Mail is also carried in registers, where it has no final newline. */
+const mail = <T extends { digest: string }>(
+  kind: string,
+  record: RecordKind<T>,
+  describe: Describe<T>,
+): [string, Row][] =>
+  rows(kind, [record.schema], (bytes, context) =>
+    describeOpened(openText(textOf(bytes).replace(/\n$/, ''), record), describe, context),
+  );
+
+const FRAMES: readonly string[] = readableVersions(FRAME);
+const OUTBOX_LINES = ['session', 'posted', 'settled'].map(
+  (line) => `flockstep-call-outbox-${line}-v1`,
+);
+
+const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
+  ...mail('call', CALL, describeCall),
+  ...mail('reply', REPLY, describeReply),
+  ...rows('register', FRAMES, describeRegister, INSPECT_BYTES_MAX),
+  ...rows('overview', readableVersions(OVERVIEW), describeOverview),
+  ...rows('register of a proof', [PROOF.schema], describeProof),
+  ...sealed('roster record', ROSTER, describeRoster),
+  ...sealed('view', VIEW, describeView),
+  ...sealed('abort record', ABORT, describeAbort),
+  ...sealed('submission', SUBMISSION, describeSubmission),
+  ...sealed('end of an allocation', ALLOCATION_END, describeAllocationEnd),
+  ...sealed('ticket of a batch job', TICKET, describeTicket),
+  ...sealed('nodes wanted', WANTED, describeWanted),
+  ...sealed('step of a pipeline', PIPELINE_STEP, describeStep),
+  ...sealed('queue', QUEUE, describeQueue),
+  ...sealed('job', JOB, describeJob),
+  ...sealed('retired results', RETIRED_RESULTS, describeRetiredResults, INSPECT_BYTES_MAX),
+  ...sealed('command line', COMMAND_LINE, describeCommandLine, INSPECT_BYTES_MAX),
+  ...sealed('round of a job', ROUND, describeRound),
+  ...sealed('sources of a job', SOURCES, describeSources, SOURCES_BYTES_MAX),
+  ...sealed('entry of the coverage log', COVERAGE, describeCoverage, COVERAGE_BYTES_MAX),
+  ...sealed('request of a user', STORED_REQUEST, describeRequest, INSPECT_BYTES_MAX),
+  ...sealed('addition to a job', ADDITION, describeAddition, INSPECT_BYTES_MAX),
+  ...sealed('renewal manifest', RENEWAL_MANIFEST, describeManifest),
+  ...sealed('nonce', NONCE, describeNonce),
+  ...sealed('transaction', TRANSACTION, describeTransaction, TRANSACTION_BYTES_MAX),
+  ...sealed('endings of a ledger segment', ENDINGS, describeEndings, TRANSACTION_BYTES_MAX),
+  ...sealed('evidence', EVIDENCE, describeEvidence, EVIDENCE_BYTES_MAX),
+  ...sealed('delays of a proof', PROOF_DELAYS, describeProofDelays),
+  ...sealed('result', RESULT, describeResult, RESULT_BYTES_MAX),
+  ...sealed('life of a journal', CALL_LIFE, describeLife),
+  // The schema of a journal segment is that of its first line.
+  ...rows(
+    'journal',
+    [CALL_COMMIT.schema, CALL_SNAPSHOT.schema],
+    describeJournal,
+    INSPECT_BYTES_MAX,
+  ),
+  ...rows('outbox', OUTBOX_LINES, describeOutbox, INSPECT_BYTES_MAX),
+  ...rows('mark', ['flockstep-directory-v1'], describeMarker),
+  ...rows('notes', ['flockstep-note-v1'], describeNotes, INSPECT_BYTES_MAX),
+  ...rows('log', ['flockstep-log-v1'], describeLog, INSPECT_BYTES_MAX),
+  ...rows('snapshot', readableVersions(SNAPSHOT), describeSnapshot, INSPECT_BYTES_MAX),
+  ...rows('listing', [STORED_LISTING.schema], describeListing, INSPECT_BYTES_MAX),
+  ...rows('log index', ['flockstep-log-index-v1'], describeLogIndex, INSPECT_BYTES_MAX),
+]);
+
+/** Every record is written with `schema` first, so even a torn record reveals its kind. */
+const SCHEMA_FIRST = /^[\s\0]*\{\s*"schema"\s*:\s*"([A-Za-z0-9._-]{1,64})"/;
+
+const namedSchema = (value: unknown): string | null => {
+  if (typeof value !== 'object' || value === null || !('schema' in value)) return null;
+  return typeof value.schema === 'string' ? value.schema.slice(0, 64) : null;
+};
+
+/** Searches the beginning of the bytes, then the whole as JSON, then the first line as JSON. */
+export const schemaOf = (bytes: Uint8Array): string | null => {
+  const text = textOf(bytes);
+  // The first line of a register may be damaged. The second starts at a page boundary.
+  const capacity = Math.floor(bytes.length / 2 / REGISTER_PAGE_BYTES) * REGISTER_PAGE_BYTES;
+  const second =
+    capacity > 0 ? SCHEMA_FIRST.exec(textOf(bytes.subarray(capacity)))?.[1] : undefined;
+  if (second !== undefined && FRAMES.includes(second)) return second;
+  const first = SCHEMA_FIRST.exec(text)?.[1];
+  if (first !== undefined) return first;
+  const value = parseJson(text) ?? parseJson(text.slice(0, Math.max(0, text.indexOf('\n'))));
+  return namedSchema(value);
+};
+
+const isPadding = (byte: number): boolean => byte === 0x20 || byte === 0x0a || byte === 0;
+
+const rejected = (
+  bytes: Pick<Uint8Array, 'length'>,
+  about: { readonly exitCode: 1 | 69; readonly record?: string; readonly kind?: string },
+  headline: string,
+): Inspection => ({
+  exitCode: about.exitCode,
+  bytes: bytes.length,
+  record: about.record ?? '',
+  kind: about.kind ?? '',
+  isOpen: false,
+  headline: printable(headline),
+  facts: [],
+  findings: [printable(headline)],
+});
+
+const STEM = /^(flockstep-[a-z-]+)-v[0-9]+$/;
+
+/** Explains why `ROWS` has no entry for a schema. */
+const unknownText = (schema: string): string => {
+  const stem = STEM.exec(schema)?.[1];
+  if (stem === undefined) return `is of another program: its schema is ${JSON.stringify(schema)}`;
+  const known = [...ROWS.keys()].find((other) => STEM.exec(other)?.[1] === stem);
+  return known === undefined
+    ? `is no record that can be inspected: its schema is ${schema}`
+    : `unknown version: its schema is ${schema}, this program reads ${known}`;
+};
+
+const described = (
+  bytes: Uint8Array,
+  about: { readonly record: string; readonly kind: string },
+  { headline, facts = [], findings = [], verdict }: Description,
+): Inspection => ({
+  ...about,
+  ...(verdict === undefined ? {} : { verdict }),
+  headline: printable(headline),
+  facts: [...facts.flatMap((each) => each || []), fact('size', plural(bytes.length, 'byte'))],
+  findings: findings.map(printable),
+  exitCode: findings.length === 0 ? 0 : 1,
+  bytes: bytes.length,
+  isOpen: true,
+});
+
+const withoutSchema = (bytes: Uint8Array, context: InspectContext): Inspection => {
+  const bare = describeSchemaless(bytes, context);
+  if (bare !== null) return described(bytes, { record: '', kind: bare.kind }, bare.description);
+  if (bytes.length === 0)
+    return rejected(bytes, { exitCode: 1 }, 'empty: nothing was ever written');
+  if (bytes.length >= 2 * REGISTER_PAGE_BYTES && bytes.every(isPadding)) {
+    const row = ROWS.get(FRAME.schema) as Row;
+    return opened(bytes, FRAME.schema, row, { name: '', clusterKey: null });
+  }
+  const text = textOf(bytes);
+  if (parseJson(text) === undefined)
+    return rejected(bytes, { exitCode: 69 }, 'is no record: not JSON');
+  return rejected(bytes, { exitCode: 69 }, 'is no record: it names no schema');
+};
+
+const opened = (
+  bytes: Uint8Array,
+  record: string,
+  row: Row,
+  context: InspectContext,
+): Inspection => {
+  const { kind } = row;
+  const about = { exitCode: 1, record, kind } as const;
+  if (bytes.length > row.bytesMax)
+    return rejected(bytes, about, `${kind}: larger than any (${row.bytesMax} bytes)`);
+  const description = row.describe(bytes, context);
+  if (typeof description === 'string')
+    return rejected(bytes, about, `${kind}, damaged: ${description}`);
+  return described(bytes, { record, kind }, description);
+};
+
+/**
+ * Rejects an oversized file from its size and its beginning alone; null if the file must be read.
+ * Every kind that can be larger than evidence names its schema first.
+ */
+export const inspectSize = (size: number, beginning: Uint8Array): Inspection | null => {
+  if (size <= EVIDENCE_BYTES_MAX) return null;
+  const file = { length: size };
+  const record = schemaOf(beginning) ?? '';
+  const row = ROWS.get(record);
+  const { kind = '', bytesMax = EVIDENCE_BYTES_MAX } = row ?? {};
+  if (size <= bytesMax) return null;
+  const text = `larger than any (${size} bytes, at most ${bytesMax})`;
+  return row === undefined
+    ? rejected(file, { exitCode: 69 }, `is no record: ${text}`)
+    : rejected(file, { exitCode: 1, record, kind }, `${kind}: ${text}`);
+};
+
+export const inspect = (bytes: Uint8Array, context: InspectContext): Inspection => {
+  const schema = schemaOf(bytes);
+  if (schema === null) return withoutSchema(bytes, context);
+  const row = ROWS.get(schema);
+  if (row === undefined)
+    return rejected(bytes, { exitCode: 69, record: schema }, unknownText(schema));
+  return opened(bytes, schema, row, context);
+};
+
+/** The headline, the aligned facts and the findings. Ends with a newline. */
+export const textInspection = (path: string, inspection: Inspection): string => {
+  const { kind, headline, facts, findings, verdict: intact = 'holds' } = inspection;
+  const width = Math.max(6, ...facts.map(({ name }) => name.length)) + 2;
+  const verdict =
+    findings.length === 0
+      ? [`  ${intact}`]
+      : findings.map((finding) => `  DOES NOT HOLD: ${finding}`);
+  return [
+    `${printable(path)}: ${kind}: ${headline}`,
+    ...facts.map(({ name, text }) => `  ${name.padEnd(width)}${text}`),
+    ...verdict,
+    '',
+  ].join('\n');
+};

@@ -1,0 +1,149 @@
+/**
+ * Describes the files that are not sealed records: the marker of a directory, a master's log and
+ * notes, lock files, and the payloads of an exchange.
+ */
+import { createHash } from 'node:crypto';
+import { contentDigest } from '../../../base/records/content.ts';
+import { isDirectory } from '../../../base/records/generated/directory.ts';
+import { openRecord } from '../../../base/records/envelope.ts';
+import { SNAPSHOT } from '../../../base/records/generated/snapshot.ts';
+import { BINARY, TEXT } from '../../../base/records/items/snapshot-forms.ts';
+import { STORED_LISTING } from '../../../base/records/generated/stored-listing.ts';
+import { isLogIndex } from '../../../base/records/generated/log-index.ts';
+import { isLogRecord, type LogRecord } from '../../../base/records/generated/log-record.ts';
+import { isNote, type Note } from '../../../base/records/generated/note.ts';
+import {
+  fact,
+  short,
+  tally,
+  type InspectContext,
+  type Description,
+} from '../../../base/records/inspection.ts';
+import { plural } from '../../../base/strings/words.ts';
+import { parseJson } from '../../../base/strings/json.ts';
+
+export const textOf = (bytes: Uint8Array): string =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8');
+
+export const describeMarker = (bytes: Uint8Array): Description | string => {
+  const text = textOf(bytes);
+  const mark = parseJson(text);
+  return isDirectory(mark) && text === `${JSON.stringify(mark)}\n`
+    ? { headline: 'marks its directory as one of flockstep' }
+    : 'its text is not the expected one';
+};
+
+/**
+ * Parses an append-only file. An unterminated last line is no finding: it may still be being
+ * written.
+ */
+const parseAppendOnly = <T extends { readonly kind: string }>(
+  bytes: Uint8Array,
+  is: (value: unknown) => value is T,
+): { readonly whole: readonly T[] } & Required<Pick<Description, 'facts' | 'findings'>> => {
+  const lines = textOf(bytes).split('\n');
+  const rest = lines.pop() ?? '';
+  const records = lines.map(parseJson);
+  const whole = records.filter((record): record is T => is(record));
+  const damaged = records.length - whole.length;
+  return {
+    whole,
+    facts: [
+      fact('records', whole.length === 0 ? 'none' : tally(whole.map(({ kind }) => kind))),
+      rest !== '' && fact('last line', 'not whole: it is being written, or was cut'),
+    ],
+    findings: damaged === 0 ? [] : [`${plural(damaged, 'line')} cannot be read`],
+  };
+};
+
+export const describeLog = (bytes: Uint8Array): Description => {
+  const { whole, facts, findings } = parseAppendOnly<LogRecord>(bytes, isLogRecord);
+  const starts = whole.filter(({ kind }) => kind === 'start').length;
+  const headline = `log of a master: ${plural(starts, 'execution')}`;
+  return { headline, facts: [...facts, fact('more', 'flockstep logs ITEM')], findings };
+};
+
+export const describeLogIndex = (bytes: Uint8Array): Description => {
+  const lines = textOf(bytes).split('\n').slice(0, -1);
+  const parts = lines.map(parseJson).filter((part) => isLogIndex(part));
+  const items = new Set(parts.flatMap((part) => part.items.map(({ item }) => item)));
+  const damaged = lines.length - parts.length;
+  return {
+    headline: `index of a log: ${plural(items.size, 'item')}`,
+    findings: damaged === 0 ? [] : [`${plural(damaged, 'line')} cannot be read`],
+  };
+};
+
+export const describeListing = (bytes: Uint8Array): Description | string => {
+  const end = bytes.indexOf(0x0a) + 1;
+  const opened = openRecord(bytes.subarray(0, end), STORED_LISTING);
+  if (!opened.ok) return opened.reason;
+  const { shards, sha256 } = opened.value;
+  if (contentDigest(bytes.subarray(end)) !== sha256) return 'its checksum does not fit its content';
+  const transactions = shards.reduce((sum, { number }) => sum + number, 0);
+  return { headline: `the rows of \`results\` after ${plural(transactions, 'transaction')}` };
+};
+
+/** Also describes a summary and a checkpoint, which have the same header. */
+export const describeSnapshot = (bytes: Uint8Array): Description | string => {
+  const end = bytes.indexOf(0x0a) + 1;
+  const opened = openRecord(bytes.subarray(0, end), SNAPSHOT);
+  if (!opened.ok) return opened.reason;
+  const { shard, number, since, sha256 } = opened.value;
+  const body = Buffer.from(bytes.buffer, bytes.byteOffset + end, bytes.length - end);
+  const isWhole = [TEXT, BINARY].some((form) => {
+    const sum = createHash('sha256');
+    let start = 0;
+    while (start < body.length) start = form.read(body, start, sum)?.end ?? Infinity;
+    return start === body.length && sum.digest('hex') === sha256;
+  });
+  if (!isWhole) return 'its checksum does not fit its content';
+  const what = since === undefined ? 'the items' : 'the changed items';
+  return { headline: `${what} of shard ${shard} after ${plural(number, 'transaction')}` };
+};
+
+export const describeNotes = (bytes: Uint8Array): Description => {
+  const { whole, facts, findings } = parseAppendOnly<Note>(bytes, isNote);
+  const last = whole.at(-1);
+  return {
+    headline: `notes of a master: ${plural(whole.length, 'note')}`,
+    facts: [...facts, last !== undefined && fact('last', last.text)],
+    findings,
+  };
+};
+
+const CLUSTER_LOCK = /^symcc-cross-host-lock-v1\n([0-9a-f]{64})\n$/;
+
+/** Describes a file that has no schema; null if it is not a file of flockstep. */
+export const describeSchemaless = (
+  bytes: Uint8Array,
+  context: InspectContext,
+): { readonly kind: string; readonly description: Description } | null => {
+  const text = bytes.length > 4096 ? '' : textOf(bytes);
+  const identity = CLUSTER_LOCK.exec(text)?.[1];
+  if (identity !== undefined) {
+    const headline = `of the job whose lock has the identity ${short(identity)}`;
+    return { kind: 'cluster lock', description: { headline } };
+  }
+  if (bytes.length === 0 && /^(cluster\.[0-9]+\.free-|[0-9]+\.)[0-9]+\.lock$/.test(context.name)) {
+    const headline = 'empty, as it must be: only its lock counts';
+    const kind = context.name.startsWith('cluster') ? 'free lock of a proof' : 'lock of a shard';
+    return { kind, description: { headline } };
+  }
+  const digest = /^([0-9a-f]{64})\.json$/.exec(context.name)?.[1];
+  const value = digest === undefined ? undefined : parseJson(textOf(bytes));
+  if (!Array.isArray(value)) return null;
+  const names = value.map((payload: unknown) =>
+    typeof payload === 'object' && payload !== null && 'schema' in payload
+      ? String(payload.schema).slice(0, 64)
+      : 'without a schema',
+  );
+  return {
+    kind: 'payloads of an exchange',
+    description: {
+      headline: `${plural(names.length, 'payload')} in rank order: ${tally(names)}`,
+      findings:
+        contentDigest(bytes) === digest ? [] : ['its name is not the digest of its content'],
+    },
+  };
+};

@@ -1,0 +1,243 @@
+/** Lays out the screen of `top` from a status record and the size of the terminal. */
+import type { Status } from '../../base/records/generated/status.ts';
+import { fit, widthOf } from '../../base/strings/columns.ts';
+import { campaignLines } from './campaign.ts';
+import {
+  hostRows,
+  idleLine,
+  isIdle,
+  sorted,
+  failureTable,
+  hostTable,
+  type HostRow,
+  type Sort,
+  type Failure,
+} from './job-tables.ts';
+import { absentLines, headline, rateText } from './status-text.ts';
+import { bar } from './progress.ts';
+import { withinSelection } from './selection-text.ts';
+
+export interface Size {
+  readonly columns: number;
+  readonly rows: number;
+}
+
+export interface Line {
+  readonly text: string;
+  readonly how?: 'red' | 'green' | 'yellow' | 'bold' | 'inverse';
+}
+
+/** A selectable row: a host, which opens its slowest item, or a failure. */
+export interface Entry {
+  readonly key: string;
+  /** The item whose output the row opens; null if the host runs none. */
+  readonly item: string | null;
+  readonly name: string;
+  readonly isRunning?: true;
+}
+
+export interface JobScreen {
+  readonly status: Status;
+  readonly sort: Sort;
+  /** Key of the selected entry; '' if none. */
+  readonly chosen: string;
+  /** The command that lists the results, shown once the job has ended. */
+  readonly results: string;
+  /** Shown instead of the key help unless it is ''. */
+  readonly remark: string;
+}
+
+const hostKey = ({ host }: HostRow): string => `host ${host}`;
+const failureKey = ({ item, host }: Failure): string => `item ${item} ${host}`;
+
+const busyHosts = ({ status, sort }: Pick<JobScreen, 'status' | 'sort'>): HostRow[] =>
+  status.state === 'running'
+    ? sorted(
+        hostRows(status.masters).filter((row) => !isIdle(row)),
+        sort,
+      )
+    : [];
+
+const newestFailures = ({ failures = [] }: Status): Failure[] => failures.toReversed();
+
+/** The selectable rows, from top to bottom. */
+export const entriesOf = (screen: Pick<JobScreen, 'status' | 'sort'>): Entry[] => [
+  ...busyHosts(screen).map((row) => ({
+    key: hostKey(row),
+    item: row.slowest?.item ?? null,
+    name: row.slowest?.name || (row.slowest?.item ?? row.host),
+    isRunning: true as const,
+  })),
+  ...newestFailures(screen.status).map((failure) => ({
+    key: failureKey(failure),
+    item: failure.item,
+    name: failure.name || failure.item,
+  })),
+];
+
+const KEYS = 'q quit   up/down choose   enter output   s sort   p pause   c cancel   ? keys';
+const ABSENT_LINES_MAX = 3;
+const MARK = '> ';
+const INDENT = '  ';
+
+/** The rows around the selected one, if not all fit. */
+const windowOf = <T>(rows: readonly T[], room: number, chosen: number): readonly T[] => {
+  const from = Math.max(0, Math.min(chosen - Math.floor(room / 2), rows.length - room));
+  return rows.slice(from, from + room);
+};
+
+/**
+ * Divides `room` lines between hosts and failures. Hosts come first, but leave a third for
+ * failures.
+ */
+export const divideRows = (room: number, hosts: number, failures: number): [number, number] => {
+  const least = Math.min(failures, Math.max(1, Math.floor(room / 3)));
+  const ofHosts = Math.max(0, Math.min(hosts, room - least));
+  return [ofHosts, Math.max(0, Math.min(failures, room - ofHosts))];
+};
+
+const progressLine = (status: Status): string => {
+  const { done, committing, failed, items } = withinSelection(status.items);
+  const ended = done + committing + failed;
+  const failures = failed === 0 ? '' : `, ${failed} failed`;
+  const pace = rateText(status);
+  const total = status.incomplete === true && items > 0 ? `at least ${items}` : items;
+  return `${bar(ended, items)} ${ended} of ${total} items${failures}${pace === '' ? '' : `, ${pace}`}`;
+};
+
+const endLines = ({ status, results }: JobScreen): Line[] => {
+  const { state, abort, proof } = status;
+  if (state === 'running')
+    return proof === null || proof.error === ''
+      ? []
+      : [{ text: `the proof of the lock failed: ${proof.error}`, how: 'red' }];
+  const last = { text: `results:  ${results}` };
+  if (abort === null) return [last];
+  return [
+    { text: `ended by master ${abort.rank}, ${abort.code}: ${abort.text}`, how: 'red' },
+    last,
+  ];
+};
+
+const selectableLine = (text: string, isChosen: boolean, how?: Line['how']): Line => ({
+  text: `${isChosen ? MARK : INDENT}${text}`,
+  ...(isChosen ? { how: 'inverse' as const } : how === undefined ? {} : { how }),
+});
+
+const hostLines = (screen: JobScreen, columns: number, room: number): Line[] => {
+  const rows = busyHosts(screen);
+  const { head, line } = hostTable(rows, screen.sort, columns);
+  const at = rows.findIndex((row) => hostKey(row) === screen.chosen);
+  const isCut = rows.length > room;
+  const shown = windowOf(rows, isCut ? room - 1 : room, at);
+  return [
+    { text: `${INDENT}${head}`, how: 'bold' },
+    ...shown.map((row) =>
+      selectableLine(line(row), hostKey(row) === screen.chosen, row.silent > 0 ? 'red' : undefined),
+    ),
+    ...(isCut ? [{ text: `${INDENT}and ${rows.length - shown.length} more hosts` }] : []),
+  ];
+};
+
+const failureLines = (screen: JobScreen, columns: number, room: number): Line[] => {
+  const failures = newestFailures(screen.status);
+  const { head, line } = failureTable(failures, columns);
+  const at = failures.findIndex((each) => failureKey(each) === screen.chosen);
+  return [
+    { text: `${INDENT}${head}`, how: 'bold' },
+    ...windowOf(failures, room, at).map((each) =>
+      selectableLine(line(each), failureKey(each) === screen.chosen, 'red'),
+    ),
+  ];
+};
+
+const clipped = (lines: readonly Line[], { columns, rows }: Size): Line[] =>
+  lines.slice(0, rows).map((line) => ({ ...line, text: fit(line.text, columns).trimEnd() }));
+
+/** Pads `middle` so that `last` is on the bottom line. */
+const filled = (middle: readonly Line[], last: string, size: Size): Line[] => {
+  const kept = middle.slice(0, Math.max(0, size.rows - 1));
+  const blank = Array.from({ length: Math.max(0, size.rows - 1 - kept.length) }, () => ({
+    text: '',
+  }));
+  return clipped([...kept, ...blank, { text: last, how: 'yellow' }], size);
+};
+
+/** If the headline is too wide, its advice goes on a second line. */
+const headLines = (status: Status, columns: number): Line[] => {
+  const head = headline(status);
+  const parts = widthOf(head) <= columns ? [head] : head.split('; ');
+  return parts.map((text) => ({ text, how: 'bold' }));
+};
+
+export const jobLines = (screen: JobScreen, size: Size): Line[] => {
+  const { status, remark } = screen;
+  const { columns, rows } = size;
+  const hosts = busyHosts(screen);
+  const idle = status.state === 'running' ? hostRows(status.masters).filter(isIdle) : [];
+  const failures = newestFailures(status);
+  const top: Line[] = [
+    ...headLines(status, columns),
+    { text: progressLine(status), how: 'green' },
+    ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map((text) => ({
+      text,
+    })),
+    ...endLines(screen),
+    ...absentLines(status)
+      .slice(0, ABSENT_LINES_MAX)
+      .map((text) => ({ text, how: 'red' as const })),
+    { text: '' },
+  ];
+  const fixed =
+    top.length +
+    (hosts.length > 0 ? 1 : 0) +
+    (idle.length > 0 ? 1 : 0) +
+    (failures.length > 0 ? 2 : 0);
+  const [ofHosts, ofFailures] = divideRows(rows - 1 - fixed, hosts.length, failures.length);
+  const middle = [
+    ...top,
+    ...(hosts.length > 0 ? hostLines(screen, columns, ofHosts) : []),
+    ...(idle.length > 0 ? [{ text: `${INDENT}${idleLine(idle, columns)}` }] : []),
+    ...(ofFailures > 0 ? [{ text: '' }, ...failureLines(screen, columns, ofFailures)] : []),
+  ];
+  return filled(middle, remark === '' ? KEYS : remark, size);
+};
+
+const HELP: readonly string[] = [
+  'up, down, j, k    choose a host or a failure',
+  'enter             what the command wrote: on a failure, or a host’s slowest item',
+  's                 sort the hosts by the next column, which is marked by *',
+  'p                 pause the job, or resume it',
+  'c                 cancel the slowest item of the chosen host; y confirms',
+  'q, ctrl-c         quit; the job goes on',
+  'ctrl-z            suspend',
+  '',
+  'busy      commands that run, of so many workers',
+  'seen      since the last sign of life',
+  'slowest   the item that has been running for the longest time',
+];
+
+export const helpLines = (size: Size): Line[] =>
+  filled(
+    [{ text: 'flockstep top', how: 'bold' }, { text: '' }, ...HELP.map((text) => ({ text }))],
+    'any key: back',
+    size,
+  );
+
+export interface OutputScreen {
+  readonly title: string;
+  readonly lines: readonly string[];
+  /** Scroll position: the number of lines below the last visible one. */
+  readonly below: number;
+}
+
+export const outputLines = ({ title, lines, below }: OutputScreen, size: Size): Line[] => {
+  const room = Math.max(1, size.rows - 2);
+  const end = Math.max(Math.min(room, lines.length), lines.length - below);
+  const shown = lines.slice(Math.max(0, end - room), end);
+  return filled(
+    [{ text: title, how: 'bold' }, ...shown.map((text) => ({ text }))],
+    `line ${end} of ${lines.length}   up/down, page up/down   r read again   q back`,
+    size,
+  );
+};

@@ -1,0 +1,163 @@
+/** The tables of hosts and of recent failures that `status` and `top` share. */
+import type { Status } from '../../base/records/generated/status.ts';
+import { compareNames } from '../../base/strings/name-order.ts';
+import { fit, widthOf } from '../../base/strings/columns.ts';
+import { plural } from '../../base/strings/words.ts';
+
+export type Master = Status['masters'][number];
+export type Failure = NonNullable<Status['failures']>[number];
+
+/** The sum over the masters of one host. */
+export interface HostRow {
+  readonly host: string;
+  readonly masters: number;
+  /** Number of its masters that give no sign of life. */
+  readonly silent: number;
+  readonly workers: number;
+  readonly busy: number;
+  readonly done: number;
+  readonly failed: number;
+  /** The longest time for which one of its masters has been silent. */
+  readonly seenSeconds: number;
+  readonly slowest: NonNullable<Master['slowest']> | null;
+}
+
+const slower = (a: HostRow['slowest'], b: HostRow['slowest']): HostRow['slowest'] =>
+  a === null || (b !== null && b.seconds > a.seconds) ? b : a;
+
+export const hostRows = (masters: readonly Master[]): HostRow[] => {
+  const rows = new Map<string, HostRow>();
+  for (const master of masters) {
+    const { host, alive, workers = 0, busy = 0, done = 0, failed = 0 } = master;
+    const { silentSeconds = 0, slowest = null } = master;
+    const before = rows.get(host);
+    const isSilent = !alive && master.lifecycle !== 'left';
+    rows.set(host, {
+      host,
+      masters: (before?.masters ?? 0) + 1,
+      silent: (before?.silent ?? 0) + (isSilent ? 1 : 0),
+      workers: (before?.workers ?? 0) + workers,
+      busy: (before?.busy ?? 0) + (alive ? busy : 0),
+      done: (before?.done ?? 0) + done,
+      failed: (before?.failed ?? 0) + failed,
+      seenSeconds: Math.max(before?.seenSeconds ?? 0, silentSeconds),
+      slowest: slower(before?.slowest ?? null, alive ? slowest : null),
+    });
+  }
+  return [...rows.values()];
+};
+
+export const isIdle = ({ busy, silent }: HostRow): boolean => busy === 0 && silent === 0;
+
+export const SORTS = ['host', 'busy', 'done', 'failed', 'seen', 'slowest'] as const;
+export type Sort = (typeof SORTS)[number];
+
+const NUMBERS: Readonly<Record<Exclude<Sort, 'host'>, (row: HostRow) => number>> = {
+  busy: ({ busy }) => busy,
+  done: ({ done }) => done,
+  failed: ({ failed }) => failed,
+  seen: ({ seenSeconds }) => seenSeconds,
+  slowest: ({ slowest }) => slowest?.seconds ?? -1,
+};
+
+/** Sorts by host name, or by a numeric column in descending order. */
+export const sorted = (rows: readonly HostRow[], sort: Sort): HostRow[] =>
+  rows.toSorted((a, b) => {
+    const difference = sort === 'host' ? 0 : NUMBERS[sort](b) - NUMBERS[sort](a);
+    return difference === 0 ? compareNames(a.host, b.host) : difference;
+  });
+
+/** A duration rounded to a single unit. */
+export const roughly = (seconds: number): string => {
+  if (seconds < 100) return `${Math.round(seconds)} s`;
+  if (seconds < 100 * 60) return `${Math.round(seconds / 60)} min`;
+  if (seconds < 48 * 3600) return `${Math.round(seconds / 3600)} h`;
+  return `${Math.round(seconds / 86_400)} days`;
+};
+
+const HOST_COLUMNS_MIN = 8;
+const NUMBER_COLUMNS = { busy: 7, done: 8, failed: 6, seen: 7 } as const;
+
+/** Width of a column of names on a terminal with `columns` columns. */
+const nameColumns = (names: readonly string[], columns: number): number =>
+  Math.min(
+    Math.max(HOST_COLUMNS_MIN, ...names.map(widthOf)),
+    Math.max(HOST_COLUMNS_MIN, Math.floor(columns / 4)),
+  );
+
+type HostTexts = Readonly<Record<Sort, string>>;
+
+/** A table without the two columns of its indentation. */
+export interface Table<Row> {
+  readonly head: string;
+  readonly line: (row: Row) => string;
+}
+
+const INDENT_COLUMNS = 2;
+
+const joined = (cells: readonly string[], columns: number): string =>
+  fit(cells.join('  '), columns - INDENT_COLUMNS).trimEnd();
+
+/** The table for these hosts on a terminal with `columns` columns. It marks the `sort` column. */
+export const hostTable = (
+  rows: readonly HostRow[],
+  sort: Sort | null,
+  columns: number,
+): Table<HostRow> => {
+  const hosts = rows.map(({ host }) => host);
+  const width = nameColumns(hosts, columns);
+  const lineOf = (texts: HostTexts): string => {
+    const numbers = (['busy', 'done', 'failed', 'seen'] as const).map((name) =>
+      texts[name].padStart(NUMBER_COLUMNS[name]),
+    );
+    return joined([fit(texts.host, width), ...numbers, texts.slowest], columns);
+  };
+  const titles = Object.fromEntries(
+    SORTS.map((name) => [name, name === sort ? `${name}*` : name]),
+  ) as HostTexts;
+  return {
+    head: lineOf({ ...titles, slowest: `${titles.slowest} item` }),
+    line: (row) => lineOf(textsOf(row)),
+  };
+};
+
+const textsOf = (row: HostRow): HostTexts => {
+  const { host, masters, silent, slowest } = row;
+  const lost = masters === 1 ? 'no sign of life' : `${silent} of ${masters} masters are silent`;
+  const item =
+    slowest === null ? '' : `${roughly(slowest.seconds)}  ${slowest.name || slowest.item}`;
+  return {
+    host: host === '' ? '(no name)' : host,
+    busy: `${row.busy}/${row.workers}`,
+    done: `${row.done}`,
+    failed: `${row.failed}`,
+    seen: roughly(row.seenSeconds),
+    slowest: silent > 0 ? lost : item,
+  };
+};
+
+/** Lists all idle hosts on one line. */
+export const idleLine = (rows: readonly HostRow[], columns: number): string => {
+  const workers = rows.reduce((sum, row) => sum + row.workers, 0);
+  // A master that has just joined has not reported its workers yet.
+  const having = workers === 0 ? '' : ` with ${plural(workers, 'worker')}`;
+  const head = `idle: ${plural(rows.length, 'host')}${having}: `;
+  return joined([`${head}${rows.map(({ host }) => host).join(', ')}`], columns);
+};
+
+const AGO_COLUMNS = 6;
+const FAILURE_TITLE = 'failed item';
+
+export const failureTable = (failures: readonly Failure[], columns: number): Table<Failure> => {
+  const items = failures.map(({ name, item }) => name || item);
+  const hosts = failures.map(({ host }) => host);
+  const itemWidth = Math.max(FAILURE_TITLE.length, nameColumns(items, columns));
+  const hostWidth = nameColumns(hosts, columns / 2);
+  const lineOf = (item: string, ago: string, host: string, why: string): string =>
+    joined([fit(item, itemWidth), ago.padStart(AGO_COLUMNS), fit(host, hostWidth), why], columns);
+  const line = ({ host, item, name, reason, lastLine, secondsAgo }: Failure): string => {
+    const why = lastLine === '' ? reason : `${reason}: ${lastLine}`;
+    return lineOf(name || item, roughly(secondsAgo), host, why);
+  };
+  return { head: lineOf(FAILURE_TITLE, 'ago', 'host', 'why'), line };
+};

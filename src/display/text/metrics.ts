@@ -1,0 +1,273 @@
+/** Renders a job's progress and this process's counters in the Prometheus text format. */
+import type { Told } from '../../base/records/generated/told.ts';
+import type { JobProgress } from '../../jobs/reader/state.ts';
+import { bugCountOf, shownTitle } from './campaign.ts';
+
+export type Figures = Omit<Extract<Told, { kind: 'figures' }>, 'schema' | 'kind'>;
+
+export const NO_FIGURES: Figures = {
+  rank: 0,
+  masters: 0,
+  pending: 0,
+  running: 0,
+  done: 0,
+  failed: 0,
+  workers: 0,
+  busy: 0,
+  failures: 0,
+  commandMs: 0,
+  provedAt: 0,
+};
+
+export interface MetricsFacts extends JobProgress {
+  /** These distinguish the files of two runs on one host. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** What only this process knows. */
+  readonly figures: Pick<
+    Figures,
+    'masters' | 'workers' | 'busy' | 'failures' | 'commandMs' | 'renewals' | 'calls'
+  >;
+  /** Null if the lock has not been proved. */
+  readonly proofAgeSeconds: number | null;
+  /** Null while the job runs. */
+  readonly exitStatus: number | null;
+}
+
+const escaped = (value: string): string =>
+  value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n');
+
+const labelText = (labels: Readonly<Record<string, string>>): string =>
+  Object.entries(labels)
+    .map(([name, value]) => `${name}="${escaped(value)}"`)
+    .join(',');
+
+interface Metric {
+  /** As is usual in Prometheus, the name ends in `_total` exactly if the metric is a counter. */
+  readonly name: string;
+  readonly help: string;
+  /** Either one sample, or one per value of an additional label. */
+  readonly samples: readonly {
+    readonly value: number;
+    readonly labels?: Readonly<Record<string, string>>;
+  }[];
+}
+
+const one = (value: number | null): Metric['samples'] => (value === null ? [] : [{ value }]);
+
+const by = (label: string, values: Readonly<Record<string, number>>): Metric['samples'] =>
+  Object.entries(values).map(([name, value]) => ({ value, labels: { [label]: name } }));
+
+const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
+  const { figures, recent, proofAgeSeconds, exitStatus } = facts;
+  const { pending, leased, done, committing, failed } = facts.items;
+  const items = { pending, running: leased, done: done + committing, failed };
+  // A master that ended before it read the ledger has no counts to report.
+  const areKnown = exitStatus === 0 || Object.values(items).some((count) => count > 0);
+  return [
+    {
+      name: 'flockstep_items',
+      help: 'Items of the whole job by state.',
+      samples: areKnown ? by('state', items) : [],
+    },
+    {
+      name: 'flockstep_items_ended_per_second',
+      help: 'Items of the whole job that ended in the last minute, for each second.',
+      samples: one(recent === null || recent.ms === 0 ? null : (1000 * recent.ended) / recent.ms),
+    },
+    {
+      name: 'flockstep_masters',
+      help: 'Masters that work on the job.',
+      samples: one(figures.masters),
+    },
+    {
+      name: 'flockstep_workers',
+      help: 'Commands that this process can run at once.',
+      samples: one(figures.workers),
+    },
+    {
+      name: 'flockstep_workers_busy',
+      help: 'Commands that this process runs now.',
+      samples: one(figures.busy),
+    },
+    {
+      name: 'flockstep_command_failures_total',
+      help: 'Commands of this process that failed; an item may have several tries.',
+      samples: one(figures.failures),
+    },
+    {
+      name: 'flockstep_command_seconds_total',
+      help: 'Time that the commands of this process took.',
+      samples: one(figures.commandMs / 1000),
+    },
+    {
+      name: 'flockstep_proof_age_seconds',
+      help: 'Time since the last proof of the lock that succeeded. A failed proof does not reset it.',
+      samples: one(proofAgeSeconds),
+    },
+    {
+      name: 'flockstep_ended',
+      help: 'Whether this process has ended its part of the job: 0 or 1.',
+      samples: one(exitStatus === null ? 0 : 1),
+    },
+    {
+      name: 'flockstep_exit_status',
+      help: 'Exit status of this process, once it has ended its part of the job.',
+      samples: one(exitStatus),
+    },
+  ];
+};
+
+const rounded = (seconds: number): number => Math.round(seconds * 1000) / 1000;
+
+const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metric[] => {
+  if (renewals === undefined) return [];
+  const { generation, attempts, successes, failures, lastFailure } = renewals;
+  return [
+    {
+      name: 'flockstep_proof_generation',
+      help: 'The last proof of the lock that has ended, also a failed one. It restarts at 0 when the masters change.',
+      samples: one(generation),
+    },
+    {
+      name: 'flockstep_renewal_attempts_total',
+      help: 'Renewals of the proof that have ended.',
+      samples: one(attempts),
+    },
+    {
+      name: 'flockstep_renewal_successes_total',
+      help: 'Renewals that have proved the lock.',
+      samples: one(successes),
+    },
+    {
+      name: 'flockstep_renewal_failures_total',
+      help: 'Renewals that have failed or timed out.',
+      samples: one(failures),
+    },
+    {
+      name: 'flockstep_renewal_seconds_total',
+      help: 'Time that all renewals took.',
+      samples: one(rounded(renewals.totalSeconds)),
+    },
+    {
+      name: 'flockstep_renewal_last_duration_seconds',
+      help: 'Time that the last renewal took.',
+      samples: one(renewals.lastSeconds === 0 ? null : rounded(renewals.lastSeconds)),
+    },
+    {
+      name: 'flockstep_renewal_last_failure_info',
+      help: 'The cause of the last failed renewal.',
+      samples: lastFailure === '' ? [] : [{ value: 1, labels: { cause: lastFailure } }],
+    },
+  ];
+};
+
+const callMetrics = ({ figures: { calls } }: MetricsFacts): readonly Metric[] => {
+  if (calls === undefined) return [];
+  return [
+    {
+      name: 'flockstep_calls_resent_total',
+      help: 'Times that this process sent a call again because no answer had come.',
+      samples: one(calls.resent),
+    },
+    {
+      name: 'flockstep_replies_from_cache_total',
+      help: 'Times that this process sent a cached reply again instead of running its call.',
+      samples: one(calls.replayed),
+    },
+    {
+      name: 'flockstep_reply_cache_bytes',
+      help: 'Size of the replies that this process has cached.',
+      samples: one(calls.cachedBytes),
+    },
+    {
+      name: 'flockstep_reply_cache_max_bytes',
+      help: 'Size of the reply cache if every slot holds the largest reply that is cached.',
+      samples: one(calls.cachedBytesMax),
+    },
+  ];
+};
+
+const campaignMetrics = ({ campaign, exitStatus }: MetricsFacts): readonly Metric[] => {
+  if (campaign === undefined) return [];
+  const { edges, kept, discarded, imported, crashes, hangs, secondsSinceNewEdge } = campaign;
+  // The final file stays in place, so an age in it would soon be wrong.
+  const hasAge = secondsSinceNewEdge !== undefined && exitStatus === null;
+  return [
+    {
+      name: 'flockstep_edges',
+      help: 'Edges that the whole job has covered.',
+      samples: [{ value: edges }],
+    },
+    {
+      name: 'flockstep_children',
+      help: 'Children of the whole job by verdict.',
+      samples: by('verdict', { kept, discarded }),
+    },
+    {
+      name: 'flockstep_imports',
+      help: 'Files of fuzzers that the whole job has kept.',
+      samples: [{ value: imported }],
+    },
+    {
+      name: 'flockstep_findings',
+      help: 'Findings of the whole job by kind.',
+      samples: by('kind', { crash: crashes, hang: hangs }),
+    },
+    {
+      name: 'flockstep_new_edge_age_seconds',
+      help: 'Time since any host last reached a new edge.',
+      samples: hasAge ? [{ value: secondsSinceNewEdge }] : [],
+    },
+  ];
+};
+
+const bugMetrics = ({ campaign }: MetricsFacts): readonly Metric[] => {
+  const open = campaign && bugCountOf(campaign);
+  if (campaign === undefined || open === undefined) return [];
+  const { fixedBugs = 0, unreproduced = 0, discardedFindings = 0, unexamined = 0 } = campaign;
+  const newest = campaign.newestBug;
+  return [
+    {
+      name: 'flockstep_bugs',
+      help: 'Bugs of the whole job by state.',
+      samples: by('state', { open, fixed: fixedBugs }),
+    },
+    {
+      name: 'flockstep_newest_bug_info',
+      help: 'The id and the title of the bug that was found last.',
+      samples: newest
+        ? [{ value: 1, labels: { id: newest.id, title: shownTitle(newest.title) } }]
+        : [],
+    },
+    {
+      name: 'flockstep_unreproduced_crashes',
+      help: 'Crashes of the whole job that did not repeat.',
+      samples: one(unreproduced),
+    },
+    {
+      name: 'flockstep_discarded_findings',
+      help: 'Crashes and hangs of the whole job that a limit has discarded.',
+      samples: one(discardedFindings),
+    },
+    {
+      name: 'flockstep_unexamined_crashes',
+      help: 'Crashes of the whole job that were neither run again nor kept.',
+      samples: one(unexamined),
+    },
+  ];
+};
+
+export const metricsText = (facts: MetricsFacts): string =>
+  [metricsOf, renewalMetrics, callMetrics, campaignMetrics, bugMetrics]
+    .flatMap((group) => group(facts))
+    .filter(({ samples }) => samples.length > 0)
+    .flatMap(({ name, help, samples }) => [
+      `# HELP ${name} ${help}`,
+      `# TYPE ${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}`,
+      ...samples.map(
+        ({ value, labels = {} }) =>
+          `${name}{${labelText({ ...facts.labels, ...labels })}} ${value}`,
+      ),
+    ])
+    .map((line) => `${line}\n`)
+    .join('');

@@ -1,0 +1,329 @@
+/**
+ * Progress output of a running master: one rewritten line on a terminal, and otherwise a new line
+ * every few seconds. Only root has counts for the whole job, so only root shows them. Each master
+ * prints its own failed items and refused inputs.
+ *
+ * Guarantee: the counters are written at most once per refresh interval. Control characters are
+ * removed from untrusted text such as names and reasons.
+ */
+import { endedBetween, leftText, TimeLeft } from '../../protocol/master/rules/time-left.ts';
+import type { MasterEvent } from '../../protocol/members/events.ts';
+import { campaignBrief, newBugsText } from './campaign.ts';
+import { withinSelection } from './selection-text.ts';
+import { paint } from './format.ts';
+import { duration, plural, printable } from '../../base/strings/words.ts';
+import { withKind } from '../../base/records/lock-kinds.ts';
+
+export type ProgressMode = 'live' | 'lines' | 'none';
+
+export interface ProgressSink {
+  write(text: string): void;
+  /** Width of the terminal; called for each line, because it may change. */
+  columns(): number;
+}
+
+export interface ProgressOptions {
+  readonly mode: ProgressMode;
+  readonly colour: boolean;
+  readonly sink: ProgressSink;
+  /** Also print routine coordination events. */
+  readonly isVerbose?: boolean;
+  /** Monotonic milliseconds. */
+  readonly now: () => number;
+  /**
+   * False if this master knows that it will not be root. Only root prints what all are waiting for.
+   */
+  readonly mayLead?: boolean;
+  /** The master runs for a program, whose user cannot give it flags. */
+  readonly isEmbedded?: boolean;
+}
+
+const LIVE_INTERVAL_MS = 100;
+const LINES_INTERVAL_MS = 5000;
+/** A wait for other masters is printed only if it lasts this long. */
+const WAITING_MS = 2000;
+export const CLEAR_LINE = '\r\u001b[K';
+/** At most this many failures are printed as they happen; the final report covers the rest. */
+const FAILURES_SHOWN = 20;
+
+type Counters = Extract<MasterEvent, { kind: 'progress' }>;
+
+/** "auto" means `live` on a terminal that can move its cursor, and `lines` elsewhere. */
+export const progressMode = (
+  wanted: 'auto' | ProgressMode,
+  terminal: { isTTY: boolean; term: string | undefined; quiet: boolean },
+): ProgressMode => {
+  if (terminal.quiet) return 'none';
+  if (wanted !== 'auto') return wanted;
+  return terminal.isTTY && terminal.term !== 'dumb' ? 'live' : 'lines';
+};
+
+const BAR_WIDTH = 20;
+
+export const bar = (ended: number, items: number): string => {
+  const filled = items === 0 ? 0 : Math.min(BAR_WIDTH, Math.floor((ended / items) * BAR_WIDTH));
+  return `[${'#'.repeat(filled)}${'-'.repeat(BAR_WIDTH - filled)}]`;
+};
+
+const COMMAND_SHOWN = 80;
+
+/** The items that this run has ended, and in what time. */
+interface Throughput {
+  readonly ended: number;
+  readonly ms: number;
+}
+
+export const counterLine = (
+  counters: Counters,
+  elapsedMs: number,
+  leftMs: number | null = null,
+  throughput: Throughput | null = null,
+): string => {
+  const { items, done, failed, running } = withinSelection(counters);
+  const ended = done + failed;
+  const { ended: here, ms } = throughput ?? { ended, ms: elapsedMs };
+  const rate = ms < 500 ? '' : `, ${((here / ms) * 1000).toFixed(1)}/s`;
+  const failures = failed === 0 ? '' : `, ${failed} failed`;
+  const estimate = leftMs === null ? '' : `, ${leftText(leftMs)}`;
+  // An exploration adds items all the time, so its coverage says more than an estimate.
+  const left = counters.campaign === undefined ? estimate : `, ${campaignBrief(counters.campaign)}`;
+  const now = running === undefined ? '' : `, ${running} running`;
+  const pace = counters.isPaused === true ? `, paused${now}` : `${left}${now}${rate}`;
+  return `${bar(ended, items)} ${ended}/${items} items${failures}${pace}, ${duration(elapsedMs / 1000)}`;
+};
+
+const EDITED_SHOWN = 3;
+
+export const changeText = ({
+  finished,
+  before,
+  edited = [],
+  commands = 1,
+}: Omit<Extract<MasterEvent, { kind: 'command-changed' }>, 'kind'>): string => {
+  const keep = `${plural(finished, 'finished item')} ${finished === 1 ? 'keeps its result' : 'keep their results'}`;
+  const several = commands > 1 ? `${commands} commands, the latest ` : '';
+  const more = edited.length > EDITED_SHOWN ? ` and ${edited.length - EDITED_SHOWN} more` : '';
+  const names = edited.slice(0, EDITED_SHOWN).map((name) => name.slice(-COMMAND_SHOWN));
+  return edited.length === 0
+    ? `the command has changed: ${keep} of ${several}${JSON.stringify(printable(before.slice(0, COMMAND_SHOWN)))}`
+    : `${printable(names.join(', '))}${more} ${edited.length === 1 ? 'has' : 'have'} changed: ` +
+        `${keep} from before the change`;
+};
+
+const renewalCounts = ({
+  attempts,
+  successes,
+  failures,
+}: Record<'attempts' | 'successes' | 'failures', number>): string =>
+  `${plural(attempts, 'attempt')}, ${successes} ${successes === 1 ? 'success' : 'successes'}, ` +
+  plural(failures, 'failure');
+
+/** The line to print for an event; null if there is none. */
+export const eventLine = (event: MasterEvent): string | null => {
+  switch (event.kind) {
+    case 'waiting':
+      return event.why;
+    case 'joined':
+      return `${plural(event.size, 'master')} met: ${event.resumed ? 'going on with' : 'beginning'} the job`;
+    case 'view': {
+      const { joined, left, evicted } = event;
+      const parts = [
+        ...joined.map((name) => `${name} joined`),
+        ...left.map((name) => `${name} left`),
+        ...evicted.map((name) => `${name} was lost`),
+      ];
+      const why = parts.length === 0 ? 'the lock is proved again' : printable(parts.join(', '));
+      return `${plural(event.size, 'master')} at work: ${why}`;
+    }
+    case 'qualified':
+      return event.verified
+        ? `lock verified across ${plural(event.clients, 'client')}${withKind(event.lock)} ` +
+            `in ${duration(event.elapsedMs / 1000)}`
+        : `the masters are on one host: the lock needs no proof (${duration(event.elapsedMs / 1000)})`;
+    case 'renewed':
+      return event.verified
+        ? null
+        : `the lock of the shared directory could not be proved again (${duration(event.elapsedMs / 1000)})`;
+    case 'renewals': {
+      const { generation, earlier } = event.metrics;
+      const before =
+        earlier.views === 0
+          ? ''
+          : `; before, in ${plural(earlier.views, 'view')}: ${renewalCounts(earlier)}`;
+      const odd = event.quarantined === 0 ? '' : `, ${event.quarantined} requests quarantined`;
+      return `lock renewals: generation ${generation}, ${renewalCounts(event.metrics)}${before}${odd}`;
+    }
+    case 'refused-input':
+      return `input refused: ${printable(event.name)}: ${printable(event.text)}`;
+    case 'imported':
+      return `${plural(event.found, 'input')} found, ${event.added} new`;
+    case 'command-changed':
+      return `${changeText(event)}; --rerun changed runs them again`;
+    case 'attempt-failed': {
+      const verdict = event.final ? 'failed' : 'failed, and will be tried again';
+      return `${printable(event.name ?? event.item.slice(0, 12))} ${verdict}: ${printable(event.reason)}`;
+    }
+    case 'resting': {
+      const { host, failures, reason, said } = event;
+      const cause = printable(said === '' ? reason : `${reason}: ${said}`);
+      const what =
+        failures > 1
+          ? `the last ${failures} commands on ${printable(host)} all failed at once`
+          : `a command on ${printable(host)} failed`;
+      return `${what} (${cause}): other hosts go on, this one tries an item now and then`;
+    }
+    case 'new-bugs':
+      return newBugsText(event.bugs);
+    case 'draining':
+      return `stopping: ${printable(event.why)}`;
+    case 'quiescent':
+      return `all masters agree that nothing is left (${duration(event.elapsedMs / 1000)})`;
+    case 'progress':
+      return null;
+  }
+};
+
+/** Routine events, which are printed only in verbose mode. */
+const isDetail = (event: MasterEvent): boolean =>
+  event.kind === 'renewals' ||
+  event.kind === 'quiescent' ||
+  (event.kind === 'qualified' && !event.verified) ||
+  (event.kind === 'joined' && event.size === 1);
+
+export class Progress {
+  readonly #options: ProgressOptions;
+  readonly #startedMs: number;
+  #isRoot = false;
+  #drawnMs = -Infinity;
+  #drawn: string | null = null;
+  #latest: Counters | null = null;
+  readonly #timeLeft = new TimeLeft();
+  #isResumed = false;
+  #hasImported = false;
+  /** What has ended since the first counts of a resumed job. Null in a new job. */
+  #resumed: { readonly sinceMs: number; ended: number; counters: Counters } | null = null;
+  /** What the last "stopping" line has announced: 0 nothing, 1 to finish commands, 2 to end them. */
+  #stopShown = 0;
+  readonly #printedOnce = new Set<string>();
+  #failures = 0;
+  #waiting: NodeJS.Timeout | null = null;
+
+  constructor(options: ProgressOptions) {
+    this.#options = options;
+    this.#startedMs = options.now();
+  }
+
+  onEvent(event: MasterEvent): void {
+    // Nothing else tells the user that results are older than their command or its files.
+    const isOutdated = event.kind === 'command-changed';
+    if (isOutdated && this.#options.isEmbedded !== true) return this.print(eventLine(event) ?? '');
+    // Every master prints its counts, so that they can be compared.
+    if (event.kind === 'renewals' && event.hasFailed) return this.print(eventLine(event) ?? '');
+    // A refused input is printed in every mode.
+    if (this.#options.mode === 'none' && event.kind !== 'refused-input') return;
+    if (event.kind === 'waiting') {
+      this.#wait(event.why);
+      return;
+    }
+    if (event.kind === 'joined') {
+      this.#stopWaiting();
+      this.#isRoot = event.rank === 0;
+      this.#isResumed = event.resumed;
+    }
+    if (event.kind === 'imported') this.#hasImported = true;
+    if (event.kind === 'view') this.#isRoot = event.rank === 0;
+    if (event.kind === 'progress') this.#count(event);
+    else if (this.#isShown(event)) {
+      const line = eventLine(event);
+      if (line !== null) this.print(line);
+    }
+  }
+
+  /** Prints a permanent line above the live line. */
+  print(line: string): void {
+    const { sink, colour } = this.#options;
+    const clear = this.#drawn === null ? '' : CLEAR_LINE;
+    this.#drawn = null;
+    sink.write(`${clear}${paint('flockstep', 'bold', colour)}: ${line}\n`);
+    if (this.#latest !== null && this.#options.mode === 'live') this.#draw(this.#latest);
+  }
+
+  printOnce(line: string): void {
+    if (!this.#printedOnce.has(line)) this.print(line);
+    this.#printedOnce.add(line);
+  }
+
+  /** Clears the live line before the final report is printed. */
+  finish(): void {
+    this.#stopWaiting();
+    if (this.#drawn !== null) this.#options.sink.write(CLEAR_LINE);
+    this.#drawn = null;
+    this.#latest = null;
+  }
+
+  #wait(why: string): void {
+    if (this.#options.mayLead === false) return;
+    this.#stopWaiting();
+    this.#waiting = setTimeout(() => this.print(printable(why)), WAITING_MS);
+    this.#waiting.unref();
+  }
+
+  #stopWaiting(): void {
+    if (this.#waiting !== null) clearTimeout(this.#waiting);
+    this.#waiting = null;
+  }
+
+  #isShown(event: MasterEvent): boolean {
+    if (event.kind === 'refused-input' || event.kind === 'resting') return true;
+    if (isDetail(event) && this.#options.isVerbose !== true) return false;
+    if (event.kind === 'draining') return this.#isRoot && this.#isNewStop(event);
+    if (event.kind !== 'attempt-failed') return this.#isRoot;
+    if (!event.final) return false;
+    this.#failures += 1;
+    return this.#failures <= FAILURES_SHOWN;
+  }
+
+  /** When all masters leave, the job stops too. That changes nothing for the running commands. */
+  #isNewStop({ isImmediate }: Extract<MasterEvent, { kind: 'draining' }>): boolean {
+    const before = this.#stopShown;
+    this.#stopShown = Math.max(before, isImmediate === true ? 2 : 1);
+    return this.#stopShown > before;
+  }
+
+  #count(counters: Counters): void {
+    if (!this.#isRoot || counters.isOpening === true) return;
+    if (this.#isResumed) {
+      this.#resumed ??= { sinceMs: this.#options.now(), ended: 0, counters };
+      this.#resumed.ended += endedBetween(this.#resumed.counters, counters);
+      this.#resumed.counters = counters;
+      // The items of earlier runs count only once this run has listed them again.
+      if (!this.#hasImported && withinSelection(counters).items === 0) return;
+    }
+    this.#latest = counters;
+    this.#timeLeft.note(counters, this.#options.now());
+    const interval = this.#options.mode === 'live' ? LIVE_INTERVAL_MS : LINES_INTERVAL_MS;
+    // In `lines` mode the first line waits one interval, so that a short run prints none.
+    const since = Math.max(
+      this.#drawnMs,
+      this.#options.mode === 'lines' ? this.#startedMs : -Infinity,
+    );
+    if (this.#options.now() - since < interval) return;
+    this.#draw(counters);
+  }
+
+  #draw(counters: Counters): void {
+    const { mode, sink, now } = this.#options;
+    this.#drawnMs = now();
+    const leftMs = this.#timeLeft.leftMs(this.#drawnMs);
+    const resumed = this.#resumed;
+    const throughput = resumed && { ended: resumed.ended, ms: this.#drawnMs - resumed.sinceMs };
+    const line = counterLine(counters, this.#drawnMs - this.#startedMs, leftMs, throughput);
+    if (mode === 'lines') {
+      sink.write(`flockstep: ${line}\n`);
+      return;
+    }
+    const text = line.slice(0, Math.max(20, sink.columns() - 1));
+    this.#drawn = text;
+    sink.write(`${CLEAR_LINE}${text}`);
+  }
+}

@@ -1,0 +1,228 @@
+/**
+ * The final report of a run as text: what was done, what failed and how to run it again, and where
+ * the results are. Details about the masters are shown only with `isVerbose`.
+ */
+import { ERRORS, remedyOf, type ErrorCode } from '../../base/records/errors.ts';
+import { campaignHints, campaignLines, findingsHint } from './campaign.ts';
+import type { Report } from '../../jobs/reader/report-record.ts';
+import { outsideLines } from './selection-text.ts';
+import { openText, duration, plural, printable, shellWords } from '../../base/strings/words.ts';
+import { paint, wrap } from './format.ts';
+import { withKind } from '../../base/records/lock-kinds.ts';
+import { TO_REMAKE } from '../../base/ports/store.ts';
+
+export interface TextContext {
+  readonly colour: boolean;
+  /** The output directory as the user typed it, for the commands that the text suggests. */
+  readonly output: string;
+  /** The arguments by which `logs` finds this job, e.g. ["--dir", "/shared/job"]. */
+  readonly logsOptions: readonly string[];
+  /** The flockstep command whose help a usage error refers to, such as "run". */
+  readonly commandName?: string;
+  /** Also show the epoch, the proof of the lock and the work of each master. */
+  readonly isVerbose?: boolean;
+  /** The job has stored files, which this run has not exported. */
+  readonly suggestsExport?: boolean;
+  /** The last line of each failed command's output, by item key. */
+  readonly lastLines?: ReadonlyMap<string, string>;
+  /** Width of the terminal, for wrapping long messages. Without it they are not wrapped. */
+  readonly columns?: number;
+}
+
+/** The report lists at most this many failed items. */
+export const FAILURES_SHOWN = 5;
+const COLUMNS = 79;
+const NAME_COLUMNS = 40;
+
+/** Keeps the end, which is the more informative part of a name. */
+const keepEnd = (text: string, columns: number): string =>
+  text.length <= columns ? text : `…${text.slice(1 - columns)}`;
+const keepStart = (text: string, columns: number): string =>
+  text.length <= columns ? text : `${text.slice(0, columns - 1)}…`;
+
+/** Aligns the second column, the host, to the left and the numbers to the right. */
+const columns = (rows: readonly (readonly string[])[]): string[] => {
+  const widths = (rows[0] ?? []).map((_, column) =>
+    Math.max(...rows.map((row) => row[column]?.length ?? 0)),
+  );
+  const align = (text: string, column: number): string => {
+    const width = widths[column] ?? 0;
+    return column === 1 ? text.padEnd(width) : text.padStart(width);
+  };
+  return rows.map((row) => `  ${row.map(align).join('  ')}`.trimEnd());
+};
+
+const refusedIn = (report: Report): number =>
+  report.perMaster.reduce((sum, master) => sum + master.refusedInputs, 0);
+
+/** The progress of a job that has not finished. */
+const stateOf = ({ published, failed, remaining, incomplete }: Report): string =>
+  `${published} done${failed === 0 ? '' : `, ${failed} failed`}, ` +
+  openText(remaining, incomplete);
+
+type Verdict = readonly ['red' | 'green' | 'yellow', string, string?];
+
+const verdictOf = ({ earlier = 0, ...whole }: Report): Verdict => {
+  const report = { ...whole, items: whole.items - earlier, published: whole.published - earlier };
+  const { error, exitCode, failed, items, published } = report;
+  if (error !== null) {
+    // A master that has ended before it read the ledger knows of no item.
+    const state = report.view === null || whole.items === 0 ? '' : `: ${stateOf(report)}`;
+    if (['E_EARLIER_FAILED', 'E_EARLIER_UNFINISHED', 'E_EXPORT'].includes(error.code))
+      return ['yellow', 'incomplete', state.replace(/, 0 left$/, '')];
+    const isStopped = ['E_INTERRUPTED', 'E_FINDING'].includes(error.code) || exitCode === 75;
+    return isStopped ? ['yellow', 'stopped', state] : ['red', 'failed', state];
+  }
+  if (failed > 0)
+    return ['yellow', `${failed} of ${plural(items, 'item')} failed`, `, ${published} done`];
+  const refused = refusedIn(report);
+  if (refused > 0 && exitCode !== 0)
+    return [
+      'yellow',
+      `${plural(refused, 'input')} could not be taken`,
+      `, ${plural(published, 'item')} done`,
+    ];
+  if (items === 0) return ['yellow', 'no inputs', ': nothing was run'];
+  const isOld = report.resumed && report.attempts === 0;
+  const all = `${items === 1 ? '' : 'all '}${plural(items, 'item')}`;
+  return ['green', isOld ? `${all} done already` : `${all} done`];
+};
+
+const timeOf = ({ elapsedSeconds, exitCode }: Report): string =>
+  `(${duration(elapsedSeconds)}, exit ${exitCode})`;
+
+const headline = (report: Report, colour: boolean): string => {
+  const [how, verdict, more = ''] = verdictOf(report);
+  return `${paint('flockstep', 'bold', colour)}: ${paint(verdict, how, colour)}${more} ${timeOf(report)}`;
+};
+
+const failureRow = (
+  { item, name, reason }: Report['failedItems'][number],
+  lastLines: TextContext['lastLines'],
+): string => {
+  const last = lastLines?.get(item) ?? '';
+  const words = `${reason.split(TO_REMAKE)[0]}${last === '' ? '' : `: ${last}`}`;
+  const who = keepEnd(printable(name ?? item.slice(0, 12)), NAME_COLUMNS);
+  return keepStart(`  ${who}: ${printable(words)}`, COLUMNS);
+};
+
+const moreRow = (count: number): string[] => (count > 0 ? [`  and ${count} more`] : []);
+
+const failedRows = (report: Report, context: TextContext): string[] => {
+  const shown = report.failedItems.slice(0, FAILURES_SHOWN);
+  if (shown.length === 0) return [];
+  const remedies = new Set(shown.flatMap(({ reason }) => reason.split(TO_REMAKE).slice(1)));
+  return [
+    ...shown.map((failure) => failureRow(failure, context.lastLines)),
+    ...moreRow(report.failed - shown.length),
+    `what they wrote:  ${shellWords(['flockstep', 'logs', '--failed', ...context.logsOptions])}`,
+    ...[...remedies].map((advice) => `to remake their inputs first, ${printable(advice)}`),
+    'run them again:   the same command with --retry-failed',
+  ];
+};
+
+const refusedRows = (report: Report): string[] => {
+  const refused = report.refusedInputs ?? [];
+  const shown = refused.slice(0, FAILURES_SHOWN);
+  return [
+    ...shown.map(({ name, reason }) =>
+      keepStart(
+        `  not taken: ${keepEnd(printable(name), NAME_COLUMNS)}: ${printable(reason)}`,
+        COLUMNS,
+      ),
+    ),
+    ...(shown.length === 0 ? [] : moreRow(refusedIn(report) - shown.length)),
+  ];
+};
+
+const errorRows = (report: Report, context: TextContext): string[] => {
+  if (report.error === null) return [];
+  const { code, message } = report.error;
+  const known = Object.hasOwn(ERRORS, code) ? remedyOf(code as ErrorCode, context.commandName) : '';
+  const rows = [`${printable(message)} [${code}]`, ...(known === '' ? [] : [known])];
+  return rows
+    .flatMap((row) => wrap(row, (context.columns ?? Infinity) - 3))
+    .map((row) => `  ${row}`);
+};
+
+const proofText = (report: Report): string => {
+  const masters = plural(report.masters, 'master');
+  if (report.clients === 0) return `${masters}; the lock was not proved`;
+  if (!report.verified && report.clients === 1)
+    return `${masters} on one client: unverified (nothing to prove across hosts)`;
+  const state = report.verified ? 'verified' : 'NOT verified';
+  const synthetic = report.syntheticTopology ? ' (injected topology: no evidence)' : '';
+  return `${masters}, lock ${state} across ${plural(report.clients, 'client')}${withKind(report.lock)}${synthetic}`;
+};
+
+const masterRows = (report: Report): string[] => {
+  if (report.perMaster.length < 2) return [];
+  const head = ['rank', 'host', 'workers', 'attempts', 'published', 'failed', 'adopted', 'busy'];
+  const rows = report.perMaster.map((master) => [
+    String(master.rank),
+    printable(master.host).slice(0, 40),
+    String(master.workers),
+    String(master.attempts),
+    String(master.published),
+    String(master.failed),
+    String(master.adopted),
+    duration(master.busyMs / 1000),
+  ]);
+  return columns([head, ...rows]);
+};
+
+const detailRows = (report: Report): string[] => {
+  const { staleRefused, duplicatesRefused, epoch } = report;
+  const refused = `${staleRefused} stale and ${duplicatesRefused} duplicate results refused`;
+  const facts: [string, string][] = [
+    ['attempts', `${report.attempts} in this run; ${refused}`],
+    ['masters', proofText(report)],
+    ['end', report.quiescence === null ? 'not agreed' : 'all masters agreed that nothing is left'],
+    ['epoch', epoch === null ? '' : `${epoch}${report.resumed ? ' (resumed)' : ''}`],
+  ];
+  return [...facts.map(([key, value]) => `  ${key.padEnd(10)}${value}`), ...masterRows(report)];
+};
+
+const campaignRows = ({ campaign, published }: Report, { output }: TextContext): string[] => {
+  if (campaign === undefined) return [];
+  return [
+    ...[...campaignLines(campaign), ...campaignHints(campaign, published)].map((row) => `  ${row}`),
+    ...findingsHint(campaign, [output]),
+  ];
+};
+
+/** A single line, for a master that leaves the full report to another one. */
+export const textLine = (report: Report, { colour }: TextContext): string => {
+  const { error } = report;
+  if (error === null) return `${headline(report, colour)}\n`;
+  return `${paint('flockstep', 'bold', colour)}: ${printable(error.message)} ${timeOf(report)}\n`;
+};
+
+/** For quiet runs: only why the run failed. Refused inputs have been printed already. */
+export const textOfFailure = (report: Report, context: TextContext): string =>
+  [headline(report, context.colour), ...failedRows(report, context), ''].join('\n');
+
+/**
+ * The text that `flockstep run` prints at its end. It ends with a newline.
+ *
+ * @internal The command line uses it, and its wording may change.
+ */
+export const textReport = (report: Report, context: TextContext): string => {
+  const isJoined = report.view !== null;
+  const results = shellWords(['flockstep', 'results', context.output]);
+  // An exploration has its files in corpus/ and crashes/.
+  const hasFiles =
+    context.suggestsExport === true && report.published > 0 && report.campaign === undefined;
+  return [
+    headline(report, context.colour),
+    ...errorRows(report, context),
+    ...outsideLines(report, report.incomplete).map((line) => `  ${line}`),
+    ...refusedRows(report),
+    ...campaignRows(report, context),
+    ...failedRows(report, context),
+    ...(isJoined && report.published + report.failed > 0 ? [`results:          ${results}`] : []),
+    ...(hasFiles ? [`their files:      ${results} --export DIR`] : []),
+    ...(isJoined && context.isVerbose === true ? detailRows(report) : []),
+    '',
+  ].join('\n');
+};

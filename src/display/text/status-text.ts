@@ -1,0 +1,227 @@
+/** Renders a status record as the text of `status`. `top` uses the headline and the rate. */
+import type { Status } from '../../base/records/generated/status.ts';
+import { leftText } from '../../protocol/master/rules/time-left.ts';
+import { campaignLines } from './campaign.ts';
+import {
+  hostRows,
+  idleLine,
+  isIdle,
+  roughly,
+  sorted,
+  failureTable,
+  hostTable,
+  type HostRow,
+  type Master,
+  type Failure,
+} from './job-tables.ts';
+import { allocationsText, earlyRefusals } from './allocations.ts';
+import { outsideLines, withinSelection } from './selection-text.ts';
+import { openText, plural, printable } from '../../base/strings/words.ts';
+import { withKind } from '../../base/records/lock-kinds.ts';
+import { stepLines } from './steps.ts';
+
+const STATES: Readonly<Record<Status['state'], string>> = {
+  running: 'running',
+  queued: 'waits for allocations',
+  done: 'done, nothing is left',
+  failed: 'ended by a failure; the command that began it resumes it',
+  resumable: 'nobody works on it; the command that began it resumes it',
+};
+
+/** A sign of life younger than this is shown without its age. */
+const NOW_SECONDS = 1;
+
+const isStopping = ({ state, masters }: Status): boolean =>
+  state === 'running' && masters.some(({ alive, lifecycle }) => alive && lifecycle === 'draining');
+
+const stateText = (status: Status): string => {
+  const { state, paused } = status;
+  if (isStopping(status)) return 'stopping once its commands have ended';
+  if (state === 'resumable' && status.allocations?.trouble !== undefined)
+    return 'no master is at work, and whether batch jobs are queued is unknown';
+  if (state === 'failed' && status.items.items === 0) return 'ended by a failure';
+  if (paused !== true) return STATES[state];
+  return state === 'running'
+    ? 'paused; no command starts until `flockstep resume`'
+    : `${STATES[state]}; paused until \`flockstep resume\``;
+};
+
+export const headline = (status: Status): string => {
+  const { run, state, masters } = status;
+  const seen = Math.min(...masters.map(({ silentSeconds = 0 }) => silentSeconds));
+  if (state === 'resumable' && masters.some(({ stopped }) => stopped === true))
+    return `flockstep: run ${run}: suspended by a signal; SIGCONT continues it`;
+  const isNow = state !== 'running' || seen < NOW_SECONDS;
+  const which = run === null ? '' : `run ${run}: `;
+  return `flockstep: ${which}${stateText(status)}${isNow ? '' : `, seen ${roughly(seen)} ago`}`;
+};
+
+/** The rate and the remaining time; '' if neither is known. */
+export const rateText = (status: Status): string => {
+  if (isStopping(status)) return '';
+  const { itemsPerSecond = 0, secondsLeft } = status;
+  const perMinute = itemsPerSecond * 60;
+  const rate =
+    itemsPerSecond >= 1
+      ? [`${itemsPerSecond.toFixed(1)}/s`]
+      : perMinute >= 0.1
+        ? [`${perMinute.toFixed(1)}/min`]
+        : [];
+  return [...rate, ...(secondsLeft === undefined ? [] : [leftText(1000 * secondsLeft)])].join(', ');
+};
+
+const itemsLine = (status: Status): string => {
+  const { done, committing, failed, pending, leased, items } = withinSelection(status.items);
+  // Committing items count as done even if no master is alive: the next run publishes their results
+  // without running them again.
+  const ended = done + committing;
+  const left = pending + leased;
+  const pace = rateText(status);
+  const how = pace === '' ? '' : `; ${pace}`;
+  const least = status.incomplete === true ? 'at least ' : '';
+  const total = status.incomplete === true && left === 0 ? '' : ` of ${least}${items}`;
+  return `  items  ${ended} done, ${failed} failed, ${openText(left, status.incomplete)}${total}${how}`;
+};
+
+const delayedLines = ({ items: { delayed } }: Status): string[] =>
+  delayed === undefined
+    ? []
+    : [
+        `         ${delayed} ${delayed === 1 ? 'waits' : 'wait'} for another attempt (--retry-delay)`,
+      ];
+
+/** The items that `submit` has checked. Only a cancel can have failed one. */
+const waitingLines = ({ items: { items, pending, failed } }: Status): string[] =>
+  items === 0 ? [] : [`  items  ${pending} waiting${failed === 0 ? '' : `, ${failed} cancelled`}`];
+
+/** Describes the newest proof of the lock; `proof` is null if there is none. */
+export const lockText = (
+  proof: Pick<NonNullable<Status['proof']>, 'verified' | 'clients' | 'error' | 'lock'> | null,
+): string => {
+  if (proof === null) return 'not proved yet';
+  if (proof.error !== '') return `the proof failed: ${printable(proof.error)}`;
+  return proof.verified
+    ? `proved between ${plural(proof.clients, 'host')}${withKind(proof.lock)}`
+    : 'the masters are on one host: it needs no proof';
+};
+
+const livenessText = ({ lifecycle, alive, silentSeconds, stopped }: Master): string => {
+  if (alive) return lifecycle === 'running' || lifecycle === null ? 'at work' : lifecycle;
+  if (lifecycle === 'failed') return 'has failed';
+  const since = silentSeconds === undefined ? '' : ` for ${roughly(silentSeconds)}`;
+  return `${stopped === true ? 'suspended' : 'no sign of life'}${since}`;
+};
+
+const masterLine = (master: Master): string => {
+  const { rank, host, pid, held } = master;
+  const items = held === 0 ? '' : `, has ${plural(held, 'item')}`;
+  return `  master ${rank} on ${host} (pid ${pid}): ${livenessText(master)}${items}`;
+};
+
+const MASTERS_SHOWN = 64;
+
+const masterLines = (masters: readonly Master[]): string[] => {
+  const left = masters.filter(({ lifecycle }) => lifecycle === 'left').length;
+  const others = masters.filter(({ lifecycle }) => lifecycle !== 'left');
+  const more = others.length - MASTERS_SHOWN;
+  return [
+    ...others.slice(0, MASTERS_SHOWN).map(masterLine),
+    ...(more > 0 ? [`  and ${more} more masters`] : []),
+    ...(left > 0 ? [`  ${plural(left, 'master')} ${left === 1 ? 'has' : 'have'} left`] : []),
+  ];
+};
+
+const ABSENT_SHOWN = 8;
+
+/** A line for the lost masters, and one for each refused host. `top` shows them too. */
+export const absentLines = (status: Status): string[] => {
+  const { absent = [] } = status;
+  const lost = absent.filter(({ cause }) => cause === 'lost');
+  const refused = absent.filter(({ cause }) => cause === 'refused');
+  const when = ({ secondsAgo }: { secondsAgo: number }): string => `${roughly(secondsAgo)} ago`;
+  const more = ({ length }: readonly unknown[]): string[] =>
+    length > ABSENT_SHOWN ? [`and ${length - ABSENT_SHOWN} more`] : [];
+  const names = lost.slice(0, ABSENT_SHOWN).map((it) => `${it.host} (pid ${it.pid}, ${when(it)})`);
+  const causes = refused.slice(0, ABSENT_SHOWN).map((it) => `${it.host} (${when(it)}): ${it.text}`);
+  return [
+    ...(lost.length === 0 ? [] : [`lost   ${[...names, ...more(lost)].join(', ')}`]),
+    ...[...earlyRefusals(status), ...causes, ...more(refused)].map((line) => `refused ${line}`),
+  ];
+};
+
+const tableLines = (rows: readonly HostRow[], columns: number): string[] => {
+  const { head, line } = hostTable(rows, null, columns);
+  const idle = rows.filter(isIdle);
+  const busy = sorted(rows, 'host').filter((row) => !isIdle(row));
+  return [
+    ...(busy.length === 0 ? [] : [head, ...busy.map(line)]),
+    ...(idle.length === 0 ? [] : [idleLine(idle, columns)]),
+  ].map((text) => `  ${text}`);
+};
+
+const failureLines = (failures: readonly Failure[], columns: number): string[] => {
+  if (failures.length === 0) return [];
+  const { head, line } = failureTable(failures, columns);
+  return [head, ...failures.toReversed().map(line)].map((text) => `  ${text}`);
+};
+
+const LINE_CHARACTERS_SHOWN = 2_000;
+
+/** The parentheses keep a shell from running a line that is cut. */
+const shownLine = (text: string): string =>
+  text.length > LINE_CHARACTERS_SHOWN
+    ? `${text.slice(0, LINE_CHARACTERS_SHOWN)} … (--json has the rest)`
+    : text;
+
+/** These lines are not wrapped, so that they can be copied. */
+const commandLines = ({ commandLine, command, moved }: Status): string[] => {
+  if (commandLine === undefined)
+    return command === undefined ? [] : [`  runs   ${printable(command)} (shown without quotes)`];
+  const { text, directory, job, inputsFrom } = commandLine;
+  return [
+    `  in     ${directory}`,
+    `  line   ${shownLine(text)}`,
+    ...(inputsFrom === undefined ? [] : [`  inputs of ${shownLine(inputsFrom)}`]),
+    ...(moved === true ? [`         check these paths: the job was then in ${job}`] : []),
+  ].map(printable);
+};
+
+/** Ends with a newline. */
+export const statusText = (status: Status, columns: number): string => {
+  const { state, masters, proof, abort, failures } = status;
+  const queue =
+    status.allocations === undefined ? [] : [`  nodes  ${allocationsText(status.allocations)}`];
+  const absent = absentLines(status).map((line) => `  ${line}`);
+  if (status.epoch === null)
+    return [
+      headline(status),
+      ...waitingLines(status),
+      ...stepLines(status),
+      ...queue,
+      ...absent,
+      ...commandLines(status),
+      '',
+    ].join('\n');
+  // Only root's overview says what each host is doing.
+  const hasOverview = state === 'running' && masters.some(({ workers }) => workers !== undefined);
+  const silent = masters.filter(({ alive, lifecycle }) => !alive && lifecycle !== 'left');
+  return [
+    headline(status),
+    itemsLine(status),
+    ...delayedLines(status),
+    ...outsideLines(status.items, status.incomplete).map((line) => `         ${line}`),
+    ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map(
+      (line) => `  ${line}`,
+    ),
+    ...stepLines(status),
+    ...queue,
+    `  lock   ${lockText(proof)}`,
+    ...(abort === null ? [] : [`  ended  by master ${abort.rank}, ${abort.code}: ${abort.text}`]),
+    ...(hasOverview ? tableLines(hostRows(masters), columns) : []),
+    ...masterLines(hasOverview ? silent : masters),
+    ...absent,
+    ...failureLines(failures ?? [], columns),
+    ...commandLines(status),
+    '',
+  ].join('\n');
+};

@@ -1,0 +1,99 @@
+/** Adds the earlier steps of a pipeline to the records of `status` and `why`, and renders them as text. */
+import { ERRORS } from '../../base/records/errors.ts';
+import type { Status } from '../../base/records/generated/status.ts';
+import type { Why } from '../../base/records/generated/why.ts';
+import { shellWords } from '../../base/strings/words.ts';
+import { areAllStuck, type Allocations } from './allocations.ts';
+
+export type EarlierSteps = NonNullable<Status['from']>;
+type Steps = EarlierSteps['steps'];
+
+const WORDS: Partial<Record<Steps[number]['state'], string>> = {
+  stuck: 'its batch jobs never start',
+  missing: 'removed or renamed',
+};
+
+const listText = (steps: Steps): string =>
+  steps.map(({ name, state }) => `${name} (${WORDS[state] ?? state})`).join(', ');
+
+const awaitedIn = (from: EarlierSteps | undefined): Steps =>
+  from?.steps.filter(({ state }) => state !== 'ended' && state !== 'missing') ?? [];
+
+/** Empty unless the job goes on and an earlier step does too. */
+export const awaitedText = ({ state, from }: Status): string =>
+  (state === 'running' || state === 'queued') && awaitedIn(from).length > 0
+    ? `waits for ${listText(awaitedIn(from))}`
+    : '';
+
+export const stepLines = (status: Status): string[] =>
+  status.from === undefined
+    ? []
+    : [
+        `  from   ${awaitedText(status) || listText(status.from.steps)}`,
+        ...status.from.problems.map(({ text }) => `         ${text}`),
+      ];
+
+/** Call this after the allocations were added. */
+export const statusWithSteps = (given: Status, from: EarlierSteps | null): Status => {
+  if (from === null) return given;
+  const status = { ...given, from };
+  if (status.state === 'running') return status;
+  if (status.allocations?.isDeferred === true && awaitedIn(from).length > 0)
+    return { ...status, state: 'queued', exitCode: 0 };
+  const isOpen = status.state === 'done' && from.problems.some(({ kind }) => kind === 'unfinished');
+  return isOpen ? { ...status, state: 'resumable', exitCode: 1, incomplete: true } : status;
+};
+
+type Cause = Why['causes'][number];
+
+const causeOf = (text: string, remedy: string): Cause => ({
+  cause: 'earlier-step',
+  text,
+  remedy,
+  master: null,
+  item: null,
+});
+
+/** An awaited step explains these. */
+const EXPLAINED: readonly Cause['cause'][] = [
+  'waits-for-inputs',
+  'nobody-works',
+  'finished',
+  'allocations-ended',
+  'queued',
+];
+
+export const whyWithSteps = (
+  why: Why,
+  from: EarlierSteps | null,
+  allocations: Allocations | null,
+): Why => {
+  if (from === null) return why;
+  const without = (kinds: readonly Cause['cause'][]): Cause[] =>
+    why.causes.filter(({ cause }) => !kinds.includes(cause));
+  if (from.problems.length > 0) {
+    const isOpen = from.problems.some(({ kind }) => kind === 'unfinished');
+    const { remedy } = ERRORS[isOpen ? 'E_EARLIER_UNFINISHED' : 'E_EARLIER_FAILED'];
+    const text = `It is incomplete: ${from.problems.map((each) => each.text).join('; ')}.`;
+    return { ...why, exitCode: 1, causes: [causeOf(text, remedy), ...without(['finished'])] };
+  }
+  const awaited = awaitedIn(from);
+  const first = awaited.at(-1);
+  const isQueued =
+    allocations !== null &&
+    (allocations.isDeferred === true || (allocations.waiting > 0 && !areAllStuck(allocations)));
+  if (first === undefined) return why;
+  const cause = causeOf(
+    `It waits for ${listText(awaited)}.`,
+    `\`${shellWords(['flockstep', 'why', first.name])}\` says more.`,
+  );
+  if (!isQueued && why.causes[0]?.cause !== 'waits-for-inputs')
+    return { ...why, causes: [...why.causes, cause] };
+  const causes = [cause, ...without(EXPLAINED)];
+  const exitCode = awaited.some(({ state }) => state === 'stuck')
+    ? 1
+    : causes.length === 1
+      ? 0
+      : why.exitCode;
+  return { ...why, exitCode, causes };
+};

@@ -1,0 +1,95 @@
+/** The output of `why`: the JSON record (flockstep-why-v1), and the text that is made from it. */
+import type { Why } from '../../base/records/generated/why.ts';
+import { printable } from '../../base/strings/words.ts';
+import { causesOf, needsAction, type Cause } from '../../jobs/reader/rules/why.ts';
+import type { Diagnosis } from '../../jobs/reader/why/facts.ts';
+import { wrap } from './format.ts';
+import { withinSelection } from './selection-text.ts';
+import { describeCause, type JobArguments } from './why.ts';
+
+const COLUMNS = 79;
+
+const rankOf = (cause: Cause): number | null => {
+  if (cause.kind === 'slow-client') return cause.clients[0]?.rank ?? null;
+  return 'master' in cause ? cause.master.rank : 'note' in cause ? cause.note.rank : null;
+};
+
+const causeRecord = (cause: Cause, place: JobArguments): Why['causes'][number] => {
+  const { text, remedy } = describeCause(cause, place);
+  return {
+    cause: cause.kind,
+    text: text.replaceAll(/[0-9a-f]{32,}/g, (id) => `${id.slice(0, 8)}…`),
+    remedy,
+    master: rankOf(cause),
+    item: 'item' in cause ? cause.item.name : null,
+  };
+};
+
+/** `typed`: the arguments by which the user named the job. */
+export const whyRecord = ({ dir, run, epoch, facts }: Diagnosis, typed: readonly string[]): Why => {
+  const causes = causesOf(facts);
+  return {
+    schema: 'flockstep-why-v1',
+    exitCode: causes[0] !== undefined && needsAction(causes[0].kind) ? 1 : 0,
+    run,
+    epoch,
+    causes: causes.map((cause) => causeRecord(cause, { typed, dir })),
+    items: facts.job?.items ?? null,
+    readMs: facts.readMs,
+  };
+};
+
+/** The record for a step of reading that did not return within `waitedMs`. */
+export const hangingRecord = (step: string, waitedMs: number): Why => ({
+  schema: 'flockstep-why-v1',
+  exitCode: 1,
+  run: null,
+  epoch: null,
+  items: null,
+  readMs: null,
+  causes: [
+    {
+      cause: 'hanging-files',
+      text:
+        `The file system does not answer: ${printable(step)} has not returned for ` +
+        `${waitedMs / 1000} s, and was given up.`,
+      remedy: 'See whether its server is up, and whether this host reaches it.',
+      master: null,
+      item: null,
+    },
+  ],
+});
+
+const figuresOf = ({ items: counts, readMs }: Why): string[] => {
+  const figures: string[] = [];
+  if (counts !== null) {
+    const { done, committing, failed, pending, leased, items } = withinSelection(counts);
+    figures.push(
+      `${done + committing} done, ${failed} failed, ${pending + leased} left of ${items}`,
+    );
+  }
+  if (readMs !== null) {
+    const time = readMs.toFixed(readMs < 10 ? 2 : 0);
+    figures.push(`the file system answers a small read in ${time} ms (measured)`);
+  }
+  return figures;
+};
+
+export const whyText = (record: Why): string => {
+  const [main, ...others] = record.causes;
+  const figures = figuresOf(record);
+  const label = record.exitCode === 0 ? 'Hint' : 'To do';
+  return (
+    [
+      main?.text ?? '',
+      ...(main === undefined || main.remedy === '' ? [] : [`${label}: ${main.remedy}`]),
+      ...others.flatMap(({ text, remedy }) => ['', `Also: ${text} ${remedy}`.trimEnd()]),
+      ...(figures.length === 0 ? [] : ['', `${figures.join('; ')}.`]),
+      '',
+    ]
+      .flatMap((paragraph) => paragraph.split('\n'))
+      // An indented line is a command to copy.
+      .flatMap((line) => (line.startsWith('  ') ? line : wrap(line, COLUMNS)))
+      .join('\n')
+  );
+};

@@ -1,0 +1,347 @@
+/** Puts each cause of jobs/reader/rules/why.ts into words: what was observed, and what to do. */
+import {
+  isFatal,
+  type AbsentHost,
+  type Cause,
+  type FailedProof,
+  type MasterFacts,
+  type NoteFacts,
+} from '../../jobs/reader/rules/why.ts';
+import { ERRORS, knownCode } from '../../base/records/errors.ts';
+import { isLocalOrMissing } from '../../base/records/lock-kinds.ts';
+import { leftText } from '../../protocol/master/rules/time-left.ts';
+import { duration, plural, shellWords } from '../../base/strings/words.ts';
+
+interface CauseText {
+  readonly text: string;
+  /** '' if no action is needed. */
+  readonly remedy: string;
+}
+
+type Of<K extends Cause['kind']> = Extract<Cause, { readonly kind: K }>;
+
+const seconds = (ms: number): string => duration(ms / 1000);
+
+const nameOf = ({ rank, host, pid }: MasterFacts): string =>
+  `Master ${rank} on ${host} (pid ${pid})`;
+
+const whenReassigned = (backMs: number | null): string => {
+  if (backMs === null) return 'when it counts as lost (--member-ttl)';
+  return backMs === 0
+    ? 'now: it counts as lost'
+    : `in about ${seconds(backMs)}, when it counts as lost (--member-ttl)`;
+};
+
+/** How long a master has been silent, and what that means for its items. */
+const silenceOf = ({ master, backMs }: Pick<Of<'dead-master'>, 'master' | 'backMs'>): string => {
+  const { silentMs, locks, held } = master;
+  const items =
+    held === 0
+      ? 'It has no items.'
+      : `It has ${plural(held, 'item')}; others get ${held === 1 ? 'it' : 'them'} ${whenReassigned(backMs)}.`;
+  const lock = locks === '' ? '' : `It holds a lock for which others wait (${locks}).`;
+  const silence = `Its last sign of life was ${seconds(silentMs)} ago.`;
+  return [silence, lock, items].filter((part) => part !== '').join(' ');
+};
+
+const noted = ({ rank, host, agoMs, text }: NoteFacts): string =>
+  `master ${rank} on ${host} noted ${seconds(agoMs)} ago: ${text}`;
+
+/** Describes masters whose processes ended without recording it. */
+const goneText = ([first, ...others]: readonly MasterFacts[]): string => {
+  if (first === undefined) return '';
+  const more = others.length === 0 ? '' : ` ${plural(others.length, 'other master')} did too.`;
+  return (
+    `${nameOf(first)} exited without recording why, as if killed: there is no such process. ` +
+    `Its last sign of life was ${seconds(first.silentMs)} ago.${more}`
+  );
+};
+
+const HOSTS_NAMED = 8;
+
+const someOf = (names: readonly string[]): string =>
+  [
+    ...names.slice(0, HOSTS_NAMED),
+    ...(names.length > HOSTS_NAMED ? [`and ${names.length - HOSTS_NAMED} more`] : []),
+  ].join(', ');
+
+const hostList = (hosts: readonly AbsentHost[]): string =>
+  someOf(hosts.map((it) => `${it.host} (pid ${it.pid}, ${seconds(it.agoMs)} ago)`));
+
+/** The last note of a run that has finished. Items may have been added since. */
+export const NOTHING_LEFT = 'nothing is left';
+
+const lastMessage = (said: string, code: string): string =>
+  said === ''
+    ? 'No master recorded a reason.'
+    : `The last message was: ${said}${code === '' ? '' : ` [${code}]`}.`;
+
+/** The arguments by which suggested commands find the job. */
+export interface JobArguments {
+  /** The arguments as the user typed them. */
+  readonly typed: readonly string[];
+  /** The coordination directory, for commands to run on other hosts. */
+  readonly dir: string;
+}
+
+const command = (...words: readonly string[]): string =>
+  `\`${shellWords(['flockstep', ...words])}\``;
+
+/** A command on a line of its own, which is not wrapped. */
+const commandLine = (...words: readonly string[]): string =>
+  `\n  ${shellWords(['flockstep', ...words])}\n`;
+
+const proofRemedy = ({ hosts, lock, evidence }: FailedProof, said: string, dir: string): string => {
+  // In the job's own directory, `qualify` would begin a view, which hides the failure of this one.
+  const place = ['--create', '--dir', `${dir}/.qualify`];
+  const size = String(Math.max(2, hosts.length));
+  const where =
+    hosts.length > 1 ? `each of the hosts (${someOf(hosts)})` : 'two hosts or through two mounts';
+  const isLocal = isLocalOrMissing(said);
+  return [
+    'Have the lock of the file system repaired, or the proof may fail again. ',
+    ...(isLocal ? [] : [`This checks the mount of one host:${commandLine('doctor', dir)}`]),
+    `To test the lock, run this at the same time on ${where}:`,
+    commandLine('qualify', ...place, '--size', size, '--lock', lock),
+    'When it passes, start the masters again; finished items are kept. ',
+    ...(isLocal && lock !== 'names'
+      ? [
+          'Without a repair, try --lock names, which needs no kernel lock: first in that test, ',
+          "then for all masters (lock: 'names' in a program). ",
+        ]
+      : []),
+    `This shows the evidence of the failed proof:${commandLine('inspect', evidence)}`,
+  ]
+    .join('')
+    .trimEnd();
+};
+
+/** The cause and the remedy of a run that a failure has ended; null if it only has to be resumed. */
+const failureOf = (
+  { code, said, failedProof }: Of<'nobody-works'>,
+  { dir }: JobArguments,
+): CauseText | null => {
+  if (failedProof === undefined && !isFatal(code)) return null;
+  const { exitCode, remedy } = ERRORS[knownCode(code)];
+  if (failedProof === undefined)
+    return { text: `A master ended with exit status ${exitCode}: ${said} [${code}].`, remedy };
+  const { generation } = failedProof;
+  const when = generation === '0' ? 'when the masters met' : `in renewal ${generation}`;
+  const cause = said.replace(/^.*?proving the lock again failed[^:]*: /, '');
+  return {
+    text:
+      `The run ended with exit status ${exitCode}, because the proof of the lock failed ${when}: ` +
+      `${cause} [${code}].`,
+    remedy: proofRemedy(failedProof, said, dir),
+  };
+};
+
+const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-client'>): CauseText => {
+  const hostOf = (rank: number): string => masters[rank]?.host ?? '?';
+  const each = clients.map(({ rank, ms, beforeMs }) => {
+    const before = beforeMs === null ? '' : `, earlier ${beforeMs} ms`;
+    return `${hostOf(rank)} (master ${rank}) ${ms} ms${before}`;
+  });
+  const hosts = [
+    ...new Set([...clients.map(({ rank }) => rank), ...(areAll ? [0] : [])].map(hostOf)),
+  ];
+  return {
+    text: [
+      `${clients.length === 1 ? 'A client is' : 'Clients are'} slow to see what others write.`,
+      `In the last proof of the lock, confirming a write took: ${someOf(each)}.`,
+      ...(areAll
+        ? [`Master 0 on ${hostOf(0)} measures this, so it or the file server may be the slow one.`]
+        : []),
+      `Results wait if a renewal takes more than ${seconds(deadlineMs)}.`,
+    ].join(' '),
+    remedy: `Look at the load, the network and the mount of ${someOf(hosts)}.`,
+  };
+};
+
+const SENTENCES: {
+  readonly [K in Cause['kind']]: (cause: Of<K>, place: JobArguments) => CauseText;
+} = {
+  finished: ({ done, failed }, { typed }) => ({
+    text: `The job is finished: ${done} done, ${failed} failed.`,
+    remedy:
+      failed === 0
+        ? ''
+        : `${command('logs', '--failed', ...typed)} says why; --retry-failed runs them again.`,
+  }),
+  'disk-full': ({ path, said }) => ({
+    text: [
+      path === '' ? 'The disk was full.' : `The disk is full: there is no room in ${path}.`,
+      ...(said === '' ? [] : [`A master said: ${said}.`]),
+    ].join(' '),
+    remedy: 'Make room. If the job has ended, run the same command again.',
+  }),
+  'nobody-works': (cause, place) => {
+    const { left, code, said, gone, isCutShort, hasNoItems = false } = cause;
+    const failure = failureOf(cause, place);
+    const isSaidMoot = (said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0);
+    return {
+      text: [
+        ...(failure === null ? [] : [failure.text]),
+        left === 0 ? 'Nobody works on it.' : `Nobody works on it; ${plural(left, 'item')} left.`,
+        ...(isCutShort ? ['It was still looking for inputs: new ones are not taken.'] : []),
+        ...(gone.length === 0 ? [] : [goneText(gone)]),
+        ...(isSaidMoot || failure !== null ? [] : [lastMessage(said, code)]),
+      ].join(' '),
+      remedy:
+        failure?.remedy ??
+        `Run the same command again${hasNoItems ? '' : ': it goes on where it was'}.`,
+    };
+  },
+  'masters-missing': ({ arrived, size }) => ({
+    text: `It waits for masters: ${arrived} of ${size} have come.`,
+    remedy: 'See whether the others were started, and name the same directory (--dir, --output).',
+  }),
+  'earlier-run': ({ arrived }) => ({
+    text: `New masters (${arrived}) wait until those of the run before are certainly gone.`,
+    remedy: 'Wait for one --member-ttl.',
+  }),
+  'dead-master': (cause) => ({
+    text: `${nameOf(cause.master)} is dead: there is no such process. ${silenceOf(cause)}`,
+    remedy: '',
+  }),
+  'silent-master': (cause, { dir }) =>
+    cause.master.process === 'unknown'
+      ? {
+          text:
+            `${nameOf(cause.master)} gives no sign of life; ` +
+            `whether it is dead, stopped or cut off cannot be seen from here. ${silenceOf(cause)}`,
+          remedy: `Ask ${command('why', dir)} on ${cause.master.host}.`,
+        }
+      : {
+          text: `${nameOf(cause.master)} gives no sign of life, though its process runs. ${silenceOf(cause)}`,
+          remedy:
+            'See whether this host is overloaded. If this is a copy of a job, the master works in the original.',
+        },
+  'sleeping-master': (cause) => ({
+    text: `${nameOf(cause.master)} sleeps: its process was stopped by a signal. ${silenceOf(cause)}`,
+    remedy: `\`kill -CONT ${cause.master.pid}\` wakes it, \`kill -KILL ${cause.master.pid}\` ends it.`,
+  }),
+  'hanging-master': (cause) => ({
+    text:
+      `${nameOf(cause.master)} hangs in a system call (${cause.master.waitsIn}), ` +
+      `as when a file system does not answer. ${silenceOf(cause)}`,
+    remedy: `See whether the file systems that it uses answer on ${cause.master.host}.`,
+  }),
+  'hanging-call': ({ note }) => ({
+    text: `A file call hangs: ${noted(note)}.`,
+    remedy: `See whether the file system answers on ${note.host}.`,
+  }),
+  'lock-held': ({ note }, { dir }) => ({
+    text: `Masters wait for a lock that one of them does not release: ${noted(note)}.`,
+    remedy: `${command('why', dir)} on the host of a master that is stopped or hangs names it.`,
+  }),
+  'slow-proof': ({ proof, forMs }, { dir }) =>
+    proof === null
+      ? {
+          text:
+            `The masters are proving that the lock works` +
+            `${forMs === null ? '' : `, for ${seconds(forMs)} now`}. ` +
+            `New masters begin no command before that.`,
+          remedy: `If it takes long, ${command('doctor', dir)} says what the file system does.`,
+        }
+      : {
+          text:
+            `The proof of the lock is slow: the last one took ` +
+            `${seconds(proof.elapsedMs)} between ${plural(proof.clients, 'host')}.`,
+          remedy: 'A larger --renew-interval proves it less often.',
+        },
+  'slow-client': slowClientText,
+  'failing-host': ({ master, isOnly }) => ({
+    text: [
+      `All commands of master ${master.rank} on ${master.host} fail at once`,
+      master.lastFailure === '' ? '.' : `, the last one with ${master.lastFailure}.`,
+      isOnly ? ' Other masters do better, and take its items.' : '',
+    ].join(''),
+    remedy: `See whether the program and what it needs are there on ${master.host}.`,
+  }),
+  'lost-hosts': ({ hosts }) => ({
+    text: `It has lost ${plural(hosts.length, 'master')}: ${hostList(hosts)}.`,
+    remedy:
+      'A master that still lives joins again by itself; `flockstep master --join` replaces one.',
+  }),
+  'refused-hosts': ({ hosts }) => ({
+    text: [
+      `It has refused ${plural(hosts.length, 'host')}: ${hostList(hosts)}.`,
+      lastMessage(hosts[0]?.said.replace(/\.$/, '') ?? '', ''),
+    ].join(' '),
+    remedy: 'Correct that, and start the master again.',
+  }),
+  'long-item': ({ item, others, usualMs }, { typed }) => ({
+    text: [
+      `It waits for ${item.name}${others === 0 ? ', the last item' : ` and ${plural(others, 'other item')}`}:`,
+      `the command has run for ${seconds(item.runsMs)} on ${item.host} (master ${item.rank}).`,
+      ...(usualMs === null
+        ? []
+        : [`Half of the others took less than ${seconds(Math.max(usualMs, 100))}.`]),
+    ].join(' '),
+    remedy:
+      `${command('logs', ...typed, item.word)} shows what it printed, ` +
+      `and ${command('cancel', ...typed, item.word)} ends it.`,
+  }),
+  'retry-delay': ({ item: { name, word, reason, delayMs, leftMs }, count }, { typed }) => ({
+    text:
+      `It waits to try ${plural(count, 'item')} again (--retry-delay): ` +
+      `${name} failed (${reason}) and waits ${seconds(delayMs)}` +
+      (leftMs === null
+        ? '.'
+        : leftMs === 0
+          ? '; that time is over, and it starts when a worker is free.'
+          : `, of which ${seconds(leftMs)} are left.`),
+    remedy: `${command('logs', ...typed, word)} shows what it printed.`,
+  }),
+  'slow-files': ({ readMs }, { dir }) => ({
+    text: `The file system is slow: a small read takes ${readMs.toFixed(0)} ms from here (measured).`,
+    remedy: `${command('doctor', dir)} measures more and says what to change.`,
+  }),
+  'no-new-files': ({ done }) => ({
+    text:
+      `It waits for new files (--watch): ` +
+      (done === 0
+        ? 'none have come yet.'
+        : `the ${plural(done, 'item')} so far ${done === 1 ? 'has' : 'have'} ended.`),
+    remedy:
+      'Add files to the input directory, or end it with TERM; --watch-idle ends it by itself.',
+  }),
+  'waits-for-inputs': ({ items }) => ({
+    text:
+      `It waits for inputs: the masters still look for them, and ` +
+      `${items === 0 ? 'have found none' : `the ${plural(items, 'item')} so far have ended`}.`,
+    remedy: 'A list on standard input ends when its writer closes it.',
+  }),
+  paused: ({ running }, { typed }) => ({
+    text: `It is paused, so no command starts${running === 0 ? '' : `; ${running} still running`}.`,
+    remedy: `${command('resume', ...typed)} ends the pause.`,
+  }),
+  ending: ({ stop }, { typed }) =>
+    stop === undefined
+      ? {
+          text: 'Nothing is left: the masters are about to end, unless they wait for the finds of AFL++.',
+          remedy: '',
+        }
+      : {
+          text: `It is stopping, so no command starts; ${stop.running} still running.`,
+          remedy: `${command('stop', '--now', ...typed)} ends running commands.`,
+        },
+  'goes-well': ({ left, running, perMinute, leftMs, isYoung }) => ({
+    text: [
+      `It goes well: ${plural(left, 'item')} left, ${running} of them in progress.`,
+      perMinute === null || leftMs === null
+        ? isYoung
+          ? 'It is too early to tell the time left.'
+          : 'No item has ended lately, so the time left is not known.'
+        : `${perMinute.toFixed(perMinute < 10 ? 1 : 0)} end per minute: ${leftText(leftMs)}.`,
+    ].join(' '),
+    remedy: '',
+  }),
+};
+
+export const describeCause = <K extends Cause['kind']>(
+  cause: Of<K>,
+  place: JobArguments,
+): CauseText =>
+  (SENTENCES[cause.kind as K] as (cause: Of<K>, place: JobArguments) => CauseText)(cause, place);

@@ -1,0 +1,217 @@
+/**
+ * `agent`: one master, controlled over standard input and output by a program in any language.
+ *
+ * Guarantees:
+ * - Standard output carries only protocol messages.
+ * - Input is paused while too much input or output is queued.
+ * - Once the program is gone, the process ends within the shutdown grace plus a margin, even if the
+ *   directory hangs.
+ * - Informational events are dropped while the program does not read. Answers are never dropped.
+ */
+import { randomBytes } from 'node:crypto';
+import { availableParallelism } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Agent } from '../../../library/agent/agent.ts';
+import { AGENT_LINE_BYTES_MAX, type AgentMessage } from '../../../library/agent/messages.ts';
+import { FlockstepError, type ErrorCode } from '../../../base/records/errors.ts';
+import { RealClock } from '../../../host/process/clock.ts';
+import { openHost } from '../../../library/api/host.ts';
+import { reportOf } from '../../../jobs/reader/report-record.ts';
+import { jsonText } from '../../../display/text/format.ts';
+import { silentLog } from '../../../base/ports/log.ts';
+import { runMaster } from '../../../protocol/master/master.ts';
+import { placementOf } from '../../../jobs/site/launcher.ts';
+import { FiguresPublisher } from '../../run/figures.ts';
+import { MetricsAndNotify } from '../../run/metrics-and-notify.ts';
+import { eventLine } from '../../../display/text/progress.ts';
+import { Notes } from '../../run/notes.ts';
+import { DATA, errorLine, printJson, printMessage, printWarning } from '../../terminal/output.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { settingsOf, withJoinByDefault, type Settings } from '../../../library/options/settings.ts';
+import { guardEventLoop, silenceMsOf } from '../../run/guard.ts';
+import { stopRequests } from '../../terminal/stop-requests.ts';
+import { LineSplitter } from '../../../base/strings/lines.ts';
+import { workingDirectory } from '../../../host/process/raw-bytes.ts';
+import { version } from '../version.ts';
+import { hostOptions } from '../../run/run.ts';
+import { writeWithParents } from '../../../host/fs/user-files.ts';
+import { failureLog } from '../../run/agent-failures.ts';
+
+/** Above this much unread output, input is paused. Above the second limit, events are dropped. */
+const BACKLOG_BYTES_MAX = 1024 * 1024;
+const EVENT_BACKLOG_BYTES_MAX = 64 * 1024;
+/** Added to the shutdown grace once the program is gone. */
+const GONE_MARGIN_MS = 10_000;
+/** The longest wait for the last write of the log. */
+const LOG_CLOSE_MS = 5_000;
+const PARENT_POLL_MS = 500;
+/** A dying process closes its pipes one by one, and its children get another parent after that. */
+const DYING_MS = 500;
+/** A program that lives this long after a stop signal has handled it. */
+const SIGNALLED_MS = 5_000;
+
+const INFORMATIONAL: ReadonlySet<AgentMessage['type']> = new Set(['progress', 'notice', 'waiting']);
+
+/** Writes messages, and drops informational events while the reader is behind. */
+class Output {
+  private readonly stream = process.stdout;
+  onDrain = (): void => {};
+  onFailure = (): void => {};
+
+  constructor() {
+    this.stream.on('drain', () => this.onDrain());
+  }
+
+  get isBehind(): boolean {
+    return this.stream.writableLength > BACKLOG_BYTES_MAX;
+  }
+
+  send(message: AgentMessage): void {
+    if (INFORMATIONAL.has(message.type) && this.stream.writableLength > EVENT_BACKLOG_BYTES_MAX)
+      return;
+    printJson(message).catch(() => this.onFailure());
+  }
+
+  flushed(): Promise<void> {
+    return new Promise((resolve) => this.stream.write('', () => resolve()));
+  }
+}
+
+/** Notices the death of the program. A child that it has forked may keep the pipes open. */
+class Program {
+  private parent: number | null = null;
+  private signalledAtMs = Number.NEGATIVE_INFINITY;
+
+  /** Call this at the first line: a program such as setsid, which only starts the agent, is gone by then. */
+  watch(onDeath: () => void): void {
+    this.parent = process.ppid;
+    // The program has got a stop signal (library/api/program-exit.ts), which is no fault of its items.
+    process.on('SIGURG', () => (this.signalledAtMs = performance.now()));
+    setInterval(() => {
+      if (process.ppid !== this.parent) onDeath();
+    }, PARENT_POLL_MS).unref();
+  }
+
+  /** A program that only closes the agent's input still reads. The parent may be a wrapper that lives on. */
+  async hasDied(): Promise<boolean> {
+    await sleep(DYING_MS);
+    if (performance.now() - this.signalledAtMs < SIGNALLED_MS) return false;
+    if (process.ppid !== this.parent) return true;
+    const probe: AgentMessage = { type: 'stopping', why: 'the client is gone' };
+    await Promise.race([printJson(probe).catch(() => undefined), sleep(DYING_MS)]);
+    return DATA.stdout.isClosed;
+  }
+}
+
+/** Feeds input lines to the agent, with backpressure. */
+const readLines = (agent: Agent, output: Output, program: Program, gone: () => void): void => {
+  const { stdin } = process;
+  const lines = new LineSplitter(
+    (line, _bytes, head) => agent.receive(line, head),
+    AGENT_LINE_BYTES_MAX,
+  );
+  const resume = (): void => {
+    if (agent.hasRoom && !output.isBehind) stdin.resume();
+  };
+  agent.room = resume;
+  output.onDrain = resume;
+  stdin.on('data', (chunk: Buffer) => {
+    lines.push(chunk);
+    if (!agent.hasRoom || output.isBehind) stdin.pause();
+  });
+  stdin.once('data', () => program.watch(gone));
+  for (const event of ['end', 'error', 'close'] as const) stdin.once(event, gone);
+  process.stdout.on('error', gone);
+  output.onFailure = gone;
+};
+
+const openAndRun = (
+  settings: Settings,
+  log: typeof silentLog,
+  flags: Parsed['values'],
+): ConstructorParameters<typeof Agent>[0]['run'] => {
+  const hasMetrics = flags.metrics !== undefined;
+  return async (pool, control) => {
+    const notes = new Notes(settings);
+    const host = hostOptions(settings, notes.wrap(log));
+    const ports = await openHost(host, settings.master, pool);
+    const attempts = failureLog(settings.dir);
+    const metrics = new MetricsAndNotify(flags, settings, (line) => void printMessage(line));
+    const figures = hasMetrics
+      ? new FiguresPublisher(settings.master.workers, (told) => metrics.onMessage(told))
+      : null;
+    const outcome = await runMaster(settings.master, notes.follow(ports), {
+      ...control,
+      attempts,
+      onRan: (durationMs) => figures?.onRan(durationMs),
+      onCounters: (read) => figures?.onCounters(read),
+      onEvent: (event) => {
+        notes.onEvent(event);
+        figures?.onEvent(event);
+        if (event.kind === 'renewals' && event.hasFailed && !settings.quiet)
+          void printMessage(`flockstep: ${eventLine(event)}\n`);
+        control.onEvent?.(event);
+      },
+    });
+    figures?.end();
+    await Promise.all([notes.end(outcome), metrics.endMetrics(outcome.exitCode, outcome.summary)]);
+    await Promise.race([attempts.close(), sleep(LOG_CLOSE_MS)]);
+    return outcome;
+  };
+};
+
+export const agent = async (parsed: Parsed): Promise<number> => {
+  const launched = placementOf(process.env);
+  const settings = settingsOf(withJoinByDefault(parsed, launched), launched, {
+    directory: workingDirectory(),
+    processors: availableParallelism(),
+    randomRun: randomBytes(8).toString('hex'),
+  });
+  const startedMs = performance.now();
+  const stop = stopRequests(null);
+  const output = new Output();
+  const program = new Program();
+  const log = {
+    ...silentLog,
+    warn: ({ isAboutOption }: Record<string, unknown>, message: string): void => {
+      if (isAboutOption === true && !settings.quiet) printWarning(message);
+    },
+    error: (fields: Record<string, unknown>, message: string): void => {
+      if (!settings.quiet) void printMessage(`${message} ${jsonText(fields)}\n`);
+    },
+  };
+  const { run } = settings.master;
+  const subject = new Agent({
+    clock: new RealClock(),
+    version: version(),
+    pid: process.pid,
+    workers: settings.master.workers,
+    send: (message) => {
+      output.send(message);
+      if (message.type !== 'ended' || message.error === null || settings.quiet) return;
+      const { code, message: text } = message.error;
+      // The user asked for the interruption, so it needs no message.
+      if (code === 'E_INTERRUPTED') return;
+      void printMessage(`${errorLine(new FlockstepError(code as ErrorCode, text), 'agent')}\n`);
+    },
+    writeFile: writeWithParents,
+    hasClientDied: () => program.hasDied(),
+    run: openAndRun(settings, log, parsed.values),
+    leave: stop.drain,
+    now: stop.now,
+    reportOf: (outcome) =>
+      settings.json ? reportOf(outcome, { run, elapsedMs: performance.now() - startedMs }) : null,
+  });
+  const guard = guardEventLoop(silenceMsOf(settings.master.memberTtlMs), 'this master is stuck');
+  let bound: NodeJS.Timeout | null = null;
+  readLines(subject, output, program, () => {
+    bound ??= setTimeout(() => process.exit(70), settings.master.shutdownGraceMs + GONE_MARGIN_MS);
+    subject.clientGone();
+  });
+  const exitCode = await subject.ended;
+  if (bound !== null) clearTimeout(bound);
+  stop.dispose();
+  guard.dispose();
+  await Promise.race([output.flushed(), new Promise((wake) => setTimeout(wake, 2000).unref())]);
+  return exitCode;
+};

@@ -1,0 +1,40 @@
+/** `doctor DIR`: examines a directory and its mount from one host, and suggests changes. */
+import { hostname, release, type } from 'node:os';
+import { resolve } from 'node:path';
+import { examineDirectory } from '../../../host/doctor/examine.ts';
+import { doctorOf, doctorText } from '../../../display/text/doctor.ts';
+import { wantsColour } from '../../../display/text/format.ts';
+import { PROBE_TIMEOUT_MS_DEFAULT } from '../../../base/records/limits.ts';
+import { printRecord } from '../../terminal/output.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { stopRequests } from '../../terminal/stop-requests.ts';
+import { streams } from '../../terminal/streams.ts';
+
+const SILENCE_MS_DEFAULT = 20_000;
+
+export const doctor = async ({ operands: [dir = ''], values }: Parsed): Promise<number> => {
+  const startedMs = performance.now();
+  const stop = stopRequests(null);
+  const silenceMs = values['probe-timeout'] ?? SILENCE_MS_DEFAULT;
+  const directory = resolve(dir);
+  const peer = values['peer-dir'] === undefined ? null : resolve(values['peer-dir']);
+  const examination = await examineDirectory({
+    directory,
+    peer,
+    // A hanging lock call must time out, and be reported, before the probing process is abandoned.
+    timeoutMs: Math.min(PROBE_TIMEOUT_MS_DEFAULT, silenceMs / 2),
+    silenceMs,
+    stop: stop.drain,
+  }).finally(() => stop.dispose());
+  const record = doctorOf({
+    ...examination,
+    directory,
+    peerDirectory: peer,
+    readings: examination.readings.map((reading) => ({ ...reading })),
+    host: hostname(),
+    kernel: `${type()} ${release()}`,
+    elapsedMs: performance.now() - startedMs,
+  });
+  const colour = wantsColour(process.env, streams.stdout.isTTY);
+  return printRecord(record, values, () => doctorText(record, { colour }));
+};

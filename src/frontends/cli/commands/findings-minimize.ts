@@ -1,0 +1,127 @@
+/** `findings --minimize`: shrinks the input of one bug after another, and stores the results. */
+import { existsSync } from 'node:fs';
+import { mkdir, readFile, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { DIRECTORY_MODE } from '../../../host/fs/durable.ts';
+import { replaceFile } from '../../../host/fs/user-files.ts';
+import type { Bug } from '../../../jobs/reader/exploration/bugs.ts';
+import {
+  keptPathOf,
+  minimizedPath,
+  reproducerOf,
+} from '../../../jobs/reader/exploration/minimized.ts';
+import { missingPathsOf } from '../../../jobs/reader/exploration/moved-build.ts';
+import {
+  ERRORS,
+  FlockstepError,
+  isFlockstepError,
+  messageOf,
+  storeError,
+} from '../../../base/records/errors.ts';
+import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { stateOf, type ListedBug } from '../../../display/text/findings.ts';
+import { withScratch } from '../../../host/fuzzing/coverage/scratch.ts';
+import { locateHere } from '../../../host/process/locate-program.ts';
+import { withFormerVariables } from '../../../host/fuzzing/crashes/former-variables.ts';
+import { minimize, type MinimizeOptions } from '../../../host/fuzzing/crashes/minimize.ts';
+import { TMIN } from '../../../host/fuzzing/crashes/tmin.ts';
+import { printWarning } from '../../terminal/output.ts';
+import { listen } from '../../terminal/stop-signals.ts';
+
+export type Minimization = NonNullable<ListedBug['minimization']>;
+
+interface Options {
+  readonly output: string;
+  readonly build: CoverageBuild | null;
+  /** For each bug. */
+  readonly limitMs: number;
+  readonly onMinimized: (bug: Bug, minimization: Minimization) => Promise<void>;
+}
+
+const NOT_OPEN: Partial<Record<ListedBug['state'], string>> = {
+  hang: 'a hang has no stack by which to recognise it',
+  unreproduced: 'the crash does not repeat',
+  moved: 'its inputs now show another bug',
+  fixed: 'it is fixed',
+};
+
+const failed =
+  (operation: string, path: string) =>
+  (error: unknown): never => {
+    throw storeError(operation, path, error);
+  };
+
+const requireBuild = (build: CoverageBuild | null): CoverageBuild => {
+  if (build === null)
+    throw new FlockstepError(
+      'E_USAGE',
+      '--minimize: the job does not record a build; resume it with --coverage first',
+    );
+  const [missing] = missingPathsOf(build);
+  if (missing !== undefined)
+    throw new FlockstepError('E_BUILD', `--minimize: ${missing} does not exist`);
+  for (const program of [build.argv[0], build.sanitizerArgv?.[0]]) {
+    const why = program === undefined ? null : locateHere(program).refusal;
+    if (why !== null) throw new FlockstepError('E_BUILD', `--minimize: ${why}`);
+  }
+  return build;
+};
+
+const minimizeOne = async (
+  bug: Bug,
+  output: string,
+  options: MinimizeOptions,
+): Promise<Minimization> => {
+  const { input, bytes: bytesBefore, isMinimized } = reproducerOf(output, bug, options.build);
+  const refusal = NOT_OPEN[stateOf(bug)];
+  if (refusal !== undefined) return { outcome: 'impossible', bytesBefore, reason: refusal };
+  const paths = [input, ...(isMinimized ? [keptPathOf(output, bug)] : [])].filter(existsSync);
+  if (paths.length === 0)
+    return { outcome: 'impossible', bytesBefore, reason: 'its input is missing' };
+  const starts = await Promise.all(paths.map((path) => readFile(path).catch(failed('read', path))));
+  const result = await minimize(bug, starts, options).catch((error: unknown) => {
+    if (isFlockstepError(error) || error instanceof TypeError) throw error;
+    throw new FlockstepError('E_BUILD', `--minimize: ${messageOf(error)}`);
+  });
+  if (result.outcome === 'impossible') return { ...result, bytesBefore };
+  const { outcome, best } = result;
+  const path = minimizedPath(output, bug, options.build);
+  if (best === null) return { outcome, bytesBefore };
+  try {
+    if (best.length < bug.smallest.bytes) {
+      await mkdir(dirname(path), { recursive: true, mode: DIRECTORY_MODE });
+      await replaceFile(path, best);
+    } else if (isMinimized) await rm(path);
+  } catch (error) {
+    throw storeError('write', path, error);
+  }
+  return { outcome, bytesBefore };
+};
+
+/** Resolves to the exit status. */
+export const minimizeEach = async (bugs: readonly Bug[], options: Options): Promise<number> => {
+  if (bugs.length === 0) return 0;
+  const { output, limitMs, onMinimized } = options;
+  const build = requireBuild(options.build);
+  const missing = locateHere(TMIN).refusal;
+  if (missing !== null) printWarning(`${missing}; minimising is slower without it`);
+  const interruption = new AbortController();
+  const interrupted = interruption.signal;
+  const stopListening = listen((signal) => signal !== 'SIGUSR1' && interruption.abort());
+  let status = 0;
+  try {
+    for (const bug of bugs) {
+      const own = withFormerVariables(build, bug.smallest.variables);
+      const how = { build: own, hasTmin: missing === null, limitMs, interrupted };
+      const result = await withScratch((directory) =>
+        minimizeOne(bug, output, { ...how, directory }),
+      );
+      await onMinimized(bug, result);
+      if (result.outcome === 'impossible') status = 1;
+      if (interrupted.aborted) return ERRORS.E_INTERRUPTED.exitCode;
+    }
+    return status;
+  } finally {
+    stopListening();
+  }
+};

@@ -1,0 +1,165 @@
+/** `findings`: lists the bugs of an exploration, shows one of them, or minimises their inputs. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { bugsOf, reportPathOf, type Bug } from '../../../jobs/reader/exploration/bugs.ts';
+import { placeOfResults, type ResultsPlace } from '../../../jobs/reader/locate.ts';
+import { reproducerOf } from '../../../jobs/reader/exploration/minimized.ts';
+import { buildBeside, missingPathsOf } from '../../../jobs/reader/exploration/moved-build.ts';
+import { errnoOf, isFlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import { splitType } from '../../../base/records/exploration/bugs.ts';
+import { NO_TOTALS } from '../../../base/records/exploration/entry.ts';
+import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import type { Findings } from '../../../base/records/generated/findings.ts';
+import { momentText } from '../../../display/html/time.ts';
+import {
+  detailText,
+  idCharactersOf,
+  listText,
+  minimizationText,
+  stateOf,
+  type FindingsView,
+  type ListedBug,
+} from '../../../display/text/findings.ts';
+import { withFormerVariables } from '../../../host/fuzzing/crashes/former-variables.ts';
+import { hintOf } from '../../../host/fuzzing/crashes/hints.ts';
+import { invocationOf } from '../../../host/fuzzing/crashes/invocation.ts';
+import { reproducingCommand } from '../../../host/fuzzing/crashes/reproducing-command.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { namedPlace, typedPlace } from '../place.ts';
+import { printData, printMessage, printRecord, printWarning } from '../../terminal/output.ts';
+import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
+import { minimizeEach, type Minimization } from './findings-minimize.ts';
+import { openExploration } from './results-findings.ts';
+
+const STATES: readonly ListedBug['state'][] = ['open', 'hang', 'unreproduced', 'moved', 'fixed'];
+const MINIMIZE_MS_DEFAULT = 60_000;
+const IDS_NAMED = 5;
+
+const holdsJob = (path: string): boolean => {
+  try {
+    placeOfResults(path, {});
+    return true;
+  } catch (error) {
+    if (!isFlockstepError(error)) throw error;
+    return false;
+  }
+};
+
+/** A single operand is an id if it looks like one, unless it is the directory of a job. */
+const splitOperands = ({ operands }: Parsed): { directory?: string; id?: string } => {
+  const [first, second] = operands;
+  if (first === undefined) return {};
+  if (second !== undefined) return { directory: first, id: second };
+  return /^[0-9a-f]{1,16}$/i.test(first) && !holdsJob(first) ? { id: first } : { directory: first };
+};
+
+const bugNamed = (typed: string, bugs: readonly Bug[], { output }: ResultsPlace): Bug => {
+  const found = bugs.filter(({ id }) => typed !== '' && id.startsWith(typed.toLowerCase()));
+  const ids = found.slice(0, IDS_NAMED).map(({ id }) => id);
+  if (found.length > 1)
+    refuseUsage(`${typed} begins ${found.length} ids, such as ${ids.join(', ')}`);
+  return found[0] ?? refuseUsage(`the job in ${output} has no bug ${JSON.stringify(typed)}`);
+};
+
+const hintFor = (bug: Bug, output: string, build: CoverageBuild | null): string | undefined => {
+  if (build === null || stateOf(bug) !== 'open') return undefined;
+  const { traits } = invocationOf(build, bug.smallest.isOfSanitizerBuild);
+  const report = reportPathOf(bug);
+  try {
+    return hintOf(bug, report === null ? '' : readFileSync(join(output, report), 'utf8'), traits);
+  } catch {
+    return undefined; // The details of the bug say that its report cannot be read.
+  }
+};
+
+const listed = (bug: Bug, output: string, build: CoverageBuild | null): ListedBug => {
+  const { id, type, frames, count, foundAt, fixedAt, inputs, smallest } = bug;
+  const reproducer = reproducerOf(output, bug, build);
+  const report = reportPathOf(bug);
+  const own = build && withFormerVariables(build, smallest.variables);
+  const hint = hintFor(bug, output, build);
+  return {
+    ...{
+      id,
+      state: stateOf(bug),
+      ...splitType(type),
+      frames,
+      count,
+      kept: inputs.length,
+      foundAt,
+      fixedAt,
+    },
+    movedTo: [...bug.movedTo],
+    lines: [...(bug.lines ?? [])],
+    ...(hint && { hint }),
+    ...reproducer,
+    report: report === null ? null : join(output, report),
+    command: own && reproducingCommand(own, reproducer.input, smallest.isOfSanitizerBuild, type),
+  };
+};
+
+const withReport = (bug: ListedBug): ListedBug => {
+  try {
+    return bug.report === null ? bug : { ...bug, reportText: readFileSync(bug.report, 'utf8') };
+  } catch (error) {
+    printWarning(`${bug.report} cannot be read: ${errnoOf(error)}`);
+    return bug;
+  }
+};
+
+const warnOfMissing = (build: CoverageBuild | null): void => {
+  const [path] = build === null ? [] : missingPathsOf(build);
+  if (path !== undefined)
+    printWarning(
+      `${path} does not exist on this host; if it has moved, resume the job with its new path`,
+    );
+};
+
+export const findings = async (parsed: Parsed): Promise<number> => {
+  const { json, minimize, 'max-seconds': limitMs = MINIMIZE_MS_DEFAULT } = parsed.values;
+  const { directory, id } = splitOperands(parsed);
+  const place = placeOfResults(directory, namedPlace(parsed));
+  const { output } = place;
+  const job = await openExploration(place);
+  const { bugs, build: stored } = job === null ? { bugs: [], build: null } : await bugsOf(job);
+  const build = stored && buildBeside(stored, output);
+  const totals = (await job?.coverage()) ?? NO_TOTALS;
+  const { discardedFindings = 0, unexamined = 0 } = totals;
+
+  const chosen =
+    id === undefined
+      ? STATES.flatMap((state) => bugs.filter((bug) => stateOf(bug) === state))
+      : [bugNamed(id, bugs, place)];
+  if (id !== undefined && minimize !== true) warnOfMissing(build);
+  const view: FindingsView = {
+    place: typedPlace({ ...parsed, operands: directory === undefined ? [] : [directory] }),
+    idCharacters: idCharactersOf(bugs.map((bug) => bug.id)),
+    canMinimize: build !== null,
+    momentText,
+    totals,
+  };
+  const wanted = chosen.filter((bug) => id !== undefined || stateOf(bug) === 'open');
+  const minimized = new Map<Bug, ListedBug>();
+  const onMinimized = async (bug: Bug, minimization: Minimization): Promise<void> => {
+    const row = { ...listed(bug, output, build), minimization };
+    minimized.set(bug, row);
+    if (json !== true) await printData(minimizationText(row, view));
+  };
+  const exitCode =
+    minimize === true ? await minimizeEach(wanted, { output, build, limitMs, onMinimized }) : 0;
+  const rows = chosen.map((bug) => minimized.get(bug) ?? listed(bug, output, build));
+  const record: Findings = {
+    schema: 'flockstep-findings-v1',
+    exitCode,
+    bugs: id === undefined ? rows : rows.map(withReport),
+    discardedFindings,
+    unexamined,
+  };
+  if (job === null) await printMessage(`flockstep: ${NOT_BEGUN}\n`);
+  return printRecord(record, parsed.values, ({ bugs: [first] }) => {
+    if (minimize === true) return wanted.length === 0 ? 'there is no open bug to minimise\n' : '';
+    return id === undefined || first === undefined
+      ? listText(record, view)
+      : detailText(first, view);
+  });
+};

@@ -1,0 +1,93 @@
+/** `gc`: says what a job takes and what it no longer needs, and removes that with --yes. */
+import { existsSync } from 'node:fs';
+import { collect } from '../../../host/fs/collect.ts';
+import { underAdministrativeLock } from '../../../host/fs/locks/administrative-lock.ts';
+import { openCoordinationForReading, openForReading } from '../../../host/fs/open.ts';
+import { collectGarbage, type CollectionOptions } from '../../../jobs/gc/collection.ts';
+import type { CollectionPorts } from '../../../jobs/gc/plan.ts';
+import { makeRoom } from '../../../jobs/gc/room.ts';
+import { StoreCollection } from '../../../jobs/gc/store-collection.ts';
+import { placeOfJob } from '../../../jobs/reader/locate.ts';
+import { portsOf } from '../../../jobs/reader/open.ts';
+import { refusePurged } from '../../../jobs/reader/store/purge.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { silentLog, type Log } from '../../../base/ports/log.ts';
+import { FlockstepError, isFlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import type { Collection } from '../../../base/records/generated/collection.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { printMessage, printRecord, printWarning } from '../../terminal/output.ts';
+import { collectionText } from '../../../display/text/collection.ts';
+import { namedPlace } from '../place.ts';
+import { openForWriting } from '../steering/requester.ts';
+
+const log: Log = {
+  ...silentLog,
+  info: ({ isForPeople }, text) =>
+    void (isForPeople === true && printMessage(`flockstep: ${text}\n`)),
+};
+
+const lacksSpace = (error: unknown): boolean =>
+  isFlockstepError(error) && error.code === 'E_NO_SPACE';
+
+/** Removes first what needs no new file, and does without the lock, which would take an inode. */
+const collectWithoutRoom = async (
+  ports: CollectionPorts,
+  options: CollectionOptions,
+): Promise<Collection> => {
+  const { store: _, ...plain } = options;
+  const swept = await collectGarbage(ports, { ...plain, retire: false });
+  if (swept.live === 0 && swept.epoch !== '') await makeRoom(ports, swept.epoch, options.retire);
+  return collectGarbage(ports, options).catch((error: unknown) => {
+    if (!lacksSpace(error)) throw error;
+    const logs = ports.directory.hostPath(`${layout.epochs}/*/logs`);
+    throw new FlockstepError(
+      'E_NO_SPACE',
+      'the disk or quota is full, and gc must store up to five small files before it removes more: ' +
+        `remove some other files, such as ${logs}, and repeat this`,
+      { cause: error },
+    );
+  });
+};
+
+export const gc = async (parsed: Parsed): Promise<number> => {
+  const { values, given, operands } = parsed;
+  const { replaced = false, files = false, retire = false } = values;
+  const place = placeOfJob(operands[0], namedPlace(parsed));
+  const isDry = values.yes !== true;
+  // A coordination directory that was named directly may be a copy, which need not match the output.
+  const isOutputNamed = !place.isDirNamed && place.output !== null;
+  if ((replaced || files) && !isOutputNamed)
+    refuseUsage('--replaced and --files remove results: name the output directory of the job');
+  if (replaced || files) await refusePurged(place.dir);
+  const directory = isDry ? openCoordinationForReading(place.dir) : await openForWriting(place);
+  const output =
+    place.output !== null && (isOutputNamed || existsSync(place.output))
+      ? openForReading(place.output)
+      : null;
+  const ports = {
+    ...portsOf(directory),
+    log,
+    output: isOutputNamed ? output : null,
+    removeTree: collect,
+  };
+  // Measuring reads every record, which a limit on the effort is meant to prevent.
+  const measures = isOutputNamed && !given.has('max-files') && !given.has('max-seconds');
+  const wishes = { isDry, replaced, files, retire, measures, warn: printWarning };
+  const options: CollectionOptions = {
+    isDry,
+    retire,
+    unfinished: values.unfinished ?? false,
+    memberTtlMs: given.has('member-ttl') ? values['member-ttl'] : undefined,
+    filesMax: values['max-files'],
+    durationMsMax: values['max-seconds'],
+    ...(output !== null && { store: new StoreCollection({ ...ports, output }, wishes) }),
+  };
+  const collectOnce = (): Promise<Collection> => collectGarbage(ports, options);
+  const record = isDry
+    ? await collectOnce()
+    : await underAdministrativeLock(directory.root, collectOnce).catch((error: unknown) => {
+        if (lacksSpace(error)) return collectWithoutRoom(ports, options);
+        throw error;
+      });
+  return printRecord(record, values, collectionText);
+};

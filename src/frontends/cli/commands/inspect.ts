@@ -1,0 +1,156 @@
+/**
+ * `inspect FILE…`: reads each file and prints its description (display/text/inspect/inspect.ts).
+ *
+ * Guarantee: it only reads, only regular files, and no more than the size of the largest record. An
+ * unreadable file does not hide the others.
+ *
+ * Not guaranteed: that a record which is being written appears valid.
+ */
+import { readSync, realpathSync, statSync, type Stats } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import { invariant } from '../../../base/records/assert.ts';
+import {
+  FlockstepError,
+  errnoOf,
+  isFlockstepError,
+  storeError,
+} from '../../../base/records/errors.ts';
+import { readClusterKey } from '../../../host/fs/cluster-key.ts';
+import { readRegularFile } from '../../../host/fs/read.ts';
+import {
+  inspect,
+  inspectSize,
+  INSPECT_BYTES_MAX,
+  textInspection,
+  type Inspection,
+} from '../../../display/text/inspect/inspect.ts';
+import { printable } from '../../../base/strings/words.ts';
+import {
+  isInspection,
+  whyInspection,
+  type Inspection as InspectionRecord,
+} from '../../../base/records/generated/inspection.ts';
+import { printData, printJson, printMessage } from '../../terminal/output.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { mostSevere } from '../../terminal/exit-statuses.ts';
+import { readHead } from '../../../host/fs/tail.ts';
+
+type FileRecord = InspectionRecord['files'][number];
+
+const EXIT_UNREADABLE = 69;
+
+/** The message for a path that is not a regular file; null if it is one. */
+const irregularity = (status: Stats): string | null => {
+  if (status.isFile()) return null;
+  if (status.isDirectory()) return 'is a directory; `flockstep verify DIR` checks a whole one';
+  if (status.isFIFO()) return 'is a pipe; use - to read standard input';
+  return 'is not a regular file';
+};
+
+const BEGINNING_BYTES = 4096;
+
+/**
+ * Returns the bytes, an inspection that needed only the size, or an error message. Follows symbolic
+ * links, because the user typed the path.
+ */
+const readFileAt = (path: string): Uint8Array | Inspection | string => {
+  try {
+    const real = realpathSync(path);
+    const status = statSync(real);
+    const problem = irregularity(status);
+    if (problem !== null) return problem;
+    if (status.size > INSPECT_BYTES_MAX)
+      return `is larger than any record (${status.size} bytes, at most ${INSPECT_BYTES_MAX})`;
+    const known = inspectSize(status.size, readHead(real, BEGINNING_BYTES));
+    return known ?? readRegularFile(real, INSPECT_BYTES_MAX) ?? 'is gone';
+  } catch (error) {
+    const errno = errnoOf(error);
+    if (errno === 'ENOENT') return 'does not exist';
+    if (errno === 'ENOTDIR') return 'lies below something that is not a directory';
+    if (errno === 'ELOOP') return 'is reached by symbolic links that form a loop';
+    const failure = isFlockstepError(error) ? error : storeError('read', path, error);
+    return `cannot be read: ${failure.message}`;
+  }
+};
+
+const CHUNK_BYTES = 64 * 1024;
+
+const readStandardInput = (): Uint8Array | Inspection | string => {
+  const chunks: Buffer[] = [];
+  let total = 0;
+  const chunk = Buffer.alloc(CHUNK_BYTES);
+  for (;;) {
+    try {
+      const count = readSync(0, chunk, 0, chunk.length, null);
+      if (count === 0) return Buffer.concat(chunks);
+      total += count;
+      if (total > INSPECT_BYTES_MAX)
+        return `is larger than any record (${INSPECT_BYTES_MAX} bytes)`;
+      chunks.push(Buffer.from(chunk.subarray(0, count)));
+      const known = inspectSize(total, chunks[0] ?? chunk);
+      if (known !== null) return known;
+    } catch (error) {
+      const errno = errnoOf(error);
+      if (errno === 'EOF') return Buffer.concat(chunks);
+      if (errno === 'EISDIR') return 'is a directory';
+      // EAGAIN means that another process made the terminal or pipe non-blocking, so retry.
+      if (errno !== 'EAGAIN') return `cannot be read: ${storeError('read', '-', error).message}`;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    }
+  }
+};
+
+const unreadable = (path: string, why: string): FileRecord => ({
+  path,
+  exitCode: EXIT_UNREADABLE,
+  bytes: null,
+  record: '',
+  kind: '',
+  headline: printable(why),
+  facts: [],
+  findings: [printable(why)],
+});
+
+interface InspectedFile {
+  readonly record: FileRecord;
+  /** Null if the file could not be read or opened; the record's headline then says why. */
+  readonly text: string | null;
+}
+
+const inspectFile = (path: string, clusterKey: Uint8Array | null): InspectedFile => {
+  const read = path === '-' ? readStandardInput() : readFileAt(resolve(path));
+  if (typeof read === 'string') return { record: unreadable(path, read), text: null };
+  const name = path === '-' ? '' : basename(path);
+  const inspection = read instanceof Uint8Array ? inspect(read, { name, clusterKey }) : read;
+  const { isOpen, verdict: _, facts, findings, ...rest } = inspection;
+  const record = { path, ...rest, facts: [...facts], findings: [...findings] };
+  return { record, text: isOpen ? textInspection(path, inspection) : null };
+};
+
+const lineOf = ({ path, headline }: FileRecord): string =>
+  `flockstep: ${path === '-' ? 'standard input' : printable(path)}: ${headline}\n`;
+
+export const inspectFiles = async ({ operands, values }: Parsed): Promise<number> => {
+  if (operands.filter((path) => path === '-').length > 1)
+    throw new FlockstepError('E_USAGE', 'standard input (-) can be read once only');
+  if (operands.includes('')) throw new FlockstepError('E_USAGE', 'the name of a file is empty');
+  const keyPath = values['cluster-key'];
+  const clusterKey = keyPath === undefined ? null : readClusterKey(resolve(keyPath));
+  const files: FileRecord[] = [];
+  for (const [index, path] of operands.entries()) {
+    const { record, text } = inspectFile(path, clusterKey);
+    files.push(record);
+    if (values.json === true) continue;
+    if (text === null) await printMessage(lineOf(record));
+    else await printData(`${index === 0 ? '' : '\n'}${text}`);
+  }
+  const exitCode = mostSevere(files.map((file) => file.exitCode));
+  const record: InspectionRecord = {
+    schema: 'flockstep-inspection-v1',
+    exitCode,
+    files: files as InspectionRecord['files'],
+  };
+  invariant(isInspection(record), `the record fits its schema (${whyInspection()})`);
+  if (values.json === true) await printJson(record);
+  return exitCode;
+};

@@ -1,0 +1,240 @@
+/**
+ * `leases list` and `leases release`: selects leases and prints them; protocol/ledger/leases.ts releases
+ * them.
+ *
+ * Guarantee: nothing changes without --yes, and a lease that cannot be released is reported with
+ * its own outcome.
+ *
+ * Not guaranteed: that the list is still current when it is printed, because the job may be
+ * running.
+ */
+import { invariant } from '../../../base/records/assert.ts';
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { openCoordinationDirectory, openCoordinationForReading } from '../../../host/fs/open.ts';
+import { plural, printable } from '../../../base/strings/words.ts';
+import { isLeases, whyLeases, type Leases } from '../../../base/records/generated/leases.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { revokeLeases, type HeldLease, type Released } from '../../../protocol/ledger/leases.ts';
+import { PeerRegister, pollQuietly } from '../../../protocol/members/peers.ts';
+import { NO_REGISTER, type MemberLiveness } from '../../../jobs/reader/liveness.ts';
+import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
+import { openJob, type JobLedger, type JobReader } from '../../../jobs/reader/open.ts';
+import { findItems, ID_CHARACTERS_MIN } from '../../../jobs/reader/results/item-query.ts';
+import { placeAmong } from '../../../jobs/reader/locate.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { namedPlace } from '../place.ts';
+import { printRecord } from '../../terminal/output.ts';
+import { hasEnded } from '../../../protocol/members/rules/register.ts';
+
+const LEASES_MAX = 100_000;
+const LEASES_SHOWN = 200;
+
+type Lease = Leases['leases'][number];
+type Holder = Pick<MemberLiveness, 'lifecycle' | 'alive'>;
+type Holders = ReadonlyMap<string, Holder>;
+
+interface Request {
+  readonly action: 'list' | 'release';
+  readonly dir: string;
+  readonly item: string | undefined;
+  readonly master: number | undefined;
+  readonly isDry: boolean;
+}
+
+const requestOf = (parsed: Parsed): Request => {
+  const { operands, values } = parsed;
+  const [action = '', ...words] = operands;
+  if (action !== 'list' && action !== 'release')
+    throw new FlockstepError(
+      'E_USAGE',
+      `leases needs list or release as its first argument, not ${JSON.stringify(action)}`,
+    );
+  const { master, all = false } = values;
+  if (words.includes('')) throw new FlockstepError('E_USAGE', 'the item argument is empty');
+  if (action === 'list' && (all || values.yes === true))
+    throw new FlockstepError('E_USAGE', '--all and --yes belong to leases release');
+  const { place, rest } = placeAmong(words, namedPlace(parsed));
+  const [item] = rest;
+  const ways = [item !== undefined, master !== undefined, all].filter(Boolean).length;
+  if (action === 'release' && ways !== 1)
+    throw new FlockstepError('E_USAGE', 'leases release needs one of: an item, --master R, --all');
+  return { action, dir: place.dir, item, master, isDry: values.yes !== true };
+};
+
+const selectLeases = (
+  { view }: JobReader,
+  ledger: JobLedger,
+  request: Request,
+): readonly HeldLease[] => {
+  const { item, master } = request;
+  let { held } = ledger;
+  if (master !== undefined) {
+    const member = view.members.find(({ rank }) => rank === master);
+    if (member === undefined)
+      throw new FlockstepError(
+        'E_USAGE',
+        `there is no master ${master}: the run has ${plural(view.members.length, 'master')}, from 0`,
+      );
+    held = held.filter(({ state }) => state.owner === member.incarnation);
+  }
+  if (item === undefined) return held;
+  const quoted = JSON.stringify(printable(item));
+  const found = findItems(ledger.states, item);
+  const [any] = found;
+  if (any === undefined)
+    throw new FlockstepError(
+      'E_USAGE',
+      `the job has no item ${quoted}: give its name, its id, or at least ${ID_CHARACTERS_MIN} characters of it`,
+    );
+  const keys = new Set(found.map((one) => one.item));
+  held = held.filter((lease) => keys.has(lease.item));
+  if (request.action === 'list') return held;
+  const [first] = held;
+  if (first === undefined)
+    throw new FlockstepError(
+      'E_RELEASE',
+      `item ${any.item} is ${any.state.phase}: nobody holds a lease of it`,
+    );
+  if (held.length > 1)
+    throw new FlockstepError(
+      'E_USAGE',
+      `${plural(held.length, 'leased item')} fit ${quoted}; say more of its name or id`,
+    );
+  if (first.state.phase === 'committing')
+    throw new FlockstepError(
+      'E_RELEASE',
+      `item ${first.item} cannot be released: its result is decided, ` +
+        `and will be published by its master or a successor`,
+    );
+  return held;
+};
+
+/** The lifecycle and liveness of each master that holds one of the leases. */
+const holders = async (job: JobReader, held: readonly HeldLease[]): Promise<Holders> => {
+  const { directory, ports, view } = job;
+  const found = new Map<string, Holder>();
+  if (held.length === 0) return found;
+  const { members } = await job.members();
+  for (const [index, { incarnation }] of view.members.entries())
+    found.set(incarnation, members[index] ?? NO_REGISTER);
+  const names = directory.listFresh(layout.registers) ?? [];
+  for (const { state } of held) {
+    if (found.has(state.owner)) continue;
+    const register = new PeerRegister(directory, ports.clock, state.owner);
+    if (names.includes(`${state.owner}.json`)) pollQuietly(register);
+    found.set(state.owner, { lifecycle: register.frame?.lifecycle ?? null, alive: false });
+  }
+  return found;
+};
+
+const leasesOf = async (
+  job: JobReader,
+  held: readonly HeldLease[],
+  outcomes: readonly (Lease['outcome'] | undefined)[],
+): Promise<Lease[]> => {
+  const known = await holders(job, held);
+  return held.map(({ item, state, since }, index) => {
+    const member = job.view.members.find(({ incarnation }) => incarnation === state.owner);
+    return {
+      item,
+      name: state.name === null ? null : printable(state.name).slice(0, 4096),
+      token: state.grants,
+      attempts: state.attempts,
+      phase: state.phase === 'committing' ? 'committing' : 'leased',
+      incarnation: state.owner,
+      master:
+        member === undefined
+          ? null
+          : { rank: member.rank, host: printable(member.host), pid: member.pid },
+      lifecycle: known.get(state.owner)?.lifecycle ?? null,
+      alive: known.get(state.owner)?.alive ?? false,
+      expired: member === undefined,
+      since,
+      outcome: outcomes[index] ?? null,
+    };
+  });
+};
+
+/** A register that says "running" is no sign of life: a killed master leaves it that way. */
+const livenessText = ({ lifecycle, alive }: Lease): string => {
+  if (lifecycle === null) return 'no register';
+  return alive === true || hasEnded({ lifecycle }) ? lifecycle : 'no sign of life';
+};
+
+const lineOf = (lease: Lease): string => {
+  const { item, name, token, attempts, phase, master, incarnation, since, outcome } = lease;
+  const holder =
+    master === null
+      ? `${incarnation.slice(0, 8)} (expired: not in the view)`
+      : `master ${master.rank} (host ${master.host}, pid ${master.pid}, ${livenessText(lease)})`;
+  const granted =
+    since === null ? 'an older grant' : `view ${since.view}, transaction ${since.transaction}`;
+  return [
+    `  ${item.slice(0, 12)} ${name ?? '(adopted)'}: ${phase} by ${holder}`,
+    `token ${token}, attempt ${attempts}, since ${granted}${outcome === null ? '' : `: ${OUTCOMES[outcome]}`}`,
+  ].join(', ');
+};
+
+const OUTCOMES: Readonly<Record<NonNullable<Lease['outcome']>, string>> = {
+  releasable: 'would be released',
+  released: 'released',
+  decided: 'not released, its result is decided',
+  moved: 'not released, it moved on meanwhile',
+};
+
+const textOf = (record: Leases): string => {
+  const { action, dryRun, leases, leasesCount, epoch, view } = record;
+  const count = (outcome: Lease['outcome']): number =>
+    leases.filter((lease) => lease.outcome === outcome).length;
+  const job = `job ${epoch.slice(0, 12)}, view ${view}`;
+  const head =
+    action === 'list'
+      ? `${plural(leasesCount, 'lease')}: ${job}`
+      : dryRun
+        ? `${plural(count('releasable'), 'lease')} to release; give --yes to do so: ${job}`
+        : `${plural(count('released'), 'lease')} of ${leasesCount} released: ${job}`;
+  const more = leasesCount - LEASES_SHOWN;
+  const shown = leases.slice(0, LEASES_SHOWN).map(lineOf);
+  return [`flockstep: ${head}`, ...shown, ...(more > 0 ? [`  and ${more} more`] : []), ''].join(
+    '\n',
+  );
+};
+
+/** The outcome that a dry run predicts. */
+const predictedOutcome = ({ state }: HeldLease): Lease['outcome'] =>
+  state.phase === 'committing' ? 'decided' : 'releasable';
+
+const perform = async (job: JobReader, held: readonly HeldLease[]): Promise<Released[]> => {
+  const { shards } = await job.ledger();
+  const wanted = held.map(({ item, state }) => ({ item, token: state.grants }));
+  return revokeLeases({ epoch: job.view.epoch, shards }, job.ports, wanted);
+};
+
+export const leases = async (parsed: Parsed): Promise<number> => {
+  const request = requestOf(parsed);
+  const { action, isDry, dir } = request;
+  const isList = action === 'list';
+  const reading = openCoordinationForReading(dir);
+  const directory = isList || isDry ? reading : await openCoordinationDirectory(dir);
+  if ((await QueuedJob.open(directory))?.job === null)
+    throw new FlockstepError('E_UNANSWERED', `${NOT_BEGUN}, so no item has a lease`);
+  const job = await openJob(directory, 'leases');
+  const held = selectLeases(job, await job.ledger(), request);
+  const outcomes = isList ? [] : isDry ? held.map(predictedOutcome) : await perform(job, held);
+  const isAnswered = isList
+    ? held.length > 0 || (request.item === undefined && request.master === undefined)
+    : isDry || outcomes.every((outcome) => outcome === 'released');
+  const record: Leases = {
+    schema: 'flockstep-leases-v1',
+    exitCode: isAnswered ? 0 : 1,
+    action,
+    dryRun: isList || isDry,
+    epoch: job.view.epoch,
+    view: job.view.view,
+    leasesCount: held.length,
+    leases: await leasesOf(job, held.slice(0, LEASES_MAX), outcomes),
+  };
+  invariant(isLeases(record), `the record fits its schema (${whyLeases()})`);
+  return printRecord(record, parsed.values, textOf);
+};

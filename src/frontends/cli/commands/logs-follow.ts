@@ -1,0 +1,161 @@
+/** `logs --follow`: waits for an item, and yields its output until the item or its job has ended. */
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import { AttemptFollower, type FollowedEntry } from '../../../jobs/reader/logs/attempt-follower.ts';
+import type { JobPlace } from '../../../jobs/reader/locate.ts';
+import { findJob, portsOf, readItemState, requireJob } from '../../../jobs/reader/open.ts';
+import { findResults } from '../../../jobs/reader/results/item-query.ts';
+import { LedgerFollower } from '../../../protocol/ledger/follower.ts';
+import { shardOf } from '../../../protocol/ledger/rules/ledger.ts';
+import { isSelected } from '../../../protocol/ledger/rules/selection.ts';
+import { lastSelection } from '../../../protocol/ledger/selection/selections.ts';
+import { ERRORS } from '../../../base/records/errors.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { DATA, printMessage } from '../../terminal/output.ts';
+import { StatusFollower } from '../../../library/api/status/follower.ts';
+
+const POLL_MS = 500;
+/** A search for an item may read the whole ledger, so it pauses this many times as long as it took. */
+const SEARCH_PAUSE_FACTOR = 4;
+const SILENCE_MS = 10_000;
+
+export const BUFFERING =
+  'many programs hold it in a buffer until they exit; `python3 -u` or `stdbuf -oL PROGRAM` writes each line';
+
+export interface FollowedItem {
+  readonly epoch: string;
+  readonly item: string;
+}
+
+/** A committing item has its result, and may stay in that phase until its master's next transaction. */
+const isOpen = (state: ItemState | undefined): boolean =>
+  state !== undefined && ['pending', 'leased'].includes(state.phase);
+
+const isActive = ({ status: { state }, isSuspended }: StatusFollower): boolean =>
+  state === 'running' || state === 'queued' || isSuspended;
+
+/** Whether the masters may still add an item, or make it wait again. */
+const isListing = async (job: StatusFollower, epoch: string): Promise<boolean> => {
+  const { status, directory } = job;
+  // A master has no `workers` until root has written its first overview.
+  const isStarting =
+    status.state === 'running' &&
+    (status.incomplete === true || status.masters.every((it) => it.workers === undefined));
+  return isStarting || (isActive(job) && (await lastSelection(directory, epoch)).isIncomplete);
+};
+
+export class ItemFollower {
+  /** Valid once `entries` has ended. */
+  exitCode = 0;
+  /** What to say after the output, or ''. */
+  remark = '';
+  private readonly place: JobPlace;
+  private readonly query: string;
+  private readonly job: StatusFollower;
+  private readonly said = new Set<string>();
+
+  constructor(place: JobPlace, query: string) {
+    this.place = place;
+    this.query = query;
+    this.job = new StatusFollower(place.dir);
+  }
+
+  /** Repeats `search` while its answer may change. Null if there is nothing to follow. */
+  async find(search: (epoch: string) => Promise<string | undefined>): Promise<FollowedItem | null> {
+    const { directory } = this.job;
+    for (;;) {
+      await this.job.poll();
+      const { status } = this.job;
+      const beganMs = performance.now();
+      const queued = await this.queuedAs();
+      const job = await findJob(directory);
+      const hasLedger = job?.hasLedger() === true;
+      // The status is older than the ledger.
+      if (hasLedger && status.epoch === null) {
+        await sleep(POLL_MS);
+        continue;
+      }
+      if (queued === 'waiting' && !isActive(this.job)) return null;
+      if (queued !== 'waiting' && hasLedger) {
+        const { epoch } = job.view;
+        const isSettled = !(await isListing(this.job, epoch));
+        const item = await search(epoch);
+        if (isSettled) return item === undefined ? null : { epoch, item };
+        if (item !== undefined && isOpen(await readItemState(directory, epoch, item)))
+          return { epoch, item };
+      } else if (queued === 'other') return null;
+      else if (queued === null && (await job?.members())?.members.some((it) => it.alive) !== true)
+        requireJob(await findJob(directory), directory.root, 'logs');
+      await this.sayOnce('waiting for the masters to list the inputs');
+      await sleep(POLL_MS + SEARCH_PAUSE_FACTOR * (performance.now() - beganMs));
+    }
+  }
+
+  /** Null unless the job is submitted, and no master has begun to list its inputs. */
+  private async queuedAs(): Promise<'waiting' | 'other' | null> {
+    const queued = await QueuedJob.open(this.job.directory);
+    if (queued === null || (queued.job !== null && !isActive(this.job))) return null;
+    const { dir, output } = this.place;
+    const options = { output: output ?? dir, dir, lastLines: false, unfinished: true };
+    const found = findResults((await queued.listing(options)).rows(), this.query);
+    return found.some(({ state }) => state.status === 'waiting') ? 'waiting' : 'other';
+  }
+
+  async *entries({ epoch, item }: FollowedItem): AsyncIterable<FollowedEntry> {
+    const ports = portsOf(this.job.directory);
+    const attempts = new AttemptFollower(join(this.place.dir, layout.logs(epoch)), item);
+    const ledger = new LedgerFollower(ports, {
+      only: (shards) => shardOf(item, shards),
+      applied: attempts.note.bind(attempts),
+    });
+    let beganMs: number | undefined;
+    let hasStdout = false;
+    for (;;) {
+      // The masters are read before the ledger, and the ledger before the logs: if one of them
+      // says that nothing more will happen, the next one is final.
+      await this.job.poll();
+      const { status } = this.job;
+      await ledger.advance();
+      const [shard] = ledger.states();
+      const state = shard?.items.get(item);
+      if (shard === undefined || state === undefined) return this.end(1, 'is not in the job');
+      const isStopped = !isActive(this.job) || status.epoch !== epoch;
+      const alive = new Set(status.masters.flatMap((it) => (it.alive ? [it.incarnation] : [])));
+      for (const entry of attempts.read({ nowMs: performance.now(), state, alive, isStopped })) {
+        beganMs ??= performance.now();
+        hasStdout ||= 'stream' in entry && entry.stream === 'stdout';
+        yield entry;
+        if (DATA.stdout.isClosed) return;
+      }
+      const isLeftOut = !ledger.isListing && !isSelected(state, shard.selection);
+      if (attempts.isIdle && (isStopped || isLeftOut || !isOpen(state)))
+        return this.conclude(state, isLeftOut);
+      if (this.job.isSuspended) await this.sayOnce('waiting for a master that may be suspended');
+      if (beganMs === undefined) {
+        if (isOpen(state)) await this.sayOnce('waiting for the item to start');
+      } else if (!hasStdout && state.phase === 'leased' && performance.now() - beganMs > SILENCE_MS)
+        await this.sayOnce(`stdout is empty so far: ${BUFFERING}`);
+      await sleep(POLL_MS);
+    }
+  }
+
+  private conclude({ phase, reason }: ItemState, isLeftOut: boolean): void {
+    if (phase === 'done' || phase === 'committing') return;
+    if (phase === 'failed') return this.end(1, `has failed: ${printable(reason)}`);
+    if (phase === 'withdrawn' || isLeftOut) return this.end(1, 'is no longer among the inputs');
+    this.end(ERRORS.E_INTERRUPTED.exitCode, 'is not done, and no master is working on the job');
+  }
+
+  private end(exitCode: number, what: string): void {
+    this.exitCode = exitCode;
+    this.remark = `${JSON.stringify(printable(this.query))} ${what}`;
+  }
+
+  private async sayOnce(text: string): Promise<void> {
+    if (!this.said.has(text)) await printMessage(`flockstep: ${text}\n`);
+    this.said.add(text);
+  }
+}

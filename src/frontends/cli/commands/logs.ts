@@ -1,0 +1,490 @@
+/**
+ * `logs`: prints the command's output for one item, or for the failed items, from the logs of all
+ * masters. jobs/reader/logs/log-reader.ts reads the logs; this file resolves the query and formats the entries.
+ */
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { searchEnded } from '../../../protocol/ledger/ended-items.ts';
+import {
+  FlockstepError,
+  errnoOf,
+  isFlockstepError,
+  storeError,
+} from '../../../base/records/errors.ts';
+import { openCoordinationForReading } from '../../../host/fs/open.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { jsonText } from '../../../display/text/format.ts';
+import { duration, plural, printable } from '../../../base/strings/words.ts';
+import type { Ending } from '../../../protocol/ledger/endings.ts';
+import { shardOf, type ShardState } from '../../../protocol/ledger/rules/ledger.ts';
+import { isSelected } from '../../../protocol/ledger/rules/selection.ts';
+import {
+  extractLatest,
+  extractLog,
+  IndexedLogs,
+  type LogEntry,
+} from '../../../jobs/reader/logs/log-reader.ts';
+import {
+  findItems,
+  fitsQuery,
+  mentionOf,
+  ID_CHARACTERS_MIN,
+  isIdPrefix,
+  findResults,
+  idOfFile,
+  refuseAmbiguous,
+  type FoundItem,
+  type Searchable,
+} from '../../../jobs/reader/results/item-query.ts';
+import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
+import { openJob, portsOf, readJobLedger, type JobLedger } from '../../../jobs/reader/open.ts';
+import { withLongOutput } from '../../../jobs/reader/logs/long-output.ts';
+import { findStarted } from '../../../jobs/reader/logs/started-item.ts';
+import { placeAmong, type JobPlace } from '../../../jobs/reader/locate.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { namedPlace } from '../place.ts';
+import { printData, printMessage } from '../../terminal/output.ts';
+import type { FollowedEntry } from '../../../jobs/reader/logs/attempt-follower.ts';
+import { BUFFERING, ItemFollower } from './logs-follow.ts';
+import { readListing } from '../../../jobs/reader/results/results.ts';
+
+type End = Extract<LogEntry, { kind: 'end' }> & {
+  readonly leftoversKilled?: true;
+  readonly cause?: string;
+};
+type Entry = Exclude<FollowedEntry, { kind: 'end' }> | End;
+type Head = Extract<FollowedEntry, { kind: 'execution' }>;
+
+const names = (path: string): string[] => {
+  try {
+    return readdirSync(path).sort();
+  } catch (error) {
+    if (errnoOf(error) === 'ENOENT') return [];
+    throw storeError('list', path, error);
+  }
+};
+
+/** The epoch whose logs changed last, if any command has written to them. */
+const lastLoggedEpoch = (dir: string): string | undefined => {
+  const changed = (epoch: string): number => {
+    try {
+      return statSync(join(dir, layout.logs(epoch))).mtimeMs;
+    } catch {
+      return 0;
+    }
+  };
+  const [latest] = names(join(dir, layout.epochs)).sort((a, b) => changed(b) - changed(a));
+  if (latest === undefined) return undefined;
+  const [entry] = extractLog(dir, latest, () => true);
+  return entry === undefined ? undefined : latest;
+};
+
+/** The requested epoch, or that of the job. Logs stay useful if the job's records are damaged. */
+const epochOf = async (dir: string, wanted: string | undefined): Promise<string> => {
+  if (wanted !== undefined) {
+    if (names(join(dir, layout.epochs)).includes(wanted)) return wanted;
+    throw new FlockstepError('E_EPOCH', `${dir} has no job ${wanted.slice(0, 12)}…`);
+  }
+  try {
+    return (await openJob(dir, 'logs')).view.epoch;
+  } catch (error) {
+    const logged = isFlockstepError(error) ? lastLoggedEpoch(dir) : undefined;
+    if (logged === undefined) throw error;
+    return logged;
+  }
+};
+
+const ending = (end: End): string => {
+  const after = `after ${duration(end.at / 1000)}`;
+  if (end.startError !== null) return `could not be started: ${printable(end.startError)}`;
+  if (end.cause === 'memory') return `ran out of memory ${after}`;
+  if (end.timedOut) return `timed out ${after}`;
+  return end.signal === null ? `exit ${end.exitStatus} ${after}` : `${end.signal} ${after}`;
+};
+
+type Printed = Record<'stdout' | 'stderr', number>;
+
+/**
+ * Notes on output that could not be shown. `printed` counts the bytes of each stream that were, and
+ * `referred` is the size that its file should have.
+ */
+const missing = (end: End, printed: Printed, referred: Printed): string[] =>
+  (['stdout', 'stderr'] as const).flatMap((stream) => {
+    const { bytes, truncated } = end[stream];
+    const left = bytes - printed[stream];
+    if (left <= 0) return [];
+    if (printed[stream] < referred[stream])
+      return [
+        `--- ${stream} had ${bytes} bytes, ${left} are missing: its file was removed, or is damaged\n`,
+      ];
+    const why = truncated
+      ? `not all were kept; --max-output of run and master keeps more`
+      : `${left} are missing: the log could not be written, or is damaged`;
+    return [`--- ${stream} had ${bytes} bytes, ${why}\n`];
+  });
+
+const leftovers = ({ leftoversKilled }: End): string[] =>
+  leftoversKilled === true ? ['--- the command left processes running, which were killed\n'] : [];
+
+/** A program that holds its output in a buffer writes nothing, or blocks of at least this size. */
+const BUFFER_BYTES_MIN = 4096;
+
+const buffered = ({ timedOut, signal, stdout: { bytes } }: End): string[] => {
+  if ((!timedOut && signal === null) || (bytes > 0 && bytes < BUFFER_BYTES_MIN)) return [];
+  return [`--- ${bytes === 0 ? 'stdout is empty' : 'stdout may lack its end'}: ${BUFFERING}\n`];
+};
+
+const heading = ({ item, name, token, startedAt, host, isContinued }: Head): string => {
+  const when = new Date(startedAt).toISOString().replace('T', ' ').slice(0, 19);
+  const where = host === undefined ? '' : ` on ${printable(host)}`;
+  const who = name === null ? item : `${printable(name)} (${item.slice(0, 12)})`;
+  return `--- ${who}, execution ${token}${where}, ${when} UTC${isContinued ? ', continued' : ''}\n`;
+};
+
+interface Found {
+  readonly items: ReadonlySet<string>;
+  readonly damaged: number;
+  /** The streams that lack a part, if the printed output does not say so itself. */
+  readonly incomplete?: number;
+}
+
+const printAsText = async (entries: AsyncIterable<Entry>): Promise<Found> => {
+  const items = new Set<string>();
+  let damaged = 0;
+  let isLineOpen = false;
+  let printed: Printed = { stdout: 0, stderr: 0 };
+  let referred: Printed = { stdout: 0, stderr: 0 };
+  const printedByToken = new Map<number, Printed>();
+  const closeLine = (): string => {
+    const end = isLineOpen ? '\n' : '';
+    isLineOpen = false;
+    return end;
+  };
+  for await (const entry of entries) {
+    if (entry.kind === 'damaged') damaged += 1;
+    else if (entry.kind === 'reference') referred[entry.stream] = entry.offset + entry.length;
+    else if (entry.kind === 'execution') {
+      items.add(entry.item);
+      referred = { stdout: 0, stderr: 0 };
+      printed = (entry.isContinued && printedByToken.get(entry.token)) || { stdout: 0, stderr: 0 };
+      printedByToken.set(entry.token, printed);
+      await printData(`${closeLine()}${heading(entry)}`);
+    } else if (entry.kind === 'output') {
+      isLineOpen = entry.bytes.at(-1) !== 10;
+      printed[entry.stream] += entry.bytes.length;
+      await printData(entry.bytes);
+    } else if (entry.kind === 'end') {
+      const remarks = [
+        ...missing(entry, printed, referred),
+        ...buffered(entry),
+        ...leftovers(entry),
+      ].join('');
+      await printData(`${closeLine()}${remarks}--- ${ending(entry)}\n`);
+    } else
+      await printData(
+        `${closeLine()}--- no end recorded: it still runs, or its master was killed\n`,
+      );
+  }
+  return { items, damaged };
+};
+
+/** Streams the JSON, because the output of one item may exceed the maximum length of a string. */
+const printAsJson = async (epoch: string, entries: AsyncIterable<Entry>): Promise<Found> => {
+  const items = new Set<string>();
+  let damaged = 0;
+  let incomplete = 0;
+  let separator = '';
+  let printed: Printed = { stdout: 0, stderr: 0 };
+  let referred: Printed = { stdout: 0, stderr: 0 };
+  await printData(`{"schema":"flockstep-logs-v1","epoch":${jsonText(epoch)},"executions":[`);
+  for await (const entry of entries) {
+    const { kind, ...fields } = entry;
+    if (kind === 'damaged') damaged += 1;
+    else if (entry.kind === 'reference') referred[entry.stream] = entry.offset + entry.length;
+    else if (entry.kind === 'execution') {
+      await printData(`${items.size === 0 ? '' : ','}${jsonText(fields).slice(0, -1)},"output":[`);
+      items.add(entry.item);
+      separator = '';
+      printed = { stdout: 0, stderr: 0 };
+      referred = { stdout: 0, stderr: 0 };
+    } else if (entry.kind === 'output') {
+      const { stream, at, bytes } = entry;
+      const output = { stream, at, base64: bytes.toString('base64') };
+      await printData(`${separator}${jsonText(output)}`);
+      separator = ',';
+      printed[stream] += bytes.length;
+    } else {
+      await printData(`],"end":${kind === 'end' ? jsonText(fields) : 'null'}}`);
+      for (const stream of ['stdout', 'stderr'] as const)
+        if (kind === 'end' && printed[stream] < referred[stream]) incomplete += 1;
+    }
+  }
+  await printData(']}\n');
+  return { items, damaged, incomplete };
+};
+
+/** Undefined if the item has none, or if it cannot be read. */
+const lastEndingOf = (
+  dir: string,
+  states: readonly ShardState[],
+  item: string,
+): Ending | undefined => {
+  const shard = states[shardOf(item, states.length)] as ShardState;
+  const query = { mentioning: [item], isWanted: (each: Ending) => each.item === item };
+  let last: Ending | undefined;
+  try {
+    for (const found of searchEnded(openCoordinationForReading(dir), shard, query)) {
+      if (found.state !== null) return found.ending;
+      if (found.ending.token >= (last?.token ?? 0)) last = found.ending;
+    }
+  } catch (error) {
+    if (!isFlockstepError(error)) throw error;
+  }
+  return last;
+};
+
+/**
+ * The log notes neither killed leftovers nor a cause. The ledger has both for an item's last attempt,
+ * and the log's index has the leftovers.
+ */
+function* withLeftovers(
+  entries: Iterable<LogEntry>,
+  ledger: JobLedger | null,
+  { logs, directory }: Pick<Job, 'logs' | 'directory'>,
+): Iterable<Entry> {
+  const endings = new Map<string, Ending | undefined>();
+  let isKilled = false;
+  let cause: string | undefined;
+  for (const entry of entries) {
+    if (entry.kind === 'execution') {
+      if (ledger !== null && !endings.has(entry.item))
+        endings.set(entry.item, lastEndingOf(directory, ledger.states, entry.item));
+      const latest = endings.get(entry.item);
+      isKilled =
+        logs.hadLeftovers(entry) ||
+        (latest?.token === entry.token && latest.result.leftoversKilled === true);
+      cause = latest?.token === entry.token ? latest.result.cause : undefined;
+    }
+    if (entry.kind !== 'end') yield entry;
+    else
+      yield {
+        ...entry,
+        ...(isKilled && { leftoversKilled: true }),
+        ...(cause === 'memory' && { cause }),
+      };
+  }
+}
+
+/** Null if the ledger cannot be read. That is no error, because the logs are useful without it. */
+const ledgerIfReadable = async (dir: string, epoch: string): Promise<JobLedger | null> => {
+  try {
+    return await readJobLedger(portsOf(openCoordinationForReading(dir)), epoch);
+  } catch (error) {
+    if (!isFlockstepError(error)) throw error;
+    return null;
+  }
+};
+
+interface Job {
+  readonly directory: string;
+  readonly epoch: string;
+  readonly states: readonly ShardState[] | null;
+  readonly logs: IndexedLogs;
+  /** Null if the output directory is unknown. */
+  readonly output: string | null;
+}
+
+interface LogQuery {
+  readonly entries: Iterable<LogEntry>;
+  /** The key of the item, if the query means exactly one. */
+  readonly item?: string;
+  /** The message if there are no entries. */
+  readonly nothing: string;
+  /** An additional message, or ''. */
+  readonly remark: string;
+}
+
+const FAILURES_SHOWN = 10;
+
+/** The last attempt of each failed item. */
+const queryFailures = (job: Job): LogQuery => {
+  const failed = (job.states ?? []).flatMap(({ items, failed: keys }) =>
+    [...keys].flatMap((item) => {
+      const state = items.get(item);
+      return state === undefined ? [] : [{ item, state }];
+    }),
+  );
+  // A cancellation uses a token of its own.
+  const tokens = new Map(
+    failed.map(({ item, state }) => [item, state.grants - (state.cancelled ? 1 : 0)]),
+  );
+  const [first] = failed;
+  const isAnySetAside = job.states?.some(({ setAside }) => setAside.size > 0) === true;
+  const why = first === undefined ? '' : `${first.state.name ?? first.item}: ${first.state.reason}`;
+  return {
+    entries: extractLatest(job, tokens, FAILURES_SHOWN),
+    nothing:
+      first === undefined
+        ? `no item has failed${isAnySetAside ? ' among the inputs of the last run' : ''}`
+        : `nothing was run on what has failed: ${printable(why)}`,
+    remark:
+      failed.length > FAILURES_SHOWN
+        ? `the last ${FAILURES_SHOWN} of ${failed.length} failed items; \`flockstep results --failed\` lists all`
+        : '',
+  };
+};
+
+/** Searches the results, which keep names that the ledger drops once an item is done. */
+const findByResult = async (
+  { output, directory }: Job,
+  query: string,
+): Promise<readonly FoundItem<Searchable>[]> => {
+  if (output === null) return [];
+  const options = { output, dir: directory, lastLines: false, unfinished: true };
+  const listing = await readListing({ ...options, mentioning: [mentionOf(query)] });
+  return findResults(listing.rows(), query);
+};
+
+const hasFailed = (known: Searchable & { phase?: string; status?: string }): boolean =>
+  (known.phase ?? known.status) === 'failed';
+
+const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
+  const open = job.states === null ? [] : findItems(job.states, query);
+  const selection = job.states?.[0]?.selection ?? 0;
+  // An item of an earlier run must not hide the current one of the same name.
+  const isPlain =
+    job.output === null ||
+    (open.length > 0 && open.every(({ state }) => isSelected(state, selection)));
+  const named = isPlain ? open : await findByResult(job, query);
+  const file = named.length > 0 ? null : await idOfFile(query);
+  const found = file === null || job.states === null ? named : findItems(job.states, file);
+  const quoted = JSON.stringify(printable(query));
+  const nothing =
+    `nothing was run on ${quoted}: ` +
+    `give an item's name, the last part of it, its id, #N or the path of its input`;
+  const [item, ...more] = found;
+  if (item === undefined) {
+    const isSpecific = file !== null || !/^[0-9a-f]*$/.test(query) || isIdPrefix(query);
+    if (!isSpecific)
+      throw new FlockstepError(
+        'E_USAGE',
+        `${quoted} is too short: give at least ${ID_CHARACTERS_MIN} characters of the item's id`,
+      );
+    return { entries: extractLog(job.directory, job.epoch, file ?? query), nothing, remark: '' };
+  }
+  const isPrefix = isIdPrefix(query) && found.every(({ item: key }) => key.startsWith(query));
+  if (more.length > 0 && !isPrefix) {
+    const isShared = found.every(({ state }) => state.name === item.state.name);
+    refuseAmbiguous(
+      quoted,
+      found.map(({ item: key, state }) => (isShared ? state.origin : state.name) ?? key),
+    );
+  }
+  return {
+    entries:
+      more.length > 0 ? extractLog(job.directory, job.epoch, query) : job.logs.entriesOf(item.item),
+    ...(more.length === 0 && { item: item.item }),
+    nothing: `nothing was run on ${quoted}${hasFailed(item.state) ? ', which counts as failed' : ' yet'}`,
+    remark: more.length > 0 ? `${found.length} items fit ${quoted}; give more of the id` : '',
+  };
+};
+
+/** Reads the ledger only if the indexes of the logs cannot tell which item is meant. */
+const queryJob = async (
+  job: Omit<Job, 'states'>,
+  query: string | undefined,
+): Promise<LogQuery & { readonly ledger: JobLedger | null }> => {
+  const { directory, epoch, logs } = job;
+  if (query !== undefined) {
+    const place = { directory: openCoordinationForReading(directory), epoch };
+    const started = logs.started({
+      mention: query,
+      isWanted: (key, name) => fitsQuery(query, key, { name }),
+    });
+    const item = started && (await findStarted(place, started, query));
+    const nothing = `the logs have lost the output of ${JSON.stringify(printable(query))}`;
+    if (item !== null)
+      return { entries: logs.entriesOf(item), item, nothing, remark: '', ledger: null };
+  }
+  const ledger = await ledgerIfReadable(directory, epoch);
+  const whole = { ...job, states: ledger?.states ?? null };
+  return {
+    ...(query === undefined ? queryFailures(whole) : await queryItem(whole, query)),
+    ledger,
+  };
+};
+
+/** Null unless the job is queued, and the query means items that only its submission knows. */
+const queryQueued = async (
+  { dir, output }: JobPlace,
+  query: string | undefined,
+): Promise<(LogQuery & { readonly ledger: null; readonly epoch: string }) | null> => {
+  // The logs stay useful if the job's records are damaged.
+  const queued = await QueuedJob.open(openCoordinationForReading(dir)).catch(() => null);
+  if (queued === null) return null;
+  const { epoch } = queued.end.state;
+  const empty = { entries: [], remark: '', ledger: null, epoch };
+  if (query === undefined)
+    return queued.job === null
+      ? { ...empty, nothing: `${NOT_BEGUN}, so no command has failed` }
+      : null;
+  const options = { output: output ?? dir, dir, lastLines: false, unfinished: true };
+  const found = findResults((await queued.listing(options)).rows(), query);
+  if (queued.job !== null && !found.some(({ item }) => item === '')) return null;
+  const quoted = JSON.stringify(printable(query));
+  const rest =
+    found.length === 0 ? `no item ${quoted} was submitted` : `nothing was run on ${quoted}`;
+  return { ...empty, nothing: `${NOT_BEGUN}, and ${rest}` };
+};
+
+/** Resolves to the exit status, or to null if the query means no single item that could go on. */
+const follow = async (place: JobPlace, query: string): Promise<number | null> => {
+  const { dir: directory, output } = place;
+  const follower = new ItemFollower(place, query);
+  const found = await follower.find(async (epoch) => {
+    const job = { directory, epoch, logs: new IndexedLogs(directory, epoch), output };
+    return (await queryJob(job, query)).item;
+  });
+  if (found === null) return null;
+  await printAsText(
+    withLongOutput(follower.entries(found), { directory, epoch: found.epoch, output }),
+  );
+  if (follower.remark !== '') await printMessage(`flockstep: ${follower.remark}\n`);
+  return follower.exitCode;
+};
+
+export const logs = async (parsed: Parsed): Promise<number> => {
+  const { operands, values } = parsed;
+  const { place, rest } = placeAmong(operands, namedPlace(parsed));
+  const [query] = rest;
+  const isFailures = values.failed === true;
+  if (isFailures === (query !== undefined))
+    throw new FlockstepError(
+      'E_USAGE',
+      isFailures
+        ? `${JSON.stringify(query)} holds no job: with --failed name its directory, and no item`
+        : `the logs of which item of ${place.output ?? place.dir}? Name it, or give --failed`,
+    );
+  if (values.follow === true && (isFailures || values.json === true || values.epoch !== undefined))
+    throw new FlockstepError('E_USAGE', '--follow excludes --failed, --json and --epoch');
+  const followed = values.follow === true ? await follow(place, query ?? '') : null;
+  if (followed !== null) return followed;
+  const directory = place.dir;
+  const waiting = values.epoch === undefined ? await queryQueued(place, query) : null;
+  const epoch = waiting?.epoch ?? (await epochOf(directory, values.epoch));
+  const job = { directory, epoch, logs: new IndexedLogs(directory, epoch), output: place.output };
+  const search = waiting ?? (await queryJob(job, query));
+  const entries = withLongOutput(withLeftovers(search.entries, search.ledger, job), job);
+  const print = values.json === true ? printAsJson(epoch, entries) : printAsText(entries);
+  const { items, damaged, incomplete = 0 } = await print;
+  const remarks = [
+    damaged > 0 ? `${plural(damaged, 'damaged line')} skipped` : '',
+    incomplete > 0
+      ? `the end of ${plural(incomplete, 'stream')} is missing: a file was removed, or is damaged`
+      : '',
+    items.size === 0 ? search.nothing : search.remark,
+  ];
+  for (const remark of remarks) if (remark !== '') await printMessage(`flockstep: ${remark}\n`);
+  return items.size > 0 ? 0 : 1;
+};

@@ -1,0 +1,153 @@
+/** `report`: writes a job as one self-contained HTML file. */
+import { constants, readFileSync, realpathSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { FlockstepError, storeError } from '../../../base/records/errors.ts';
+import { replaceFile } from '../../../host/fs/user-files.ts';
+import { lockText } from '../../../display/text/status-text.ts';
+import { plural, printable } from '../../../base/strings/words.ts';
+import { bugsSection, isOpenBug, type BugFacts } from '../../../display/html/bugs.ts';
+import { packedReport, type JobFacts } from '../../../display/html/columns.ts';
+import { eventsOf, machinesOf } from '../../../display/html/events.ts';
+import { statusCounts } from '../../../display/html/figures.ts';
+import { History } from '../../../display/html/history.ts';
+import { isReportPage, pageOf } from '../../../display/html/page.ts';
+import { bugsOf } from '../../../jobs/reader/exploration/bugs.ts';
+import { coverageHistory } from '../../../jobs/reader/exploration/campaign.ts';
+import { placeOfResults } from '../../../jobs/reader/locate.ts';
+import { openResults } from '../../../jobs/batch/queued-job.ts';
+import type { ListOptions } from '../../../jobs/reader/results/job-listing.ts';
+import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
+import { withProgress } from '../../../base/ports/reading-progress.ts';
+import { recordsOf } from '../../../jobs/reader/records.ts';
+import { readState, type JobState } from '../../../jobs/reader/state.ts';
+import { printData, printMessage } from '../../terminal/output.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { namedPlace } from '../place.ts';
+import { readHead } from '../../../host/fs/tail.ts';
+import { packageFile } from '../../../host/process/package-files.ts';
+
+const STANDARD_OUTPUT = '-';
+const BEGINNING_BYTES = 4096;
+
+const STATES: Readonly<Record<JobState['phase'], JobFacts['state']>> = {
+  running: 'running',
+  done: 'finished',
+  resumable: 'stopped',
+  failed: 'stopped',
+};
+
+type Facts = Omit<JobFacts, 'madeAt' | 'place'> & {
+  readonly found?: Pick<BugFacts, 'bugs' | 'campaign'>;
+};
+
+/** Without a coordination directory, the report has the results alone. */
+const readFacts = async (options: ListOptions): Promise<Facts> => {
+  const history = new History();
+  const { job, queued, list } = await openResults(options);
+  const state = job === null ? null : await readState(job);
+  const listing = await list({
+    ...options,
+    fields: true,
+    onTransaction: (each) => history.apply(each),
+  });
+  const results = {
+    *[Symbol.iterator](): Generator<ItemResult> {
+      // Items that are set aside are left out, as in the counts of the run and of `status`.
+      for (const row of withProgress('making the report', listing.latest()))
+        if (row.current) yield row;
+      if (listing.samples().every(({ current }) => current)) return;
+      for (const row of withProgress('making the report', listing.latest(['done'])))
+        if (!row.current) yield row;
+    },
+  };
+  const { attempts, losses } = history;
+  const waits = queued?.submission.isClosed === false ? 'queued' : null;
+  if (job === null || state === null)
+    return {
+      results,
+      state: waits ?? (queued === null ? 'unknown' : 'stopped'),
+      attempts,
+      events: () => [],
+      commands: [],
+      machines: [],
+      proof: '',
+    };
+  const { commands, ...records } = recordsOf(job.directory, job.view.epoch);
+  const { campaign } = state;
+  const found = campaign && { campaign, bugs: (await bugsOf(job)).bugs };
+  return {
+    results,
+    state: waits ?? STATES[state.phase],
+    attempts,
+    events: (endedAt) => eventsOf({ ...records, losses }, endedAt),
+    commands,
+    machines: machinesOf(records.views, records.evidence),
+    proof: lockText(state.proof),
+    ...(found && {
+      found,
+      bugs: found.bugs.filter(isOpenBug).length,
+      coverage: await coverageHistory(job),
+    }),
+  };
+};
+
+/** The user may have removed or replaced a report, which must not cost the whole page. */
+const headOrNull = (path: string, bytesMax: number): Buffer | null => {
+  try {
+    return readHead(path, bytesMax, constants.O_RDONLY | constants.O_NONBLOCK);
+  } catch {
+    return null;
+  }
+};
+
+/** The path to write. An existing file must be a flockstep report, unless the user gave --yes. */
+const targetOf = (typed: string, mayReplace: boolean): string => {
+  const path = resolve(typed);
+  try {
+    const status = statSync(path, { throwIfNoEntry: false });
+    if (status === undefined) return path;
+    if (!status.isFile())
+      throw new FlockstepError('E_USAGE', `${path} is not a file; - means standard output`);
+    if (mayReplace || isReportPage(readHead(path, BEGINNING_BYTES).toString('latin1')))
+      return realpathSync(path);
+  } catch (error) {
+    throw storeError('read', path, error);
+  }
+  throw new FlockstepError(
+    'E_USAGE',
+    `${path} exists and is not a flockstep report: name another file with -o, or replace it with --yes`,
+  );
+};
+
+/** The error names the user's path instead of the temporary file beside it. */
+const unwritable = (typed: string, cause: unknown): FlockstepError => {
+  const { code, message } = storeError('write the report to', `${typed} (-o)`, cause);
+  return new FlockstepError(code === 'E_NO_SPACE' ? code : 'E_DIRECTORY', message, { cause });
+};
+
+export const report = async (parsed: Parsed): Promise<number> => {
+  const { values } = parsed;
+  const typed = values['report-file'] ?? STANDARD_OUTPUT;
+  const isPrinted = typed === STANDARD_OUTPUT;
+  // Check the target first, because reading a large job takes long.
+  const target = isPrinted ? null : targetOf(typed, values.yes ?? false);
+  const { output, dir } = placeOfResults(parsed.operands[0], namedPlace(parsed));
+  const { found, ...facts } = await readFacts({ output, dir, unfinished: true });
+  const data = packedReport({ ...facts, madeAt: Date.now(), place: output });
+  const read: BugFacts['readHead'] = (path, bytesMax) => headOrNull(join(output, path), bytesMax);
+  const bugs = found && bugsSection({ ...found, place: output, readHead: read });
+  const text = await pageOf(readFileSync(packageFile('reportPage'), 'utf8'), data, bugs);
+  if (target === null) {
+    await printData(text);
+    return 0;
+  }
+  await replaceFile(target, Buffer.from(text)).catch((error: unknown) => {
+    throw unwritable(typed, error);
+  });
+  const size = `${Math.ceil(Buffer.byteLength(text) / 1000)} kB`;
+  const { earlier } = statusCounts(data.items.status);
+  const apart = earlier === 0 ? '' : ` and ${plural(earlier, 'earlier result')}`;
+  const what = `${plural(data.items.names.length - earlier, 'item')}${apart}, ${size}`;
+  await printMessage(`flockstep: report written to ${printable(typed)} (${what})\n`);
+  return 0;
+};

@@ -1,0 +1,74 @@
+/** `results --findings`: the crashes and hangs of an exploration, as rows and columns. */
+import { join, relative } from 'node:path';
+import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import { openCoordinationForReading } from '../../../host/fs/open.ts';
+import { findingsOf, type FoundInput } from '../../../jobs/reader/exploration/campaign.ts';
+import type { ResultsPlace } from '../../../jobs/reader/locate.ts';
+import { openJob, type JobReader } from '../../../jobs/reader/open.ts';
+import { FlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { type Column } from './results-columns.ts';
+import { momentText } from '../../../display/html/time.ts';
+
+const FLAGS_OF_ITEMS = ['failed', 'done', 'current', 'all', 'fields', 'export'] as const;
+const DEFAULT_COLUMNS = ['kind', 'signal', 'parent', 'found', 'fixed', 'path'];
+/** `logs` accepts the beginning of an item's id. */
+const ID_CHARACTERS = 12;
+
+const columnsIn = (output: string): Column<FoundInput>[] => [
+  { name: 'kind', value: ({ kind }) => kind },
+  { name: 'signal', value: ({ signal }) => signal },
+  {
+    name: 'parent',
+    value: ({ parent }) => parent,
+    shown: ({ parent, source }) => parent?.slice(0, ID_CHARACTERS) ?? source,
+  },
+  { name: 'found', value: ({ foundAt }) => momentText(foundAt) },
+  { name: 'fixed', value: ({ fixedAt }) => (fixedAt === null ? null : momentText(fixedAt)) },
+  {
+    name: 'path',
+    value: ({ path }) => join(output, path),
+    shown: ({ path }) => relative('.', join(output, path)),
+  },
+  { name: 'input', value: ({ name }) => name },
+  { name: 'source', value: ({ source }) => source },
+  { name: 'bytes', value: ({ bytes }) => bytes },
+  { name: 'signature', value: ({ signature }) => signature },
+  { name: 'bug', value: ({ bug }) => bug },
+  {
+    name: 'report',
+    value: ({ reportPath }) => (reportPath === null ? null : join(output, reportPath)),
+    shown: ({ reportPath }) => (reportPath === null ? '' : relative('.', join(output, reportPath))),
+  },
+];
+
+/** Null if the job is queued and no master has begun. */
+export const openExploration = async ({ output, dir }: ResultsPlace): Promise<JobReader | null> => {
+  if (dir === null)
+    throw new FlockstepError(
+      'E_DIRECTORY',
+      `the records of the job in ${output} were removed; its findings are in crashes/ and hangs/`,
+    );
+  if ((await QueuedJob.open(openCoordinationForReading(dir)))?.job === null) return null;
+  const job = await openJob(dir, 'findings');
+  if (!job.explores()) refuseUsage(`the job in ${output} does not explore, so it has no findings`);
+  return job;
+};
+
+export const findingsTable = async (
+  place: ResultsPlace,
+  { values, given }: Parsed,
+): Promise<{ rows: FoundInput[]; columns: Column<FoundInput>[] }> => {
+  const other = FLAGS_OF_ITEMS.find((name) => given.has(name) && values[name] !== false);
+  if (other !== undefined) refuseUsage(`--findings and --${other} exclude each other`);
+  const all = columnsIn(place.output);
+  const names = all.map(({ name }) => name);
+  const isData = values.csv === true || values.jsonl === true;
+  const columns = (values.columns?.split(',') ?? (isData ? names : DEFAULT_COLUMNS)).map(
+    (wanted) =>
+      all.find(({ name }) => name === wanted) ??
+      refuseUsage(`findings have no column ${JSON.stringify(wanted)}, only ${names.join(', ')}`),
+  );
+  const job = await openExploration(place);
+  return { rows: job === null ? [] : await findingsOf(job), columns };
+};

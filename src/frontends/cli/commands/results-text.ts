@@ -1,0 +1,113 @@
+/** Formats results as a terminal table, as tab-separated lines, as CSV and as JSON Lines. */
+import { fit, narrowed, widthOf } from '../../../base/strings/columns.ts';
+import { inertJson, jsonText, paint } from '../../../display/text/format.ts';
+import { printable } from '../../../base/strings/words.ts';
+import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
+import { NOT_ASCII } from '../../../jobs/reader/results/samples.ts';
+import { plainOf, type Cell, type Column } from './results-columns.ts';
+
+export type TableRow = Partial<Pick<ItemResult, 'status' | 'reason'>> & { readonly item: string };
+
+const GAP = '  ';
+const shownIn = <Row>({ shown, value }: Column<Row>, result: Row): string =>
+  printable(shown?.(result) ?? String(plainOf(value(result)) ?? ''));
+
+/** Reads `results` twice: first for the widths. */
+export function* tableText<Row extends TableRow>(
+  results: Iterable<Row>,
+  columns: readonly Column<Row>[],
+  terminal: { readonly width: number; readonly colour: boolean },
+): Generator<string> {
+  const cellsOf = (result: Row): string[] => columns.map((column) => shownIn(column, result));
+  const heads = columns.map(({ name }) => printable(name));
+  const widths = heads.map((head) => widthOf(head));
+  for (const result of results)
+    for (const [index, cell] of cellsOf(result).entries())
+      widths[index] = Math.max(widths[index] ?? 0, widthOf(cell));
+  const room = terminal.width - GAP.length * (columns.length - 1);
+  const fitting = narrowed(widths, room);
+  const lineOf = (cells: readonly string[]): string =>
+    cells
+      .map((cell, index) => fit(cell, fitting[index] ?? 0))
+      .join(GAP)
+      .trimEnd();
+  yield `${paint(lineOf(heads), 'bold', terminal.colour)}\n`;
+  for (const result of results) {
+    const line = lineOf(cellsOf(result));
+    yield `${result.status === 'failed' ? paint(line, 'red', terminal.colour) : line}\n`;
+  }
+}
+
+/** Exactly one line per item, whatever its texts contain. */
+export function* linesText<Row extends TableRow>(
+  results: Iterable<Row>,
+  columns: readonly Column<Row>[],
+): Generator<string> {
+  const textOf = (cell: Cell): string => `${plainOf(cell) ?? ''}` || '-';
+  for (const result of results)
+    yield `${columns
+      .map(({ name, value }) =>
+        textOf(value(result) || (name === 'last' ? (result.reason ?? null) : value(result))),
+      )
+      .map(printable)
+      .join('\t')}\n`;
+}
+
+/** Matches cells that a spreadsheet would read as a formula. Negative numbers are exempt. */
+const FORMULA = /^(?!-(?:(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?|inf|infinity|nan)$)[=+\-@\t\r]/i;
+const BOM = '\ufeff';
+/** Some readers trim a cell unless it is quoted. */
+const NEEDS_QUOTES = /^ |[",\r\n\ufeff]| $/;
+
+const quoted = (text: string): string => `"${text.replaceAll('"', '""')}"`;
+
+/**
+ * Prefixes formula-like cells with an apostrophe, unless `isRaw`. Adds a byte order mark only if there
+ * is non-ASCII text, because other programs read the mark as part of the first heading. `samples`
+ * are rows that have such text if any row does.
+ */
+export function* csvText<Row extends TableRow>(
+  results: Iterable<Row>,
+  columns: readonly Column<Row>[],
+  { isTerminal = false, isRaw = false, samples = results } = {},
+): Generator<string> {
+  const textOf = (cell: Cell): string => {
+    const plain = plainOf(cell);
+    if (typeof plain !== 'string' || plain === '') return `${plain ?? ''}`;
+    const text = isTerminal ? printable(plain) : plain;
+    if (!isRaw && FORMULA.test(text)) return quoted(`'${text}`);
+    return NEEDS_QUOTES.test(text) ? quoted(text) : text;
+  };
+  const head = `${columns.map(({ name }) => textOf(name)).join(',')}\r\n`;
+  const lineOf = (result: Row): string => {
+    let line: string | undefined;
+    for (const { value } of columns) {
+      const text = textOf(value(result));
+      line = line === undefined ? text : `${line},${text}`;
+    }
+    return `${line ?? ''}\r\n`;
+  };
+  const hasWideText = (): boolean => {
+    for (const result of samples) if (NOT_ASCII.test(lineOf(result))) return true;
+    return NOT_ASCII.test(head);
+  };
+  // Without the mark, a spreadsheet decodes UTF-8 with the legacy encoding of its locale.
+  if (!isTerminal && hasWideText()) yield BOM;
+  yield head;
+  for (const result of results) yield lineOf(result);
+}
+
+const jsonOf = (cell: Cell): string =>
+  typeof cell === 'object' && cell !== null ? inertJson(cell.json) : jsonText(cell);
+
+export function* jsonLines<Row extends TableRow>(
+  results: Iterable<Row>,
+  columns: readonly Column<Row>[],
+): Generator<string> {
+  // A column that was named twice is one key.
+  const members = Object.entries(
+    Object.fromEntries(columns.map(({ name, value }) => [name, value])),
+  );
+  for (const result of results)
+    yield `{${members.map(([name, value]) => `${jsonText(name)}:${jsonOf(value(result))}`).join(',')}}\n`;
+}

@@ -1,0 +1,260 @@
+/** `results`: prints the outcome of each input as a table or as data, or exports the outputs. */
+import { doubtsTexts, type Doubts } from '../../../base/records/items/doubts.ts';
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { wantsColour } from '../../../display/text/format.ts';
+import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
+import { statusesOf, type Listing } from '../../../jobs/reader/results/listing.ts';
+import { samplesOf } from '../../../jobs/reader/results/samples.ts';
+import { withProgress } from '../../../base/ports/reading-progress.ts';
+import { plural, printable } from '../../../base/strings/words.ts';
+import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
+import { exportResults, openItemsOfExport } from '../../run/export.ts';
+import { findingsTable } from './results-findings.ts';
+import type { FlagValues } from '../../../library/options/flags.ts';
+import { placeOfResults } from '../../../jobs/reader/locate.ts';
+import {
+  DATA,
+  printData,
+  printMessage,
+  printWarning,
+  terminalColumns,
+} from '../../terminal/output.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { namedPlace } from '../place.ts';
+import type { JobReader } from '../../../jobs/reader/open.ts';
+import { hasUnlisted, whyItemsLack } from '../../run/export-leftovers.ts';
+import { fieldNamesOf, hasUnreadFields } from '../../../jobs/reader/results/fields.ts';
+import { columnsOf, mayNameField, terminalTraitsOf, type Column } from './results-columns.ts';
+import { ResultRecords } from '../../../jobs/reader/results/records.ts';
+import { csvText, jsonLines, linesText, tableText, type TableRow } from './results-text.ts';
+import { streams } from '../../terminal/streams.ts';
+import { noticesBefore } from '../../../jobs/pipelines/outdated.ts';
+import { stateMarker } from '../../../jobs/reader/store/item-states.ts';
+
+const COLUMNS_UNKNOWN = 80;
+const CHARACTERS_AT_ONCE = 64 * 1024;
+
+/** Rows that can be read many times, and their samples (jobs/reader/results/samples.ts). */
+interface Chosen {
+  readonly rows: Iterable<ItemResult>;
+  readonly samples: readonly ItemResult[];
+}
+
+const choose = (listing: Listing, values: FlagValues): Chosen => {
+  const { failed = false, done = false, all = false, current = false } = values;
+  const excluded = failed === done ? null : failed ? 'done' : 'failed';
+  const statuses = statusesOf({ unfinished: all }).filter((status) => status !== excluded);
+  const isWanted = (row: ItemResult): boolean =>
+    statuses.includes(row.status) && (row.current || !current);
+  function* rows(): Generator<ItemResult> {
+    for (const row of listing.latest(statuses)) if (isWanted(row)) yield row;
+  }
+  return { rows: { [Symbol.iterator]: rows }, samples: listing.samples().filter(isWanted) };
+};
+
+/** Reads the rows only if a sample counts. */
+const countOf = ({ rows, samples }: Chosen, counts: (row: ItemResult) => boolean): number => {
+  let count = 0;
+  for (const row of samples.some(counts) ? withProgress('counting', rows) : [])
+    if (counts(row)) count += 1;
+  return count;
+};
+
+const noteOutside = async (chosen: Chosen): Promise<void> => {
+  const count = countOf(chosen, ({ current }) => !current);
+  if (count > 0)
+    await printMessage(
+      `flockstep: ${count} of these ${count === 1 ? 'is' : 'are'} not among the inputs of the last run ` +
+        `(column current); --current leaves them out\n`,
+    );
+};
+
+const withStates = async (
+  chosen: Chosen,
+  job: JobReader | null,
+  source: Parameters<typeof stateMarker>[1],
+): Promise<Chosen> => {
+  const earlier = await noticesBefore(job);
+  for (const text of earlier.notices) printWarning(text);
+  const warn = (doubts: Doubts): void => doubtsTexts(doubts).forEach((text) => printWarning(text));
+  const hasDone = chosen.samples.some(({ status }) => status === 'done');
+  const mark = hasDone ? await stateMarker(job, source, earlier.reason, warn) : null;
+  if (mark === null) return chosen;
+  function* rows(): Generator<ItemResult> {
+    for (const row of chosen.rows) yield mark?.(row) ?? row;
+  }
+  return { rows: { [Symbol.iterator]: rows }, samples: samplesOf(withProgress('sorting', rows())) };
+};
+
+/** `--rerun changed` runs only the items that the line names, so the others are left out. */
+const noteState = async (
+  chosen: Chosen,
+  state: 'outdated' | 'lost',
+  job: JobReader | null,
+): Promise<void> => {
+  const hasState = (row: ItemResult): boolean => row.state === state && row.current;
+  const first = chosen.samples.find(hasState);
+  if (first === undefined) return;
+  const count = countOf(chosen, hasState);
+  const example = printable(`${first.name ?? first.item} (${first.stateReason})`);
+  const run = job === null ? 'only a run of all items' : 'a run with --rerun changed';
+  const which = count === 1 ? `1 result is ${state}:` : `${count} results are ${state}, such as`;
+  await printMessage(
+    `flockstep: ${which} ${example}; ${run} remakes ${count === 1 ? 'it' : 'them'}\n`,
+  );
+};
+
+/** Warns of what cannot be known without the ledger. Returns true if results are known to be missing. */
+const warnOfUnrecorded = (
+  { parts: { unrecorded, marks } }: Listing,
+  { typed }: Parsed,
+): boolean => {
+  if (unrecorded === undefined) return false;
+  const { gap, knowsCurrent } = unrecorded;
+  if (gap !== null) printWarning(`${gap}; these are the results that survive`);
+  for (const name of knowsCurrent ? (['all'] as const) : (['current', 'all'] as const))
+    if (typed.has(name)) printWarning(`--${name} has no effect without the records of the job`);
+  if (!knowsCurrent && marks.superseded.length > 0)
+    printWarning(
+      'some inputs have results for several contents; without the records of the job, the one that ran last counts',
+    );
+  return gap !== null;
+};
+
+const mayPrune = async (job: JobReader | null): Promise<boolean> => {
+  const why = job === null ? null : await whyItemsLack(job);
+  if (why !== null) printWarning(`the last run ${why}, so this export removes nothing`);
+  return why === null;
+};
+
+/** `shown` is null unless the waiting items were asked for. */
+const noteQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<void> => {
+  const { pending } = await queued.counts();
+  const listed = shown && countOf(shown, ({ status, current }) => status === 'waiting' && current);
+  const rest =
+    listed === null ? '; --all lists them' : listed < pending ? `, ${listed} of them listed` : '';
+  await printMessage(`flockstep: ${NOT_BEGUN}: ${plural(pending, 'item')} waiting${rest}\n`);
+};
+
+const print = async (texts: Iterable<string>): Promise<void> => {
+  let pending = '';
+  for (const text of texts) {
+    pending += text;
+    if (pending.length < CHARACTERS_AT_ONCE) continue;
+    await printData(pending);
+    if (DATA.stdout.isClosed) return;
+    pending = '';
+  }
+  if (pending !== '') await printData(pending);
+};
+
+const printRows = async <Row extends TableRow>(
+  table: { readonly rows: Iterable<Row>; readonly samples?: Iterable<Row> },
+  columns: readonly Column<Row>[],
+  { csv = false, jsonl = false, raw = false }: FlagValues,
+): Promise<void> => {
+  const isTerminal = streams.stdout.isTTY;
+  const rows = { [Symbol.iterator]: () => withProgress('formatting', table.rows) };
+  const { samples = rows } = table;
+  if (csv) await print(csvText(rows, columns, { isTerminal, isRaw: raw, samples }));
+  else if (jsonl) await print(jsonLines(rows, columns));
+  else if (!isTerminal) await print(linesText(rows, columns));
+  else {
+    const width = terminalColumns('stdout') ?? COLUMNS_UNKNOWN;
+    const colour = wantsColour(process.env, isTerminal);
+    await print(tableText(rows, columns, { width, colour }));
+  }
+};
+
+const warnOfUnreadFields = (
+  found: Chosen,
+  records: ResultRecords,
+  { fields = false, columns }: Parsed['values'],
+): void => {
+  const first = found.samples.find(hasUnreadFields);
+  if (first === undefined) return;
+  const isField = (column: string): boolean =>
+    mayNameField(column) &&
+    !['state', 'state-reason'].includes(column) &&
+    !first.parameters.some(({ name }) => column === name || column === `{${name}}`);
+  if (!fields && columns?.split(',').some(isField) !== true) return;
+  const isMissing = first.path !== null && records.of(first) === null;
+  printWarning(
+    `no fields for ${plural(countOf(found, hasUnreadFields), 'item')}, such as ${first.name ?? first.item}: ` +
+      (isMissing
+        ? 'its result is missing from the output directory'
+        : 'the last line is not valid JSON, or too long'),
+  );
+};
+
+export const results = async (parsed: Parsed): Promise<number> => {
+  const { values } = parsed;
+  const { csv = false, jsonl = false, raw = false, fields = false, columns: wanted } = values;
+  if (csv && jsonl) throw new FlockstepError('E_USAGE', '--csv and --jsonl exclude each other');
+  if (raw && !csv) throw new FlockstepError('E_USAGE', '--raw needs --csv');
+  const { output, dir } = placeOfResults(parsed.operands[0], namedPlace(parsed));
+  if (values.findings === true) {
+    const { rows, columns } = await findingsTable({ output, dir }, parsed);
+    await printRows({ rows }, columns, values);
+    return 0;
+  }
+  const place = { output, dir };
+  const { job, queued, list } = await openResults(place);
+  const isPartial = job !== null && values.current === true && (await hasUnlisted(job));
+  if (isPartial)
+    printWarning('the last run has not listed all its inputs: --current leaves out the rest');
+  const records = new ResultRecords(output);
+  if (values.export !== undefined) {
+    const listing = await list({ ...place, lastLines: false, alsoOpen: openItemsOfExport });
+    const hasGap = warnOfUnrecorded(listing, parsed);
+    const ended = await withStates(choose(listing, { ...values, all: false }), job, {
+      output,
+      listing,
+    });
+    await noteState(ended, 'outdated', job);
+    await noteOutside(ended);
+    const epoch = job?.view.epoch ?? null;
+    const source = {
+      ...place,
+      records,
+      listing,
+      epoch,
+      isCurrentOnly: values.current === true,
+      prunes: values.current === true && !isPartial && (await mayPrune(job)),
+    };
+    return Math.max(await exportResults(values.export, ended.rows, source), hasGap ? 1 : 0);
+  }
+  const readsFields = fields || mayNameField(wanted);
+  const listing = await list({
+    ...place,
+    unfinished: values.all === true,
+    failedOnly: values.failed === true && values.done !== true,
+    lastLines: readsFields || wanted === undefined || wanted.split(',').includes('last'),
+    fields: readsFields,
+  });
+  warnOfUnrecorded(listing, parsed);
+  const found = await withStates(choose(listing, values), job, { output, listing });
+  const isTerminal = streams.stdout.isTTY;
+  const isForPeople = !csv && !jsonl;
+  warnOfUnreadFields(found, records, values);
+  const samples =
+    isTerminal && isForPeople
+      ? samplesOf(withProgress('sorting', found.rows), terminalTraitsOf)
+      : found.samples;
+  const columns = columnsOf(samples, {
+    wanted,
+    isForPeople,
+    isTerminal,
+    recordOf: (result) => records.of(result),
+    fieldNames: fieldNamesOf(listing.samples()),
+    hasAllFields: fields,
+  });
+  // The samples say nothing about the names in {out}, which only the records have.
+  const showsFiles = columns.some(({ name }) => name === 'out');
+  await printRows(showsFiles ? { rows: found.rows } : found, columns, values);
+  await noteOutside(found);
+  for (const state of ['outdated', 'lost'] as const) await noteState(found, state, job);
+  if (queued !== null) await noteQueued(queued, values.all === true ? found : null);
+  return 0;
+};

@@ -1,0 +1,46 @@
+/** `status`: what a job is doing now, once. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { invariant } from '../../../base/records/assert.ts';
+import { statusText } from '../../../display/text/status-text.ts';
+import { isStatus, whyStatus, type Status } from '../../../base/records/generated/status.ts';
+import { openCoordinationForReading } from '../../../host/fs/open.ts';
+import { openUnlessQueued, readStatus } from '../../../library/api/status/status.ts';
+import { StatusFollower } from '../../../library/api/status/follower.ts';
+import { FuzzerReader } from '../../../jobs/reader/exploration/fuzzers.ts';
+import { placeOfJob, type JobPlace } from '../../../jobs/reader/locate.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { namedPlace } from '../place.ts';
+import { printRecord, terminalColumns } from '../../terminal/output.ts';
+
+/** Used when standard output is not a terminal of known width. */
+const COLUMNS_DEFAULT = 100;
+const FOLLOW_INTERVAL_MS = 1_000;
+
+/** Resolves to the exit status. */
+const print = (record: Status, json: boolean): Promise<number> => {
+  invariant(isStatus(record), `the record fits its schema (${whyStatus()})`);
+  const columns = terminalColumns('stdout') ?? COLUMNS_DEFAULT;
+  return printRecord(record, { json }, () => statusText(record, columns));
+};
+
+export const printStatus = async (place: JobPlace, isJson: boolean): Promise<number> =>
+  print(await readStatus(place), isJson);
+
+/** Prints one record a second for `top`, until standard input is closed. */
+const follow = async ({ dir, output }: JobPlace): Promise<number> => {
+  await openUnlessQueued(openCoordinationForReading(dir));
+  const follower = new StatusFollower(dir);
+  const fuzzers = new FuzzerReader(output);
+  process.stdin.resume().once('end', () => process.exit(0));
+  for (;;) {
+    await follower.poll();
+    await print(await fuzzers.addTo(follower.status), true);
+    await sleep(FOLLOW_INTERVAL_MS);
+  }
+};
+
+export const status = async (parsed: Parsed): Promise<number> => {
+  const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
+  const { values } = parsed;
+  return values.follow === true ? follow(place) : printStatus(place, values.json === true);
+};

@@ -1,0 +1,230 @@
+/** `top`: a live full-screen view of a job. */
+import {
+  entriesOf,
+  helpLines,
+  jobLines,
+  outputLines,
+  type Entry,
+  type JobScreen,
+  type Line,
+} from '../../../display/text/job-screen.ts';
+import { SORTS } from '../../../display/text/job-tables.ts';
+import { wantsColour } from '../../../display/text/format.ts';
+import { shellWords } from '../../../base/strings/words.ts';
+import type { Status } from '../../../base/records/generated/status.ts';
+import { placeOfJob, type JobPlace } from '../../../jobs/reader/locate.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { namedPlace } from '../place.ts';
+import { followJob, readCommand } from './top-children.ts';
+import { LiveScreen } from './live-screen.ts';
+import { printMessage } from '../../terminal/output.ts';
+import { printStatus } from './status.ts';
+
+interface Output {
+  readonly entry: Entry;
+  readonly lines: readonly string[];
+  readonly below: number;
+}
+
+/** After this long without a new state, the screen says that the file system does not answer. */
+const STALE_MS = 10_000;
+const TICK_MS = 1_000;
+
+class Top {
+  private readonly place: JobPlace;
+  private readonly screen: LiveScreen;
+  private status: Status | null = null;
+  private updatedAtMs = performance.now();
+  private sort: JobScreen['sort'] = 'host';
+  private chosen = '';
+  private isHelp = false;
+  /** The item whose cancellation waits for a confirmation. */
+  private toCancel: string | null = null;
+  /** A question or the outcome of a request, until the next key. */
+  private notice = '';
+  private readonly keyFile: string | undefined;
+  private output: Output | null = null;
+  private stopFollowing: (() => void) | null = null;
+  private cancelFetch: (() => void) | null = null;
+  private readonly end: (exitCode: number, message: string) => void;
+
+  constructor(place: JobPlace, keyFile: string | undefined, end: Top['end']) {
+    this.place = place;
+    this.keyFile = keyFile;
+    this.end = end;
+    this.screen = new LiveScreen(wantsColour(process.env, true), {
+      key: (key) => this.key(key),
+      redraw: () => this.resume(),
+      suspended: () => this.stopReading(),
+    });
+  }
+
+  open(): void {
+    this.screen.open();
+    this.resume();
+  }
+
+  close(): void {
+    this.stopReading();
+    this.screen.close();
+  }
+
+  /** Stops the reading processes, so that a suspended `top` makes no requests. */
+  private stopReading(): void {
+    this.stopFollowing?.();
+    this.stopFollowing = null;
+    this.cancelFetch?.();
+    this.cancelFetch = null;
+  }
+
+  private resume(): void {
+    this.stopFollowing ??= followJob(this.place.dir, {
+      heard: (status) => {
+        this.status = status;
+        this.updatedAtMs = performance.now();
+        this.draw();
+      },
+      failed: (exitCode, message) => this.end(exitCode, message),
+    });
+    this.draw();
+  }
+
+  draw(): void {
+    this.screen.draw(this.lines());
+  }
+
+  private lines(): readonly Line[] {
+    const { size } = this.screen;
+    const { status, output, sort, chosen } = this;
+    if (this.isHelp) return helpLines(size);
+    if (output !== null) {
+      const { entry, lines, below } = output;
+      return outputLines({ title: `output of ${entry.name}`, lines, below }, size);
+    }
+    if (status === null) return [{ text: 'flockstep: reading the job …' }];
+    const { dir, output: results } = this.place;
+    const staleMs = performance.now() - this.updatedAtMs;
+    const remark =
+      staleMs < STALE_MS
+        ? this.notice
+        : `the file system has not answered for ${Math.round(staleMs / 1000)} s`;
+    const command = shellWords(['flockstep', 'results', results ?? dir]);
+    return jobLines({ status, sort, chosen, results: command, remark }, size);
+  }
+
+  private key(key: string): void {
+    if (key === 'interrupt') return this.end(0, '');
+    const { toCancel } = this;
+    this.toCancel = null;
+    this.notice = '';
+    if (toCancel !== null) {
+      if (key === 'y') this.steer('cancel', toCancel);
+    } else if (this.isHelp) this.isHelp = false;
+    else if (key === '?' || key === 'h') this.isHelp = true;
+    else if (this.output !== null) this.keyOfOutput(key, this.output);
+    else if (key === 'q') return this.end(0, '');
+    else this.keyOfJob(key);
+    this.draw();
+  }
+
+  private keyOfJob(key: string): void {
+    const { status, sort, chosen } = this;
+    if (status === null) return;
+    const entries = entriesOf({ status, sort });
+    const at = entries.findIndex((entry) => entry.key === chosen);
+    if (key === 's') this.sort = SORTS[(SORTS.indexOf(sort) + 1) % SORTS.length] ?? 'host';
+    else if (key === 'up') this.chosen = entries[Math.max(0, at - 1)]?.key ?? '';
+    else if (key === 'down') this.chosen = entries[Math.min(entries.length - 1, at + 1)]?.key ?? '';
+    else if (key === 'escape') this.chosen = '';
+    else if (key === 'enter') this.showChosen(entries[Math.max(0, at)]);
+    else if (key === 'p') this.steer(status.paused === true ? 'resume' : 'pause');
+    else if (key === 'c') this.askToCancel(entries[at]);
+  }
+
+  private showChosen(entry: Entry | undefined): void {
+    if (entry === undefined) this.notice = 'nothing to show: no host runs, and no item has failed';
+    else {
+      this.chosen = entry.key;
+      this.show(entry);
+    }
+  }
+
+  /** The item is fixed now, because a host's slowest item may change before the answer. */
+  private askToCancel(entry: Entry | undefined): void {
+    this.toCancel = entry?.isRunning === true ? entry.item : null;
+    this.notice =
+      this.toCancel === null
+        ? 'choose a host first: c cancels its slowest item'
+        : `y cancels ${entry?.name}, any other key does not`;
+  }
+
+  private steer(command: string, ...items: readonly string[]): void {
+    const key = this.keyFile === undefined ? [] : ['--cluster-key', this.keyFile];
+    this.notice = `${command}: asking the masters …`;
+    // The command is never abandoned, so it goes on if `top` ends.
+    readCommand([command, '--dir', this.place.dir, ...key, ...items], (lines) => {
+      if (this.toCancel === null) this.notice = (lines.at(-1) ?? '').replace(/^flockstep: /, '');
+      this.draw();
+    });
+  }
+
+  private show(entry: Entry): void {
+    const { item } = entry;
+    this.output = { entry, lines: [item === null ? 'nothing runs there' : 'reading …'], below: 0 };
+    this.cancelFetch?.();
+    if (item === null || this.status === null) return;
+    const { epoch } = this.status;
+    if (epoch === null) return;
+    const words = ['logs', '--dir', this.place.dir, '--epoch', epoch, item];
+    this.cancelFetch = readCommand(words, (lines) => {
+      if (this.output?.entry === entry) this.output = { entry, lines, below: 0 };
+      this.draw();
+    });
+  }
+
+  private keyOfOutput(key: string, { entry, lines, below }: Output): void {
+    const page = this.screen.size.rows - 3;
+    const steps: Readonly<Record<string, number>> = {
+      up: 1,
+      down: -1,
+      'page-up': page,
+      'page-down': -page,
+      home: lines.length,
+      end: -lines.length,
+    };
+    if (key === 'q' || key === 'escape') this.output = null;
+    else if (key === 'r') this.show(entry);
+    else {
+      const most = Math.max(0, lines.length - page - 1);
+      const next = Math.min(most, Math.max(0, below + (steps[key] ?? 0)));
+      this.output = { entry, lines, below: next };
+    }
+  }
+}
+
+const live = async (place: JobPlace, keyFile: string | undefined): Promise<number> => {
+  const { exitCode, message } = await new Promise<{ exitCode: number; message: string }>(
+    (settle) => {
+      const top = new Top(place, keyFile, (status, text) => {
+        clearInterval(timer);
+        top.close();
+        settle({ exitCode: status, message: text });
+      });
+      const timer = setInterval(() => top.draw(), TICK_MS);
+      top.open();
+    },
+  );
+  if (message !== '') await printMessage(message);
+  return exitCode;
+};
+
+export const top = async (parsed: Parsed): Promise<number> => {
+  const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
+  const isTerminal = process.stdin.isTTY && process.stdout.isTTY && process.env['TERM'] !== 'dumb';
+  if (isTerminal) return live(place, parsed.values['cluster-key']);
+  const exitCode = await printStatus(place, false);
+  await printMessage(
+    'flockstep: top needs a terminal that can move its cursor: this is the state once\n',
+  );
+  return exitCode;
+};

@@ -1,0 +1,130 @@
+/** `verify DIR`: runs the offline audit of jobs/reader/audit.ts and prints its findings. */
+import { statSync } from 'node:fs';
+import { invariant } from '../../../base/records/assert.ts';
+import { openCoordinationForReading, openForReading } from '../../../host/fs/open.ts';
+import { plural, printable } from '../../../base/strings/words.ts';
+import {
+  isVerification,
+  whyVerification,
+  type Verification,
+} from '../../../base/records/generated/verification.ts';
+import { auditDirectory, UNFINISHED_RECORD, type Audit } from '../../../jobs/reader/audit.ts';
+import { auditKeptFiles, auditRetiredCopies } from '../../../jobs/reader/exploration/kept-files.ts';
+import { placeOfJob } from '../../../jobs/reader/locate.ts';
+import { findJob } from '../../../jobs/reader/open.ts';
+import { FlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import { NOT_BEGUN, openSubmission } from '../../../library/api/steering/queued.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { namedPlace } from '../place.ts';
+import { printMessage, printRecord } from '../../terminal/output.ts';
+import { auditContents, auditRetired } from '../../../jobs/reader/store/content-audit.ts';
+import { ContentIndex } from '../../../jobs/reader/store/content-index.ts';
+import { remakeAdvice } from '../../../jobs/reader/store/remake-line.ts';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import type { Finding } from '../../../protocol/ledger/rules/invariants.ts';
+import { outputLayout } from '../../../base/records/output-layout.ts';
+
+const FINDINGS_MAX = 10_000;
+const FINDINGS_SHOWN = 100;
+
+const recordOf = (audit: Audit & Pick<Verification, 'contents'>): Verification => {
+  const { findings, kept: _, ...counts } = audit;
+  const record: Verification = {
+    schema: 'flockstep-verification-v1',
+    exitCode: findings.length === 0 ? 0 : 1,
+    ...counts,
+    findingsCount: findings.length,
+    findings: findings
+      .slice(0, FINDINGS_MAX)
+      .map(({ root, path, text }) => ({ root, path: printable(path), text: printable(text) })),
+  };
+  invariant(isVerification(record), `the record fits its schema (${whyVerification()})`);
+  return record;
+};
+
+const textOf = (record: Verification, roots: Readonly<Record<string, string>>): string => {
+  const { views, evidence, verified, transactions, items, coverage, results, findings } = record;
+  const { failedProofs, lastProofError } = record;
+  const failed = failedProofs === undefined ? '' : `, ${failedProofs} failed`;
+  const shown = findings.slice(0, FINDINGS_SHOWN);
+  const more = record.findingsCount - shown.length;
+  const checked = [
+    plural(views, 'view'),
+    `${plural(evidence, 'evidence record')} (${verified} verified${failed})`,
+    plural(transactions, 'transaction'),
+    plural(items, 'item'),
+    ...(coverage === undefined ? [] : [plural(coverage, 'coverage record')]),
+    results === null ? 'results not checked' : plural(results, 'result'),
+    ...(record.contents === undefined ? [] : [plural(record.contents, 'stored file')]),
+  ].join(', ');
+  const intact =
+    lastProofError === undefined
+      ? 'everything holds'
+      : 'the records are intact, but a proof has failed';
+  const verdict =
+    record.findingsCount === 0 ? intact : `${plural(record.findingsCount, 'statement')} not true`;
+  return [
+    `flockstep: ${verdict}: job ${record.epoch.slice(0, 12)}, ${checked}`,
+    ...(lastProofError === undefined
+      ? []
+      : [`  the last proof of the lock has failed: ${printable(lastProofError)}`]),
+    ...shown.map(({ root, path, text }) => `  ${roots[root] ?? root}/${path}: ${text}`),
+    ...(more > 0 ? [`  and ${more} more`] : []),
+    '',
+  ].join('\n');
+};
+
+const inOutput = (findings: readonly Finding[]): Audit['findings'] =>
+  findings.map((finding) => ({ root: 'output', ...finding }));
+
+/** Afterwards, whatever was found counts as lost for every reader. Leaves out the kept files. */
+const withContents = async (
+  audit: Audit,
+  directory: RealDirectory,
+  output: RealDirectory,
+): Promise<Audit & Pick<Verification, 'contents'>> => {
+  if (audit.findings.some(({ root }) => root === 'output'))
+    await new ContentIndex(directory, audit.epoch).discard();
+  const { files, findings } = await auditContents(output);
+  const kept = new Set(Array.from(audit.kept?.keys() ?? [], outputLayout.file));
+  const others = audit.findings.filter(({ path }) => !kept.has(path));
+  return { ...audit, contents: files + kept.size, findings: [...inOutput(findings), ...others] };
+};
+
+export const verify = async (parsed: Parsed): Promise<number> => {
+  const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
+  const directory = openCoordinationForReading(place.dir);
+  const job = await findJob(directory);
+  if (job === null && (await openSubmission(directory)) !== null)
+    throw new FlockstepError('E_UNANSWERED', `${NOT_BEGUN}, so there is nothing to verify`);
+  // A coordination directory that was named directly may be a copy, which need not match the
+  // output.
+  const output = place.output === null || place.isDirNamed ? null : openForReading(place.output);
+  const measured = output && {
+    readFresh: output.readFresh.bind(output),
+    listFresh: output.listFresh.bind(output),
+    hostPath: output.hostPath.bind(output),
+    sizeOf: (path: string) => statSync(output.hostPath(path), { throwIfNoEntry: false })?.size,
+  };
+  const { contents = false } = parsed.values;
+  if (contents && output === null)
+    refuseUsage('--contents checks results: name the output directory of the job');
+  const retired = contents && output !== null && job === null ? await auditRetired(output) : null;
+  const audit = retired ?? auditDirectory({ directory, output: measured });
+  const isRead = contents && output !== null;
+  const checked = isRead ? await withContents(audit, directory, output) : audit;
+  const ofKept = isRead
+    ? await (retired ? auditRetiredCopies(output) : auditKeptFiles(output, audit.kept ?? new Map()))
+    : [];
+  const record = recordOf({ ...checked, findings: [...checked.findings, ...inOutput(ofKept)] });
+  const roots = { dir: directory.root, output: output?.root ?? '' };
+  const status = await printRecord(record, parsed.values, () => textOf(record, roots));
+  const hasLoss = checked.findings.some(
+    ({ root, text }) => root === 'output' && !text.endsWith(UNFINISHED_RECORD),
+  );
+  if (contents && hasLoss) {
+    const advice = remakeAdvice(job, 'the job', 'lost');
+    await printMessage(`flockstep: to remake what is lost, ${advice}\n`);
+  }
+  return status;
+};

@@ -1,0 +1,102 @@
+/** The progress of `wait`: one rewritten line on a terminal, and otherwise a line when it has changed. */
+import type { Status } from '../../../base/records/generated/status.ts';
+import { allocationsText, refusalWarnings, stuckText } from '../../../display/text/allocations.ts';
+import { campaignBrief, newBugsText } from '../../../display/text/campaign.ts';
+import { bar, progressMode, type ProgressMode } from '../../../display/text/progress.ts';
+import { withinSelection } from '../../../display/text/selection-text.ts';
+import { rateText } from '../../../display/text/status-text.ts';
+import { openText } from '../../../base/strings/words.ts';
+import { endReadingLine } from '../../terminal/reading-line.ts';
+import { terminalColumns } from '../../terminal/output.ts';
+import { awaitedText } from '../../../display/text/steps.ts';
+import { streams } from '../../terminal/streams.ts';
+
+const LINES_INTERVAL_MS = 10_000;
+const LISTING = 'the job is listing its inputs';
+const COLUMNS_UNKNOWN = 80;
+const CLEAR_LINE = '\r\u001b[K';
+
+export const countsText = (status: Status): string => {
+  const { done, committing, failed, pending, leased } = withinSelection(status.items);
+  return `${done + committing} done, ${failed} failed, ${openText(pending + leased, status.incomplete)}`;
+};
+
+const lineOf = (status: Status): { readonly facts: string; readonly text: string } => {
+  const { allocations, epoch, state } = status;
+  const nodes = allocations === undefined ? [] : [`nodes: ${allocationsText(allocations)}`];
+  const { items, pending, leased } = withinSelection(status.items);
+  // Before the new masters have listed their inputs, a finished job still has its old counts.
+  const isOpening = status.incomplete === true && items === pending + leased;
+  const hasCounts = epoch !== null && (state === 'running' ? !isOpening : pending + leased > 0);
+  const counts = hasCounts ? [`${bar(items - pending - leased, items)} ${countsText(status)}`] : [];
+  const found = hasCounts && status.campaign !== undefined ? [campaignBrief(status.campaign)] : [];
+  const parts = [...counts, ...found, rateText(status), awaitedText(status), ...nodes].filter(
+    (part) => part !== '',
+  );
+  if (parts.length === 0 && state === 'running') return { facts: LISTING, text: LISTING };
+  return {
+    facts: [...counts, ...found, awaitedText(status), ...nodes].join(),
+    text: parts.join('; '),
+  };
+};
+
+export class WaitProgress {
+  private readonly mode: ProgressMode;
+  private readonly warned = new Set<string>();
+  /** Null until the first status: the bugs in that one are not new. */
+  private bugs: number | null = null;
+  private shown = '';
+  private shownAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(wanted: 'auto' | ProgressMode, quiet: boolean) {
+    this.mode = progressMode(wanted, {
+      isTTY: streams.stderr.isTTY,
+      term: process.env['TERM'],
+      quiet,
+    });
+  }
+
+  /** The log of a batch job is the only other place where a refusal appears by itself. */
+  private warn(status: Status): void {
+    const stuck = (status.allocations && stuckText(status.allocations)) || [];
+    for (const text of refusalWarnings(status).concat(stuck)) {
+      if (this.warned.has(text)) continue;
+      this.warned.add(text);
+      this.finish();
+      streams.stderr.write(`flockstep: warning: ${text}\n`);
+    }
+  }
+
+  private announceBugs({ campaign }: Status): void {
+    const bugs = campaign?.bugs ?? this.bugs ?? 0;
+    const count = bugs - (this.bugs ?? bugs);
+    this.bugs = bugs;
+    if (count <= 0 || campaign?.newestBug === undefined || this.mode === 'none') return;
+    this.finish();
+    streams.stderr.write(`flockstep: ${newBugsText({ count, ...campaign.newestBug })}\n`);
+  }
+
+  show(status: Status): void {
+    endReadingLine();
+    this.warn(status);
+    this.announceBugs(status);
+    const { facts, text } = lineOf(status);
+    const now = performance.now();
+    if (this.mode === 'live') {
+      const columns = terminalColumns('stderr') ?? COLUMNS_UNKNOWN;
+      streams.stderr.write(`${CLEAR_LINE}${text.slice(0, columns - 1)}`);
+    } else if (
+      this.mode === 'lines' &&
+      facts !== this.shown &&
+      now - this.shownAtMs >= LINES_INTERVAL_MS
+    ) {
+      this.shownAtMs = now;
+      streams.stderr.write(`flockstep: ${text}\n`);
+    } else return;
+    this.shown = facts;
+  }
+
+  finish(): void {
+    if (this.mode === 'live' && this.shown !== '') streams.stderr.write(CLEAR_LINE);
+  }
+}

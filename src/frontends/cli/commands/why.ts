@@ -1,0 +1,138 @@
+/**
+ * `why`: explains why a job is stuck or slow. A child process reads the files, so that a hanging
+ * file system is reported as the cause instead of blocking the command.
+ */
+import { writeSync } from 'node:fs';
+import { readAllocations, readEarlyEnd } from '../../../jobs/batch/queue.ts';
+import { openCoordinationForReading } from '../../../host/fs/open.ts';
+import {
+  whyWithAllocations,
+  whyWithEarlyEnd,
+  type Allocations,
+} from '../../../display/text/allocations.ts';
+import { invariant } from '../../../base/records/assert.ts';
+import {
+  FlockstepError,
+  isFlockstepError,
+  knownCode,
+  messageOf,
+} from '../../../base/records/errors.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { hangingRecord, whyRecord, whyText } from '../../../display/text/why-record.ts';
+import { isWhy, whyWhy, type Why } from '../../../base/records/generated/why.ts';
+import { spawnSelf } from '../../../host/process/spawn-self.ts';
+import {
+  readQueuedFacts,
+  whyWithQueued,
+  type QueuedFacts,
+} from '../../../library/api/status/queued-status.ts';
+import { placeOfJob } from '../../../jobs/reader/locate.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { namedPlace, placesOf, typedPlace } from '../place.ts';
+import { printRecord } from '../../terminal/output.ts';
+import type { JobReader } from '../../../jobs/reader/open.ts';
+import { readOutdated, whyWithOutdated } from './why-outdated.ts';
+import { gatherFacts, type Diagnosis } from '../../../jobs/reader/why/facts.ts';
+import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
+import { whyWithSteps, type EarlierSteps } from '../../../display/text/steps.ts';
+
+/** A child that is silent for this long is blocked in a system call. */
+const SILENCE_MS = 15_000;
+const BEAT_MS = 1_000;
+/** After this long, the current step is printed on a terminal. */
+const NOTICE_MS = 2_000;
+
+type ChildMessage =
+  | { readonly kind: 'doing'; readonly what: string }
+  | { readonly kind: 'beat' }
+  | {
+      readonly kind: 'seen';
+      readonly seen: Diagnosis;
+      readonly allocations: Allocations | null;
+      readonly earlyEnd: string;
+      readonly queued: QueuedFacts | null;
+      readonly outdated: Why['causes'];
+      readonly steps: EarlierSteps | null;
+    }
+  | { readonly kind: 'error'; readonly code: string; readonly message: string };
+
+type Answer =
+  Extract<ChildMessage, { kind: 'seen' | 'error' }> | { kind: 'hangs'; readonly what: string };
+
+/** Runs in the child process. */
+const gatherForParent = async (parsed: Parsed): Promise<number> => {
+  const send = (line: ChildMessage): void => void writeSync(1, `${JSON.stringify(line)}\n`);
+  const beat = setInterval(() => send({ kind: 'beat' }), BEAT_MS);
+  const doing = (what: string): void => send({ kind: 'doing', what });
+  try {
+    doing('looking for the job');
+    const place = placeOfJob(parsed.operands[0], namedPlace(parsed));
+    let job: JobReader | undefined;
+    const seen = await gatherFacts(place, doing, (reader) => (job = reader));
+    doing('looking at the programs and files of the job');
+    // While masters run, they tell of changes themselves, and a rerun may be under way.
+    const isRunning = seen.facts.job?.masters.some(({ isAlive }) => isAlive) === true;
+    const outdated = job === undefined || isRunning ? [] : await readOutdated(job, place.output);
+    doing('reading the submissions');
+    const directory = openCoordinationForReading(place.dir);
+    const allocations = await readAllocations(directory);
+    const earlyEnd = await readEarlyEnd(directory);
+    const queued = await readQueuedFacts(directory);
+    doing('looking at the earlier steps');
+    const steps = await readEarlierSteps(directory);
+    send({ kind: 'seen', seen, steps, allocations, earlyEnd, queued, outdated });
+  } catch (error) {
+    const code = isFlockstepError(error) ? error.code : 'E_INVARIANT';
+    send({ kind: 'error', code, message: messageOf(error) });
+  }
+  clearInterval(beat);
+  return 0;
+};
+
+const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
+  const place = [...placesOf(parsed), '--', ...parsed.operands];
+  const child = spawnSelf(['why', `--parent=${process.pid}`, ...place], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  let what = 'loading the program';
+  let answer: Answer | undefined;
+  const notice = setTimeout(() => {
+    if (process.stderr.isTTY) writeSync(2, `flockstep: still ${printable(what)}\n`);
+  }, NOTICE_MS);
+  child.setDeadline(SILENCE_MS);
+  child.readLines((text) => {
+    child.setDeadline(SILENCE_MS);
+    const line = JSON.parse(text) as ChildMessage;
+    if (line.kind === 'doing') ({ what } = line);
+    else if (line.kind !== 'beat') {
+      answer ??= line;
+      child.abandon();
+    }
+  });
+  const { startError, timedOut } = await child.ended;
+  clearTimeout(notice);
+  if (answer !== undefined) return answer;
+  if (timedOut) return { kind: 'hangs', what };
+  if (startError !== null)
+    return { kind: 'error', code: 'E_LIMIT', message: messageOf(startError) };
+  return { kind: 'error', code: 'E_INVARIANT', message: `${what} ended early` };
+};
+
+const recordOf = (
+  { seen, outdated, earlyEnd, allocations, queued, steps }: Extract<Answer, { kind: 'seen' }>,
+  parsed: Parsed,
+): Why => {
+  const ofJob = whyWithOutdated(whyRecord(seen, typedPlace(parsed)), outdated);
+  const withNodes = whyWithAllocations(whyWithEarlyEnd(ofJob, earlyEnd), allocations);
+  return whyWithSteps(whyWithQueued(withNodes, queued), steps, allocations);
+};
+
+export const why = async (parsed: Parsed): Promise<number> => {
+  if (parsed.values.parent !== undefined) return gatherForParent(parsed);
+  const answer = await gatherInChild(parsed);
+  if (answer.kind === 'error') throw new FlockstepError(knownCode(answer.code), answer.message);
+  const record =
+    answer.kind === 'hangs' ? hangingRecord(answer.what, SILENCE_MS) : recordOf(answer, parsed);
+  invariant(isWhy(record), `the record fits its schema (${whyWhy()})`);
+  return printRecord(record, parsed.values, whyText);
+};

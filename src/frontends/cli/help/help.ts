@@ -1,0 +1,246 @@
+/**
+ * Generates `--help` from the command table. Short help fits a terminal of 80 columns and 24 lines,
+ * which a test checks; `--help SUBJECT` has one group of options, and `--help --all` has everything.
+ */
+import {
+  groupsOf,
+  FLAGS,
+  environmentName,
+  type FlagGroup,
+  type FlagName,
+  type FlagSpec,
+} from '../../../library/options/flags.ts';
+import { COMMANDS, type CommandSpec } from '../../../library/options/table.ts';
+import { EXIT_STATUSES } from '../../terminal/exit-statuses.ts';
+import { wrap } from '../../../display/text/format.ts';
+import type { HelpRequest } from '../../../library/options/arguments.ts';
+import { isReadFromEnvironment } from '../../../library/options/parse.ts';
+
+const COLUMNS = 79;
+/** The overview shows these commands with their summary, and the others only by name. */
+const DAILY = [
+  'run',
+  'submit',
+  'explore',
+  'findings',
+  'results',
+  'logs',
+  'status',
+  'top',
+  'why',
+  'wait',
+  'stop',
+  'cancel',
+  'doctor',
+];
+
+export const flagUsage = (name: FlagName): string => {
+  const spec: FlagSpec = FLAGS[name];
+  const names = spec.short === undefined ? `--${name}` : `-${spec.short}, --${name}`;
+  return spec.value === null ? names : `${names} ${spec.value.placeholder}`;
+};
+
+export const visibleFlags = (command: CommandSpec): FlagName[] =>
+  command.flags.filter((name) => FLAGS[name].hidden !== true && command.hides !== name);
+
+export const usageOf = (command: CommandSpec): string =>
+  ['flockstep', command.name, visibleFlags(command).length > 0 ? '[options]' : '', command.operands]
+    .filter((part) => part !== '')
+    .join(' ');
+
+/** The help of a flag, with what is unusual about its spelling. */
+export const flagHelp = ({ help, alias, notFromEnvironment }: FlagSpec): string =>
+  [
+    help,
+    ...(alias === undefined ? [] : [`also spelled --${alias}`]),
+    ...(notFromEnvironment === true ? ['not read from the environment'] : []),
+  ].join('; ');
+
+/** What a flag means to this command, and its default as typed. */
+export const flagMeaning = (
+  command: CommandSpec,
+  name: FlagName,
+): { readonly help: string; readonly fallback?: string } => {
+  const own = command.meanings?.[name];
+  const spec: FlagSpec = FLAGS[name];
+  if (own !== undefined) return { help: own };
+  return name === 'json' && command.schema !== undefined
+    ? { help: `${spec.help} (schema ${command.schema})` }
+    : { ...spec, help: flagHelp(spec) };
+};
+
+/** Two columns; the second one is wrapped. */
+const rows = (pairs: readonly (readonly [string, string])[], width: number): string[] => {
+  const column = Math.max(0, ...pairs.map(([left]) => left.length)) + 2;
+  return pairs.flatMap(([left, right]) =>
+    wrap(right, width - column - 2).map((line, index) =>
+      `  ${(index === 0 ? left : '').padEnd(column)}${line}`.trimEnd(),
+    ),
+  );
+};
+
+const flagRow = (command: CommandSpec, name: FlagName): readonly [string, string] => {
+  const { help, fallback } = flagMeaning(command, name);
+  return [flagUsage(name), fallback === undefined ? help : `${help} (default: ${fallback})`];
+};
+
+const basicRows = (command: CommandSpec): (readonly [string, string])[] =>
+  command.basics === undefined
+    ? visibleFlags(command).map((name) => flagRow(command, name))
+    : (Object.keys(command.basics) as FlagName[]).map((name) => [
+        flagUsage(name),
+        command.basics?.[name] ?? '',
+      ]);
+
+const examplesOf = ({ examples }: CommandSpec): string[] => [
+  'Examples:',
+  ...examples.flatMap(({ line, what }) => [`  # ${what}`, `  ${line}`]),
+];
+
+const EXAMPLES_SHOWN = 3;
+
+/** Only examples that fit on one line. */
+const shortExamples = ({ examples }: CommandSpec, width: number): string[] =>
+  examples
+    .map(({ line }) => `  ${line}`)
+    .filter((line) => line.length <= width)
+    .slice(0, EXAMPLES_SHOWN);
+
+const groupLines = (command: CommandSpec, { title, flags }: FlagGroup, width: number): string[] => [
+  `${title}:`,
+  ...rows(
+    flags.map((name) => flagRow(command, name)),
+    width,
+  ),
+  '',
+];
+
+/** Only the commands that run a job have too many options for one list. */
+const subjectsOf = (command: CommandSpec): string[] => {
+  if (!command.flags.includes('workers')) return [];
+  const parts = [...groupsOf(visibleFlags(command)), ...(command.topics ?? [])];
+  return [...new Set(parts.flatMap(({ subject }) => subject ?? []))];
+};
+
+/** `:::` is no flag, so only the text about placeholders explains it. */
+const TOPIC_OF_GROUP: Readonly<Record<string, string>> = { parameters: 'placeholders' };
+
+const subjectHelp = (command: CommandSpec, wanted: string, width: number): string =>
+  [
+    ...(command.topics ?? [])
+      .filter(({ subject }) => subject === (TOPIC_OF_GROUP[wanted] ?? wanted))
+      .flatMap(({ paragraphs }) => paragraphs)
+      .flatMap((paragraph) => [...wrap(paragraph, width), '']),
+    ...groupsOf(visibleFlags(command))
+      .filter(({ subject }) => subject === wanted)
+      .flatMap((group) => groupLines(command, group, width)),
+  ].join('\n');
+
+const furtherHelp = (command: CommandSpec, width: number): string[] => {
+  const help = `flockstep ${command.name} --help`;
+  const subjects = subjectsOf(command);
+  return subjects.length === 0
+    ? [`Everything about it: ${help} --all`]
+    : [
+        `More: ${help} SUBJECT, or ${help} --all`,
+        ...wrap(`Subjects: ${subjects.join(', ')}`, width),
+      ];
+};
+
+const environmentLines = (command: CommandSpec, width: number): string[] => {
+  const flags = visibleFlags(command);
+  const example = flags.find((name) => isReadFromEnvironment(command, name));
+  if (example === undefined) return [];
+  const unread = flags.filter((name) => !isReadFromEnvironment(command, name));
+  const except =
+    unread.length === 0 ? '' : ` except ${unread.map((name) => `--${name}`).join(', ')}`;
+  const text =
+    `Each option${except} is also read from the environment ` +
+    `(--${example} is ${environmentName(example)}); the command line wins.`;
+  return [...wrap(text, width), ''];
+};
+
+/** Short help: the options that most users need. */
+export const commandHelp = (command: CommandSpec, width = COLUMNS): string => {
+  const options = rows(basicRows(command), width);
+  return [
+    ...wrap(`flockstep ${command.name}: ${command.summary}`, width),
+    `Usage: ${usageOf(command)}`,
+    ...(command.legend === undefined ? [] : wrap(command.legend, width)),
+    '',
+    ...(options.length === 0 ? [] : [...options, '']),
+    'Examples:',
+    ...shortExamples(command, width),
+    ...furtherHelp(command, width),
+    '',
+  ].join('\n');
+};
+
+/** Full help: everything that the table says about a command. */
+export const fullHelp = (command: CommandSpec, width = COLUMNS): string => {
+  const groups = groupsOf(visibleFlags(command));
+  const topics = command.topics?.flatMap(({ paragraphs }) => paragraphs) ?? [];
+  return [
+    ...wrap(`flockstep ${command.name}: ${command.summary}`, width),
+    '',
+    `Usage: ${usageOf(command)}`,
+    '',
+    ...[...command.description, ...topics].flatMap((paragraph) => [...wrap(paragraph, width), '']),
+    ...groups.flatMap((group) => groupLines(command, group, width)),
+    ...environmentLines(command, width),
+    ...examplesOf(command),
+    '',
+  ].join('\n');
+};
+
+const commandRows = (commands: readonly CommandSpec[]): (readonly [string, string])[] =>
+  commands.map(({ name, summary }) => [name, summary]);
+
+export const overview = (width = COLUMNS): string => {
+  const daily = DAILY.flatMap((name) => COMMANDS.filter((command) => command.name === name));
+  const others = COMMANDS.filter(({ name }) => !DAILY.includes(name)).map(({ name }) => name);
+  return [
+    'flockstep runs a command on every input, on one host or on many that share a',
+    'directory. An interrupted job resumes where it stopped.',
+    '',
+    'Usage: flockstep COMMAND [options]',
+    '       flockstep run --input DIR -- CMD {}',
+    '',
+    ...rows(commandRows(daily), width),
+    ...wrap(`Also: ${others.join(', ')}`, width),
+    '',
+    'flockstep COMMAND --help    the options that most people need, and an example',
+    'flockstep --help --all      every command, and what exit statuses mean',
+    '',
+  ].join('\n');
+};
+
+export const fullOverview = (width = COLUMNS): string =>
+  [
+    'Usage: flockstep COMMAND [options]',
+    '',
+    'Commands:',
+    ...rows(commandRows(COMMANDS), width),
+    '',
+    'Exit status, the most severe first:',
+    ...rows(
+      EXIT_STATUSES.map(({ code, meaning }) => [String(code), meaning]),
+      width,
+    ),
+    '',
+    'flockstep COMMAND --help --all    everything about one command',
+    'flockstep --version               the version',
+    '',
+  ].join('\n');
+
+/** `columns` is the width of the terminal, if there is one. */
+export const helpFor = (
+  { command, isWhole, subject }: HelpRequest,
+  columns: number | undefined,
+): string => {
+  const width = Math.min(COLUMNS, (columns ?? COLUMNS + 1) - 1);
+  if (command === null) return isWhole ? fullOverview(width) : overview(width);
+  if (isWhole) return fullHelp(command, width);
+  const known = subjectsOf(command).find((each) => each === subject?.toLowerCase());
+  return known === undefined ? commandHelp(command, width) : subjectHelp(command, known, width);
+};

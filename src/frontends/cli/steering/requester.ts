@@ -1,0 +1,77 @@
+/** Makes a request as the command line does: as the job's owner, until a signal, and printing the answer. */
+import { resolve } from 'node:path';
+import {
+  openSteerable,
+  type Answer,
+  type Steerable,
+} from '../../../library/api/steering/request.ts';
+import { readClusterKey } from '../../../host/fs/cluster-key.ts';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import { openCoordinationDirectory, openCoordinationForReading } from '../../../host/fs/open.ts';
+import { becomeOwnerOf } from '../../../host/process/owner.ts';
+import type { JobPlace } from '../../../jobs/reader/locate.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { duration, printable } from '../../../base/strings/words.ts';
+import type { Parsed } from '../../../library/options/parse.ts';
+import { noteStoredRequest, printMessage, printRecord } from '../../terminal/output.ts';
+
+/** A wait of this length gets a line, so that the command does not seem to hang. */
+const NOTICE_MS = 10_000;
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/** Throws E_DIRECTORY unless `dir` is a coordination directory. */
+const becomeOwnerOfJob = ({ dir }: JobPlace): void =>
+  becomeOwnerOf(openCoordinationForReading(dir).hostPath(layout.marker));
+
+export const openForWriting = (place: JobPlace): Promise<RealDirectory> => {
+  becomeOwnerOfJob(place);
+  return openCoordinationDirectory(place.dir);
+};
+
+/** Runs `wait` with a signal that --answer-timeout or an interruption aborts. */
+const withinAnswerTimeout = async <T>(
+  { values }: Parsed,
+  wait: (signal: AbortSignal) => Promise<T>,
+): Promise<T> => {
+  const timeoutMs = values['answer-timeout'] ?? 0;
+  const ending = new AbortController();
+  const interrupt = (): void => ending.abort('before this command was interrupted');
+  const timers = [
+    setTimeout(
+      () => ending.abort(`within ${duration(timeoutMs / 1000)} (--answer-timeout)`),
+      timeoutMs,
+    ),
+    setTimeout(
+      () => void printMessage('flockstep: waiting for the masters to answer\n'),
+      NOTICE_MS,
+    ),
+  ];
+  for (const signal of SIGNALS) process.once(signal, interrupt);
+  try {
+    return await wait(ending.signal);
+  } finally {
+    for (const timer of timers) clearTimeout(timer);
+    for (const signal of SIGNALS) process.off(signal, interrupt);
+  }
+};
+
+/** Resolves to the exit status. */
+export const steer = async (
+  parsed: Parsed,
+  place: JobPlace,
+  request: (steerable: Steerable) => Promise<Answer>,
+): Promise<number> => {
+  const keyFile = parsed.values['cluster-key'];
+  const key = keyFile === undefined ? null : readClusterKey(resolve(keyFile));
+  becomeOwnerOfJob(place);
+  const steerable = await openSteerable(place, {
+    key,
+    withinAnswerTimeout: (wait) => withinAnswerTimeout(parsed, wait),
+    say: (text) => void printMessage(`flockstep: ${printable(text)}\n`),
+  });
+  const { record, lines } = await request(steerable);
+  noteStoredRequest();
+  return printRecord(record, parsed.values, () =>
+    lines.map((line) => `flockstep: ${line}\n`).join(''),
+  );
+};

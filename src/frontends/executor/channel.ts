@@ -1,0 +1,58 @@
+/**
+ * The lines between a Python executor and this process, on standard input in both directions. Each
+ * line is a JSON list of messages. The package comes with its runtime, so they have no version.
+ */
+import { Socket } from 'node:net';
+import { jsonText } from '../../display/text/format.ts';
+import { forEachLine } from '../../base/strings/lines.ts';
+import type { Outcome } from './outcomes.ts';
+import type { Call } from './call.ts';
+
+export type Request =
+  | ({ readonly type: 'call' } & Call)
+  /** `abandon` cancels unless `leave` follows at once, as after Ctrl-C in a loop over results. */
+  | { readonly type: 'cancel' | 'abandon'; readonly ids: readonly number[] }
+  /** No call follows. `close` awaits the open calls, and `leave` does not. */
+  | { readonly type: 'close' }
+  | { readonly type: 'leave' };
+
+type Message =
+  | { readonly type: 'ready' }
+  | { readonly type: 'running'; readonly id: number }
+  | ({ readonly type: 'ended' } & Pick<Call, 'id' | 'name'> & Outcome)
+  | { readonly type: 'broken'; readonly code: string; readonly text: string };
+
+const MESSAGES_PER_LINE = 1_000;
+/** A forked child of the program can keep the channel open after the program's death. */
+const PARENT_POLL_MS = 500;
+
+export class Channel {
+  private readonly socket = new Socket({ fd: 0, readable: true, writable: true });
+  private readonly parent = process.ppid;
+  private readonly unsent: Message[] = [];
+  private readonly gone = new Promise<void>((resolve) => {
+    this.socket.on('error', () => resolve()).on('close', () => resolve());
+    setInterval(() => process.ppid === this.parent || resolve(), PARENT_POLL_MS).unref();
+  });
+
+  listen(onRequests: (requests: readonly Request[]) => void): void {
+    const onLine = (line: string): void => onRequests(JSON.parse(line) as Request[]);
+    this.socket.on('data', forEachLine(onLine));
+    void this.gone.then(() => onRequests([{ type: 'leave' }]));
+  }
+
+  send(message: Message): void {
+    if (this.unsent.push(message) === 1) setImmediate(() => this.flush());
+    if (this.unsent.length === MESSAGES_PER_LINE) this.flush();
+  }
+
+  end(): Promise<void> {
+    this.flush();
+    return Promise.race([this.gone, new Promise<void>((resolve) => this.socket.end(resolve))]);
+  }
+
+  private flush(): void {
+    const messages = this.unsent.splice(0);
+    if (messages.length > 0 && this.socket.writable) this.socket.write(`${jsonText(messages)}\n`);
+  }
+}

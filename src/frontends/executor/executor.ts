@@ -1,0 +1,229 @@
+/**
+ * The process behind a Python `Executor`. It adds the program's calls to an ordinary job, by the
+ * requests that `add` and `cancel` store, and reads their outcomes from the ledger.
+ *
+ * Guarantee: the program learns an outcome only after the ledger holds it, so no call whose
+ * outcome it has seen runs again unasked.
+ */
+import { fstatSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { RESIDENT_MARK } from '../../base/template/resident.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { makeDirectoriesDurable } from '../../host/fs/durable.ts';
+import { yieldIfDue } from '../../host/fs/listing.ts';
+import { openCoordinationDirectory, openOutputDirectory } from '../../host/fs/open.ts';
+import { findJob, portsOf, shareLedger } from '../../jobs/reader/open.ts';
+import { LedgerFollower } from '../../protocol/ledger/follower.ts';
+import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import { lastCommand } from '../../protocol/ledger/selection/rounds.ts';
+import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { nextPollMs } from '../../protocol/members/rules/pace.ts';
+import { deferred } from '../../base/ports/queues.ts';
+import { refuseUsage } from '../../base/records/errors.ts';
+import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import { failedOutcome } from '../run/run.ts';
+import { Channel, type Request } from './channel.ts';
+import { listKeptCalls, takeOverCalls } from './earlier-calls.ts';
+import { JobLine } from './job-line.ts';
+import { LocalMaster } from './local-master.ts';
+import { CALLS_AT_ONCE, OpenCalls } from './open-calls.ts';
+import { CallRequests } from './requests.ts';
+import type { Runner, RunnerEvents } from './runner.ts';
+import { SubmittedNodes } from './submitted-nodes.ts';
+import { endRemovals } from '../../jobs/reader/store/removal-fence.ts';
+
+/** A poll lists every shard, and a submitted job has many. */
+const POLL = { local: { leastMs: 25, mostMs: 1_000 }, nodes: { leastMs: 500, mostMs: 5_000 } };
+const ABANDON_DELAY_MS = 200;
+/** How long a program that leaves waits for its own master to select the calls that were done. */
+const KEEPING_MS_MAX = 5_000;
+
+interface Opened {
+  readonly directory: RealDirectory;
+  /** That of the last run, or 0. */
+  readonly selection: number;
+}
+
+class Session {
+  private readonly channel: Channel;
+  private readonly directory: RealDirectory;
+  private readonly runner: Runner;
+  private readonly follower: LedgerFollower;
+  private readonly requests: CallRequests;
+  private readonly calls: OpenCalls;
+  private readonly isResumed: boolean;
+  private phase: 'open' | 'close' | 'leave' = 'open';
+  private mayKeep = true;
+  /** Requests that wait for the stored outcomes of earlier ones, in order. */
+  private readonly inbox: Request[] = [];
+  /** Set only for the first poll. */
+  private ofMaster: readonly ShardState[] = [];
+  private failure: { readonly error: unknown } | null = null;
+  private news = deferred();
+  private newsAtMs = 0;
+  private readonly events: RunnerEvents = {
+    onNews: () => {
+      this.newsAtMs = performance.now();
+      this.news.resolve();
+    },
+    onFailure: (error) => {
+      this.failure ??= { error };
+      this.news.resolve();
+    },
+  };
+
+  constructor(line: JobLine, { directory, selection }: Opened, channel: Channel) {
+    const states = (): readonly ShardState[] => this.follower.states();
+    this.isResumed = selection > 0;
+    shareLedger(directory, () => (this.ofMaster.length > 0 ? this.ofMaster : states()));
+    const ports = portsOf(directory);
+    this.channel = channel;
+    this.directory = directory;
+    this.runner = line.hasNodes ? new SubmittedNodes(line, directory) : new LocalMaster(line);
+    this.follower = new LedgerFollower(ports, { mentioning: [] });
+    this.requests = new CallRequests(ports, this.runner, {
+      ...this.events,
+      states,
+      onAdded: (items, position) => this.calls.noteAdded(items, position),
+    });
+    this.calls = new OpenCalls(line, channel, this.requests, { states, selection });
+  }
+
+  async run(inherited: readonly string[]): Promise<void> {
+    const { runner, calls, channel } = this;
+    try {
+      calls.inherit(inherited);
+      await runner.begin(this.events);
+      if (this.isResumed) this.ofMaster = (await runner.readLedger?.()) ?? [];
+      await this.poll();
+      this.ofMaster = [];
+      channel.listen((requests) => this.enqueue(requests));
+      channel.send({ type: 'ready' });
+      while (!this.isOver) {
+        runner.expect?.(calls.awaitsJob && !this.requests.isBusy);
+        await this.pause();
+        // The last poll would only read that the done calls are selected.
+        if (!this.isOver || !calls.isEmpty || this.failure !== null) await this.poll();
+      }
+    } catch (error) {
+      await runner.end(true);
+      throw error;
+    }
+    await runner.end(this.phase === 'leave');
+  }
+
+  private get isOver(): boolean {
+    const { phase, requests } = this;
+    if (phase === 'leave')
+      return this.runner.isDetached ? !requests.isBusy : !(requests.isKeeping && this.mayKeep);
+    return phase === 'close' && this.calls.isEmpty && !requests.isBusy;
+  }
+
+  private async pause(): Promise<void> {
+    const pace = POLL[this.runner.isDetached ? 'nodes' : 'local'];
+    const waitMs = nextPollMs(performance.now() - this.newsAtMs, pace);
+    const timer = this.calls.isEmpty ? undefined : setTimeout(this.news.resolve, waitMs);
+    await this.news.promise;
+    clearTimeout(timer);
+    // The results of one transaction are reported one by one, and should share a poll.
+    await sleep(1);
+    this.news = deferred();
+  }
+
+  /** Throws a failure only after it has delivered the outcomes from before that. */
+  private async poll(): Promise<void> {
+    const { failure, calls, follower } = this;
+    calls.expireFiles();
+    if (follower.epoch === null) {
+      await follower.advance();
+      calls.noteEnded(this.directory);
+    } else
+      for await (const change of follower.changes()) {
+        this.newsAtMs = performance.now();
+        calls.note(change);
+      }
+    await calls.deliverEnded();
+    if (failure !== null) throw failure.error;
+    calls.noteLeases(this.runner.workers);
+  }
+
+  private enqueue(requests: readonly Request[]): void {
+    const isIdle = this.inbox.length === 0;
+    this.inbox.push(...requests);
+    if (isIdle) this.receiveAll().catch(this.events.onFailure);
+  }
+
+  private async receiveAll(): Promise<void> {
+    const { inbox, calls } = this;
+    while (inbox.length > 0) {
+      const requests = inbox.slice(0, CALLS_AT_ONCE);
+      calls.expireFiles();
+      const added = requests.filter((request) => request.type === 'call');
+      do await calls.readAhead(added);
+      while (!calls.canAdd(added));
+      for (const request of requests) this.receive(request);
+      await yieldIfDue();
+      inbox.splice(0, requests.length);
+    }
+  }
+
+  private end(phase: 'close' | 'leave'): void {
+    this.phase = phase;
+    this.requests.flushKept();
+    if (phase === 'close') return;
+    setTimeout(() => {
+      this.mayKeep = false;
+      this.events.onNews();
+    }, KEEPING_MS_MAX).unref();
+  }
+
+  private receive(request: Request): void {
+    if (this.phase === 'leave') return;
+    try {
+      if (request.type === 'call') this.calls.add(request);
+      else if (request.type === 'close' || request.type === 'leave') this.end(request.type);
+      else if (request.type === 'cancel') this.calls.cancel(request.ids);
+      else setTimeout(() => this.receive({ ...request, type: 'cancel' }), ABANDON_DELAY_MS);
+      this.events.onNews();
+    } catch (error) {
+      this.events.onFailure(error);
+    }
+  }
+}
+
+const openDirectories = async (line: JobLine): Promise<Opened> => {
+  const output = await openOutputDirectory(line.output, { create: true });
+  const dir = resolve(line.values.dir ?? join(output, '.flockstep'));
+  const directory = await openCoordinationDirectory(dir, { create: true });
+  const job = await findJob(directory);
+  const command = job?.hasLedger() === true ? await lastCommand(job.ports, job.view.epoch) : '';
+  if (command !== '' && !command.includes(RESIDENT_MARK))
+    refuseUsage(`${output} holds the job of a command: give the executor another directory`);
+  await endRemovals(portsOf(directory), output);
+  await makeDirectoriesDurable(join(output, PYTHON_FOLDER));
+  await line.writeJoinScript();
+  if (job === null) return { directory, selection: 0 };
+  return { directory, selection: (await lastSelection(directory, job.view.epoch)).selection };
+};
+
+/** `executor` is no command for people, so the command table lacks it. */
+export const isExecutor = (words: readonly string[]): boolean =>
+  words[0] === 'executor' && words.includes('--') && fstatSync(0).isSocket();
+
+export const executor = async (words: readonly string[]): Promise<number> => {
+  const channel = new Channel();
+  try {
+    const line = new JobLine(words.slice(1));
+    const opened = await openDirectories(line);
+    if (!line.hasNodes) await listKeptCalls(opened.directory);
+    await new Session(line, opened, channel).run(await takeOverCalls(opened.directory));
+    return 0;
+  } catch (cause) {
+    const { error, exitCode } = failedOutcome(cause);
+    channel.send({ type: 'broken', code: error?.code ?? '', text: error?.message ?? '' });
+    return exitCode;
+  } finally {
+    await channel.end();
+  }
+};

@@ -1,0 +1,111 @@
+/** The description of an executor's job, and the files that it needs in its output directory. */
+import { randomBytes } from 'node:crypto';
+import { basename, join } from 'node:path';
+import { RESIDENT_EXITED, RESIDENT_MARK } from '../../base/template/resident.ts';
+import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes.ts';
+import { refuseUsage, storeError } from '../../base/records/errors.ts';
+import { ARGUMENTS, FUNCTION, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import { shellWords } from '../../base/strings/words.ts';
+import { JOB_FLAGS, type FlagValues } from '../../library/options/flags.ts';
+import { readSpec, type Parsed } from '../../library/options/parse.ts';
+import { COMMANDS } from '../../library/options/table.ts';
+import { selfWords } from '../../host/process/spawn-self.ts';
+import { SIZE_POOL_IN_SHELL } from '../../host/process/thread-pool.ts';
+import { HOST_FAILED } from './outcomes.ts';
+import { fromArguments } from '../../library/options/arguments.ts';
+import {
+  flagArguments,
+  pickFlags,
+  type JobFlags,
+  type JobSpec,
+} from '../../library/options/job-spec.ts';
+import { replaceFile } from '../../host/fs/user-files.ts';
+
+/** An exception is not tried again, as in other executors. */
+const DEFAULTS: JobFlags = {
+  results: 'table',
+  'retry-on': `signal,timeout,memory,${HOST_FAILED},${RESIDENT_EXITED}`,
+};
+/** These choose the inputs, the command or the job, which is the executor's task. */
+const UNFIT = [
+  ...['input', 'each-line', 'table', 'from', 'gather', 'watch', 'feedback', 'once-per-content'],
+  ...[
+    'makes',
+    'workdir',
+    'placeholder',
+    'dry-run',
+    'accept-exit',
+    'epoch',
+    'cluster-key',
+    'size',
+    'rank',
+    'fail-fast',
+  ],
+];
+/** A joining host decides these by itself. */
+const OF_HOST = ['workers', 'quiet', 'progress', 'json', 'print', 'keep-order', 'max-time'];
+
+const nameOf = (option: string): string => /^--([^=]*)/.exec(option)?.[1] ?? '';
+
+const isFlagOf = (command: string, flag: string): boolean =>
+  COMMANDS.some(({ name, flags }) => name === command && flags.some((each) => each === flag));
+
+export class JobLine {
+  readonly hasNodes: boolean;
+  /** As the program has given them. */
+  readonly values: FlagValues;
+  readonly output: string;
+  private readonly commandName: 'submit' | 'master';
+  private readonly spec: JobSpec;
+
+  /** `words` are options of the form --name=value, `--` and the worker. Throws E_USAGE. */
+  constructor(words: readonly string[]) {
+    const names = words.slice(0, words.indexOf('--')).map(nameOf);
+    this.hasNodes = names.includes('nodes');
+    for (const name of names) {
+      const keyword = `${name.replaceAll('-', '_')}=`;
+      if (UNFIT.includes(name)) refuseUsage(`an executor does not take ${keyword}`);
+      if (!this.hasNodes && isFlagOf('submit', name) && !isFlagOf('master', name))
+        refuseUsage(`${keyword} is for batch jobs: give nodes= too`);
+    }
+    this.commandName = this.hasNodes ? 'submit' : 'master';
+    const given = fromArguments(this.commandName, words);
+    this.spec = {
+      // The executor decides for each call whether it runs again.
+      flags: { ...DEFAULTS, ...given.flags, rerun: undefined, 'retry-failed': undefined },
+      operands: [...given.operands, RESIDENT_MARK, `{${FUNCTION}}`, `{${ARGUMENTS}}`],
+    };
+    this.values = readSpec(this.commandName, given, exactEnvironment()).values;
+    this.output = this.values.output ?? '';
+  }
+
+  /**
+   * The job that begins a run. All its items are added by requests, so its list is empty. A new
+   * name of the list sets the calls of earlier runs aside, and that of `continuedList` keeps them.
+   */
+  async ofRun(more: JobFlags, continuedList?: string): Promise<Parsed & { list: string }> {
+    const name = basename(continuedList ?? `run-${randomBytes(8).toString('hex')}.list`);
+    const list = join(this.output, PYTHON_FOLDER, name);
+    await writeJobFile(list, '');
+    const spec = { ...this.spec, flags: { ...this.spec.flags, ...more, 'each-line': list } };
+    return { ...readSpec(this.commandName, spec, exactEnvironment()), list };
+  }
+
+  writeJoinScript(): Promise<void> {
+    const shared = JOB_FLAGS.filter((name) => !OF_HOST.includes(name));
+    const flags = { join: true, ...pickFlags(this.spec.flags, shared) };
+    const master = shellWords([...selfWords(), 'master', ...flagArguments(flags)]);
+    const lines = [
+      '# Lets this host work on the calls of this job: sh join.sh [--workers N]',
+      `cd ${shellWords([workingDirectory()])} || exit`,
+      SIZE_POOL_IN_SHELL,
+      `exec ${master} "$@" ${shellWords(['--', ...this.spec.operands])}\n`,
+    ];
+    return writeJobFile(join(this.output, 'join.sh'), lines.join('\n'));
+  }
+}
+
+export const writeJobFile = (path: string, text: string): Promise<void> =>
+  replaceFile(path, Buffer.from(text)).catch((error: unknown) => {
+    throw storeError('write', path, error);
+  });

@@ -1,0 +1,120 @@
+/** Runs an executor's calls with a master in this process, which other hosts may join. */
+import { unlinkQuietlySync } from '../../host/fs/durable.ts';
+import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import type { MasterControl } from '../../protocol/master/membership.ts';
+import type { MasterOutcome } from '../../protocol/members/events.ts';
+import { deferred } from '../../base/ports/queues.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { StoredRequest } from '../../base/records/record-kinds.ts';
+import { runOrMaster } from '../run/run.ts';
+import { eitherSignal, type MasterRunner } from '../run/idle.ts';
+import { withHold } from '../run/hold.ts';
+import type { JobLine } from './job-line.ts';
+import type { Runner, RunnerEvents } from './runner.ts';
+
+/** A job that has not ended this long after the program's last call has the work of others. */
+const END_WAIT_MS = 5_000;
+/** A master that takes longer to begin to read the ledger must not keep the program from its results. */
+const OPENING_MS_MAX = 10_000;
+
+export class LocalMaster implements Runner {
+  readonly isDetached = false;
+  workers = Infinity;
+  private readonly line: JobLine;
+  private readonly isSilent: boolean;
+  private readonly started = deferred();
+  private readonly opened = deferred();
+  private readonly reading = deferred();
+  private ledger: Promise<readonly ShardState[]> = Promise.resolve([]);
+  private readonly leaving = new AbortController();
+  private readonly killing = new AbortController();
+  private epoch = '';
+  private isHeld = true;
+  private ended: Promise<unknown> = Promise.resolve();
+  private applyUntil = (_position: number): Promise<void> => Promise.resolve();
+  private nudge = (): void => {};
+
+  constructor(line: JobLine) {
+    const { progress = 'auto', verbose = false } = line.values;
+    this.line = line;
+    this.isSilent = ['auto', 'none'].includes(progress) && !verbose;
+  }
+
+  async begin({ onNews, onFailure }: RunnerEvents): Promise<void> {
+    const { isSilent } = this;
+    const parsed = await this.line.ofRun({ join: true, ...(isSilent && { quiet: true }) });
+    const onOutcome = ({ error }: MasterOutcome): void => {
+      const text = error?.message ?? 'the job has ended';
+      if (this.isHeld) onFailure(new FlockstepError(error?.code ?? 'E_INTERRUPTED', text));
+    };
+    const around = (run: MasterRunner): MasterRunner => this.around(run, onNews);
+    this.ended = runOrMaster(parsed, { around, onOutcome, isEmbedded: isSilent })
+      .catch(onFailure)
+      .finally(() => unlinkQuietlySync(parsed.list));
+    await Promise.race([this.started.promise, this.ended]);
+  }
+
+  private around(run: MasterRunner, onNews: () => void): MasterRunner {
+    return (options, ports, given) => {
+      this.workers = options.workers;
+      this.nudge = () => ports.wakeup.nudge();
+      this.started.resolve();
+      const control: MasterControl = {
+        ...given,
+        leave: eitherSignal(given.leave, this.leaving),
+        now: eitherSignal(given.now, this.killing),
+        feeder: (applyUntil) => (this.applyUntil = applyUntil),
+        onLedger: (states) => {
+          this.ledger = states;
+          this.reading.resolve();
+        },
+        onEvent: (event) => {
+          given.onEvent(event);
+          if (event.kind === 'waiting') this.reading.resolve();
+          if (event.kind === 'waiting' && this.isSilent) ports.log.warn({}, event.why);
+          if (event.kind === 'progress') this.opened.resolve();
+        },
+        attempts: {
+          begin: async (master) => {
+            this.epoch = master.epoch;
+            await given.attempts?.begin(master);
+          },
+          commandEnded: (...attempt) => given.attempts?.commandEnded(...attempt),
+          settled: (...attempt) => {
+            given.attempts?.settled(...attempt);
+            onNews();
+          },
+        },
+      };
+      const isHeld = (): boolean => this.isHeld;
+      return run(options, withHold(ports, isHeld), control);
+    };
+  }
+
+  async readLedger(): Promise<readonly ShardState[]> {
+    const timer = setTimeout(this.reading.resolve, OPENING_MS_MAX);
+    await Promise.race([this.reading.promise, this.ended]);
+    clearTimeout(timer);
+    return Promise.race([this.ledger, this.ended.then(() => [])]);
+  }
+
+  async open(): Promise<{ epoch: string }> {
+    await this.opened.promise;
+    return { epoch: this.epoch };
+  }
+
+  async announce({ position }: StoredRequest): Promise<void> {
+    await this.applyUntil(position);
+    this.nudge();
+  }
+
+  async end(now: boolean): Promise<void> {
+    const why = 'the program has ended';
+    this.isHeld = false;
+    if (now) for (const each of [this.leaving, this.killing]) each.abort(why);
+    const timer = setTimeout(() => this.leaving.abort(why), END_WAIT_MS);
+    this.nudge();
+    await this.ended;
+    clearTimeout(timer);
+  }
+}

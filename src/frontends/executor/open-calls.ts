@@ -1,0 +1,239 @@
+/** The calls of a program from their submission until it is told their outcome. */
+import { shardOf, type ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import type { NewItem } from '../../protocol/ledger/rules/requests.ts';
+import type { EndedItem, ItemChange } from '../../protocol/ledger/shard/follower.ts';
+import {
+  ARGUMENTS,
+  callKeyOf,
+  FUNCTION,
+  generationIn,
+  identityIn,
+} from '../../base/records/items/python-call.ts';
+import { PLACE } from '../../base/records/items/values.ts';
+import type { Channel } from './channel.ts';
+import type { Call } from './call.ts';
+import { CallHistory, type Choice } from './history.ts';
+import type { JobLine } from './job-line.ts';
+import { Outcomes, type Outcome } from './outcomes.ts';
+import type { CallRequests } from './requests.ts';
+import { PythonFiles } from '../../jobs/reader/store/python-files.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { invariant } from '../../base/records/assert.ts';
+import { doneItem, endedIn } from './stored-endings.ts';
+
+/** A record that stays unseen for longer than a client caches a directory was removed. */
+const UNSEEN_MS_MAX = 65_000;
+/** The outcomes of this many calls are read together. */
+export const CALLS_AT_ONCE = 256;
+
+interface OpenCall extends Pick<Choice, 'item' | 'failedToken'> {
+  readonly call: Call;
+  readonly name: string;
+  /** The position of the request that has added it. */
+  position?: number;
+  isRunning?: true;
+}
+
+interface EndedCall extends OpenCall {
+  readonly ended: EndedItem;
+  readonly sinceMs: number;
+}
+
+/** Returns how often `key` has been counted, including this time. */
+const count = (counts: Map<string, number>, key: string): number => {
+  const times = (counts.get(key) ?? 0) + 1;
+  counts.set(key, times);
+  return times;
+};
+
+const itemOf = ({ call, item, name }: OpenCall): NewItem => ({
+  item,
+  name,
+  bytes: call.arguments.length,
+  parent: null,
+  adopted: false,
+  parameters: [
+    { name: PLACE, value: String(call.id + 1) },
+    { name: FUNCTION, value: call.function },
+    { name: ARGUMENTS, value: call.arguments },
+  ],
+});
+
+export class OpenCalls {
+  private readonly states: () => readonly ShardState[];
+  private readonly channel: Channel;
+  private readonly requests: CallRequests;
+  private readonly files: PythonFiles;
+  private readonly outcomes: Outcomes;
+  private readonly history: CallHistory;
+  private readonly names = new Map<string, number>();
+  private readonly byId = new Map<number, OpenCall>();
+  private readonly byItem = new Map<string, OpenCall>();
+  /** The last open item that an earlier program has left to the nodes, by the identity of its call. */
+  private readonly inherited = new Map<string, string>();
+  /** The calls that have ended, and whose records this host has not seen yet. */
+  private readonly undelivered: EndedCall[] = [];
+
+  constructor(
+    { output, values }: JobLine,
+    channel: Channel,
+    requests: CallRequests,
+    {
+      states,
+      selection,
+    }: { readonly states: () => readonly ShardState[]; readonly selection: number },
+  ) {
+    this.states = states;
+    this.channel = channel;
+    this.requests = requests;
+    this.files = new PythonFiles(output, states, selection);
+    this.outcomes = new Outcomes(output, this.files);
+    this.history = new CallHistory(values, {
+      has: (item) =>
+        this.inherited.get(identityIn(item)) === item ||
+        this.shardOf(item)?.items.has(item) === true,
+      done: (item) => this.endingOf(item),
+      read: (ended, call) => this.outcomes.ofStored(ended, call),
+    });
+  }
+
+  get isEmpty(): boolean {
+    return !this.awaitsJob && this.undelivered.length === 0;
+  }
+
+  get awaitsJob(): boolean {
+    return this.byId.size > 0;
+  }
+
+  inherit(items: readonly string[]): void {
+    for (const item of items) this.inherited.set(identityIn(item), item);
+  }
+
+  /** For the first poll, which reports no changes. */
+  noteEnded(directory: SharedDirectory): void {
+    for (const shard of this.states())
+      for (const ended of endedIn(shard, directory, this.outcomes)) this.note(ended);
+  }
+
+  /** The script or another program may have changed files since the last comparison. */
+  expireFiles(): void {
+    this.files.expire();
+  }
+
+  /** Reads, several at a time, what `add` needs for those of these calls that have ended. */
+  readAhead(calls: readonly Call[]): Promise<void> {
+    return this.outcomes.readStored(this.endingsOf(calls));
+  }
+
+  /** A call of an earlier program may end while `readAhead` reads. */
+  canAdd(calls: readonly Call[]): boolean {
+    return this.endingsOf(calls).every((ended) => this.outcomes.hasRead(ended));
+  }
+
+  add(call: Call): void {
+    const times = count(this.names, call.name);
+    const name = times === 1 ? call.name : `${call.name} (${times})`;
+    const { kept, outcome, isOlder, ...choice } = this.history.choose(call);
+    const open: OpenCall = { call, name, ...choice };
+    if (kept === undefined) return this.run(open);
+    if (isOlder === true) this.requests.keepVersion(kept.epoch, call.version);
+    if (kept.state.phase === 'done') this.requests.keep(open.item, name);
+    else this.requests.select(itemOf(open));
+    if (outcome) this.send(open, outcome);
+    else this.undelivered.push({ ...open, ended: kept, sinceMs: performance.now() });
+  }
+
+  noteAdded(items: readonly NewItem[], position: number): void {
+    for (const open of items.flatMap(({ item }) => this.byItem.get(item) ?? []))
+      open.position = position;
+  }
+
+  cancel(ids: readonly number[]): void {
+    for (const open of ids.flatMap((id) => this.byId.get(id) ?? [])) {
+      this.forget(open);
+      this.requests.cancel(open.item, this.inherited.get(identityIn(open.item)) === open.item);
+    }
+  }
+
+  note(change: ItemChange): void {
+    const identity = identityIn(change.item);
+    if (change.kind === 'ended' && this.inherited.get(identity) === change.item)
+      this.inherited.delete(identity);
+    const open = this.byItem.get(change.item);
+    if (open === undefined) return this.history.note(change);
+    if (change.kind !== 'ended') return;
+    // The request that adds a call takes back an earlier failure or cancellation.
+    const { cancelled = false, request = 0 } = change.state;
+    if (cancelled ? request < (open.position ?? Infinity) : change.token === open.failedToken)
+      return;
+    this.forget(open);
+    this.undelivered.push({ ...open, ended: change, sinceMs: performance.now() });
+  }
+
+  /** A master also holds leases ahead. It starts them in order, so only its first ones run. */
+  noteLeases(workers: number): void {
+    const held = this.states().flatMap(({ leased, items }) =>
+      [...leased].flatMap((item) => {
+        const open = this.byItem.get(item);
+        return open === undefined ? [] : [{ open, owner: items.get(item)?.owner ?? '' }];
+      }),
+    );
+    const counts = new Map<string, number>();
+    for (const { open, owner } of held.toSorted((a, b) => a.open.call.id - b.open.call.id)) {
+      if (count(counts, owner) > workers || open.isRunning === true) continue;
+      open.isRunning = true;
+      this.channel.send({ type: 'running', id: open.call.id });
+    }
+  }
+
+  async deliverEnded(): Promise<void> {
+    const waiting = this.undelivered.splice(0);
+    for (let at = 0; at < waiting.length; at += CALLS_AT_ONCE) {
+      const calls = waiting.slice(at, at + CALLS_AT_ONCE);
+      const outcomes = await this.outcomes.ofNew(calls);
+      for (const [index, call] of calls.entries()) this.deliver(call, outcomes[index] ?? null);
+    }
+  }
+
+  private endingsOf(calls: readonly Call[]): EndedItem[] {
+    return calls.flatMap((call) => this.history.likelyEnding(call) ?? []);
+  }
+
+  private forget({ call, item }: OpenCall): void {
+    this.byId.delete(call.id);
+    this.byItem.delete(item);
+  }
+
+  private run(open: OpenCall): void {
+    const older = this.inherited.get(identityIn(open.item)) ?? open.item;
+    if (older !== open.item) this.requests.cancel(older, true);
+    this.byId.set(open.call.id, open);
+    this.byItem.set(open.item, open);
+    this.requests.run(itemOf(open));
+  }
+
+  private shardOf(item: string): ShardState | undefined {
+    const states = this.states();
+    return states[shardOf(item, states.length)];
+  }
+
+  private endingOf(item: string): EndedItem {
+    const shard = this.shardOf(item);
+    const state = shard?.items.get(item);
+    invariant(shard !== undefined && state !== undefined, 'the ledger has an item that has ended');
+    return doneItem(shard.epoch, item, state);
+  }
+
+  private deliver(open: EndedCall, outcome: Outcome | null): void {
+    const { call, name, item, sinceMs } = open;
+    if (outcome === null && performance.now() - sinceMs < UNSEEN_MS_MAX)
+      return void this.undelivered.push(open);
+    if (outcome?.doubt !== 'argv') return this.send(open, outcome ?? { line: '' });
+    // An earlier script has added the item, which has therefore run with that script's options.
+    this.run({ call, name, item: callKeyOf(call.identity, call.version, generationIn(item) + 1) });
+  }
+
+  private send({ call, name }: OpenCall, outcome: Outcome): void {
+    this.channel.send({ type: 'ended', id: call.id, name, ...outcome });
+  }
+}

@@ -1,0 +1,140 @@
+/** Stores an executor's calls and cancellations as requests. Those that pile up share one. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import { finishedItemOf, type NewItem } from '../../protocol/ledger/rules/requests.ts';
+import type { Appended, WritingPorts } from '../../protocol/steering/log.ts';
+import { storeAdd, storeCancel } from '../../protocol/steering/store.ts';
+import { KeptCalls } from './kept-calls.ts';
+import type { Runner, RunnerEvents } from './runner.ts';
+import { layout } from '../../base/records/layout.ts';
+
+/** Keeps a list below its limit of bytes, even if every call has the longest arguments. */
+const ITEMS_PER_REQUEST = 10_000;
+
+const takeFrom = <T>(queue: Map<string, T>): T[] => {
+  const taken: T[] = [];
+  for (const [key, value] of queue) {
+    queue.delete(key);
+    if (taken.push(value) === ITEMS_PER_REQUEST) break;
+  }
+  return taken;
+};
+
+export interface RequestEvents extends RunnerEvents {
+  readonly onAdded: (items: readonly NewItem[], position: number) => void;
+  readonly states: () => readonly ShardState[];
+}
+
+type Target = NonNullable<Awaited<ReturnType<Runner['open']>>>;
+
+export class CallRequests {
+  /** True while requests are being stored or announced. */
+  isBusy = false;
+  /** True from the moment that done calls are due until they are announced. */
+  isKeeping = false;
+  private readonly ports: WritingPorts;
+  private readonly runner: Runner;
+  private readonly events: RequestEvents;
+  private readonly toRun = new Map<string, NewItem>();
+  private readonly toSelect: NewItem[] = [];
+  private readonly toCancel: string[] = [];
+  private readonly toMark = new Set<string>();
+  private readonly marked = new Set<string>();
+  private readonly kept: KeptCalls;
+  private isKeptDue = false;
+
+  constructor(ports: WritingPorts, runner: Runner, events: RequestEvents) {
+    this.ports = ports;
+    this.runner = runner;
+    this.events = events;
+    this.kept = new KeptCalls(events.states, () => this.flushKept());
+  }
+
+  run(item: NewItem): void {
+    this.toRun.set(item.item, item);
+    this.kept.noteNamed(item.item);
+    this.wake();
+  }
+
+  /** Makes an ended item count as part of this run. */
+  select(item: NewItem): void {
+    this.toSelect.push(item);
+    this.kept.noteNamed(item.item);
+    this.wake();
+  }
+
+  /** Like `select`, for a done item. Its request may wait until `flushKept`. */
+  keep(item: string, name: string): void {
+    if (!this.kept.keep(item)) this.select(finishedItemOf(item, name));
+  }
+
+  flushKept(): void {
+    if (this.kept.isEmpty) return;
+    this.isKeptDue = true;
+    this.isKeeping = true;
+    this.wake();
+  }
+
+  /** Tells `gc --replaced` that the results of an older version are in use again. */
+  keepVersion(epoch: string, version: string): void {
+    const path = layout.reusedVersion(epoch, version);
+    if (this.marked.has(path)) return;
+    this.marked.add(path);
+    this.toMark.add(path);
+    this.wake();
+  }
+
+  /** `isInJob` says that an earlier program has added the item too. */
+  cancel(item: string, isInJob: boolean): void {
+    if (!this.toRun.delete(item) || isInJob) this.toCancel.push(item);
+    this.wake();
+  }
+
+  private wake(): void {
+    if (this.isBusy) return;
+    this.isBusy = true;
+    this.storeAll().then(this.events.onNews, this.events.onFailure);
+  }
+
+  private async storeKeptCalls(target: Target): Promise<void> {
+    this.isKeptDue = false;
+    for (const kept of this.kept.take()) {
+      const options = { ...target, retryFailed: false, kept };
+      const { record } = await storeAdd(this.ports, target.epoch, [], options);
+      await this.runner.announce(record, false);
+    }
+    this.isKeeping = this.isKeptDue;
+    this.events.onNews();
+  }
+
+  private async storeAll(): Promise<void> {
+    const { ports, runner, toRun, toSelect, toCancel } = this;
+    await nextTurn();
+    while (
+      toRun.size + toSelect.length + toCancel.length + this.toMark.size > 0 ||
+      this.isKeptDue
+    ) {
+      const target = await runner.open(toRun.size + toCancel.length > 0);
+      for (const path of this.toMark) {
+        await ports.directory.makeDirectory(path);
+        this.toMark.delete(path);
+      }
+      if (target === null) break;
+      const { epoch } = target;
+      let last: Appended | null = null;
+      if (toCancel.length > 0)
+        last = await storeCancel(ports, epoch, toCancel.splice(0, ITEMS_PER_REQUEST));
+      const items = takeFrom(toRun);
+      if (items.length > 0) {
+        last = await storeAdd(ports, epoch, items, { ...target, retryFailed: true });
+        this.events.onAdded(items, last.record.position);
+      }
+      const ended = toSelect.splice(0, ITEMS_PER_REQUEST);
+      if (ended.length > 0)
+        last = await storeAdd(ports, epoch, ended, { ...target, retryFailed: false });
+      if (last !== null) await runner.announce(last.record, items.length > 0);
+      if (this.isKeptDue) await this.storeKeptCalls(target);
+    }
+    this.isBusy = false;
+  }
+}

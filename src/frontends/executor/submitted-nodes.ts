@@ -1,0 +1,104 @@
+/** Runs an executor's calls in batch jobs, which are submitted when the first call has to run. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { StoredSubmission } from '../../jobs/batch/submission.ts';
+import { awaitEnd } from '../../library/api/status/wait.ts';
+import { askForNodes } from '../../library/api/steering/nodes.ts';
+import { openSubmission } from '../../library/api/steering/queued.ts';
+import { confirm, openSteerable } from '../../library/api/steering/request.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { unlinkQuietlySync } from '../../host/fs/durable.ts';
+import { findJob } from '../../jobs/reader/open.ts';
+import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { StoredRequest } from '../../base/records/record-kinds.ts';
+import { printWarning } from '../terminal/output.ts';
+import { submit } from '../submit/command.ts';
+import { attachedPath } from '../run/hold.ts';
+import { writeJobFile, type JobLine } from './job-line.ts';
+import type { Runner, RunnerEvents } from './runner.ts';
+
+const ANSWER_MS = 120_000;
+/** The last results of a job that has ended may take this long to be seen and read. */
+const LAST_RESULTS_MS = 90_000;
+
+export class SubmittedNodes implements Runner {
+  readonly isDetached = true;
+  readonly workers: number;
+  private readonly line: JobLine;
+  private readonly directory: RealDirectory;
+  private hasSubmitted = false;
+  private watch: AbortController | null = null;
+  private onFailure: RunnerEvents['onFailure'] = () => {};
+
+  constructor(line: JobLine, directory: RealDirectory) {
+    this.line = line;
+    this.directory = directory;
+    this.workers = line.values.workers ?? Infinity;
+  }
+
+  async begin({ onFailure }: RunnerEvents): Promise<void> {
+    this.onFailure = onFailure;
+  }
+
+  private async target(): ReturnType<Runner['open']> {
+    const { directory } = this;
+    const submission = await StoredSubmission.open(directory);
+    if (submission === null)
+      throw new FlockstepError('E_DIRECTORY', `the job in ${this.line.output} was removed`);
+    const { view, continues } = submission.record;
+    const epoch = (await findJob(directory))?.view.epoch ?? submission.firstEpoch;
+    // Once a node has begun its selection, the next one may be that of another program.
+    const hasBegun =
+      continues !== undefined || (await lastSelection(directory, epoch)).selection > view;
+    return hasBegun ? { epoch } : { epoch, nextSelection: view + 1 };
+  }
+
+  async open(hasWork: boolean): ReturnType<Runner['open']> {
+    if (this.hasSubmitted) return this.target();
+    if (!hasWork) return null;
+    const last = await openSubmission(this.directory);
+    const parsed = await this.line.ofRun({}, last?.record.inputs?.[0]?.name);
+    await writeJobFile(attachedPath(this.line.output), '');
+    await submit(parsed, { expectsItems: true }).finally(() => unlinkQuietlySync(parsed.list));
+    this.hasSubmitted = true;
+    return this.target();
+  }
+
+  async announce(record: StoredRequest, hasWork: boolean): Promise<void> {
+    const { directory, line } = this;
+    const steerable = await openSteerable(
+      { dir: directory.root, output: line.output, isDirNamed: true },
+      {
+        key: null,
+        say: printWarning,
+        withinAnswerTimeout: (wait) => wait(AbortSignal.timeout(ANSWER_MS)),
+      },
+    );
+    const { isLive } = await confirm(steerable, record);
+    // An open submission has its nodes, so the batch system is not asked for each call.
+    if (!hasWork || (await openSubmission(directory)) !== null) return;
+    const change = await askForNodes(directory, isLive);
+    if (change?.isPartial === true) for (const text of change.lines) printWarning(text);
+  }
+
+  expect(isWaiting: boolean): void {
+    if (isWaiting === (this.watch !== null)) return;
+    this.watch?.abort();
+    this.watch = isWaiting ? new AbortController() : null;
+    if (this.watch === null) return;
+    const { signal } = this.watch;
+    this.failAtEnd(signal).catch((error: unknown) => signal.aborted || this.onFailure(error));
+  }
+
+  private async failAtEnd(signal: AbortSignal): Promise<never> {
+    const { error } = await awaitEnd(this.directory.root, { signal });
+    if (error !== null) throw error;
+    await sleep(LAST_RESULTS_MS, undefined, { signal });
+    throw new FlockstepError('E_INTERRUPTED', 'another run has set the calls aside');
+  }
+
+  async end(): Promise<void> {
+    this.expect(false);
+    if (this.hasSubmitted) unlinkQuietlySync(attachedPath(this.line.output));
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * Writes the failed attempts of an agent's program to its master's log, so that `logs` shows their
+ * tracebacks. This is best effort: the record of an item's last failure has the whole text.
+ */
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import type { Assignment, AttemptListener, CommandResult } from '../../base/ports/workers.ts';
+import type { LogRecord } from '../../base/records/generated/log-record.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { layout } from '../../base/records/layout.ts';
+import { LogWriter } from '../../host/workers/log-writer.ts';
+
+/** Below the limit of one record. */
+const PART_BYTES = 48 * 1024;
+
+const textOf = ({
+  failed,
+  stderr,
+  stderrBase64 = '',
+  stderrTailBase64 = '',
+}: CommandResult): Buffer => {
+  if (stderr.bytes === 0) return Buffer.from(failed === undefined ? '' : `${failed}\n`);
+  const rest = stderr.truncated
+    ? [Buffer.from('\n[...]\n'), Buffer.from(stderrTailBase64, 'base64')]
+    : [];
+  return Buffer.concat([Buffer.from(stderrBase64, 'base64'), ...rest]);
+};
+
+const whole = (bytes: Buffer): CommandResult['stderr'] => ({
+  bytes: bytes.length,
+  sha256: contentDigest(bytes),
+  truncated: false,
+});
+
+function* recordsOf({ name = null }: Assignment, result: CommandResult): Generator<LogRecord> {
+  const { item, token, worker, durationMs: at, timedOut } = result;
+  const schema = 'flockstep-log-v1';
+  const attempt = { item, token, worker };
+  const text = textOf(result);
+  yield { schema, kind: 'start', ...attempt, name, startedAt: Date.now() - at, host: hostname() };
+  for (let start = 0; start < text.length; start += PART_BYTES) {
+    const base64 = text.toString('base64', start, start + PART_BYTES);
+    yield { schema, kind: 'output', ...attempt, stream: 'stderr', at, base64 };
+  }
+  // A program fails an item without a status, and the log would show that as a success.
+  const ending = { exitStatus: result.exitStatus || 1, signal: null, timedOut, startError: null };
+  yield {
+    schema,
+    kind: 'end',
+    ...attempt,
+    at,
+    ...ending,
+    stdout: whole(Buffer.alloc(0)),
+    stderr: whole(text),
+  };
+}
+
+export const failureLog = (dir: string): AttemptListener & { close(): Promise<void> } => {
+  let path = '';
+  let writer: LogWriter | null = null;
+  return {
+    begin: async ({ epoch, incarnation }) => {
+      path = join(dir, layout.log(epoch, incarnation));
+    },
+    commandEnded: (assignment, result) => {
+      if (result.failed === undefined && !result.timedOut && !result.exitStatus) return;
+      writer ??= new LogWriter(path, () => undefined);
+      for (const record of recordsOf(assignment, result)) writer.append(record);
+    },
+    settled: () => {},
+    close: async () => writer?.close().catch(() => undefined),
+  };
+};

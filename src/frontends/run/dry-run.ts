@@ -1,0 +1,169 @@
+/** `--dry-run`: the commands that would run, and the items that would not. */
+import { lstatSync } from 'node:fs';
+import type { HostOptions } from '../../library/options/host-options.ts';
+import { eventLine } from '../../display/text/progress.ts';
+import { outsideLines } from '../../display/text/selection-text.ts';
+import { plural, printable } from '../../base/strings/words.ts';
+import { silentLog, type Log } from '../../base/ports/log.ts';
+import { previewHost, type Names, type RunPreview } from '../../library/api/preview.ts';
+import { commandExpander, lineIn, shellLine } from '../../base/template/expansion.ts';
+import { below } from '../../base/template/working-directory.ts';
+import { namesFile } from '../../host/inputs/named-files.ts';
+import { invariant } from '../../base/records/assert.ts';
+import { isDryRun, whyDryRun, type DryRun } from '../../base/records/generated/dry-run.ts';
+import { problemOf } from '../../host/fs/open.ts';
+import { printData, printJson, printMessage, printWarning } from '../terminal/output.ts';
+import type { Settings } from '../../library/options/settings.ts';
+import { withLostRemedy } from '../../protocol/ledger/selection/lost-items.ts';
+import { NEVER_RUN } from '../../library/api/preview-reasons.ts';
+import { fileWordsOf } from '../../base/template/file-words.ts';
+import { cachedStatus } from '../../host/fs/file-stamp.ts';
+import { exactEnvironment } from '../../host/process/raw-bytes.ts';
+import { doubtsTexts } from '../../base/records/items/doubts.ts';
+import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';
+import { tidy } from '../../base/strings/paths.ts';
+import { programFiles } from '../../host/workers/command/programs.ts';
+import { declaredPathsOf } from '../../base/template/declared-paths.ts';
+import { NOT_RUN } from '../../base/ports/store.ts';
+
+/** How many commands are listed, and how many done and failed items. `--verbose` lists all. */
+const SHOWN = 10;
+
+const namesLines = (title: string, { count, first }: Names): string[] => [
+  ...first.map((name) => `${title}: ${name}`),
+  ...(count > first.length ? [`${title}: ${count - first.length} more (--verbose lists all)`] : []),
+];
+
+/** The results that the run would keep although they are lost or outdated. */
+const noticesOf = ({ job }: RunPreview): string[] => [
+  ...(job?.changes ?? []).map((change) => eventLine({ kind: 'command-changed', ...change }) ?? ''),
+  ...(job === undefined ? [] : doubtsTexts(job.doubts)),
+  ...(typeof job?.lost === 'string' ? [withLostRemedy(job.lost)] : []),
+];
+
+/** The files beside the inputs that count for the listed commands and the finished items. */
+const comparedLines = async (
+  { first, job }: RunPreview,
+  { master, step }: Settings,
+  shown: number,
+): Promise<string[]> => {
+  const wordsOf = fileWordsOf(
+    master,
+    { environment: exactEnvironment(), here: process.cwd() },
+    namesFile,
+  );
+  const ofWords = first
+    .flatMap(
+      (values) =>
+        wordsOf({
+          ...values,
+          isDirectory: cachedStatus(bytesOfText(values.path))?.isDirectory() === true,
+        }) ?? [],
+    )
+    .flatMap(({ name }) => {
+      const status = cachedStatus(bytesOfText(name));
+      return status?.isDirectory() === true
+        ? [`${name}/`]
+        : status?.isFile() === true
+          ? [name]
+          : [];
+    });
+  const programs = [...(await programFiles(master.command, undefined, master.workdir))];
+  const names = new Set([
+    ...programs.filter(([word, file]) => word === file).map(([word]) => tidy(word)),
+    ...(step?.shared ?? []).map(({ given }) => given),
+    ...ofWords,
+    ...(job?.compared ?? []),
+  ]);
+  const listed = [...names].slice(0, shown).map((name) => escapeRawBytes(name));
+  const more = names.size > shown ? ' and more (see --verbose)' : '';
+  return names.size === 0 ? [] : [`compared: ${listed.join(', ')}${more}`];
+};
+
+const summaryLines = ({ items, first, job }: RunPreview, notices: readonly string[]): string[] => {
+  const all = plural(items, 'item');
+  const part = (of: number): string =>
+    of > first.length ? `, of which these are the first ${first.length}` : '';
+  if (job === undefined) return [`${all}${part(items)}; nothing was run`];
+  const { counts } = job;
+  const { pending, failed } = counts;
+  const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
+  return [
+    ...first.map(({ name, path, reason }) => `would run: ${name ?? path}: ${reason}`),
+    ...namesLines('done', job.done),
+    ...namesLines('failed', job.failed),
+    ...notices,
+    ...outsideLines(counts),
+    `${all}: ${items - pending - failed} done${failures}, ${pending} would run${part(pending)}; nothing was run`,
+  ];
+};
+
+/** A dry run only reads, so it accepts directories that masters refuse, such as a symbolic link. */
+const warnOfDirectory = (path: string): void => {
+  try {
+    const problem = problemOf(path, lstatSync(path));
+    if (problem !== null) printWarning(`a run would be refused: ${path} ${problem}`);
+  } catch {
+    // A run makes the directory.
+  }
+};
+
+const recordOf = (
+  { items, job }: RunPreview,
+  lists: Pick<DryRun, 'commands' | 'refused'>,
+): DryRun => {
+  const { pending: toRun, failed } = job?.counts ?? { pending: items, failed: 0 };
+  const record: DryRun = {
+    schema: 'flockstep-dry-run-v1',
+    exitCode: lists.refused.length === 0 ? 0 : 1,
+    items,
+    done: Math.max(0, items - toRun - failed),
+    failed,
+    toRun,
+    ...lists,
+  };
+  invariant(isDryRun(record), `the record fits its schema (${whyDryRun()})`);
+  return record;
+};
+
+/** Returns 1 if inputs or their commands are refused, as the run would. */
+export const dryRun = async (settings: Settings, host: HostOptions): Promise<number> => {
+  const { master, quiet, json } = settings;
+  const say = (text: string): Promise<void> => printMessage(`flockstep: ${printable(text)}\n`);
+  const log: Log = {
+    ...silentLog,
+    info: (_, text) => void (quiet || say(text)),
+    warn: (_, text) => void say(text),
+  };
+  const shown = settings.isVerbose ? Infinity : SHOWN;
+  const found = await previewHost({ ...host, log }, master, shown);
+  for (const text of found.earlierProblems ?? []) await say(text);
+  if (!quiet) for (const path of [settings.output, settings.dir]) warnOfDirectory(path);
+  const expand = commandExpander(master, namesFile);
+  const declared = declaredPathsOf(master, process.cwd());
+  const commands: DryRun['commands'] = [];
+  const refused: DryRun['refused'] = [];
+  for (const values of found.first) {
+    const name = values.name ?? values.path;
+    const refusal = declared(values).find((each) => each.refusal !== undefined)?.refusal;
+    const expansion = refusal === undefined ? expand(values) : { refusal: NOT_RUN + refusal };
+    if ('argv' in expansion) {
+      commands.push({ name, ...expansion, reason: values.reason ?? NEVER_RUN });
+      const directory = expansion.directory && below(process.cwd(), expansion.directory);
+      if (!json) await printData(`${lineIn(directory, shellLine(expansion.argv))}\n`);
+    } else {
+      refused.push({ name, text: expansion.refusal });
+      await say(`${name}: ${expansion.refusal}`);
+    }
+  }
+  for (const { name, text } of found.refused) {
+    refused.push({ name, text });
+    await say(`input refused: ${name}: ${text}`);
+  }
+  for (const line of quiet ? [] : await comparedLines(found, settings, shown)) await say(line);
+  const notices = noticesOf(found);
+  for (const line of quiet ? notices : summaryLines(found, notices)) await say(line);
+  const record = recordOf(found, { commands, refused });
+  if (json) await printJson(record);
+  return record.exitCode;
+};

@@ -1,0 +1,173 @@
+/**
+ * Applies the resource flags: how many commands run at once on this host, with which devices, and
+ * when this master has to stop.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { MasterOptions } from '../../protocol/master/options.ts';
+import { commandsOn, isFraction } from '../../base/records/items/device-shares.ts';
+import { timeText } from '../../base/strings/error-text.ts';
+import { devicesHere, type Devices } from '../../host/workers/devices.ts';
+import { allowedProcessors, tasksetHere, type PinOptions } from '../../host/workers/pinning.ts';
+import { WORKERS_MAX, type FlagValues } from '../../library/options/flags.ts';
+import { isColumn, plainValue } from '../../library/options/values.ts';
+import { itemNeedsOf, type HostCapacity } from '../../library/options/item-needs.ts';
+import { memoryOptionsOf } from '../../library/options/limit-options.ts';
+import { jobEndHere } from '../../jobs/site/job-end.ts';
+import type { Launched } from '../../jobs/site/launcher.ts';
+import { memoryHere } from '../../jobs/site/memory.ts';
+import type { Environment } from '../../jobs/site/environment.ts';
+import { tasksHere } from '../../jobs/site/processors.ts';
+import type { Settings } from '../../library/options/settings.ts';
+import { isResident } from '../../base/template/resident.ts';
+
+const gibibytes = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+
+const refuse = (message: string): never => {
+  throw new FlockstepError('E_RESOURCES', message);
+};
+
+/**
+ * The number of workers that fit, and a notice if memory or devices lower it. Throws E_RESOURCES if
+ * no command fits.
+ */
+export const workersThatFit = (
+  values: Pick<FlagValues, 'cpus-per-item' | 'memory-per-item' | 'gpus-per-item'>,
+  workers: number,
+  capacity: HostCapacity,
+): { readonly workers: number; readonly notice: string } => {
+  const cpus = plainValue(values['cpus-per-item']);
+  const memory = plainValue(values['memory-per-item']);
+  const gpus = plainValue(values['gpus-per-item']);
+  const byProcessors =
+    cpus === undefined
+      ? workers
+      : Math.min(workers, Math.max(1, Math.floor(capacity.processors / cpus)));
+  let fit = byProcessors;
+  let why = '';
+  const lower = (count: number, cause: string): void => {
+    if (count >= fit) return;
+    fit = count;
+    why = cause;
+  };
+  const among = (masters: number): string => (masters === 1 ? '' : ` for ${masters} masters`);
+  if (memory !== undefined) {
+    const cause =
+      `each needs ${gibibytes(memory)} of memory, ` +
+      `and ${gibibytes(capacity.memory)} are available here${among(capacity.masters)}`;
+    const count = Math.floor(capacity.memory / memory / capacity.masters);
+    if (count === 0) refuse(`no command can run: ${cause}`);
+    lower(count, cause);
+  }
+  if (gpus !== undefined) {
+    const { deviceMasters = capacity.masters } = capacity;
+    const cause = `each has ${Number(gpus.toFixed(3))} of ${capacity.devices} devices${among(deviceMasters)}`;
+    if (capacity.devices === 0)
+      refuse('--gpus-per-item: there is no device on this host, or in this job');
+    if (capacity.devices < gpus)
+      refuse(`--gpus-per-item ${gpus}: there are only ${capacity.devices} devices here`);
+    // Rounded up, so that no device stays idle. A worker without a device takes no item.
+    lower(Math.ceil(commandsOn(capacity.devices, gpus) / deviceMasters), cause);
+  }
+  const notice =
+    why === ''
+      ? ''
+      : `at most ${fit} instead of ${byProcessors} commands at once on this host: ${why}`;
+  return { workers: fit, notice };
+};
+
+/** Without --workers, a fraction of a device asks for the commands that fill all devices. */
+const workersWanted = (values: FlagValues, workers: number, capacity: HostCapacity): number => {
+  const gpus = plainValue(values['gpus-per-item']) ?? 0;
+  if (values.workers !== undefined || !isFraction(gpus)) return workers;
+  const { devices, masters, deviceMasters = masters } = capacity;
+  return Math.min(WORKERS_MAX, Math.ceil(commandsOn(devices, gpus) / deviceMasters));
+};
+
+/**
+ * --max-time counts from the start of this process. Without it, the end of the batch job is the
+ * limit.
+ */
+const maxTimeOf = (
+  given: number | undefined,
+  environment: Environment,
+): Pick<MasterOptions, 'maxTime'> => {
+  if (given !== undefined) {
+    const ms = Math.max(1, given - performance.now());
+    return { maxTime: { ms, why: `--max-time ${timeText(given)}` } };
+  }
+  const end = jobEndHere(environment);
+  return end === null ? {} : { maxTime: end };
+};
+
+const devicesFor = (environment: NodeJS.ProcessEnv): Devices | null => {
+  const devices = devicesHere(environment);
+  // Child masters inherit the list, so that they need not query the driver again.
+  if (devices !== null) Object.assign(environment, devices.environment([...devices.ids.keys()]));
+  return devices;
+};
+
+/**
+ * The masters that share the processors, as in settings.ts. A Slurm task has its processors to
+ * itself.
+ */
+const mastersOf = (localMasters: number, launched: Launched): number => {
+  const localSize = launched.kind === 'task' ? launched.placement.localSize : null;
+  return localMasters > 1 ? localMasters : (localSize ?? 1);
+};
+
+/** Throws E_RESOURCES if a command cannot have its processors to itself. */
+const pinOptionsOf = (cpus: number | undefined, pooled: number): PinOptions => {
+  const all = allowedProcessors(cpus === 1);
+  if (all.length < (cpus ?? 1))
+    refuse(`--pin: each command needs ${cpus ?? 1} processors, and this master has ${all.length}`);
+  const program = tasksetHere(process.env['PATH']);
+  return { program, all, ...(cpus === undefined ? { pooled } : {}) };
+};
+
+export const withResources = (
+  settings: Settings,
+  values: FlagValues,
+  place: { readonly processors: number; readonly launched: Launched },
+): { readonly settings: Settings; readonly notice: string } => {
+  const { master, localMasters } = settings;
+  const { setup, 'gpus-per-item': perItem } = values;
+  const all = perItem === undefined ? null : devicesFor(process.env);
+  const capacity = {
+    processors: place.processors / mastersOf(localMasters, place.launched),
+    memory: values['memory-per-item'] === undefined ? Infinity : memoryHere(process.env),
+    devices: all?.ids.length ?? 0,
+    masters: localMasters > 1 ? localMasters : tasksHere(process.env, place.launched),
+    ...(all?.isOfTask === true ? { deviceMasters: localMasters } : {}),
+  };
+  const perCommand = values['cpus-per-item'] ?? (values.pin === true ? 1 : undefined);
+  const cpus = plainValue(perCommand);
+  const needed = cpus === undefined ? values : { ...values, 'cpus-per-item': cpus };
+  const wanted = workersWanted(values, master.workers, capacity);
+  const { workers, notice } = workersThatFit(needed, wanted, capacity);
+  // A master that `run` has started gets its number of workers from `run`, but not its share.
+  const siblings = settings.parent === null ? 1 : master.size;
+  const needs = itemNeedsOf(values, capacity, { allProcessors: place.processors, siblings });
+  const devices = isColumn(perItem)
+    ? { perItem: 0, pooled: needs?.capacity?.gpus ?? 0 }
+    : { perItem: perItem ?? 0 };
+  // Numeric libraries would start a thread for every processor in each Python worker.
+  const sharesThreads = perCommand === undefined && isResident(master.command);
+  const threads = sharesThreads ? Math.max(1, Math.floor(capacity.processors / workers)) : cpus;
+  const equipment = {
+    ...(setup === undefined ? {} : { setup }),
+    ...(values.delay === undefined ? {} : { delayMs: values.delay }),
+    ...(threads === undefined ? {} : { cpus: threads }),
+    ...(values.pin === true ? { pin: pinOptionsOf(cpus, needs?.cpuShare ?? 1) } : {}),
+    ...(all === null ? {} : { devices: { ...devices, all } }),
+  };
+  const maxTime = maxTimeOf(values['max-time'], process.env);
+  const memory = memoryOptionsOf(master, capacity.memory / capacity.masters / siblings);
+  return {
+    settings: {
+      ...settings,
+      equipment,
+      master: { ...master, ...maxTime, ...memory, ...(needs && { needs }), workers },
+    },
+    notice,
+  };
+};

@@ -1,0 +1,122 @@
+/** Applies the flags of exploration: `explore` is `run` with these settings. */
+import { existsSync } from 'node:fs';
+import type { ExploreOptions } from '../../base/records/exploration/options.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { usesOut } from '../../base/template/expansion.ts';
+import { hasRawBytes } from '../../base/strings/bytes.ts';
+import { openCoverageBuild } from '../../host/fuzzing/coverage/coverage-build.ts';
+import { AFL_INPUT } from '../../host/fuzzing/coverage/harness.ts';
+import { withSanitizerBuild } from '../../host/fuzzing/crashes/sanitizer-build.ts';
+import { splitWords } from '../../base/strings/words.ts';
+import type { Parsed } from '../../library/options/parse.ts';
+import { isExploring } from '../../library/options/unused.ts';
+import { hybridOf } from './hybrid.ts';
+import { withoutWrappers } from '../../host/process/wrappers.ts';
+import type { Settings } from '../../library/options/settings.ts';
+
+/** The time that SymCC's own drivers allow. */
+const TIMEOUT_MS = 90_000;
+/** The default of libFuzzer's -rss_limit_mb. */
+const BUILD_MEMORY_BYTES = 2 ** 31;
+
+const usage = (message: string): never => {
+  throw new FlockstepError('E_USAGE', message);
+};
+
+const wordsOf = (flag: string, typed: string): string[] =>
+  (existsSync(typed) ? [typed] : splitWords(typed)) ??
+  usage(`${flag}: a quote is not closed in ${typed}`);
+
+/**
+ * A program without arguments of its own gets those of a SymCC target, which is another build of
+ * it. For any other executor it gets the input alone.
+ */
+const coverageWords = (
+  typed: string,
+  { command, placeholder = '{}' }: Pick<Settings['master'], 'command' | 'placeholder'>,
+  { engine, readsStdin }: Pick<ExploreOptions, 'engine' | 'readsStdin'>,
+): string[] => {
+  const [program = '', ...own] = wordsOf('--coverage', typed);
+  const given = own.length > 0 || engine !== 'symcc' ? own : withoutWrappers(command).slice(1);
+  const words = given.map((word) => word.replaceAll(placeholder, AFL_INPUT));
+  const hasInput = readsStdin || words.some((word) => word.includes(AFL_INPUT));
+  return [program, ...words, ...(hasInput ? [] : [AFL_INPUT])];
+};
+
+const checkFlags = ({ values, given }: Parsed, settings: Settings, engine: string): void => {
+  if (settings.values !== null) usage('exploration needs files: give the seeds with --input');
+  if (settings.master.command.includes(AFL_INPUT))
+    usage(`write {} for the input, not ${AFL_INPUT}`);
+  if (given.has('workdir')) usage('--workdir does not work in an exploration');
+  if (values.prune === true && engine !== 'symcc') usage('--prune needs --engine symcc');
+  if (given.has('hang-timeout') && values.coverage === undefined)
+    usage('--hang-timeout needs --coverage');
+  if (given.has('sanitizer-build') && values.coverage === undefined)
+    usage('--sanitizer-build needs --coverage');
+  if (given.has('extension') && values.stdin === true)
+    usage('--extension and --stdin exclude each other');
+  if (given.has('reserve') && values.keep === 'all')
+    usage('--reserve and --keep all exclude each other');
+  const isShell = /(?:^|\/)(?:ba|da|z)?sh$/.test(withoutWrappers(settings.master.command)[0] ?? '');
+  if (isShell && engine === 'symcc' && /^\S+$/.test(values.coverage ?? ''))
+    usage(`the target is a script, so give --coverage its arguments: '${values.coverage} {}'`);
+};
+
+const openBuilds = async (
+  { values }: Parsed,
+  master: Settings['master'],
+  how: Pick<ExploreOptions, 'engine' | 'readsStdin'>,
+): Promise<ExploreOptions['coverage']> => {
+  const { coverage, extension, 'hang-timeout': hangMs = 0, 'sanitizer-build': other } = values;
+  if (coverage === undefined) return null;
+  const { 'memory-limit': limit = BUILD_MEMORY_BYTES } = values;
+  const argv = coverageWords(coverage, master, how);
+  const build = await openCoverageBuild(
+    argv,
+    hangMs,
+    extension,
+    limit === 'none' ? undefined : limit,
+  );
+  if (other === undefined) return build;
+  const words = wordsOf('--sanitizer-build', other);
+  return withSanitizerBuild(build, words.length > 1 ? coverageWords(other, master, how) : words);
+};
+
+/** Leaves the settings of a job that does not explore unchanged. Throws E_USAGE. */
+export const withExploration = async (settings: Settings, parsed: Parsed): Promise<Settings> => {
+  if (!isExploring(parsed)) return settings;
+  const { values, given } = parsed;
+  const { master } = settings;
+  const engine = values.engine ?? (usesOut(master) ? 'command' : 'symcc');
+  checkFlags(parsed, settings, engine);
+  const how = { engine, readsStdin: values.stdin ?? false };
+  const { extension, 'memory-limit': limit } = values;
+  const hybrid = hybridOf(values, settings);
+  const build = await openBuilds(parsed, master, how);
+  const place = hasRawBytes(settings.output) ? {} : { output: settings.output };
+  const explore: ExploreOptions = {
+    ...how,
+    ...hybrid,
+    coverage: build && { ...build, ...place },
+    ...(extension === undefined ? {} : { extension }),
+    ...(typeof limit === 'number' ? { executorMemoryBytes: limit } : {}),
+    keep: values.keep ?? 'new',
+    reserve: values.reserve ?? null,
+    prunes: values.prune ?? false,
+    plateauMs: values.plateau ?? null,
+    stopsOnFinding: values['stop-on-finding'] ?? false,
+  };
+  return {
+    ...settings,
+    // The masters that `explore` starts are `master` commands, which explore because of this flag.
+    passedOn: { ...settings.passedOn, engine },
+    master: {
+      ...master,
+      explore,
+      feedback: true,
+      timeoutMs: given.has('timeout') ? master.timeoutMs : TIMEOUT_MS,
+      // A target exits with any status on the inputs that it rejects.
+      acceptExit: given.has('accept-exit') || engine !== 'symcc' ? master.acceptExit : 'any',
+    },
+  };
+};

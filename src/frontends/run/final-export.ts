@@ -1,0 +1,101 @@
+/** `--export` of a run: when the job has ended, exports what `results --done --current` lists. */
+import { accessSync, constants, existsSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { findJob } from '../../jobs/reader/open.ts';
+import type { Report } from '../../jobs/reader/report-record.ts';
+import { readManifest } from '../../jobs/reader/results/export-manifest.ts';
+import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
+import { ResultRecords } from '../../jobs/reader/results/records.ts';
+import { readListing } from '../../jobs/reader/results/results.ts';
+import type { Settings } from '../../library/options/settings.ts';
+import {
+  ERRORS,
+  isFlockstepError,
+  refuseUsage,
+  storeError,
+  wrapFileError,
+} from '../../base/records/errors.ts';
+import { outputLayout, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
+import { exportResults, openItemsOfExport } from './export.ts';
+
+/** Resolves the links of a path whose last components may not exist yet. */
+const canonical = (path: string): string =>
+  existsSync(path) ? realpathSync(path) : join(canonical(dirname(path)), basename(path));
+
+const nearestExisting = (path: string): string =>
+  existsSync(path) ? path : nearestExisting(dirname(path));
+
+const isWithin = (path: string, folder: string): boolean =>
+  join(canonical(path), '/').startsWith(join(canonical(folder), '/'));
+
+/** Refuses before the first command what the export would refuse after the last. Writes nothing. */
+export const checkExport = (typed: string, { output, dir, input }: Settings): void => {
+  const root = resolve(typed);
+  const { results, failures, files, history } = outputLayout;
+  const own = [results, failures, files, history, STAGE_DIRECTORY].map((name) =>
+    join(output, name),
+  );
+  if ([dir, ...own].some((folder) => isWithin(root, folder) || isWithin(folder, root)))
+    refuseUsage(`--export: the job keeps its own files in ${root}; name another directory`);
+  for (const folder of [input ?? []].flat())
+    if (isWithin(root, resolve(folder)))
+      refuseUsage(
+        `--export: ${root} lies in --input, so the next run would take its files as inputs`,
+      );
+  readManifest(root);
+  try {
+    accessSync(nearestExisting(root), constants.W_OK | constants.X_OK);
+  } catch (error) {
+    throw storeError('export to', root, error);
+  }
+};
+
+/** Whether the masters have agreed that every item has ended, and no earlier step will add one. */
+export const hasJobEnded = ({ quiescence, error }: Report): boolean =>
+  quiescence !== null && (error === null || error.code === 'E_EARLIER_FAILED');
+
+/** Resolves to false if some results could not be exported, which the exporter has named. */
+const exportCurrent = async (typed: string, { output, dir, quiet }: Settings): Promise<boolean> => {
+  const epoch = (await findJob(dir))?.view.epoch ?? null;
+  const listing = await readListing({ output, dir, lastLines: false, alsoOpen: openItemsOfExport });
+  function* rows(): Generator<ItemResult> {
+    for (const row of listing.latest(['done'])) if (row.status === 'done' && row.current) yield row;
+  }
+  const records = new ResultRecords(output);
+  const source = {
+    output,
+    dir,
+    epoch,
+    records,
+    listing,
+    isCurrentOnly: true,
+    prunes: false,
+    isQuiet: quiet,
+  };
+  return (await exportResults(typed, { [Symbol.iterator]: rows }, source)) === 0;
+};
+
+export interface ExportFailure {
+  readonly exitCode: number;
+  readonly error: { readonly code: 'E_EXPORT'; readonly message: string };
+}
+
+const failure = (message: string): ExportFailure => ({
+  exitCode: ERRORS.E_EXPORT.exitCode,
+  error: { code: 'E_EXPORT', message },
+});
+
+/** Resolves to null, or to the error with which the run ends. */
+export const exportAtEnd = async (
+  typed: string,
+  settings: Settings,
+): Promise<ExportFailure | null> => {
+  try {
+    if (await exportCurrent(typed, settings)) return null;
+    return failure(`${typed} lacks results that could not be exported`);
+  } catch (thrown) {
+    const error = wrapFileError(thrown);
+    if (!isFlockstepError(error)) throw error;
+    return failure(error.message);
+  }
+};

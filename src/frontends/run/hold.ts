@@ -1,0 +1,41 @@
+/** Keeps the masters of an executor's job from ending between two of the program's calls. */
+import { join } from 'node:path';
+import { isResident } from '../../base/template/resident.ts';
+import { freshStatus } from '../../host/fs/file-stamp.ts';
+import type { MasterEvent } from '../../protocol/members/events.ts';
+import type { MasterPorts } from '../../base/ports/master.ts';
+import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import type { FlagValues } from '../../library/options/flags.ts';
+import type { MasterRunner } from './idle.ts';
+
+const LOOK_MS = 1_000;
+
+/** Exists while a program may give the nodes more calls, or if that program was killed. */
+export const attachedPath = (output: string): string => join(output, PYTHON_FOLDER, 'attached');
+
+export const withHold = (ports: MasterPorts, expectsInputs: () => boolean): MasterPorts => ({
+  ...ports,
+  workers: (...master) =>
+    Object.assign(ports.workers(...master), { expectsInputs, bringsInputs: false }),
+});
+
+/** A node without work waits for an attached program, for at most --leave-idle. */
+export const waitingForCalls =
+  (run: MasterRunner, { output = '', 'leave-idle': idleMs = 0 }: FlagValues): MasterRunner =>
+  (options, ports, control) => {
+    if (!isResident(options.command)) return run(options, ports, control);
+    let busy = { atMs: ports.clock.now(), items: -1 };
+    let look = { atMs: Number.NEGATIVE_INFINITY, isAttached: false };
+    const onEvent = (event: MasterEvent): void => {
+      control.onEvent(event);
+      if (event.kind === 'progress' && (event.leased > 0 || event.items !== busy.items))
+        busy = { atMs: ports.clock.now(), items: event.items };
+    };
+    const expectsCalls = (): boolean => {
+      const atMs = ports.clock.now();
+      if (atMs - look.atMs >= LOOK_MS)
+        look = { atMs, isAttached: freshStatus(attachedPath(output)) !== null };
+      return look.isAttached && atMs - busy.atMs < idleMs;
+    };
+    return run(options, withHold(ports, expectsCalls), { ...control, onEvent });
+  };

@@ -1,0 +1,54 @@
+/**
+ * `--leave-idle`: a master leaves once it has run nothing, and no item has waited for a host, for that long.
+ *
+ * One master always stays: root leaves only while another master holds an item, and that master is not
+ * idle. So root is the one that waits for the new files of `--watch`.
+ */
+import type { runMaster } from '../../protocol/master/master.ts';
+import type { MasterEvent } from '../../protocol/members/events.ts';
+import { timeText } from '../../base/strings/error-text.ts';
+import type { FlagValues } from '../../library/options/flags.ts';
+
+export type MasterRunner = typeof runMaster;
+
+export type ProgressEvent = Extract<MasterEvent, { kind: 'progress' }>;
+
+export const eitherSignal = (given: AbortSignal | undefined, own: AbortController): AbortSignal =>
+  given === undefined ? own.signal : AbortSignal.any([given, own.signal]);
+
+/** An item that fits no host stays pending until the others have ended, and needs no node meanwhile. */
+export const hasBacklog = ({ pending, areAllTooLarge }: ProgressEvent): boolean =>
+  pending > 0 && areAllTooLarge?.() !== true;
+
+const isSpare = (progress: ProgressEvent, isRoot: boolean, isWatching: boolean): boolean => {
+  const { active, leased, firstOpen } = progress;
+  if (active > 0 || hasBacklog(progress) || (isRoot && leased === 0)) return false;
+  const isListing = firstOpen?.() === 0;
+  return isWatching || !isListing;
+};
+
+/** A master that has left for this reason has the status 0, with E_INTERRUPTED. */
+export const leavingWhenIdle = (run: MasterRunner, values: FlagValues): MasterRunner => {
+  const { 'leave-idle': idleMs = 0, watch = false } = values;
+  if (idleMs === 0 || values['fail-fast'] === true || (values.fuzzers ?? 0) > 0) return run;
+  return async (options, ports, control) => {
+    const idle = new AbortController();
+    const why = `nothing to do here for ${timeText(idleMs)}`;
+    let isRoot = false;
+    let sinceMs: number | null = null;
+    const onEvent = (event: MasterEvent): void => {
+      control.onEvent(event);
+      if (event.kind === 'joined' || event.kind === 'view') isRoot = event.rank === 0;
+      if (event.kind !== 'progress' || control.leave?.aborted === true) return;
+      const nowMs = ports.clock.now();
+      sinceMs = isSpare(event, isRoot, watch) ? (sinceMs ?? nowMs) : null;
+      if (sinceMs !== null && nowMs - sinceMs >= idleMs) idle.abort(why);
+    };
+    const leave = eitherSignal(control.leave, idle);
+    const outcome = await run(options, ports, { ...control, leave, onEvent });
+    const hasLeft = outcome.othersGoOn === true && outcome.error?.code === 'E_INTERRUPTED';
+    if (!idle.signal.aborted || !hasLeft) return outcome;
+    const message = `left with ${why}; the others go on`;
+    return { ...outcome, exitCode: 0, error: { code: 'E_INTERRUPTED', message } };
+  };
+};

@@ -1,0 +1,300 @@
+/**
+ * `run --masters N`: starts N `master` processes on this host, forwards stop signals, collects
+ * their reports and exits with their most severe status.
+ *
+ * Only processes started here are signalled. Each has its own process group, so the terminal's INT
+ * reaches it once, through this process. If one master dies, the others notice by themselves and
+ * continue or end within the member TTL. The run's report then comes from a survivor and names the
+ * missing master.
+ */
+import type { Child } from '../../host/process/child.ts';
+import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { filesOf } from '../../host/inputs/values/load.ts';
+import { isReport, type Report } from '../../base/records/generated/report.ts';
+import { isTold, type Told } from '../../base/records/generated/told.ts';
+import { spawnSelf } from '../../host/process/spawn-self.ts';
+import { exactEnvironment } from '../../host/process/raw-bytes.ts';
+import { poolVariables } from '../../host/process/thread-pool.ts';
+import { printable } from '../../base/strings/words.ts';
+import { STOPPED_EARLY } from '../../protocol/members/events.ts';
+import { CLEAR_LINE, type ProgressMode } from '../../display/text/progress.ts';
+import type { Outputs } from './outputs.ts';
+import { masterArguments, type Settings } from '../../library/options/settings.ts';
+import type { StopSignal } from '../terminal/stop-signals.ts';
+import { onStopSignals } from '../terminal/stop-requests.ts';
+import { aroundSuspension } from './suspension.ts';
+import { mostSevere } from '../terminal/exit-statuses.ts';
+import type { SharedTerminal } from './terminal.ts';
+import { LineSplitter } from '../../base/strings/lines.ts';
+import { parseJson } from '../../base/strings/json.ts';
+
+/** A report is far smaller; a master that prints more is broken. */
+const STDOUT_BYTES_MAX = 16 * 1024 * 1024;
+/**
+ * The wait for a master's pipes after its exit, because a process that it started may hold them
+ * open.
+ */
+const STREAM_GRACE_MS = 2000;
+const MESSAGE_PREFIX = '{"schema":"flockstep-told-v1"';
+const DESCRIPTOR = /^\/(?:dev|proc\/self)\/fd\/([0-9]{1,4})$/;
+
+export interface MasterEnd {
+  readonly rank: number;
+  /** A master that a signal ended counts as lost, with 75. */
+  readonly exitCode: number;
+  /** How the master was lost, or '' if it exited. */
+  readonly lost: string;
+  readonly report: Report | null;
+}
+
+export interface LocalRun {
+  readonly exitCode: number;
+  readonly ends: readonly MasterEnd[];
+}
+
+export const endOf = (
+  rank: number,
+  exit: {
+    readonly status: number | null;
+    readonly signal: string | null;
+    /**
+     * The signal that this process sent. A master that is still loading dies of it, and is not
+     * lost.
+     */
+    readonly asked?: string | null;
+  },
+  report: Report | null,
+): MasterEnd =>
+  exit.status === null && exit.signal !== exit.asked
+    ? { rank, exitCode: 75, lost: `was ended by ${exit.signal ?? 'a signal'}`, report }
+    : { rank, exitCode: exit.status ?? 75, lost: '', report };
+
+/**
+ * The most severe exit status of the masters. If the others completed the job, a master that was
+ * lost, left or had a file error does not fail the run.
+ */
+export const exitCodeOf = (ends: readonly MasterEnd[], failFast: boolean): number => {
+  const isDone = !failFast && ends.some(({ exitCode }) => exitCode === 0 || exitCode === 1);
+  const isAlone = ({ exitCode, report }: MasterEnd): boolean =>
+    exitCode === 75 || report?.error?.code === 'E_STORE';
+  const counted = isDone ? ends.filter((end) => !isAlone(end)) : ends;
+  return mostSevere(counted.map(({ exitCode }) => exitCode));
+};
+
+const readReport = (text: string): Report | null => {
+  const value = parseJson(text);
+  return isReport(value) ? value : null;
+};
+
+type Descriptor = 'inherit' | 'ignore';
+
+/**
+ * The descriptors that a master inherits to read lists: standard input only for the root, and the
+ * pipes of process substitution, `<(…)`, for all.
+ */
+const inputDescriptors = (settings: Settings, rank: number): Descriptor[] => {
+  const { input, values } = settings;
+  const inputs = [input ?? [], values === null ? [] : filesOf(values)].flat();
+  const named = inputs.map((path) => Number(DESCRIPTOR.exec(path)?.[1] ?? 0));
+  const passed = new Set(
+    rank === 0 && inputs.includes('-') ? [0, ...named] : named.filter(Boolean),
+  );
+  return Array.from({ length: Math.max(0, ...passed) + 1 }, (_, descriptor) =>
+    passed.has(descriptor) ? 'inherit' : 'ignore',
+  );
+};
+
+/** The consumers of the masters' output. */
+interface Listeners {
+  /** They take the messages about single commands, and the figures. */
+  readonly consumers: readonly Pick<Outputs, 'onMessage' | 'onMasterEnd'>[];
+  readonly terminal: Pick<SharedTerminal, 'write'>;
+  readonly onJoined: (epoch: string) => void;
+}
+
+/** Parses a message about commands. Null for any other line, which then is the report. */
+const messageIn = (line: string): Told | null => {
+  if (!line.startsWith(MESSAGE_PREFIX)) return null;
+  const value: unknown = JSON.parse(line);
+  return isTold(value) ? value : null;
+};
+
+class LocalMaster {
+  readonly rank: number;
+  readonly ended: Promise<MasterEnd>;
+  readonly #child: Child;
+  readonly #listeners: Listeners;
+  #stdout = '';
+  #asked: StopSignal | null = null;
+
+  constructor(
+    rank: number,
+    {
+      words,
+      env,
+      input,
+      live,
+    }: { words: string[]; env: NodeJS.ProcessEnv; input: readonly Descriptor[]; live: boolean },
+    listeners: Listeners,
+  ) {
+    this.rank = rank;
+    this.#listeners = listeners;
+    this.#child = spawnSelf(words, {
+      // A separate process group, so that the terminal's signals arrive only through this process.
+      detached: true,
+      env,
+      stdio: [input[0] ?? 'ignore', 'pipe', 'pipe', ...input.slice(3)],
+      pipeWaitMs: () => STREAM_GRACE_MS,
+    });
+    this.#relay(live);
+    this.ended = this.#watch();
+  }
+
+  signal(signal: StopSignal | 'SIGKILL'): void {
+    if (signal !== 'SIGKILL') this.#asked = signal;
+    this.#child.signal(signal);
+  }
+
+  /** The master continues by itself when this process does. */
+  suspend(): void {
+    this.#child.process.kill('SIGTSTP');
+  }
+
+  continue(): void {
+    this.#child.process.kill('SIGCONT');
+  }
+
+  #relay(live: boolean): void {
+    const { stdout, stderr } = this.#child.process;
+    const { consumers, terminal, onJoined } = this.#listeners;
+    const lines = new LineSplitter((line) => {
+      const message = line === null ? null : messageIn(line);
+      if (message?.kind === 'joined') onJoined(message.epoch);
+      else if (message !== null) for (const each of consumers) each.onMessage(message, this.rank);
+      else if (this.#stdout.length < STDOUT_BYTES_MAX) this.#stdout += line ?? '';
+    });
+    stdout?.on('data', (bytes: Buffer) => lines.push(bytes));
+    if (this.rank === 0) {
+      // The root's progress may rewrite its line, so its bytes pass unchanged.
+      stderr?.on('data', (bytes: Uint8Array) => terminal.write(bytes));
+      return;
+    }
+    const clear = live ? CLEAR_LINE : '';
+    const prefix = `${clear}[master ${this.rank}] `;
+    const errors = new LineSplitter((line) => terminal.write(`${prefix}${line}\n`), Infinity);
+    stderr?.on('data', (chunk: Buffer) => errors.push(chunk)).on('end', () => errors.flush());
+  }
+
+  async #watch(): Promise<MasterEnd> {
+    const { status, signal, startError } = await this.#child.ended;
+    if (startError === null)
+      return endOf(this.rank, { status, signal, asked: this.#asked }, readReport(this.#stdout));
+    const lost = `could not be started: ${messageOf(startError)}`;
+    return { rank: this.rank, exitCode: 69, lost, report: null };
+  }
+}
+
+/**
+ * Forwards the first two stop signals. The third kills the masters. With --shutdown-grace they need
+ * CONT too, or they would take Slurm's early warning for an eviction, and end their commands.
+ */
+const forwardSignals = (masters: readonly LocalMaster[], hasGrace: boolean): (() => void) => {
+  let requests = 0;
+  const forwardCont = (): void => masters.forEach((master) => master.continue());
+  if (hasGrace) process.on('SIGCONT', forwardCont);
+  const remove = onStopSignals((signal: StopSignal) => {
+    requests += 1;
+    for (const master of masters) master.signal(requests > 2 ? 'SIGKILL' : signal);
+  });
+  return () => {
+    process.off('SIGCONT', forwardCont);
+    remove();
+  };
+};
+
+export const runLocalMasters = async (
+  settings: Settings,
+  progress: ProgressMode,
+  listeners: Listeners,
+): Promise<LocalRun> => {
+  const masters: LocalMaster[] = [];
+  const env = { ...exactEnvironment(), ...poolVariables(settings.localMasters) };
+  const remove = forwardSignals(masters, settings.master.killGraceMs !== undefined);
+  const endSuspensions = aroundSuspension(() => masters.forEach((master) => master.suspend()));
+  try {
+    for (let rank = 0; rank < settings.localMasters; rank += 1) {
+      const words = masterArguments(settings, { rank, parent: process.pid, progress });
+      const input = inputDescriptors(settings, rank);
+      masters.push(
+        new LocalMaster(rank, { words, env, input, live: progress === 'live' }, listeners),
+      );
+    }
+    const ends = await Promise.all(
+      masters.map(async (master) => {
+        const end = await master.ended;
+        for (const each of listeners.consumers) each.onMasterEnd(master.rank);
+        // The others would wait for a master that never started until the join timeout.
+        if (end.exitCode === 69 && end.lost !== '')
+          for (const other of masters) other.signal('SIGTERM');
+        return end;
+      }),
+    );
+    return { exitCode: exitCodeOf(ends, settings.master.failFast === true), ends };
+  } finally {
+    remove();
+    endSuspensions();
+  }
+};
+
+/** The report of the run: the root's, else that of the master that knows most. */
+export const combinedReport = (run: LocalRun): Report | null => {
+  const known = run.ends.flatMap((end) => (end.report === null ? [] : [end.report]));
+  const root = run.ends[0]?.report ?? null;
+  // If the job was completed, the report of a master that saw the end counts.
+  const done = known
+    .filter(({ exitCode, quiescence }) => exitCode === run.exitCode && quiescence !== null)
+    .filter(({ exitCode }) => exitCode <= 1)
+    .toSorted((a, b) => b.perMaster.length - a.perMaster.length)[0];
+  const isRootLate =
+    root !== null && root.quiescence === null && [0, 1, 75].includes(root.exitCode);
+  const chosen =
+    (isRootLate ? (done ?? root) : root) ??
+    done ??
+    known.find((report) => report.view !== null) ??
+    known[0];
+  if (chosen === undefined) return null;
+  const lost = run.ends.find((end) => end.lost !== '');
+  const worst = run.ends.find((end) => end.exitCode === run.exitCode);
+  let { error } = chosen;
+  if (
+    run.exitCode > 1 &&
+    lost !== undefined &&
+    (error === null || chosen.exitCode !== run.exitCode)
+  )
+    error = { code: 'E_MEMBER_LOST', message: `master ${lost.rank} ${lost.lost}` };
+  else if (chosen.exitCode !== run.exitCode) error = worst?.report?.error ?? error;
+  return { ...chosen, exitCode: run.exitCode, error };
+};
+
+/** One line for each master's loss or error that the run's report does not mention. */
+export const remarks = (run: LocalRun, report: Report | null): string[] => {
+  const lines: string[] = [];
+  const said = new Set(report?.error === null ? [] : [report?.error.message]);
+  for (const end of run.ends) {
+    const message = end.report?.error?.message;
+    if (end.lost !== '') lines.push(`[master ${end.rank}] ${end.lost}`);
+    else if (message !== undefined && !said.has(message)) {
+      said.add(message);
+      lines.push(`[master ${end.rank}] ${printable(message)} [${end.report?.error?.code ?? ''}]`);
+    }
+  }
+  return lines;
+};
+
+/** The error for a run in which no master printed a report. */
+export const nothingReported = (run: LocalRun): FlockstepError => {
+  if (run.ends.every(({ exitCode, lost }) => exitCode === 75 && lost === ''))
+    return new FlockstepError('E_INTERRUPTED', STOPPED_EARLY);
+  const ends = run.ends.map((end) => `master ${end.rank} ${end.lost || `ended ${end.exitCode}`}`);
+  return new FlockstepError('E_MEMBER_LOST', ends.join('; '));
+};

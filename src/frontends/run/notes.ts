@@ -1,0 +1,98 @@
+/**
+ * Writes a master's notable events to a file beside its log, for `flockstep why`: lost peers, hung
+ * calls, backoff after failures, and its end.
+ *
+ * Notes are best effort. A failed write does not delay the master, and after NOTES_MAX notes only
+ * the end is recorded.
+ */
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { eventLine } from '../../display/text/progress.ts';
+import { printable } from '../../base/strings/words.ts';
+import { NOTHING_LEFT } from '../../display/text/why.ts';
+import type { Log } from '../../base/ports/log.ts';
+import type { MasterPorts } from '../../base/ports/master.ts';
+import type { Note } from '../../base/records/generated/note.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
+import { LogWriter } from '../../host/workers/log-writer.ts';
+import type { Settings } from '../../library/options/settings.ts';
+
+const NOTES_MAX = 1_000;
+const TEXT_CHARACTERS_MAX = 1_000;
+/** The longest wait for the last write when the master ends. */
+const CLOSE_MS = 500;
+
+const KINDS = { view: 'view', resting: 'rests', draining: 'asked' } as const;
+
+const textOf = (fields: Record<string, unknown>, message: string): string =>
+  [message, fields['path'], fields['error']]
+    .filter((word) => typeof word === 'string' && word !== '')
+    .join(': ');
+
+const kindOf = ({ isLateCall, isLockHeld }: Record<string, unknown>): Note['kind'] => {
+  if (isLateCall === true) return 'late-call';
+  return isLockHeld === true ? 'lock-held' : 'trouble';
+};
+
+export class Notes {
+  private readonly settings: Pick<Settings, 'dir' | 'watch' | 'master'>;
+  private writer: LogWriter | null = null;
+  private count = 0;
+  private epoch = '';
+  private incarnation = '';
+
+  constructor(settings: Pick<Settings, 'dir' | 'watch' | 'master'>) {
+    this.settings = settings;
+  }
+
+  /** Wraps a log so that its entries are also written as notes. */
+  wrap(log: Log): Log {
+    const noted =
+      (level: 'info' | 'warn' | 'error') =>
+      (fields: Record<string, unknown>, message: string): void => {
+        if (fields['isForPeople'] !== true) this.add(kindOf(fields), textOf(fields, message));
+        log[level](fields, message);
+      };
+    return { ...log, info: noted('info'), warn: noted('warn'), error: noted('error') };
+  }
+
+  /** Returns the ports, changed so that each incarnation of the master gets its own notes. */
+  follow(ports: MasterPorts): MasterPorts {
+    const { incarnation, nextIncarnation } = ports;
+    this.incarnation = incarnation;
+    if (nextIncarnation === undefined) return ports;
+    return { ...ports, nextIncarnation: () => (this.incarnation = nextIncarnation()) };
+  }
+
+  onEvent(event: MasterEvent): void {
+    if (event.kind === 'joined') this.begin(event);
+    else if (event.kind in KINDS)
+      this.add(KINDS[event.kind as keyof typeof KINDS], eventLine(event) ?? event.kind);
+  }
+
+  private begin({ epoch, rank }: Extract<MasterEvent, { kind: 'joined' }>): void {
+    this.epoch = epoch;
+    const { dir, watch, master } = this.settings;
+    const path = join(dir, layout.notes(this.epoch, this.incarnation));
+    this.writer?.close().catch(() => undefined);
+    this.count = 0;
+    // Write errors are ignored: the master meets the same error in its other files.
+    this.writer = new LogWriter(path, () => undefined);
+    const { memberTtlMs } = master;
+    this.add('begins', `master ${rank}`, { memberTtlMs, isWatching: watch });
+  }
+
+  private add(kind: Note['kind'], text: string, more: Partial<Note> = {}): void {
+    if (this.writer === null || (this.count >= NOTES_MAX && kind !== 'ended')) return;
+    this.count += 1;
+    const words = printable(text).slice(0, TEXT_CHARACTERS_MAX);
+    this.writer.append({ schema: 'flockstep-note-v1', at: Date.now(), kind, text: words, ...more });
+  }
+
+  async end({ error }: MasterOutcome): Promise<void> {
+    if (this.writer === null) return;
+    this.add('ended', error?.message ?? NOTHING_LEFT, { code: error?.code ?? '' });
+    await Promise.race([this.writer.close().catch(() => undefined), sleep(CLOSE_MS)]);
+  }
+}

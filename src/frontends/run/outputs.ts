@@ -1,0 +1,257 @@
+/**
+ * `--print` and `--joblog`: prints the whole output of each ended command, one after the other, and
+ * adds a line to the job log.
+ *
+ * A slow reader neither delays the job nor costs memory: output beyond WAITING_BYTES_MAX waits in
+ * files, and long output is streamed. A failed write does not stop the job. The command fails at
+ * its end (output.ts), and the next run reports the gap (output-gaps.ts).
+ */
+import { createReadStream, writeFileSync } from 'node:fs';
+import { unlink } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import { FlockstepError, storeError, refuseUsage } from '../../base/records/errors.ts';
+import { RealDirectory } from '../../host/fs/directory.ts';
+import { LockProcess } from '../../host/fs/locks/lock-process.ts';
+import { plural, printable, shellWords } from '../../base/strings/words.ts';
+import type { Told } from '../../base/records/generated/told.ts';
+import type { FlagValues } from '../../library/options/flags.ts';
+import { JoblogLock } from '../../display/monitoring/joblog-lock.ts';
+import { Joblog } from '../../display/monitoring/joblog.ts';
+import { InOrder } from '../../display/monitoring/order.ts';
+import {
+  gapWarning,
+  mastersWithGaps,
+  removeMarker,
+  type MasterId,
+  type OutputFlag,
+} from '../../display/monitoring/output-gaps.ts';
+import { DATA, failureWarning, noteWriteFailure, printMessage } from '../terminal/output.ts';
+import type { Settings } from '../../library/options/settings.ts';
+import {
+  flagsOf,
+  keepForPrinting,
+  type EndedCommand,
+  type OutputWishes,
+} from '../../display/monitoring/ended-items.ts';
+import type { SharedTerminal } from './terminal.ts';
+import { locksOfKind } from '../../base/ports/locks.ts';
+import type { LockKind } from '../../base/records/lock-kinds.ts';
+import { streams } from '../terminal/streams.ts';
+
+const WAITING_BYTES_MAX = 16 * 1024 * 1024;
+const NEWLINE = 0x0a;
+
+/** Null if neither --print nor --joblog is given. Throws E_USAGE. */
+export const requestedOutput = (values: FlagValues, isOnePlace: boolean): OutputWishes | null => {
+  const { print = false, tag = false, joblog = null } = values;
+  const keepOrder = values['keep-order'] ?? false;
+  if (print && values.json === true)
+    refuseUsage('--print and --json exclude each other: both write to standard output');
+  for (const [flag, isGiven] of Object.entries({ 'keep-order': keepOrder, tag }))
+    if (isGiven && !print) refuseUsage(`--${flag} says how --print prints; give --print too`);
+  if (keepOrder && !isOnePlace)
+    refuseUsage('--keep-order needs `run` on one host: elsewhere each master prints its own');
+  return print || joblog !== null ? { print, keepOrder, tag, joblog } : null;
+};
+
+type Stream = 'stdout' | 'stderr';
+
+type Context = Pick<
+  Settings,
+  'output' | 'outputAsTyped' | 'dir' | 'localMasters' | 'master' | 'quiet'
+> & { readonly terminal: SharedTerminal };
+
+/** Inserts `tag` before each line. */
+const tagged = (bytes: Buffer, tag: Buffer, isLineStart: boolean): Buffer => {
+  const parts: Buffer[] = isLineStart ? [tag] : [];
+  for (let start = 0; start < bytes.length;) {
+    const end = bytes.indexOf(NEWLINE, start) + 1 || bytes.length;
+    parts.push(bytes.subarray(start, end));
+    if (end < bytes.length) parts.push(tag);
+    start = end;
+  }
+  return Buffer.concat(parts);
+};
+
+export class Outputs {
+  private readonly requested: OutputWishes;
+  private readonly context: Context;
+  private readonly joblog: Joblog | null;
+  private readonly order: InOrder<EndedCommand> | null;
+  private printed: Promise<void> = Promise.resolve();
+  private waitingBytes = 0;
+  /** Incarnations of the masters whose output this process writes. */
+  private readonly own = new Set<string>();
+  /** The masters of `own` that have reported all their items. */
+  private readonly complete: MasterId[] = [];
+  private readonly failed = new Set<OutputFlag>();
+  /** The kind of lock that the masters use, which the job log must use too. */
+  private lock: LockKind | null = null;
+  /** The job whose log has yet to begin; null before its first master, and afterwards. */
+  private epochOfJoblog: string | null = null;
+  private isEnding = false;
+
+  constructor(requested: OutputWishes, context: Context) {
+    this.requested = requested;
+    this.context = context;
+    this.joblog =
+      requested.joblog === null
+        ? null
+        : new Joblog(requested.joblog, (failure) => this.fail('joblog', failure));
+    this.order = requested.keepOrder
+      ? new InOrder(context.localMasters, (ended) => this.queue(ended))
+      : null;
+  }
+
+  onMessage(message: Told, master = 0): void {
+    if (message.kind === 'open') this.order?.setFirstOpen(master, message.place ?? Infinity);
+    else if (message.kind === 'lock') this.useLock(message.lock);
+    else if (message.kind === 'began') this.begin(message);
+    else if (message.kind === 'complete') this.complete.push(message);
+    else if (message.kind === 'ended') this.add(message);
+  }
+
+  private begin({ epoch, incarnation }: MasterId): void {
+    this.own.add(incarnation);
+    if (this.own.size === 1) this.epochOfJoblog = epoch;
+    this.beginJoblog();
+  }
+
+  private useLock(lock: LockKind): void {
+    this.lock = lock;
+    this.beginJoblog();
+  }
+
+  /** Needs both the job and its kind of lock, which a master reports in either order. */
+  private beginJoblog(): void {
+    const { epochOfJoblog: epoch, lock: first } = this;
+    if (this.joblog === null || epoch === null || first === null) return;
+    this.epochOfJoblog = null;
+    const { dir, master } = this.context;
+    const locks = new LockProcess({ root: dir, callTimeoutMs: master.clusterTimeoutMs });
+    const ports = {
+      // The master has checked the directory. A file call here would be outside every retry.
+      directory: new RealDirectory(resolve(dir)),
+      locks: locksOfKind(locks, () => this.lock ?? first),
+    };
+    this.joblog.begin(new JoblogLock(ports, epoch, master.memberTtlMs));
+  }
+
+  private add(message: EndedCommand): void {
+    this.joblog?.add(message);
+    if (!this.requested.print) return;
+    const ended = this.spillToFiles(message);
+    if (this.order === null) this.queue(ended);
+    else this.order.add(ended.place, ended);
+  }
+
+  /** The master sends no more messages. */
+  onMasterEnd(master: number): void {
+    this.order?.onMasterEnd(master);
+  }
+
+  /** Resolves when all output is written. `exitCode` is that of the job. */
+  async end(exitCode: number): Promise<void> {
+    this.isEnding = true;
+    this.order?.end();
+    await Promise.all([this.printed, this.joblog?.close()]);
+    for (const stream of Object.values(DATA))
+      await stream.sync().catch((failure: FlockstepError) => this.fail('print', failure));
+    if (this.own.size === 0) return;
+    for (const flag of flagsOf(this.requested))
+      if (!this.failed.has(flag))
+        await this.reportGaps(flag, exitCode <= 1).catch((error: unknown) =>
+          this.fail(flag, storeError('look for gaps of output in', this.context.dir, error)),
+        );
+  }
+
+  private async reportGaps(flag: OutputFlag, isJobComplete: boolean): Promise<void> {
+    const { dir, outputAsTyped } = this.context;
+    for (const master of this.complete) await removeMarker(dir, master, flag);
+    const gaps = await mastersWithGaps(dir, flag, this.own);
+    if (gaps.length === 0) return;
+    const warning = gapWarning(flag, shellWords([outputAsTyped]));
+    // Also with --quiet: nothing else says that the output is incomplete.
+    this.context.terminal.write(`flockstep: warning: ${printable(warning)}\n`);
+    if (isJobComplete) for (const master of gaps) await removeMarker(dir, master, flag);
+  }
+
+  private fail(flag: OutputFlag, failure: FlockstepError): void {
+    if (this.failed.has(flag)) return;
+    this.failed.add(flag);
+    noteWriteFailure(failure);
+    if (!this.context.quiet && !this.isEnding) this.context.terminal.write(failureWarning(failure));
+  }
+
+  private spillToFiles(ended: EndedCommand): EndedCommand {
+    const move = (stream: EndedCommand['stdout']): EndedCommand['stdout'] => {
+      const length = stream.base64.length;
+      if (length === 0 || this.waitingBytes + length <= WAITING_BYTES_MAX) {
+        this.waitingBytes += length;
+        return stream;
+      }
+      const bytes = Buffer.from(stream.base64, 'base64');
+      try {
+        const path = keepForPrinting(this.context.output, (target) => writeFileSync(target, bytes));
+        return { ...stream, base64: '', file: { path, bytes: bytes.length, isOwn: true } };
+      } catch (error) {
+        this.fail('print', storeError('keep output in', this.context.output, error));
+        return { bytes: 0, base64: '', file: null };
+      }
+    };
+    return { ...ended, stdout: move(ended.stdout), stderr: move(ended.stderr) };
+  }
+
+  private queue(ended: EndedCommand): void {
+    this.printed = this.printed.then(async () => {
+      if (ended.stdout.bytes + ended.stderr.bytes > 0)
+        await this.context.terminal.lend(() => this.print(ended));
+      for (const { file } of [ended.stdout, ended.stderr])
+        if (file?.isOwn === true) await unlink(file.path).catch(() => undefined);
+      this.waitingBytes -= ended.stdout.base64.length + ended.stderr.base64.length;
+    });
+  }
+
+  /** Returns whether the terminal's cursor is at the start of a line afterwards. */
+  private async print(ended: EndedCommand): Promise<boolean> {
+    let isEnded = true;
+    for (const stream of ['stdout', 'stderr'] as const) {
+      const last = await this.printStream(ended, stream).catch((error: unknown) => {
+        this.fail('print', storeError('read', ended[stream].file?.path ?? stream, error));
+        return null;
+      });
+      if (last !== null && streams[stream].isTTY) isEnded = last === NEWLINE;
+    }
+    return isEnded;
+  }
+
+  /** Returns the last byte written. */
+  private async printStream(ended: EndedCommand, stream: Stream): Promise<number | null> {
+    const { base64, file, bytes } = ended[stream];
+    const name = ended.name ?? ended.item.slice(0, 12);
+    const tag = this.requested.tag
+      ? Buffer.from(`${streams[stream].isTTY ? printable(name) : name}\t`)
+      : null;
+    let last: number | null = null;
+    let written = 0;
+    const pass = async (chunk: Buffer): Promise<void> => {
+      const isLineStart = last === null || last === NEWLINE;
+      await DATA[stream].writeInBackground(tag === null ? chunk : tagged(chunk, tag, isLineStart));
+      last = chunk.at(-1) ?? last;
+      written += chunk.length;
+    };
+    if (base64 !== '') await pass(Buffer.from(base64, 'base64'));
+    if (file !== null && streams[stream].writable)
+      for await (const chunk of createReadStream(file.path)) await pass(chunk as Buffer);
+    if (tag !== null && last !== null && last !== NEWLINE) {
+      await DATA[stream].writeInBackground(Buffer.from('\n'));
+      last = NEWLINE;
+    }
+    if (written < bytes && streams[stream].writable) {
+      const words = `${stream} had ${plural(bytes, 'byte')} and was cut; --max-output keeps more`;
+      const isLineOpen = streams.stderr.isTTY && last !== NEWLINE;
+      await printMessage(`${isLineOpen ? '\n' : ''}flockstep: ${printable(name)}: ${words}\n`);
+    }
+    return last;
+  }
+}

@@ -1,0 +1,429 @@
+/**
+ * The commands `run` and `master`: runs one master in this process, or several as child processes,
+ * and prints the final report.
+ */
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join as joinPath } from 'node:path';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import {
+  ERRORS,
+  FlockstepError,
+  isFlockstepError,
+  messageOf,
+  type ErrorCode,
+} from '../../base/records/errors.ts';
+import type { Told } from '../../base/records/generated/told.ts';
+import { STOPPED_EARLY, type MasterOutcome } from '../../protocol/members/events.ts';
+import { openHost } from '../../library/api/host.ts';
+import type { HostOptions } from '../../library/options/host-options.ts';
+import { runMaster } from '../../protocol/master/master.ts';
+import { silentLog, type Log } from '../../base/ports/log.ts';
+import { Progress } from '../../display/text/progress.ts';
+import { jsonText } from '../../display/text/format.ts';
+import { reportOf, type Report } from '../../jobs/reader/report-record.ts';
+import {
+  FAILURES_SHOWN,
+  textLine,
+  textOfFailure,
+  textReport,
+  type TextContext,
+} from '../../display/text/report-text.ts';
+import { printable } from '../../base/strings/words.ts';
+import { dryRun } from './dry-run.ts';
+import { withResources } from './equipment.ts';
+import { noticeOfMemoryFlag } from '../../library/options/item-needs.ts';
+import { withExploration } from './explore.ts';
+import { removeEmptyStages } from './empty-stages.ts';
+import { checkExport, exportAtEnd, hasJobEnded, type ExportFailure } from './final-export.ts';
+import { FiguresPublisher } from './figures.ts';
+import type { FlagValues } from '../../library/options/flags.ts';
+import { leavingWhenIdle, type MasterRunner } from './idle.ts';
+import { isCoordination } from '../../jobs/reader/locate.ts';
+import { lastLines } from '../../jobs/reader/logs/last-lines.ts';
+import { processorsBesideFuzzers } from './hybrid.ts';
+import { placementOf } from '../../jobs/site/launcher.ts';
+import { combinedReport, nothingReported, remarks, runLocalMasters } from './local-masters.ts';
+import { Notes } from './notes.ts';
+import { wantsMetricsOrNotify, MetricsAndNotify, type MayNotify } from './metrics-and-notify.ts';
+import { Outputs, requestedOutput } from './outputs.ts';
+import {
+  errorText,
+  printJsonOrNoteFailure,
+  printMessage,
+  terminalColumns,
+  withWriteFailures,
+  printWarning,
+} from '../terminal/output.ts';
+import type { Parsed } from '../../library/options/parse.ts';
+import { undoDefaultBinding } from '../../jobs/site/binding.ts';
+import { processorsHere } from '../../jobs/site/processors.ts';
+import { checkResources } from '../../jobs/site/process-limits.ts';
+import { settingsOf, type Settings } from '../../library/options/settings.ts';
+import { guardEventLoop, silenceMsOf } from './guard.ts';
+import { stopRequests, type StopRequests } from '../terminal/stop-requests.ts';
+import { EndedItems, type OutputWishes } from '../../display/monitoring/ended-items.ts';
+import { suspendWithCommands } from './suspension.ts';
+import { SharedTerminal, hasColour, modeOf, progressOn } from './terminal.ts';
+import { workingDirectory } from '../../host/process/raw-bytes.ts';
+import { handOverToLaterSteps, withEarlierSteps } from './step.ts';
+import { storeCommandLine } from '../../library/api/status/command-line.ts';
+import { layout } from '../../base/records/layout.ts';
+
+/** The message with its path and cause; with --verbose, with all fields. */
+const lineOf = (fields: Record<string, unknown>, message: string, isVerbose: boolean): string => {
+  if (isVerbose) return `${message} ${jsonText(fields)}`;
+  const known = ['path', 'error'].flatMap((key) => {
+    const text = fields[key];
+    return typeof text === 'string' && text !== '' ? [text] : [];
+  });
+  return printable([message, ...known].join(': '));
+};
+
+/** Prints warnings, errors and the notices that are marked for users. Other entries are dropped. */
+const logTo = (
+  progress: Progress,
+  { quiet, isVerbose, isEmbedded = false, progress: mode }: Settings,
+): Log => ({
+  ...silentLog,
+  info: ({ isForPeople, isProgress }, message) => {
+    if (isProgress === true && mode === 'none') return;
+    if (!quiet && isForPeople === true) progress.print(printable(message));
+  },
+  warn: (fields, message) => {
+    if (!quiet || isEmbedded || fields['overridesQuiet'] === true)
+      progress.print(`warning: ${lineOf(fields, message, isVerbose)}`);
+  },
+  error: (fields, message) => progress.print(lineOf(fields, message, isVerbose)),
+});
+
+export const hostOptions = (settings: Settings, log: Log): HostOptions => ({ ...settings, log });
+
+/** The outcome for an error that ended a master or a proof before it could return one. */
+export const failedOutcome = (error: unknown): MasterOutcome & { readonly summary: null } => {
+  const code: ErrorCode = isFlockstepError(error) ? error.code : 'E_INVARIANT';
+  const { exitCode } = ERRORS[code];
+  return { exitCode, error: { code, message: messageOf(error) }, rank: null, summary: null };
+};
+
+const contextOf = (settings: Settings, report: Report): TextContext => {
+  const { epoch, failedItems } = report;
+  const items = failedItems.slice(0, FAILURES_SHOWN).map(({ item }) => item);
+  return {
+    colour: hasColour(),
+    output: settings.outputAsTyped,
+    logsOptions: [settings.outputAsTyped],
+    commandName: settings.commandName,
+    isVerbose: settings.isVerbose,
+    suggestsExport:
+      settings.exportTo === null &&
+      hasJobEnded(report) &&
+      existsSync(joinPath(settings.output, outputLayout.files)),
+    columns: terminalColumns('stderr') ?? Infinity,
+    ...(epoch === null || items.length === 0
+      ? {}
+      : { lastLines: lastLines({ output: settings.output, epoch, items }) }),
+  };
+};
+
+/** The context for a report that does not go to a terminal. */
+const plainContext = ({ outputAsTyped, commandName }: Settings): TextContext => ({
+  commandName,
+  colour: false,
+  output: outputAsTyped,
+  logsOptions: [outputAsTyped],
+});
+
+/**
+ * How much of the report this master prints: the last root prints all of it, a joined master one
+ * line, and the others only their own failure.
+ */
+type Part = 'whole' | 'line' | 'failure';
+
+const finalText = (settings: Settings, report: Report, part: Part): string => {
+  const { error, view, exitCode } = report;
+  // Before a view was joined, the report has nothing but the cause.
+  if (error !== null && (part === 'failure' || view === null || settings.quiet))
+    return errorText(
+      new FlockstepError(error.code as ErrorCode, error.message),
+      settings.commandName,
+    );
+  if (part === 'failure' || (settings.quiet && exitCode === 0)) return '';
+  const render = part === 'line' ? textLine : settings.quiet ? textOfFailure : textReport;
+  // A write failure changes the status here, and gets a line of its own afterwards.
+  const shown = { ...report, exitCode: withWriteFailures(report).exitCode };
+  return render(shown, contextOf(settings, report));
+};
+
+/** What the process that reports the end of the job does first. Resolves to the export's failure, or null. */
+const finishJob = async (settings: Settings, report: Report): Promise<ExportFailure | null> => {
+  if (settings.parent !== null || !hasJobEnded(report)) return null;
+  await removeEmptyStages(settings.output);
+  return settings.exportTo === null ? null : exportAtEnd(settings.exportTo, settings);
+};
+
+/** Prints this process's part of the report and returns its exit status. */
+const conclude = async (
+  settings: Settings,
+  report: Report,
+  { part, monitoring }: { readonly part: Part; readonly monitoring: MetricsAndNotify | null },
+): Promise<number> => {
+  if (settings.parent !== null) {
+    await printJsonOrNoteFailure(report);
+    return report.exitCode;
+  }
+  const isFine = settings.stoppedOk && report.error?.code === 'E_INTERRUPTED';
+  const final = isFine ? { ...report, exitCode: 0 } : report;
+  const { items, published: done, failed } = report;
+  await monitoring?.endMetrics(withWriteFailures(final).exitCode, { items, done, failed });
+  if (settings.json && part !== 'failure') await printJsonOrNoteFailure(withWriteFailures(final));
+  if (settings.isEmbedded !== true) await printMessage(finalText(settings, final, part));
+  const last = withWriteFailures(final);
+  await monitoring?.end(last, part === 'whole' ? textReport(last, plainContext(settings)) : null);
+  return final.exitCode;
+};
+
+/** Resolves like `work`, but rejects as soon as this process is asked to stop. */
+const unlessStopped = <T>(work: Promise<T>, drain: AbortSignal): Promise<T> =>
+  Promise.race([
+    work,
+    new Promise<never>((_, reject) => {
+      const stop = (): void => reject(new FlockstepError('E_INTERRUPTED', STOPPED_EARLY));
+      if (drain.aborted) stop();
+      else drain.addEventListener('abort', stop, { once: true });
+    }),
+  ]);
+
+/** The requested output about single commands, and the flags for output about the whole job. */
+interface RequestedOutput {
+  readonly outputs: OutputWishes | null;
+  readonly flags: FlagValues;
+  /** Called when root has joined the job. */
+  readonly onJoined: (epoch: string) => void;
+}
+
+/** Null if neither flag is given, or if the parent `run` handles them. */
+const monitoringOf = (
+  flags: FlagValues,
+  settings: Settings,
+  terminal: SharedTerminal,
+  mayNotify?: MayNotify,
+): MetricsAndNotify | null =>
+  settings.parent === null && wantsMetricsOrNotify(flags)
+    ? new MetricsAndNotify(flags, settings, (line) => terminal.write(line), mayNotify)
+    : null;
+
+const CTRL_C_HINT = 'a second Ctrl-C ends the running commands at once';
+
+/** If `run` has started several masters, only the first prints the hint. */
+const awaitsSecondCtrlC = ({ quiet, parent, master }: Settings, stop: StopRequests): boolean =>
+  stop.drain.reason === 'SIGINT' &&
+  !stop.now.aborted &&
+  !quiet &&
+  (parent === null || master.rank === 0);
+
+/** Lets a caller take part in the life of the one master of this process. */
+interface MasterHooks {
+  readonly around?: (run: MasterRunner) => MasterRunner;
+  /** Called a second time if the export fails. */
+  readonly onOutcome?: (outcome: MasterOutcome) => void;
+  /** Asked before `--notify` reports the end of this master as that of the job. */
+  readonly mayNotify?: MayNotify;
+  /** See `Settings.isEmbedded`. */
+  readonly isEmbedded?: boolean;
+}
+
+const partToPrint = (settings: Settings, outcome: MasterOutcome): 'whole' | 'failure' | 'line' => {
+  // A master that never joined a view reports as the root, unless it was given another rank.
+  const rank = outcome.rank ?? settings.master.rank ?? 0;
+  // A root that left or was dropped does not print the report; the root at the end of the job does.
+  const isLastRoot = rank === 0 && outcome.othersGoOn !== true;
+  // A joined master has its own batch job, whose log would otherwise stay empty.
+  const others = settings.master.join === undefined ? 'failure' : 'line';
+  return isLastRoot ? 'whole' : others;
+};
+
+const concludeOne = async (
+  settings: Settings,
+  outcome: MasterOutcome,
+  run: {
+    readonly startedMs: number;
+    readonly monitoring: MetricsAndNotify | null;
+    readonly hooks: MasterHooks;
+  },
+): Promise<number> => {
+  const elapsedMs = performance.now() - run.startedMs;
+  const report = reportOf(outcome, { run: settings.master.run, elapsedMs });
+  const part = partToPrint(settings, outcome);
+  const failure = part === 'whole' ? await finishJob(settings, report) : null;
+  if (failure !== null) run.hooks.onOutcome?.({ ...outcome, ...failure });
+  return conclude(settings, { ...report, ...failure }, { part, monitoring: run.monitoring });
+};
+
+const runOne = async (
+  settings: Settings,
+  { outputs: requested, flags, onJoined }: RequestedOutput,
+  hooks: MasterHooks,
+): Promise<number> => {
+  const startedMs = performance.now();
+  const terminal = new SharedTerminal();
+  const printsHere = requested !== null && settings.parent === null;
+  const outputs = printsHere ? new Outputs(requested, { ...settings, terminal }) : null;
+  // Without outputs of its own, a master reports on standard output to the `run` that started it.
+  const receiver = outputs ?? {
+    onMessage: (told: Told): void => void printJsonOrNoteFailure(told),
+  };
+  const endedItems = requested === null ? undefined : new EndedItems(requested, settings, receiver);
+  const monitoring = monitoringOf(flags, settings, terminal, hooks.mayNotify);
+  const figures = wantsMetricsOrNotify(flags)
+    ? new FiguresPublisher(settings.master.workers, (message) => {
+        if (monitoring === null) void printJsonOrNoteFailure(message);
+        else monitoring.onMessage(message);
+      })
+    : null;
+  const stop = stopRequests(settings.parent, settings.master.killGraceMs !== undefined);
+  const progress = progressOn(terminal, {
+    ...settings,
+    mayLead: (settings.master.rank ?? 0) === 0,
+  });
+  const guard = guardEventLoop(silenceMsOf(settings.master.memberTtlMs), 'this master is stuck');
+  const endSuspensions = suspendWithCommands(settings.parent, guard);
+  const notes = new Notes(settings);
+  let outcome: MasterOutcome;
+  try {
+    const host = hostOptions(settings, notes.wrap(logTo(progress, settings)));
+    const ports = await unlessStopped(openHost(host, settings.master), stop.drain);
+    const run = leavingWhenIdle(hooks.around?.(runMaster) ?? runMaster, flags);
+    outcome = await run(settings.master, notes.follow(ports), {
+      ...(settings.leaves
+        ? { drain: new AbortController().signal, leave: stop.drain }
+        : { drain: stop.drain }),
+      now: stop.now,
+      attempts: endedItems,
+      onRan: (durationMs) => figures?.onRan(durationMs),
+      onCounters: (read) => figures?.onCounters(read),
+      onEvent: (event) => {
+        progress.onEvent(event);
+        if (event.kind === 'draining' && awaitsSecondCtrlC(settings, stop))
+          progress.printOnce(CTRL_C_HINT);
+        endedItems?.onEvent(event);
+        notes.onEvent(event);
+        if (event.kind === 'joined' && event.rank === 0) onJoined(event.epoch);
+        figures?.onEvent(event);
+      },
+    });
+    outcome = await withEarlierSteps(outcome, settings.dir, settings.master.memberTtlMs);
+  } catch (error) {
+    outcome = failedOutcome(error);
+  }
+  hooks.onOutcome?.(outcome);
+  stop.dispose();
+  guard.dispose();
+  endSuspensions();
+  figures?.end(outcome.summary?.campaign);
+  await notes.end(outcome);
+  // An export may take long, and `wait` soon gives up on a step that has no batch job.
+  const handsOver = flags.allocation === undefined || outcome.error === null;
+  const ttlMs = outcome.error === null ? settings.master.memberTtlMs : undefined;
+  const handedOver = handsOver ? await handOverToLaterSteps(settings.dir, ttlMs) : [];
+  await endedItems?.end();
+  await outputs?.end(outcome.exitCode);
+  progress.finish();
+  for (const message of handedOver) await printMessage(message);
+  return concludeOne(settings, outcome, { startedMs, monitoring, hooks });
+};
+
+const runMany = async (
+  settings: Settings,
+  { outputs: requested, flags, onJoined }: RequestedOutput,
+): Promise<number> => {
+  const startedMs = performance.now();
+  let report: Report | null;
+  const stop = stopRequests(null);
+  const guard = guardEventLoop(silenceMsOf(settings.master.memberTtlMs), 'this run is stuck');
+  const terminal = new SharedTerminal();
+  const monitoring = monitoringOf(flags, settings, terminal);
+  try {
+    // Opens the host once here, so that a wrong directory or command gives one error and not one
+    // for each master.
+    const opening = openHost(hostOptions(settings, silentLog), settings.master);
+    (await unlessStopped(opening, stop.drain)).wakeup.close();
+    guard.dispose();
+    stop.dispose();
+    const outputs = requested === null ? null : new Outputs(requested, { ...settings, terminal });
+    const listeners = {
+      consumers: [outputs, monitoring].filter((each) => each !== null),
+      terminal,
+      onJoined,
+    };
+    const run = await runLocalMasters(settings, modeOf(settings), listeners);
+    await outputs?.end(run.exitCode);
+    report = combinedReport(run);
+    for (const line of remarks(run, report)) await printMessage(`${line}\n`);
+    if (report === null) throw nothingReported(run);
+  } catch (error) {
+    const outcome = failedOutcome(error);
+    const elapsedMs = performance.now() - startedMs;
+    report = reportOf(outcome, { run: settings.master.run, elapsedMs });
+  } finally {
+    guard.dispose();
+    stop.dispose();
+  }
+  const failure = await finishJob(settings, report);
+  return conclude(settings, { ...report, ...failure }, { part: 'whole', monitoring });
+};
+
+/** If `run` or `submit` has started this master, that command has the line that the user typed. */
+const keepLine = (parsed: Parsed, settings: Settings, epoch: string): void => {
+  const joined: Told = { schema: 'flockstep-told-v1', kind: 'joined', epoch };
+  if (settings.parent !== null) void printJsonOrNoteFailure(joined);
+  else if (parsed.values.allocation === undefined)
+    storeCommandLine(parsed, settings, { epoch, folder: layout.state(epoch) });
+};
+
+export const runOrMaster = async (parsed: Parsed, hooks: MasterHooks = {}): Promise<number> => {
+  const launched = placementOf(process.env);
+  const binding = undoDefaultBinding(process.env, launched);
+  const { fuzzers = 0 } = parsed.values;
+  const processors = processorsBesideFuzzers(
+    processorsHere(process.env, launched),
+    fuzzers,
+    launched,
+  );
+  const host = {
+    directory: workingDirectory(),
+    processors,
+    randomRun: randomBytes(8).toString('hex'),
+    variables: Object.keys(process.env),
+    holdsJob: isCoordination,
+  };
+  const place = { processors, launched };
+  const { settings, notice } = withResources(
+    await withExploration(settingsOf(parsed, launched, host), parsed),
+    parsed.values,
+    place,
+  );
+  const isFirst = settings.parent === null && (settings.master.rank ?? 0) === 0;
+  const bareMemory = isFirst && !settings.quiet ? noticeOfMemoryFlag(parsed) : null;
+  if (binding !== '' && isFirst) printWarning(binding);
+  if (bareMemory !== null) await printMessage(`flockstep: ${bareMemory}\n`);
+  // `submit` has made this check, and a batch job that starts late may meet a running export.
+  if (settings.exportTo !== null && parsed.values.allocation === undefined)
+    checkExport(settings.exportTo, settings);
+  if (parsed.values['dry-run'] === true) return dryRun(settings, hostOptions(settings, silentLog));
+  if (notice !== '' && isFirst && !settings.quiet) await printMessage(`flockstep: ${notice}\n`);
+  if (settings.master.continuesSelection === true && isFirst && !settings.quiet)
+    await printMessage('flockstep: no inputs are given: continuing with those of the last run\n');
+  // The parent `run` has already checked the limits for all its masters.
+  if (settings.parent === null)
+    checkResources({ masters: settings.localMasters, workers: settings.master.workers });
+  const { join, size } = settings.master;
+  const isOnePlace = settings.parent !== null || (size === settings.localMasters && !join);
+  const requested = {
+    outputs: requestedOutput(parsed.values, isOnePlace),
+    flags: parsed.values,
+    onJoined: (epoch: string) => keepLine(parsed, settings, epoch),
+  };
+  if (settings.localMasters > 1) return runMany(settings, requested);
+  return runOne({ ...settings, isEmbedded: hooks.isEmbedded === true }, requested, hooks);
+};

@@ -1,0 +1,83 @@
+/**
+ * Shares standard error between progress and the output of commands. Progress is buffered while an
+ * output is printed, so that it never appears inside one, and the live line is redrawn afterwards.
+ */
+import { wantsColour } from '../../display/text/format.ts';
+import {
+  CLEAR_LINE,
+  Progress,
+  progressMode,
+  type ProgressMode,
+} from '../../display/text/progress.ts';
+import { terminalColumns } from '../terminal/output.ts';
+import type { Settings } from '../../library/options/settings.ts';
+import { streams } from '../terminal/streams.ts';
+
+const COLUMNS_UNKNOWN = 80;
+
+export class SharedTerminal {
+  /** Buffered progress while the terminal is lent; otherwise null. */
+  private waiting: (string | Uint8Array)[] | null = null;
+  /** The current live line, or ''. */
+  private live = '';
+  /** The last output ended without a newline, so the next write must begin a new line. */
+  private isLineOpen = false;
+  private readonly put: (text: string | Uint8Array) => void;
+
+  constructor(
+    put: (text: string | Uint8Array) => void = (text) => void streams.stderr.write(text),
+  ) {
+    this.put = put;
+  }
+
+  write(text: string | Uint8Array): void {
+    if (this.waiting !== null) {
+      this.waiting.push(text);
+      return;
+    }
+    if (this.isLineOpen) this.put('\n');
+    this.isLineOpen = false;
+    const last = Buffer.from(text).toString('utf8').split('\n').at(-1) ?? '';
+    this.live = last.startsWith(CLEAR_LINE) && last !== CLEAR_LINE ? last : '';
+    this.put(text);
+  }
+
+  /**
+   * Lends the terminal to `work`, which returns whether its output ended a line. Calls must not
+   * overlap.
+   */
+  async lend(work: () => Promise<boolean>): Promise<void> {
+    const { live } = this;
+    if (live !== '') this.put(CLEAR_LINE);
+    this.waiting = [];
+    this.isLineOpen = !(await work());
+    const texts = this.waiting;
+    this.waiting = null;
+    if (live !== '' && texts.length === 0) this.write(live);
+    for (const text of texts) this.write(text);
+  }
+}
+
+export const hasColour = (): boolean => wantsColour(process.env, streams.stderr.isTTY);
+
+type ProgressFlags = Pick<Settings, 'progress' | 'quiet' | 'isVerbose' | 'isEmbedded'>;
+
+export const modeOf = ({ progress, quiet }: ProgressFlags): ProgressMode =>
+  progressMode(progress, { isTTY: streams.stderr.isTTY, term: process.env['TERM'], quiet });
+
+export const progressOn = (
+  terminal: SharedTerminal,
+  flags: ProgressFlags & { readonly mayLead: boolean },
+): Progress =>
+  new Progress({
+    mode: modeOf(flags),
+    colour: hasColour(),
+    isVerbose: flags.isVerbose,
+    now: () => performance.now(),
+    mayLead: flags.mayLead,
+    isEmbedded: flags.isEmbedded === true,
+    sink: {
+      write: (text) => terminal.write(text),
+      columns: () => terminalColumns('stderr') ?? COLUMNS_UNKNOWN,
+    },
+  });

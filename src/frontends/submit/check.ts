@@ -1,0 +1,109 @@
+/** Checks the inputs and the command of `submit` on the login node, where a mistake costs no wait. */
+import { isMainThread } from 'node:worker_threads';
+import { CheckedItems } from '../../jobs/batch/checked-items.ts';
+import { storeInputs, type CheckedInput } from '../../jobs/batch/stored-inputs.ts';
+import { previewHost, type RunPreview } from '../../library/api/preview.ts';
+import { readClusterKey } from '../../host/fs/cluster-key.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { loadFlock } from '../../host/fs/locks/flock.ts';
+import { workingDirectory } from '../../host/process/raw-bytes.ts';
+import { inputSources } from '../../host/inputs/files/source.ts';
+import { publicCounts } from '../../protocol/ledger/rules/counts.ts';
+import { silentLog, type Log } from '../../base/ports/log.ts';
+import { commandExpander } from '../../base/template/expansion.ts';
+import { namesFile } from '../../host/inputs/named-files.ts';
+import { refuseUsage } from '../../base/records/errors.ts';
+import type { Submission } from '../../base/records/record-kinds.ts';
+import { eventLine } from '../../display/text/progress.ts';
+import type { Settings } from '../../library/options/settings.ts';
+import type { Order } from './order.ts';
+import { awaitedJobs } from './step.ts';
+import { withLostRemedy } from '../../protocol/ledger/selection/lost-items.ts';
+
+const REFUSALS_SHOWN = 10;
+/** The limit of `directories` in the record of a submission. */
+const DIRECTORIES_MAX = 64;
+
+export interface Checked {
+  readonly items: number;
+  /** The items that have not ended. */
+  readonly open: number;
+  readonly failed: number;
+  readonly refused: number;
+  readonly isSameSelection: boolean;
+  /** The earlier steps that go on, so that more items will come. */
+  readonly awaited: readonly string[];
+  /** What readers show while the job is queued. */
+  readonly found: { readonly file: CheckedInput; readonly facts: Facts };
+}
+
+type Facts = Omit<NonNullable<Submission['checked']>, 'sha256'>;
+
+const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: RunPreview): Facts => {
+  const none = { items, pending: items, leased: 0, committing: 0, done: 0, failed: 0 };
+  return {
+    counts: job === undefined ? none : publicCounts(job.counts),
+    view: job?.view ?? 0,
+    request: job?.request ?? 0,
+    directories: inputSources(input, nullSeparated, copies)
+      .flatMap((source) => (source.kind === 'directory' ? [source.path] : []))
+      .slice(0, DIRECTORIES_MAX),
+  };
+};
+
+/** Throws what a master would. `warn` gets refused inputs and changed files, and `say` the other remarks. */
+export const checkOrder = async ({
+  settings,
+  step,
+  directory,
+  say,
+  warn,
+}: Order): Promise<Checked> => {
+  const awaited = step === null ? [] : await awaitedJobs(step);
+  const log: Log = {
+    ...silentLog,
+    info: (_, text) => say(text),
+    warn: (_, text) => warn(text),
+  };
+  const open = new CheckedItems();
+  const preview = await previewHost({ ...settings, log }, settings.master, 1, (_, item) =>
+    open.add(item),
+  );
+  const { items, first, refused, job, earlierProblems = [] } = preview;
+  if (awaited.length === 0) for (const text of earlierProblems) warn(text);
+  const found = { file: open.file, facts: factsOf(settings, preview) };
+  if (workingDirectory() !== directory)
+    refuseUsage('the working directory has changed during submit: await it before you change that');
+  // The addon keeps global state, so a program's worker thread must not load it.
+  if (isMainThread) loadFlock();
+  if (settings.clusterKey !== null) readClusterKey(settings.clusterKey);
+  for (const values of first) {
+    const expansion = commandExpander(settings.master, namesFile)(values);
+    if ('refusal' in expansion) warn(`${values.name ?? values.path}: ${expansion.refusal}`);
+  }
+  for (const { name, text } of refused.slice(0, REFUSALS_SHOWN))
+    warn(`input refused: ${name}: ${text}`);
+  if (refused.length > REFUSALS_SHOWN)
+    warn(`${refused.length - REFUSALS_SHOWN} more inputs are refused`);
+  const isSameSelection = job?.isSameSelection ?? false;
+  const common = { items, refused: refused.length, found, awaited, isSameSelection };
+  if (job === undefined) return { ...common, open: items, failed: 0 };
+  for (const change of job.changes) warn(eventLine({ kind: 'command-changed', ...change }) ?? '');
+  if (job.lost !== null) warn(withLostRemedy(job.lost));
+  const { pending, leased, committing, failed } = job.counts;
+  return { ...common, open: pending + leased + committing, failed };
+};
+
+/** Stores the lists and the items that were checked. Resolves to their keys in the submission's record. */
+export const storeChecked = async (
+  directory: RealDirectory,
+  submission: number,
+  { inputs, settings, step }: Order,
+  { found: { file, facts } }: Checked,
+): Promise<Pick<Submission, 'inputs' | 'checked'>> => {
+  const stored = { inputs: await storeInputs(directory, submission, inputs) };
+  // Without input options no master lists anything, so the ledger has all items.
+  if (settings.master.continuesSelection === true && step === null) return stored;
+  await storeInputs(directory, submission, [file]);
+  return { ...stored, checked: { sha256: file.sha256, ...facts } };
+};

@@ -1,0 +1,31 @@
+/** The command `submit`, which prints what `submit.ts` says and does. */
+import { printable } from '../../base/strings/words.ts';
+import type { Parsed } from '../../library/options/parse.ts';
+import { printData, printJson, printMessage } from '../terminal/output.ts';
+import { orderOf } from './order.ts';
+import { previewOrder, submitOrder } from './submit.ts';
+import { storeCommandLine } from '../../library/api/status/command-line.ts';
+import { layout } from '../../base/records/layout.ts';
+import { latestView } from '../../protocol/members/stored-view.ts';
+
+const SCHEMA = 'flockstep-submit-v1';
+
+const warn = (text: string): void => void printMessage(`flockstep: ${printable(text)}\n`);
+
+export const submit = async (parsed: Parsed, { expectsItems = false } = {}): Promise<number> => {
+  const order = await orderOf(parsed, { warn });
+  const { json } = order.settings;
+  if (parsed.values['dry-run'] === true) {
+    const { script, summary, refused } = await previewOrder(order);
+    const record = { schema: SCHEMA, name: order.jobs.name, submitted: [], script };
+    await (json ? printJson(record) : printData(script));
+    order.say(`${summary}; nothing was submitted`);
+    return refused > 0 ? 1 : 0;
+  }
+  const { submission, ids } = await submitOrder(order, { expectsItems });
+  const view = await latestView(submission).catch(() => null);
+  const folder = layout.submission(submission.record.number);
+  storeCommandLine(parsed, order.settings, { epoch: view?.epoch ?? null, folder });
+  if (json) await printJson({ schema: SCHEMA, name: submission.record.name, submitted: ids });
+  return 0;
+};

@@ -1,0 +1,96 @@
+/** `submit` for programs. Its options describe the same job as the flags of `flockstep submit`. */
+import { resolve } from 'node:path';
+import {
+  checkOptionNames,
+  INPUT_OPTIONS,
+  sourcesOf,
+  type GivenSources,
+} from '../../library/api/job/inputs.ts';
+import { OPEN_OPTIONS, openJob } from '../../library/api/job/open.ts';
+import type { Job, SubmitOptions } from '../../library/api/job/types.ts';
+import { withMeaningOfGroups } from '../../library/api/passed-groups.ts';
+import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes.ts';
+import {
+  FlockstepError,
+  isFlockstepError,
+  messageOf,
+  refuseUsage,
+} from '../../base/records/errors.ts';
+import { printable } from '../../base/strings/words.ts';
+import { readSpec } from '../../library/options/parse.ts';
+import { unusedOptions } from '../../library/options/unused.ts';
+import { orderOf } from './order.ts';
+import { submitOrder } from './submit.ts';
+import { fromArguments } from '../../library/options/arguments.ts';
+import {
+  flagArguments,
+  joinFlags,
+  type JobFlags,
+  type JobSpec,
+} from '../../library/options/job-spec.ts';
+
+const OPTIONS = ['command', 'output', 'nodes', 'time', 'flags', ...INPUT_OPTIONS, ...OPEN_OPTIONS];
+/** With one of these, nothing would be submitted, or not to the job that is opened. */
+const UNFIT_FLAG = /^(-h|--(dry-run|help|output|dir)?)(=|$)/;
+
+const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpec => {
+  const { command, output, dir, nodes, time, include, exclude, flags = [] } = options;
+  if (typeof output !== 'string') refuseUsage('submit needs the path of an output directory');
+  if (![command, flags].every(Array.isArray)) refuseUsage('command and flags are arrays of words');
+  const unfit = flags.find((word) => UNFIT_FLAG.test(word));
+  if (unfit !== undefined) refuseUsage(`flags must not have ${unfit}`);
+  const named: JobFlags = {
+    output,
+    dir,
+    nodes,
+    time,
+    include,
+    exclude,
+    input: paths,
+    'cluster-key': options.clusterKey,
+    table: values?.kind === 'table' ? values.file : undefined,
+    'each-line': values?.kind === 'lines' ? values.file : undefined,
+    null: values?.kind === 'lines' && values.endsWithNul,
+    'retry-failed': options.retryFailed === true,
+  };
+  const words = [...flagArguments(named), ...flags, ...command];
+  if (words.some((word) => typeof word !== 'string' || word.includes('\0')))
+    refuseUsage('the words of command and flags are texts without a NUL character');
+  const spec = fromArguments('submit', [...flags, '--', ...command]);
+  return { ...spec, flags: joinFlags(named, spec.flags) };
+};
+
+/**
+ * Queues a job on the batch system, as `flockstep submit` does, and resolves without waiting for
+ * it. The same call again resumes the job.
+ *
+ * @example
+ * ```ts
+ * const job = await submit({ command: ['./model', '{}'], values: [1, 2], output: 'out', time: '2h' });
+ * for await (const result of job.follow()) console.log(result.name, String(await result.stdout()));
+ * ```
+ */
+export const submit = async (options: SubmitOptions): Promise<Job> => {
+  checkOptionNames(options, OPTIONS);
+  const sources = sourcesOf(options);
+  const [directory, variables] = [workingDirectory(), exactEnvironment()];
+  const output = resolve(options.output);
+  const { parsed, warnings } = await withMeaningOfGroups(
+    readSpec('submit', specOf(options, sources), variables),
+  );
+  if (parsed.values['dry-run'] === true)
+    refuseUsage('FLOCKSTEP_DRY_RUN is set, so nothing is submitted');
+  const lines = [...warnings, ...unusedOptions(parsed)].map((text) => `warning: ${text}`);
+  const warn = (text: string): void => void lines.push(text);
+  try {
+    const submitter = { warn, standardInput: sources.list, directory, variables };
+    await submitOrder(await orderOf(parsed, submitter));
+  } catch (cause) {
+    if (isFlockstepError(cause)) throw cause;
+    throw new FlockstepError('E_INVARIANT', `unexpected: ${messageOf(cause)}`, { cause });
+  } finally {
+    // A listener that throws must not leave a submission half made.
+    for (const line of lines) options.onMessage?.(printable(line));
+  }
+  return openJob(output, Object.fromEntries(OPEN_OPTIONS.map((name) => [name, options[name]])));
+};

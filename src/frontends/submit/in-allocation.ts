@@ -1,0 +1,337 @@
+/**
+ * A master that the batch script of `submit` has started. Nothing runs on the login node, so this
+ * process does what a server would: it checks that it is still wanted, records how it ended, and
+ * then arranges its own replacement, or cancels the waiting batch jobs.
+ */
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { endingOf, historyOf, whyNoStart, type Start } from '../../jobs/batch/rules/replacement.ts';
+import { detachLaterSteps } from '../../jobs/batch/later-steps.ts';
+import { OwnTicket } from '../../jobs/batch/own-ticket.ts';
+import { reconcile } from '../../jobs/batch/reconcile.ts';
+import type { End, StoredSubmission } from '../../jobs/batch/submission.ts';
+import { placeOfJob } from '../../jobs/reader/locate.ts';
+import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
+import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { MasterPorts } from '../../base/ports/master.ts';
+import { ERRORS, messageOf } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import { TASK_DEFAULTS } from '../../protocol/scheduler/options.ts';
+import { printable } from '../../base/strings/words.ts';
+import { waitingForCalls } from '../run/hold.ts';
+import type { FlagValues } from '../../library/options/flags.ts';
+import type { Parsed } from '../../library/options/parse.ts';
+import { holdStopSignals } from '../terminal/stop-signals.ts';
+import { printMessage, reportFailure } from '../terminal/output.ts';
+import { failedOutcome, runOrMaster } from '../run/run.ts';
+import { eitherSignal, type MasterRunner } from '../run/idle.ts';
+import { onFirstProgress } from './first-progress.ts';
+import { refusalToFound } from './local-locks.ts';
+import { openOwn, type OwnBatchJob } from './own-batch-job.ts';
+import { Release } from './release.ts';
+import { asOneRun } from './one-run.ts';
+import { Recall } from './recall.ts';
+import { handOverToLaterSteps } from '../run/step.ts';
+
+/** How long other masters wait for root to record the end, because root knows the job's exit status. */
+const ROOT_WAIT_MS = 3_000;
+const ROOT_POLL_MS = 200;
+/** A batch system that has not answered in this time may not answer before the allocation ends. */
+const SLOW_ANSWER_MS = 2_000;
+const LOST_PAUSES_MS = [1_000, 4_000, 10_000];
+
+const say = (text: string): Promise<void> => printMessage(`flockstep: ${printable(text)}\n`);
+
+class Allocation {
+  private readonly submission: StoredSubmission;
+  private readonly values: FlagValues;
+  private readonly id: string;
+  private readonly start: Start;
+  private readonly ticket: OwnTicket;
+  /** Marks that are being written. One that is lost makes a limit apply a little early. */
+  private readonly marking: Promise<void>[] = [];
+  /** Until the master runs, only a signal can interrupt it. */
+  private wasToLeave = true;
+  private hasLeftForPause = false;
+
+  constructor({ submission, slot, ticket }: OwnBatchJob, values: FlagValues) {
+    this.ticket = new OwnTicket(submission, { ticket, slot, say: (text) => void say(text) });
+    this.submission = submission;
+    this.values = values;
+    this.id = submission.system.ownId(submission.record) ?? slot;
+    this.start = { slot, number: historyOf(submission.marks, slot).starts + 1 };
+  }
+
+  private get whyNoStart(): string {
+    const { replacementsMax } = this.submission.record;
+    const { fuzzers = 0, 'max-interruptions': given = TASK_DEFAULTS.maxInterruptions } =
+      this.values;
+    // Fuzzers use an allocation even if no command ends in it.
+    const maxInterruptions = fuzzers > 0 ? 0 : given;
+    const history = historyOf(this.submission.marks, this.start.slot);
+    const why = whyNoStart(history, { replacementsMax, maxInterruptions });
+    return why === '' ? '' : `this node is given up, because ${why}`;
+  }
+
+  /** Resolves to null if the master may run, and otherwise to the exit status. */
+  async begin(): Promise<number | null> {
+    const { submission, start, id, ticket } = this;
+    if (!(await ticket.begin(id))) return 0;
+    const text = this.whyNoStart;
+    await submission.mark(start, 'began');
+    if (text === '') return (await this.leavesForEarlierStep()) ? 0 : null;
+    const { exitCode } = ERRORS.E_INTERRUPTED;
+    await submission.endStart(start, { batchJob: id, exitCode, code: 'E_INTERRUPTED', text });
+    await this.ticket.giveUp(null);
+    await say(text);
+    return exitCode;
+  }
+
+  /** The batch jobs that this one has waited for may have got successors, which may need this node. */
+  private async leavesForEarlierStep(): Promise<boolean> {
+    const { submission, ticket } = this;
+    // Without an answer the master runs, and follows the earlier step itself.
+    if ((await submission.awaited().catch(() => []))?.length === 0) return false;
+    await say('an earlier step goes on: this node is given back until it has ended');
+    await submission.mark(this.start, 'idle');
+    await ticket.giveUp('due');
+    await ticket.arrangeReplacement();
+    return true;
+  }
+
+  around(run: MasterRunner): MasterRunner {
+    const { submission, values } = this;
+    return async (given, ports, control) => {
+      const mayFound = await this.mayFound(given, ports);
+      const idleMs = values['leave-idle'] ?? 0;
+      const recall = new Recall(submission, {
+        backlogMs: idleMs,
+        workers: given.workers,
+        say: (text) => void say(text),
+      });
+      let isRoot = false;
+      let isLeaving = false;
+      const release = new Release({
+        idleMs,
+        isPaused: () => this.ticket.isPaused(),
+        whyUnwanted: () => this.quietly(() => this.whyUnwanted) ?? '',
+      });
+      const onEvent = (event: MasterEvent): void => {
+        control.onEvent(event);
+        if (event.kind === 'joined' || event.kind === 'view') isRoot = event.rank === 0;
+        if (event.kind === 'joined' && isRoot)
+          this.inBackground(submission.markFounded(event.view));
+        if (event.kind === 'draining') isLeaving = true;
+        if (event.kind === 'quiescent')
+          this.quietly(() =>
+            values.export === undefined ? submission.close() : submission.closeForExport(),
+          );
+        if (event.kind === 'progress') release.onProgress(event, ports.clock.now());
+        if (event.kind === 'progress' && isRoot && idleMs > 0)
+          recall.onProgress(event, ports.clock.now());
+      };
+      const attempts = onFirstProgress(
+        control.attempts,
+        () => isLeaving,
+        () => this.inBackground(submission.mark(this.start, 'worked')),
+      );
+      const { options, allocationEnd } = await asOneRun(
+        given,
+        submission,
+        values['max-time'] !== undefined,
+      );
+      const leave = eitherSignal(control.leave, release.controller);
+      const outcome = await run(options, ports, { ...control, leave, onEvent, attempts, mayFound });
+      release.dispose();
+      this.hasLeftForPause = release.isForPause;
+      const isTimeUp = allocationEnd !== null && outcome.error?.message.includes(allocationEnd.why);
+      this.wasToLeave = leave.aborted || control.now.aborted || isTimeUp === true;
+      await Promise.all([recall.settled(), ...this.marking]);
+      return outcome;
+    };
+  }
+
+  private get whyUnwanted(): string {
+    if (this.submission.isClosed) return 'the submission was stopped';
+    return this.ticket.isVoid ? 'this batch job is no longer wanted' : '';
+  }
+
+  private async mayFound(
+    { lock = 'auto' }: MasterOptions,
+    { identity }: MasterPorts,
+  ): Promise<() => boolean> {
+    const { submission, start, id: batchJob } = this;
+    const node = { identity: identity.observe(), lock, start, batchJob };
+    const refusal = await refusalToFound(submission, node);
+    return () => {
+      if (refusal !== null) throw refusal;
+      return !submission.isClosed;
+    };
+  }
+
+  private inBackground(marking: Promise<void>): void {
+    this.marking.push(marking.catch(() => undefined));
+  }
+
+  /** Null after a file error. The master meets the same error in its own files, and reports it. */
+  private quietly<T>(action: () => T): T | null {
+    try {
+      return action();
+    } catch {
+      return null;
+    }
+  }
+
+  /** The end of a master is news if no other allocation follows it, and only the first time. */
+  async mayNotify(outcome: MasterOutcome, event: string): Promise<boolean> {
+    const { submission } = this;
+    const ending = endingOf(outcome, this.wasToLeave);
+    const isClosed = this.quietly(() => submission.isClosed) === true;
+    if (isClosed && (outcome.rank === null || submission.isGone)) return false;
+    const isGivenUp =
+      ending === 'interrupted' &&
+      !this.hasLeftForPause &&
+      Boolean(this.quietly(() => this.whyNoStart));
+    if (ending !== 'job-ended' && ending !== 'unfit' && !isClosed && !isGivenUp) return false;
+    const path = `${layout.submission(submission.record.number)}/notified.${event}`;
+    // A full disk is worth a notice, even if each node sends one.
+    return submission.directory.createOnce(path, Buffer.from(`${randomUUID()}\n`)).then(
+      (created) => created.outcome === 'created',
+      () => true,
+    );
+  }
+
+  /** Resolves to the exit status of the batch job, or to null for that of the master. */
+  async end(outcome: MasterOutcome): Promise<number | null> {
+    const { submission, start } = this;
+    const { exitCode, error } = outcome;
+    const end = {
+      batchJob: this.id,
+      exitCode,
+      code: error?.code ?? '',
+      text: error?.message ?? 'nothing is left',
+    };
+    const ending = endingOf(outcome, this.wasToLeave);
+    const isClosed = this.quietly(() => submission.isClosed) === true;
+    const hasComeTooLate = isClosed && outcome.rank === null;
+    if (hasComeTooLate) return 0;
+    if (this.quietly(() => submission.isGone) === true) {
+      await reconcile(submission);
+      return null;
+    }
+    if (ending === 'job-ended') await this.endSubmission(end, outcome.rank === 0);
+    else if (ending === 'unfit') {
+      await submission.endStart(start, end);
+      await this.ticket.giveUp(null);
+    } else if (isClosed) return null;
+    else if (this.hasLeftForPause || (await this.ticket.isPaused())) {
+      await submission.mark(start, 'idle');
+      await this.ticket.leaveForPause();
+      return 0;
+    } else if (ending === 'idle' || this.quietly(() => this.ticket.isVoid) === true) {
+      await submission.mark(start, 'idle');
+      await this.ticket.giveUp('idle');
+    } else return this.replace(end);
+    return null;
+  }
+
+  private async endSubmission(end: End, isRoot: boolean): Promise<void> {
+    const { submission } = this;
+    submission.close();
+    // An export may take hours, during which root's batch job must not be cancelled as lost.
+    if (!isRoot && submission.isClosedForExport) return;
+    const untilMs = performance.now() + (isRoot ? 0 : ROOT_WAIT_MS);
+    while (performance.now() < untilMs && (await submission.readEnd()) === null)
+      await sleep(ROOT_POLL_MS);
+    if (!(await submission.end(end))) return;
+    let reconciled = await reconcile(submission);
+    for (const pauseMs of LOST_PAUSES_MS) {
+      if (reconciled.trouble === null) break;
+      await sleep(pauseMs);
+      reconciled = await reconcile(submission);
+    }
+    const { running, trouble } = reconciled;
+    const isWorkDone = ['', 'E_EARLIER_FAILED', 'E_EARLIER_UNFINISHED', 'E_EXPORT'].includes(
+      end.code,
+    );
+    if (trouble !== null) return say(`warning: waiting batch jobs may be left: ${trouble.message}`);
+    if (isWorkDone && running.some((id) => id !== this.id)) await this.cancelLost();
+    await detachLaterSteps(submission);
+  }
+
+  /**
+   * Once the work is done, live masters end within seconds. A batch job that stays is on a dead or hung
+   * node, and the batch system would requeue it when it notices.
+   */
+  private async cancelLost(): Promise<void> {
+    for (const pauseMs of LOST_PAUSES_MS) {
+      await sleep(pauseMs);
+      const { running } = await reconcile(this.submission);
+      if (running.every((id) => id === this.id)) return;
+    }
+    await reconcile(this.submission, { endsRunning: true, spared: this.id });
+  }
+
+  private async markDueIfValid(): Promise<void> {
+    if (this.quietly(() => this.ticket.isVoid) === false) await this.ticket.markDue();
+  }
+
+  private async replace(end: End): Promise<number | null> {
+    const { submission, start } = this;
+    const { system, record } = submission;
+    setTimeout(() => void this.markDueIfValid(), SLOW_ANSWER_MS).unref();
+    const isCancelled = await system.isCancelled(record).catch(() => false);
+    // A file system that has failed on this node must not prevent the replacement.
+    const why = isCancelled
+      ? 'the batch job was cancelled'
+      : (this.quietly(() => this.whyNoStart) ?? '');
+    const text = why === '' ? end.text : `${end.text}; ${why}`;
+    await submission.endStart(start, { ...end, text }).catch(() => undefined);
+    await say(why === '' ? 'work is left: this allocation is replaced' : why);
+    if (why === '') return this.ticket.arrangeReplacement();
+    await this.ticket.giveUp(null);
+    return null;
+  }
+}
+
+export const inAllocation = async (parsed: Parsed): Promise<number> => {
+  const { values } = parsed;
+  const own = await openOwn(placeOfJob(undefined, values).dir, values.allocation ?? '');
+  if (own === null) {
+    await say(
+      'the output directory does not hold the submission of this batch job: it does nothing',
+    );
+    return 0;
+  }
+  const exitCode = await runIn(new Allocation(own, values), parsed);
+  for (const message of await handOverToLaterSteps(own.submission.directory.root))
+    await printMessage(message);
+  return exitCode;
+};
+
+const runIn = async (allocation: Allocation, parsed: Parsed): Promise<number> => {
+  const { values } = parsed;
+  const refusal = await allocation.begin();
+  if (refusal !== null) return refusal;
+  // A master that fails before it runs has no other outcome than its error.
+  let outcome: MasterOutcome = failedOutcome('the master has no outcome');
+  const onOutcome = (known: MasterOutcome): void => {
+    outcome = known;
+    // The batch system may send TERM at any time, and does so in answer to a requeue.
+    holdStopSignals();
+  };
+  const exitCode = await runOrMaster(parsed, {
+    around: (run) => allocation.around(waitingForCalls(run, values)),
+    onOutcome,
+    mayNotify: (event) => allocation.mayNotify(outcome, event),
+  }).catch((error: unknown) => {
+    onOutcome(failedOutcome(error));
+    return reportFailure(error, 'submit');
+  });
+  try {
+    return (await allocation.end(outcome)) ?? exitCode;
+  } catch (error) {
+    await say(`warning: ${messageOf(error)}`);
+    return exitCode;
+  }
+};

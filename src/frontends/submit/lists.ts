@@ -1,0 +1,120 @@
+/**
+ * Reads each list and table of `submit` once. A file may change while the job is queued, and a pipe
+ * exists only on the login node, so the check and all masters use these bytes.
+ */
+import { createReadStream, statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import {
+  checkedInput,
+  STORED_INPUT_BYTES_MAX,
+  type CheckedInput,
+} from '../../jobs/batch/stored-inputs.ts';
+import { checkPaths } from '../../library/api/host.ts';
+import { inputSources } from '../../host/inputs/files/source.ts';
+import { filesOf, type ValuesSpec } from '../../host/inputs/values/load.ts';
+import { isRegular, shownAs } from '../../host/inputs/values/text.ts';
+import { messageOf, refuseUsage, storeError } from '../../base/records/errors.ts';
+import { STDIN, type Settings } from '../../library/options/settings.ts';
+import { renewName } from '../../host/fs/name-cache.ts';
+
+const STREAM_BYTES_MAX = 256 * 2 ** 20;
+/** The limit of `inputs` in the record of a submission. */
+const LISTS_MAX = 1024;
+
+/** Whether a name that the user gave as a list means something else, or nothing, in a batch job. */
+export const isStream = (path: string): boolean => {
+  if (path === '-' || /^\/(dev\/(stdin|fd\/\d+)|proc\/self\/fd\/\d+)$/.test(path)) return true;
+  try {
+    return statSync(path).isFIFO();
+  } catch {
+    return false; // The check of the inputs reports the error.
+  }
+};
+
+/** Null if there are more than `bytesMax` bytes. */
+const readAll = async (path: string, bytesMax: number): Promise<Buffer | null> => {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of path === '-' ? process.stdin : createReadStream(path)) {
+    chunks.push(chunk as Buffer);
+    bytes += (chunk as Buffer).length;
+    if (bytes > bytesMax) return null;
+  }
+  return Buffer.concat(chunks);
+};
+
+const readStream = async (path: string): Promise<Buffer> =>
+  (await readAll(path, STREAM_BYTES_MAX).catch((error: unknown) => {
+    throw storeError('read', shownAs(path), error);
+  })) ??
+  refuseUsage(`the list has more than ${STREAM_BYTES_MAX / 2 ** 20} MiB: write it to a file`);
+
+const readFile = async (path: string): Promise<Buffer> => {
+  renewName(path);
+  const read = async (): Promise<Buffer | null> =>
+    statSync(path).size > STORED_INPUT_BYTES_MAX ? null : readAll(path, STORED_INPUT_BYTES_MAX);
+  const bytes = await read().catch((error: unknown) => refuseUsage(`${path}: ${messageOf(error)}`));
+  return bytes ?? refuseUsage(`${path}: exceeds ${STORED_INPUT_BYTES_MAX} bytes`);
+};
+
+const valuesFrom = (values: ValuesSpec, replace: (path: string) => string): ValuesSpec => {
+  if (values.kind !== 'combinations') return { ...values, file: replace(values.file) };
+  const sources = values.sources.map((source) =>
+    'file' in source.from ? { ...source, from: { file: replace(source.from.file) } } : source,
+  );
+  const { table } = values;
+  return { ...values, sources, ...(table && { table: { ...table, file: replace(table.file) } }) };
+};
+
+/** The masters know every pipe as standard input. */
+const withoutPipes = (settings: Settings): Settings => {
+  const replace = (path: string): string => (isStream(path) ? '-' : path);
+  const { input, values } = settings;
+  return {
+    ...settings,
+    input: typeof input === 'string' ? replace(input) : (input?.map(replace) ?? null),
+    values: values === null ? null : valuesFrom(values, replace),
+  };
+};
+
+/** The absolute paths of the lists and tables that are files. Throws as a master would. */
+const listFilesOf = (settings: Settings): string[] => {
+  const { input, nullSeparated, values } = settings;
+  checkPaths(settings);
+  const files = values === null ? [] : filesOf(values).filter((file) => file !== '-');
+  for (const file of files) if (!isRegular(file)) refuseUsage(`${file}: is not a file or a pipe`);
+  const lists = inputSources(input, nullSeparated).filter((source) => source.kind === 'list');
+  return [...new Set([...files, ...lists.map(({ path }) => path)].map((path) => resolve(path)))];
+};
+
+/** `typed` are the values of `--input`. The returned settings read the returned bytes, and no list. */
+export const readLists = async (
+  given: Settings,
+  typed: readonly string[],
+  standardInput?: Buffer,
+): Promise<{ settings: Settings; inputs: CheckedInput[] }> => {
+  const names = [...typed, ...(given.values === null ? [] : filesOf(given.values))];
+  const streams = new Set(names.filter(isStream));
+  if (streams.size > 1)
+    refuseUsage(
+      'submit reads only one list from standard input or a pipe: write the others to files',
+    );
+  const settings = withoutPipes(given);
+  const files = listFilesOf(settings);
+  if (files.length + streams.size > LISTS_MAX)
+    refuseUsage(`submit stores at most ${LISTS_MAX} lists: join them into fewer files`);
+  const inputs: CheckedInput[] = [];
+  for (const path of streams) {
+    const own = STDIN.test(path) || path === '-' ? standardInput : undefined;
+    inputs.push(checkedInput('-', own ?? (await readStream(path))));
+  }
+  for (const path of files) {
+    // A node may know the working directory by another path.
+    const name = names.find((each) => each !== '-' && resolve(each) === path) ?? path;
+    inputs.push(checkedInput(name, await readFile(name)));
+  }
+  const copies = new Map(
+    inputs.map(({ name, sha256, content }) => [name, { sha256, read: () => content }]),
+  );
+  return { settings: { ...settings, copies }, inputs };
+};

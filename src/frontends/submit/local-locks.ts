@@ -1,0 +1,37 @@
+/**
+ * Keeps a node whose mount options show local locks from beginning the job. Alone it would pass the
+ * proof, and then refuse all other nodes. As a joiner it needs no such check: its probation refuses it.
+ */
+import type { Start } from '../../jobs/batch/rules/replacement.ts';
+import type { StoredSubmission } from '../../jobs/batch/submission.ts';
+import type { ClientIdentity } from '../../base/ports/identity.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { FINDINGS } from '../../base/mounts/diagnoses.ts';
+import { optionThatKeepsLocal } from '../../base/mounts/lock-advice.ts';
+import type { LockOption } from '../../base/records/lock-kinds.ts';
+
+interface Node {
+  readonly identity: ClientIdentity;
+  readonly lock: LockOption;
+  readonly start: Start;
+  readonly batchJob: string;
+}
+
+const hasOtherNodes = async (submission: StoredSubmission, node: Node): Promise<boolean> => {
+  if (submission.marks.some((name) => !name.startsWith(`${node.start.slot}.`))) return true;
+  const jobs = await submission.system.queue(submission.record).catch(() => []);
+  return jobs.some(({ id, state }) => id !== node.batchJob && state !== 'ending');
+};
+
+/** Null if this node may found a view. The only node of a submission needs no lock that spans hosts. */
+export const refusalToFound = async (
+  submission: StoredSubmission,
+  node: Node,
+): Promise<FlockstepError | null> => {
+  const { host, mount } = node.identity;
+  const found = optionThatKeepsLocal(mount, node.lock);
+  if (found === null || !(await hasOtherNodes(submission, node))) return null;
+  const { cause, remedy } = FINDINGS[found.code];
+  const refused = `host ${host} may not begin a job for several nodes without --lock names`;
+  return new FlockstepError('E_NOT_QUALIFIED', `${refused}: ${cause} (${found.detail}) ${remedy}`);
+};

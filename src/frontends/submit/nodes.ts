@@ -1,0 +1,166 @@
+/** Asks for the nodes of a `submit` line, and changes those of a submission that is still in the queue. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { BatchJob } from '../../jobs/batch/batch-system.ts';
+import { storeEnvironment } from '../../jobs/batch/environment.ts';
+import { redrawName } from '../../jobs/batch/names.ts';
+import { allocationsOf, forgetQueue, queueOf } from '../../jobs/batch/queue.ts';
+import {
+  optionsDigest,
+  reconcile,
+  type Nodes,
+  type ReconcileOptions,
+} from '../../jobs/batch/reconcile.ts';
+import { ENDING_MS, MISSING_MS, validOf } from '../../jobs/batch/rules/queue-plan.ts';
+import { isStopped, stopAllocations } from '../../jobs/batch/stop.ts';
+import type { StoredSubmission } from '../../jobs/batch/submission.ts';
+import { addMissing } from '../../jobs/batch/version-1.ts';
+import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { plural } from '../../base/strings/words.ts';
+import {
+  choicesOf,
+  isAboveMemoryLimit,
+  withAcceptedMemory,
+  type Accepted,
+} from './memory-fallback.ts';
+import type { Order } from './order.ts';
+import { announceToEarlier } from './step.ts';
+
+const ASK_AGAIN_MS = 2_000;
+
+/** The batch jobs that stay. An empty answer counts only if it holds while tickets are valid. */
+const settledQueue = async (submission: StoredSubmission, order: Order): Promise<BatchJob[]> => {
+  for (let waitedMs = 0; ; waitedMs += ASK_AGAIN_MS) {
+    const jobs = await queueOf(submission, 0);
+    const staying = jobs.filter(({ state }) => state !== 'ending');
+    const isEnding = staying.length < jobs.length;
+    const isMissing = jobs.length === 0 && validOf(await submission.tickets.read()).length > 0;
+    if (waitedMs >= (isEnding ? ENDING_MS : isMissing ? MISSING_MS : 0)) return staying;
+    if (waitedMs === 0 && isEnding) order.say('waiting for the batch jobs that are ending');
+    await sleep(ASK_AGAIN_MS);
+  }
+};
+
+export const isOnSameCluster = ({ record }: StoredSubmission, { system, jobs }: Order): boolean =>
+  record.system === system.name && record.cluster === jobs.cluster;
+
+/** Whether the line only changes the nodes of the last submission. Throws E_IN_USE if it may not replace it. */
+export const goesOn = async (last: StoredSubmission, order: Order): Promise<boolean> => {
+  if (!last.isClosed && (await isStopped(last))) await stopAllocations(last);
+  if (last.isClosed) return false;
+  const present = (await settledQueue(last, order)).filter(({ isStuck }) => !isStuck).length;
+  const isPaused = present === 0 && (await last.isPaused());
+  if ((present === 0 && !isPaused) || last.isClosed) return false;
+  const { work, nodes, user } = last.record;
+  const isSameWork = work === (nodes === undefined ? order.workOfVersion1 : order.work);
+  if (isSameWork && user === order.jobs.user)
+    return nodes === undefined || isOnSameCluster(last, order);
+  const held = isPaused ? 'a paused job' : plural(present, 'batch job');
+  throw new FlockstepError(
+    'E_IN_USE',
+    `${order.settings.outputAsTyped} has ${held} with other inputs, ` +
+      'options or command (`flockstep stop` cancels them, `flockstep wait` awaits them)',
+  );
+};
+
+/** Resolves to the new ids. Rejects only if the job is left without any batch job. */
+const askForNodes = async (
+  submission: StoredSubmission,
+  order: Order,
+  options: ReconcileOptions,
+): Promise<readonly string[]> => {
+  const { nodes } = order;
+  const demand = { atLeast: nodes, isTyped: true, replacesStuck: true, ...options };
+  const { submitted, cancelled, count, trouble } = await reconcile(submission, demand);
+  await forgetQueue(submission);
+  if (submission.isClosed) return submitted;
+  if (cancelled > 0) order.say(`${plural(cancelled, 'waiting batch job')} cancelled`);
+  if (trouble === null) return submitted;
+  if (count === 0) throw trouble;
+  const part =
+    count < nodes ? `the job goes on with ${count} of ${nodes} nodes` : 'the queue is not known';
+  order.warn(`warning: ${part}: ${trouble.message}; the same line asks again`);
+  return submitted;
+};
+
+/** Stores the nodes and the options if they are new. */
+export const wantNodes = async (submission: StoredSubmission, wanted: Nodes): Promise<void> => {
+  const { nodes, options = [] } = (await submission.wanted()) ?? {};
+  if (nodes !== wanted.nodes || optionsDigest(options) !== optionsDigest(wanted.options))
+    await submission.want(wanted);
+};
+
+/** As `askForNodes`, for a new submission, whose options the site has not seen yet. */
+export const askForFirstNodes = async (
+  submission: StoredSubmission,
+  order: Order,
+  demand: ReconcileOptions,
+): Promise<readonly string[]> => {
+  const accepted = await withAcceptedMemory(order, async (options) => {
+    if (options !== order.jobs.options) await submission.want({ nodes: order.nodes, options });
+    const ids = await askForNodes(submission, order, demand);
+    return {
+      options,
+      ids,
+      isAboveLimit: await isAboveMemoryLimit(order, submission.record, ids[0]),
+    };
+  });
+  return accepted.ids;
+};
+
+/**
+ * Resolves to the options that the site accepts.
+ * Throws E_BATCH if the batch system refuses the options. Only a real submission passes all of a site's
+ * checks, so one is made and cancelled. It has no ticket and another name, so it neither works nor counts.
+ */
+export const tryOptions = async (
+  submission: StoredSubmission,
+  order: Order,
+  consequence: string,
+): Promise<Nodes['options']> => {
+  const { system, record, script } = submission;
+  const after = (await queueOf(submission)).slice(0, 1).map(({ id }) => id);
+  const submitTrial = async (options: Nodes['options']): Promise<Accepted> => {
+    const trial = { ...record, options, name: redrawName(record.name) };
+    const id = await system.submit(trial, script, { ticket: `${record.number}-0`, after });
+    const isAboveLimit = await isAboveMemoryLimit(order, trial, id);
+    await system.cancel(trial, [id]);
+    return { options, ids: [], isAboveLimit };
+  };
+  const accepted = await withAcceptedMemory(order, submitTrial).catch((error: unknown) => {
+    throw new FlockstepError('E_BATCH', `${messageOf(error)}; ${consequence}`, { cause: error });
+  });
+  return accepted.options;
+};
+
+/** Resolves to the new ids. */
+export const changeNodes = async (
+  submission: StoredSubmission,
+  order: Order,
+): Promise<readonly string[]> => {
+  const { nodes, jobs, settings } = order;
+  const before = await submission.wanted();
+  if (before === null)
+    return addMissing(submission, { nodes, options: choicesOf(order).at(-1) ?? jobs.options });
+  if (order.step !== null) await announceToEarlier(order.step, submission.directory, order.warn);
+  const hasOtherOptions = !choicesOf(order)
+    .map(optionsDigest)
+    .includes(optionsDigest(before.options));
+  const options = hasOtherOptions
+    ? await tryOptions(submission, order, 'the batch jobs keep their options')
+    : before.options;
+  storeEnvironment(
+    submission.directory.hostPath(submission.path('environment')),
+    order.environment,
+  );
+  await wantNodes(submission, { nodes, options });
+  const ids = await askForNodes(submission, order, {});
+  const { running } = await allocationsOf(submission, 0);
+  const { say } = order;
+  if (running > nodes)
+    say(`${plural(running - nodes, 'node')} will leave after the running commands`);
+  if (hasOtherOptions && running > 0)
+    say('running batch jobs get the new options when they are replaced');
+  if (ids.length === 0 && !hasOtherOptions && before.nodes === nodes)
+    say(`nothing is added to ${settings.outputAsTyped}`);
+  return ids;
+};

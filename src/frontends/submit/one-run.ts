@@ -1,0 +1,43 @@
+/**
+ * To the user, all allocations of a submission are one run, even if no master is alive between two of
+ * them. So failed items are retried once, added items stay selected, and `--max-time` runs out once.
+ */
+import type { StoredSubmission } from '../../jobs/batch/submission.ts';
+import { RealClock } from '../../host/process/clock.ts';
+import { latestView } from '../../protocol/members/stored-view.ts';
+import type { MasterOptions } from '../../protocol/master/options.ts';
+import { jobEndHere, type JobEnd } from '../../jobs/site/job-end.ts';
+
+export interface OneRun {
+  readonly options: MasterOptions;
+  /** Null unless the end of this allocation is the master's time limit. */
+  readonly allocationEnd: JobEnd | null;
+}
+
+/** Without `hasMaxTime`, the given time limit is the end of the allocation. */
+export const asOneRun = async (
+  given: MasterOptions,
+  submission: StoredSubmission,
+  hasMaxTime: boolean,
+): Promise<OneRun> => {
+  const ownSelections = submission.foundedViews;
+  const hasRetried =
+    submission.record.continues !== undefined ||
+    (given.continuesSelection === true && ownSelections.length > 0);
+  const view = await latestView({ directory: submission.directory, clock: new RealClock() });
+  const epoch = given.epoch ?? (view === null ? submission.firstEpoch : null);
+  const options = {
+    ...given,
+    epoch,
+    ownSelections,
+    submission: submission.record.digest,
+    ...(hasRetried ? { retryFailed: false } : {}),
+  };
+  const { maxTime = null } = given;
+  if (!hasMaxTime || maxTime === null) return { options, allocationEnd: maxTime };
+  const ms = Math.max(1, maxTime.ms - submission.elapsedMs);
+  const allocationEnd = jobEndHere(process.env);
+  return allocationEnd !== null && allocationEnd.ms < ms
+    ? { options: { ...options, maxTime: allocationEnd }, allocationEnd }
+    : { options: { ...options, maxTime: { ...maxTime, ms } }, allocationEnd: null };
+};

@@ -1,0 +1,103 @@
+/** What `submit` asks of the batch system for each node: its flags, and what its items need. */
+import type {
+  AllocationPlan,
+  AllocationRequest,
+  BatchSystem,
+} from '../../jobs/batch/batch-system.ts';
+import { shortageIn } from '../../jobs/batch/native-options.ts';
+import { previewHost } from '../../library/api/preview.ts';
+import { silentLog } from '../../base/ports/log.ts';
+import { FlockstepError, isFlockstepError, refuseUsage } from '../../base/records/errors.ts';
+import { commandsOn, isFraction } from '../../base/records/items/device-shares.ts';
+import {
+  NO_RESOURCES,
+  RESOURCES,
+  raisedNeeds,
+  type Resources,
+} from '../../base/records/items/needs.ts';
+import type { FlagValues } from '../../library/options/flags.ts';
+import { plainValue, plainValues } from '../../library/options/values.ts';
+import type { Settings } from '../../library/options/settings.ts';
+
+/** The master and its workers count against the memory limit of the batch job too. */
+const MASTER_BYTES = 256 * 2 ** 20;
+
+interface Amounts {
+  readonly largest: Resources;
+  readonly mean: Resources;
+  readonly items: number;
+  /** Some item needs only a part of a device. */
+  readonly hasFraction: boolean;
+}
+
+/** Over the items that still have to run. All is 0 for a resource that no column gives. */
+const amountsInColumns = async (settings: Settings): Promise<Amounts> => {
+  const { needs } = settings.master;
+  if (needs?.capacity === undefined)
+    return { largest: NO_RESOURCES, mean: NO_RESOURCES, items: Infinity, hasFraction: false };
+  const [largest, mean] = [{ ...NO_RESOURCES }, { ...NO_RESOURCES }];
+  let items = 0;
+  let hasFraction = false;
+  await previewHost({ ...settings, log: silentLog }, settings.master, 0, (parameters) => {
+    const found = needs.of(parameters);
+    if ('refusal' in found) return;
+    items += 1;
+    hasFraction ||= isFraction(found.gpus);
+    for (const resource of RESOURCES) {
+      largest[resource] = Math.max(largest[resource], raisedNeeds(found, Infinity)[resource]);
+      mean[resource] += (found[resource] - mean[resource]) / items;
+    }
+  });
+  return { largest, mean, items, hasFraction };
+};
+
+/** Throws E_USAGE if --cpus or --gpus is less than an item needs. */
+const needsOfItems = async (
+  settings: Settings,
+  values: FlagValues,
+): Promise<Pick<AllocationRequest, 'cpus' | 'least' | 'wantedMemoryBytes'>> => {
+  const { largest, mean, items, hasFraction } = await amountsInColumns(settings);
+  const withFixed = (amounts: Resources, step: 0 | -1): Resources => ({
+    cpus: plainValue(values['cpus-per-item']) ?? amounts.cpus,
+    memoryBytes: plainValues(values['memory-per-item']).at(step) ?? amounts.memoryBytes,
+    gpus: plainValue(values['gpus-per-item']) ?? amounts.gpus,
+  });
+  const [most, usual] = [withFixed(largest, -1), withFixed(mean, 0)];
+  const least = { ...most, gpus: Math.ceil(most.gpus) };
+  for (const flag of ['cpus', 'gpus'] as const) {
+    const shortage = shortageIn({ [flag]: values[flag] }, least);
+    if (shortage !== null) refuseUsage(`--${flag}: ${shortage}`);
+  }
+  const { gpus = Infinity, workers = Infinity } = values;
+  const isShared = hasFraction || isFraction(plainValue(values['gpus-per-item']) ?? 0);
+  const byDevices = isShared ? commandsOn(gpus, usual.gpus) : gpus / usual.gpus;
+  // The default of one processor for each device would not do for the commands that share it.
+  const ofSharers = Math.ceil(Math.min(byDevices, workers) * Math.max(1, usual.cpus));
+  const { cpus = isShared && gpus < Infinity ? Math.max(least.cpus, ofSharers) : undefined } =
+    values;
+  if (least.memoryBytes === 0) return { cpus, least };
+  const byProcessors = (cpus ?? values.gpus ?? values.workers ?? 1) / Math.max(1, usual.cpus);
+  const atOnce = Math.floor(Math.min(byProcessors, byDevices, workers, items));
+  const bytes = Math.max(least.memoryBytes, Math.ceil(atOnce * usual.memoryBytes));
+  return { cpus, least, wantedMemoryBytes: bytes + MASTER_BYTES };
+};
+
+/** Throws E_USAGE. */
+export const planOf = async (
+  system: BatchSystem,
+  { settings, values, logs }: { settings: Settings; values: FlagValues; logs: string },
+): Promise<AllocationPlan> => {
+  const { time: timeMs, partition, account, gpus } = values;
+  const { sbatch = [], 'batch-option': native = [] } = values;
+  if (sbatch.length > 0 && system.name !== 'Slurm')
+    refuseUsage(`--sbatch is for Slurm: give the options of ${system.name} with --batch-option`);
+  const needs = await needsOfItems(settings, values);
+  const more = [sbatch, native].flat();
+  try {
+    return await system.plan({ timeMs, partition, account, gpus, ...needs, more, logs });
+  } catch (error) {
+    if (!isFlockstepError(error) || sbatch.length === 0) throw error;
+    const typed = native.length === 0 ? '--sbatch' : '--sbatch or --batch-option';
+    throw new FlockstepError(error.code, error.message.replace(/^--batch-option/, typed));
+  }
+};

@@ -1,0 +1,70 @@
+/** What `submit` does in addition for a step of a pipeline. */
+import { followUp, mayBeContinued } from '../../jobs/batch/follow-up.ts';
+import { announceStep } from '../../jobs/batch/later-steps.ts';
+import { reconcile } from '../../jobs/batch/reconcile.ts';
+import { StoredSubmission, SUBMISSION_FILES } from '../../jobs/batch/submission.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { readStep, storeStep } from '../../jobs/reader/step-record.ts';
+import { messageOf } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import { goesOn, readActivity } from '../../jobs/pipelines/activity.ts';
+import { problemsBefore } from '../../jobs/pipelines/problems.ts';
+import { jobsOf, recordOf, type Step } from '../../jobs/pipelines/step.ts';
+
+/** A `submit` with nothing to run starts no master, so a removed input is still current in its ledger. */
+export const listEarlierInputs = async (step: Step, say: (text: string) => void): Promise<void> => {
+  for (const { name, directory } of jobsOf(step)) {
+    const last = await StoredSubmission.open(directory);
+    if (last?.isUnlisted !== true || last.record.user !== process.getuid?.()) continue;
+    const next = (await mayBeContinued(last)) ? await followUp(last) : null;
+    if (next === null) continue;
+    const { trouble } = await reconcile(next, { atLeast: 1 });
+    if (trouble !== null) throw trouble;
+    say(`${name} gets one batch job, which records its changed inputs`);
+  }
+};
+
+/** The names of the earlier jobs that go on. */
+export const awaitedJobs = async (step: Step): Promise<string[]> => {
+  const names = new Set<string>();
+  for (const { name, directory } of jobsOf(step))
+    if (goesOn(await readActivity(directory))) names.add(name);
+  return [...names];
+};
+
+/** Call this before the submission is created, so that nobody takes it for one that waits for nothing. */
+export const storeSubmittedStep = async (
+  step: Step,
+  directory: RealDirectory,
+  number: number,
+  warn: (text: string) => void,
+): Promise<void> => {
+  await storeStep(
+    directory,
+    `${layout.submission(number)}/${SUBMISSION_FILES.step}`,
+    recordOf(step, directory),
+  );
+  await announceToEarlier(step, directory, warn);
+};
+
+/** A repeated line does this again, because an earlier job may have been made anew. */
+export const announceToEarlier = async (
+  step: Step,
+  directory: RealDirectory,
+  warn: (text: string) => void,
+): Promise<void> => {
+  for (const earlier of jobsOf(step))
+    await announceStep(earlier.directory, directory).catch((error: unknown) =>
+      warn(
+        `warning: ${earlier.name} cannot start this step, so it may need \`flockstep resume\`: ${messageOf(error)}`,
+      ),
+    );
+};
+
+/** Whether the last run has read these jobs as they are now, and has found them complete. */
+export const isUpToDate = async (step: Step, directory: RealDirectory): Promise<boolean> => {
+  const { from, tables, end } = (await readStep(directory)) ?? {};
+  const now = recordOf(step, directory);
+  const isSame = JSON.stringify([from, tables]) === JSON.stringify([now.from, now.tables]);
+  return isSame && end !== undefined && (await problemsBefore(directory)).length === 0;
+};

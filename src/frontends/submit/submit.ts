@@ -1,0 +1,232 @@
+/**
+ * `submit`: queues one batch job for each node, and returns. If the last submission is still in the
+ * queue, a line for the same work changes its nodes, and a line for other work is refused.
+ *
+ * The command and the library both call `submitOrder`, so nothing here prints or changes the process.
+ */
+import { storeEnvironment } from '../../jobs/batch/environment.ts';
+import { areOfOneDirectory } from '../../jobs/batch/names.ts';
+import { allocationsOf } from '../../jobs/batch/queue.ts';
+import { reconcile } from '../../jobs/batch/reconcile.ts';
+import { stoppedEnd } from '../../jobs/batch/stop.ts';
+import { STORED_INPUT_BYTES_MAX } from '../../jobs/batch/stored-inputs.ts';
+import { nextSubmissionNumber, StoredSubmission } from '../../jobs/batch/submission.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { makeDirectoriesDurable } from '../../host/fs/durable.ts';
+import { linkJobDirectories } from '../../host/fs/job-links.ts';
+import { isCoordination, OUTPUT_DEFAULT } from '../../jobs/reader/locate.ts';
+import { ERRORS, FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { plural, shellWords } from '../../base/strings/words.ts';
+import {
+  openCoordinationDirectory,
+  openCoordinationForReading,
+  openOutputDirectory,
+} from '../../host/fs/open.ts';
+import { latestView } from '../../protocol/members/stored-view.ts';
+import { readLogEnd } from '../../protocol/steering/log.ts';
+import { stuckText } from '../../display/text/allocations.ts';
+import { checkOrder, storeChecked, type Checked } from './check.ts';
+import {
+  askForFirstNodes,
+  changeNodes,
+  goesOn,
+  isOnSameCluster,
+  tryOptions,
+  wantNodes,
+} from './nodes.ts';
+import { scriptOf, type Order } from './order.ts';
+import { isUpToDate, listEarlierInputs, storeSubmittedStep } from './step.ts';
+import { startLaterSteps } from '../../jobs/batch/later-steps.ts';
+import { storeArguments } from '../../jobs/batch/arguments.ts';
+import { toArguments } from '../../library/options/job-spec.ts';
+
+const IDS_SHOWN = 8;
+
+/** The requests for a job that no master has begun belong to its submission. */
+const warnOfDropped = async (last: StoredSubmission, order: Order): Promise<void> => {
+  if ((await latestView(last)) !== null) return;
+  if ((await readLogEnd(last, last.firstEpoch)).state.lastOnItems > 0)
+    order.warn(
+      'warning: this line begins another job, so what you have added or cancelled before no longer applies',
+    );
+};
+
+const crossed = ({ settings }: Order): FlockstepError =>
+  new FlockstepError('E_IN_USE', `another submit is at work in ${settings.outputAsTyped}`);
+
+/** `seen` is the submission that this command has found before its checks. */
+const createSubmission = async (
+  order: Order,
+  checked: Checked,
+  seen: StoredSubmission | null,
+): Promise<StoredSubmission> => {
+  const { settings, identity, nodes, jobs, work, replacementsMax } = order;
+  const output = await openOutputDirectory(settings.output, { create: true });
+  const directory = await openCoordinationDirectory(settings.dir, { create: true });
+  linkJobDirectories(directory.root, output);
+  await makeDirectoriesDurable(order.logs);
+  const number = nextSubmissionNumber(directory);
+  const last = await StoredSubmission.open(directory, number - 1);
+  if (last?.isClosed === false && last.record.digest !== seen?.record.digest) throw crossed(order);
+  await last?.end(stoppedEnd('submitted again'));
+  // The same line continues a job that no master has begun, so the requests stored for it still count.
+  const isUnbegun =
+    last?.record.work === work && last.record.view === 0 && last.foundedViews.length === 0;
+  if (last !== null && !isUnbegun) await warnOfDropped(last, order);
+  const job = isUnbegun ? { epoch: last.firstEpoch } : {};
+  const fields = {
+    number,
+    system: order.system.name,
+    ...jobs,
+    identity,
+    nodes,
+    work,
+    replacementsMax,
+    ...job,
+  };
+  if (order.step !== null) await storeSubmittedStep(order.step, directory, number, order.warn);
+  const stored = await storeChecked(directory, number, order, checked);
+  const submission = await StoredSubmission.create(directory, { ...fields, ...stored });
+  if (submission === null) throw crossed(order);
+  await storeArguments(submission, toArguments(order.spec));
+  const options = { maxBytes: STORED_INPUT_BYTES_MAX };
+  await directory.createOnce(
+    submission.path('script'),
+    Buffer.from(scriptOf(order, number)),
+    options,
+  );
+  storeEnvironment(directory.hostPath(submission.path('environment')), order.environment);
+  return submission;
+};
+
+const itemsText = ({ items, open, failed, awaited }: Checked): string => {
+  if (awaited.length > 0) return `this step starts after ${awaited.join(' and ')}`;
+  const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
+  return `${plural(items, 'item')}: ${Math.max(0, items - open - failed)} done${failures}, ${open} to run`;
+};
+
+interface Submitted {
+  readonly submission: StoredSubmission;
+  readonly ids: readonly string[];
+}
+
+/** Batch jobs whose directory was removed do nothing, but they keep their place in the queue. */
+const warnOfOlder = async (
+  { system, jobs, settings, warn }: Order,
+  own: readonly string[],
+): Promise<void> => {
+  const all = await system.queueOfUser(jobs).catch(() => []);
+  const older = all.filter(({ name }) => areOfOneDirectory(name, jobs.name) && !own.includes(name));
+  if (older.length === 0) return;
+  const ids = older.slice(0, IDS_SHOWN).map(({ id }) => id);
+  warn(
+    `warning: the queue still has ${plural(older.length, 'batch job')} of an earlier submit for ` +
+      `${settings.outputAsTyped} (${ids.join(', ')}${older.length > ids.length ? ', ...' : ''}); ` +
+      'they start no more commands, and may be cancelled',
+  );
+};
+
+/** A line that is typed again without its pipe would drop the items that still wait. */
+const refuseEmptyRepeat = ({ inputs, settings }: Order, last: StoredSubmission | null): void => {
+  const isEmpty = inputs.some(({ name, content }) => name === '-' && content.length === 0);
+  if (!isEmpty || last?.isClosed !== false) return;
+  throw new FlockstepError(
+    'E_IN_USE',
+    `standard input is empty, and ${settings.outputAsTyped} has an unfinished submission ` +
+      '(`flockstep resume` continues it with its stored list, `flockstep stop` ends it)',
+  );
+};
+
+const submitAnew = async (
+  order: Order,
+  last: StoredSubmission | null,
+  expectsItems: boolean,
+): Promise<Submitted> => {
+  const checked = await checkOrder(order);
+  if (checked.items === 0 && !expectsItems) refuseEmptyRepeat(order, last);
+  const submission = await createSubmission(order, checked, last);
+  if (!expectsItems) order.say(itemsText(checked));
+  await warnOfOlder(order, last === null ? [] : [last.record.name]);
+  try {
+    // The masters of a stopped job admit nobody while their commands finish.
+    const running = last === null ? [] : (await reconcile(last)).running;
+    const after = last !== null && isOnSameCluster(last, order) ? running : [];
+    if (checked.awaited.length > 0) {
+      const ids = await askForFirstNodes(submission, order, { after });
+      // Wrong options must be refused now, and not when the earlier step asks for the nodes.
+      if (ids.length === 0) {
+        const options = await tryOptions(submission, order, 'nothing is submitted');
+        await wantNodes(submission, { nodes: order.nodes, options });
+      }
+      return { submission, ids };
+    }
+    const { watch, master } = order.settings;
+    if (checked.open > 0 || expectsItems || watch || master.explore?.hybrid !== undefined)
+      return { submission, ids: await askForFirstNodes(submission, order, { after }) };
+    if (order.settings.exportTo !== null) {
+      order.say('one node is asked for to export the results');
+      return { submission, ids: await askForFirstNodes(submission, order, { after, atLeast: 1 }) };
+    }
+    // Only a master can record what a step has found in the earlier ones.
+    if (
+      order.step !== null &&
+      !(checked.isSameSelection && (await isUpToDate(order.step, submission.directory)))
+    )
+      return { submission, ids: await askForFirstNodes(submission, order, { after, atLeast: 1 }) };
+  } catch (error) {
+    const { exitCode } = ERRORS.E_BATCH;
+    await submission.end({ batchJob: '', exitCode, code: 'E_BATCH', text: messageOf(error) });
+    throw error;
+  }
+  if (!checked.isSameSelection) await submission.markUnlisted();
+  const exitCode = checked.failed + checked.refused > 0 ? 1 : 0;
+  await submission.end({ batchJob: '', exitCode, code: '', text: 'nothing was left to run' });
+  order.say('nothing is submitted');
+  return { submission, ids: [] };
+};
+
+const report = async (order: Order, { submission, ids }: Submitted): Promise<void> => {
+  const { outputAsTyped } = order.settings;
+  const { name } = submission.record;
+  const { say } = order;
+  const shown = ids.length > IDS_SHOWN ? `${ids[0]} to ${ids.at(-1)}` : ids.join(', ');
+  if (ids.length > 0) say(`submitted ${plural(ids.length, 'batch job')} as ${name}: ${shown}`);
+  if (!submission.isClosed && (await submission.isPaused()))
+    order.warn('the job is paused: it asks for no node until `flockstep resume`');
+  else if (!submission.isClosed) {
+    const allocations = await allocationsOf(submission, 0);
+    if (stuckText(allocations) !== '') order.warn(`warning: ${stuckText(allocations)}`);
+    const place = outputAsTyped === OUTPUT_DEFAULT ? [] : [outputAsTyped];
+    say(`\`${shellWords(['flockstep', 'wait', ...place])}\` follows the job`);
+  }
+};
+
+const existingDirectory = ({ settings: { dir } }: Order): RealDirectory | null =>
+  isCoordination(dir) ? openCoordinationForReading(dir) : null;
+
+/** What `--dry-run` shows. */
+export const previewOrder = async (
+  order: Order,
+): Promise<{ script: string; summary: string; refused: number }> => {
+  const directory = existingDirectory(order);
+  const checked = await checkOrder(order);
+  const script = scriptOf(order, directory === null ? 1 : nextSubmissionNumber(directory));
+  return { script, summary: itemsText(checked), refused: checked.refused };
+};
+
+/** With `expectsItems`, the caller adds the items afterwards, so nodes are needed without any. */
+export const submitOrder = async (
+  order: Order,
+  { expectsItems = false } = {},
+): Promise<Submitted> => {
+  const directory = existingDirectory(order);
+  if (order.step !== null) await listEarlierInputs(order.step, order.say);
+  const last = directory === null ? null : await StoredSubmission.open(directory);
+  const submitted =
+    last !== null && (await goesOn(last, order))
+      ? { submission: last, ids: await changeNodes(last, order) }
+      : await submitAnew(order, last, expectsItems);
+  for (const line of await startLaterSteps(submitted.submission.directory)) order.say(line);
+  await report(order, submitted);
+  return submitted;
+};

@@ -1,0 +1,145 @@
+/**
+ * Measures how soon one side reads what the other has written, for both carriers of a register: a
+ * file that is rewritten in place and reopened by name, and a new name that is found by listing.
+ *
+ * Guarantee: a measurement ends within CARRIER_BUDGET_MS plus one deadline, even if nothing is
+ * seen. Not guaranteed: a resolution finer than the poll interval. Both sides run in one process.
+ * They have the caches of two clients if they use two mounts, and of one client otherwise.
+ */
+import { closeSync, openSync, readdirSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { createRegisterFile } from '../fs/registers/register.ts';
+import type { RegisterWriter } from '../../base/ports/directory.ts';
+import { isAbsent } from '../fs/read.ts';
+import { medianOf, milliseconds } from './examination.ts';
+
+const CAPACITY = 4096;
+const ROUNDS = 15;
+/** A side that does not see a message within this time counts as blind. */
+export const ROUND_DEADLINE_MS = 3_000;
+/** No further round starts after this time. */
+const CARRIER_BUDGET_MS = 4_000;
+const POLL_MS = 0.5;
+
+/**
+ * One direction of a carrier: writes a numbered message, and checks whether the other side sees it.
+ */
+interface Direction {
+  readonly write: (sequence: number) => void;
+  readonly sees: (sequence: number) => boolean;
+  readonly close: () => void;
+}
+
+export interface Carrier {
+  readonly there: Direction;
+  readonly back: Direction;
+}
+
+export interface RoundTrips {
+  readonly rounds: number;
+  readonly medianMs: number;
+  readonly maxMs: number;
+  /** True if a message was not seen within the deadline. */
+  readonly isBlind: boolean;
+}
+
+const textOf = (sequence: number): string => `"${sequence}"`;
+
+const lineOf = (sequence: number): Uint8Array => {
+  const line = Buffer.alloc(CAPACITY, 0x20);
+  line.write(textOf(sequence));
+  line[CAPACITY - 1] = 0x0a;
+  return line;
+};
+
+const contentOf = (path: string): string => {
+  try {
+    return readFileSync(path, 'latin1');
+  } catch (error) {
+    // The file was just removed or replaced. The caller polls again.
+    if (isAbsent(error)) return '';
+    throw error;
+  }
+};
+
+const inPlaceDirection = (name: string, writer: string, reader: string): Direction => {
+  const register: RegisterWriter = createRegisterFile(`${writer}/${name}`, {
+    capacity: CAPACITY,
+    syncMode: () => 'before',
+  });
+  return {
+    write: (sequence) => register.write(lineOf(sequence), sequence),
+    sees: (sequence) => contentOf(`${reader}/${name}`).includes(textOf(sequence)),
+    close: () => register.close(),
+  };
+};
+
+const freshDirection = (name: string, writer: string, reader: string): Direction => ({
+  write: (sequence) => {
+    const path = `${writer}/${name}.${sequence}`;
+    writeFileSync(path, lineOf(sequence), { flag: 'wx', flush: true });
+    // A register also keeps its last two files.
+    if (sequence > 2) unlinkSync(`${writer}/${name}.${sequence - 2}`);
+  },
+  sees: (sequence) =>
+    readdirSync(reader).includes(`${name}.${sequence}`) &&
+    contentOf(`${reader}/${name}.${sequence}`).includes(textOf(sequence)),
+  close: () => undefined,
+});
+
+const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+
+/** `path` supplies the file name. `here` and `there` are two paths of the same directory. */
+export const inPlace = (path: string, here: string, there: string): Carrier => ({
+  there: inPlaceDirection(`${baseName(path)}-there`, here, there),
+  back: inPlaceDirection(`${baseName(path)}-back`, there, here),
+});
+
+export const freshName = (path: string, here: string, there: string): Carrier => ({
+  there: freshDirection(`${baseName(path)}-there`, here, there),
+  back: freshDirection(`${baseName(path)}-back`, there, here),
+});
+
+const seen = async (direction: Direction, sequence: number): Promise<boolean> => {
+  const deadlineMs = performance.now() + ROUND_DEADLINE_MS;
+  while (!direction.sees(sequence)) {
+    if (performance.now() > deadlineMs) return false;
+    await sleep(POLL_MS);
+  }
+  return true;
+};
+
+export const roundTrip = async ({ there, back }: Carrier): Promise<RoundTrips> => {
+  const samples: number[] = [];
+  const untilMs = performance.now() + CARRIER_BUDGET_MS;
+  let isBlind = false;
+  try {
+    for (let round = 1; round <= ROUNDS && performance.now() < untilMs; round++) {
+      const startedMs = performance.now();
+      there.write(round);
+      isBlind = !(await seen(there, round));
+      if (isBlind) break;
+      back.write(round);
+      isBlind = !(await seen(back, round));
+      if (isBlind) break;
+      samples.push(performance.now() - startedMs);
+    }
+  } finally {
+    there.close();
+    back.close();
+  }
+  return {
+    rounds: samples.length,
+    medianMs: medianOf(samples),
+    maxMs: Math.max(0, ...samples),
+    isBlind,
+  };
+};
+
+export const toText = ({ rounds, medianMs, maxMs, isBlind }: RoundTrips): string =>
+  isBlind
+    ? `not seen within ${ROUND_DEADLINE_MS / 1000} s (round ${rounds + 1})`
+    : `${milliseconds(medianMs)} (slowest of ${rounds}: ${milliseconds(maxMs)})`;
+
+/** Creates an empty file. */
+export const touch = (path: string): void => closeSync(openSync(path, 'wx'));

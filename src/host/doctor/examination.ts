@@ -1,0 +1,70 @@
+/**
+ * The types and helpers that the probes share, and the messages from the probing child to its
+ * parent.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Finding, FindingCode } from '../../base/mounts/diagnoses.ts';
+import type { MountFacts } from '../fs/mount/mount.ts';
+
+/** The outcome of one probe. */
+export interface Reading {
+  /** The probe's name, which is stable so that programs can match it. */
+  readonly probe: string;
+  readonly outcome: 'passed' | 'failed' | 'skipped';
+  /** The measurement for display: "0.8 ms", "EBADF", "3.1 GB of 8.0 GB free". */
+  readonly figure: string;
+  readonly elapsedMs: number;
+}
+
+/** A message from the child. `ground` lists the paths that it is about to create. */
+export type Line =
+  | { readonly kind: 'ground'; readonly paths: readonly string[] }
+  | { readonly kind: 'mount'; readonly which: 'directory' | 'peer'; readonly mount: MountFacts }
+  | { readonly kind: 'begin'; readonly probe: string }
+  | { readonly kind: 'reading'; readonly reading: Reading; readonly findings: readonly Finding[] }
+  | { readonly kind: 'error'; readonly code: string; readonly message: string }
+  | { readonly kind: 'end' };
+
+/** The return value of a probe. */
+export interface Measured {
+  readonly figure: string;
+  readonly findings?: readonly Finding[];
+  /** The probe has failed without throwing. */
+  readonly failed?: true;
+}
+
+/** Thrown by a failed probe, with the findings that explain the failure. */
+export class ProbeFailure extends Error {
+  readonly findings: readonly Finding[];
+  constructor(figure: string, findings: readonly Finding[]) {
+    super(figure);
+    this.findings = findings;
+  }
+}
+
+export const found = (code: FindingCode, detail: string): Finding => ({ code, detail });
+
+const POLL_MS = 1;
+
+/**
+ * Polls `condition`. Returns the milliseconds until it held, or null if the deadline passed first.
+ */
+export const until = async (
+  condition: () => boolean,
+  deadlineMs: number,
+): Promise<number | null> => {
+  const startedMs = performance.now();
+  for (;;) {
+    const atMs = performance.now() - startedMs;
+    if (condition()) return atMs;
+    if (atMs > deadlineMs) return null;
+    await sleep(POLL_MS);
+  }
+};
+
+export const milliseconds = (ms: number): string => `${ms.toFixed(ms < 10 ? 2 : 0)} ms`;
+
+export const medianOf = (values: readonly number[]): number => {
+  const sorted = values.toSorted((a, b) => a - b);
+  return sorted[Math.floor(sorted.length / 2)] ?? 0;
+};

@@ -1,0 +1,152 @@
+/**
+ * Examines a directory through a child process, and abandons the child if it stops reporting.
+ *
+ * Guarantee: a result within `silenceMs` of the child's last message, plus the time in which this host
+ * starts a probe's processes, even if the file system never answers. The probes' files are removed, or
+ * named in a finding. Not guaranteed: that a child stuck in a dead mount exits. It is killed, and the
+ * kernel ends it when the mount answers or is removed.
+ */
+import { FlockstepError, knownCode, messageOf } from '../../base/records/errors.ts';
+import type { Finding } from '../../base/mounts/diagnoses.ts';
+import { removeGradually } from '../fs/remove-gradually.ts';
+import type { MountFacts } from '../fs/mount/mount.ts';
+import { Child, type ChildEnd } from '../process/child.ts';
+import type { DoctorTask } from './child.ts';
+import type { Line, Reading } from './examination.ts';
+import { packageFile } from '../process/package-files.ts';
+
+export interface Examination {
+  readonly mount: MountFacts | null;
+  readonly peerMount: MountFacts | null;
+  readonly readings: readonly Reading[];
+  readonly findings: readonly Finding[];
+}
+
+export interface ExamineOptions extends DoctorTask {
+  /** How long one probe may take. */
+  readonly silenceMs: number;
+  /** Makes the child remove its files and exit. */
+  readonly stop: AbortSignal;
+}
+
+/** How long the child may take to remove its files after a stop request. */
+const CLEANUP_MS = 5_000;
+/**
+ * The most lock processes that one probe starts in turn. On a busy host each takes seconds, as the
+ * child itself does, and that says nothing about the file system.
+ */
+const STARTS_MAX = 4;
+
+class Session {
+  readonly readings: Reading[] = [];
+  readonly findings: Finding[] = [];
+  readonly mounts: { directory: MountFacts | null; peer: MountFacts | null } = {
+    directory: null,
+    peer: null,
+  };
+  createdPaths: readonly string[] = [];
+  /** The probe in progress. */
+  current: { readonly probe: string; readonly beganMs: number } | null = null;
+  hasEnded = false;
+  failure: FlockstepError | null = null;
+
+  take(line: Line): void {
+    switch (line.kind) {
+      case 'ground':
+        this.createdPaths = line.paths;
+        break;
+      case 'mount':
+        this.mounts[line.which] = line.mount;
+        break;
+      case 'begin':
+        this.current = { probe: line.probe, beganMs: performance.now() };
+        break;
+      case 'reading':
+        this.current = null;
+        this.readings.push(line.reading);
+        this.findings.push(...line.findings);
+        break;
+      case 'error':
+        this.failure = new FlockstepError(knownCode(line.code), line.message);
+        break;
+      case 'end':
+        this.hasEnded = true;
+    }
+  }
+
+  /** Records that the probe in progress did not return. */
+  noteTimeout(silenceMs: number): void {
+    const { probe, beganMs } = this.current ?? { probe: 'start', beganMs: performance.now() };
+    const figure = `nothing for ${silenceMs / 1000} s`;
+    const elapsedMs = Math.round(performance.now() - beganMs);
+    this.readings.push({ probe, outcome: 'failed', figure, elapsedMs });
+    this.findings.push({
+      code: 'does-not-answer',
+      detail: `${probe} did not return within ${silenceMs / 1000} s`,
+    });
+    for (const path of this.createdPaths) this.findings.push({ code: 'left-behind', detail: path });
+  }
+}
+
+/** Runs the child until it ends or stays silent for too long. */
+const runChild = async (session: Session, options: ExamineOptions): Promise<ChildEnd> => {
+  const { directory, peer, timeoutMs, silenceMs, stop } = options;
+  const task: DoctorTask = { directory, peer, timeoutMs };
+  const spawnedMs = performance.now();
+  let startMs: number | null = null;
+  const child = Child.node([packageFile('doctorChild'), JSON.stringify(task)], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    // Only this process gets the terminal's signals. It stops the child by closing its input.
+    detached: true,
+  });
+  const renewDeadline = (): void =>
+    child.setDeadline(stop.aborted ? CLEANUP_MS : silenceMs + STARTS_MAX * (startMs ?? 0));
+  const requestStop = (): void => {
+    child.process.stdin?.end();
+    renewDeadline();
+  };
+  renewDeadline();
+  child.readLines((line) => {
+    startMs ??= performance.now() - spawnedMs;
+    session.take(JSON.parse(line) as Line);
+    renewDeadline();
+  });
+  stop.addEventListener('abort', requestStop, { once: true });
+  if (stop.aborted) requestStop();
+  const end = await child.ended;
+  stop.removeEventListener('abort', requestStop);
+  return end;
+};
+
+/** Removes the files of a child that ended without a final message, and so without cleaning up. */
+const removeAfter = async (session: Session): Promise<void> => {
+  for (const path of session.createdPaths)
+    try {
+      await removeGradually(path);
+    } catch (error) {
+      session.findings.push({ code: 'left-behind', detail: `${path}: ${messageOf(error)}` });
+    }
+};
+
+/**
+ * Throws E_NATIVE, E_INTERRUPTED or E_INVARIANT. Problems of the directory are findings, not
+ * errors.
+ */
+export const examineDirectory = async (options: ExamineOptions): Promise<Examination> => {
+  const session = new Session();
+  const { status, signal, startError, timedOut } = await runChild(session, options);
+  if (timedOut) session.noteTimeout(options.silenceMs);
+  const wasGivenUp = session.findings.some(({ code }) => code === 'does-not-answer');
+  const isSilent = !session.hasEnded && session.failure === null;
+  if (isSilent && !wasGivenUp) await removeAfter(session);
+  if (options.stop.aborted)
+    throw new FlockstepError('E_INTERRUPTED', 'asked to stop before all probes were done');
+  if (session.failure !== null) throw session.failure;
+  if (isSilent && !wasGivenUp)
+    throw new FlockstepError(
+      'E_INVARIANT',
+      `the examining process ended early (${startError?.message ?? signal ?? status})`,
+    );
+  const { mounts, readings, findings } = session;
+  return { mount: mounts.directory, peerMount: mounts.peer, readings, findings };
+};

@@ -1,0 +1,220 @@
+/**
+ * The lock probes. They lock through a separate process first, so that a deadline can detect a
+ * hanging lock service, and only then in this process.
+ *
+ * Guarantee: this process makes no lock call before one has returned in another process. Not
+ * guaranteed: that the service still answers a moment later. The deadline in examine.ts covers
+ * that.
+ */
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
+import { fileStatusOf } from '../fs/file-stamp.ts';
+import { deviceNumbers } from '../fs/mount/identity.ts';
+import type { Finding, FindingCode } from '../../base/mounts/diagnoses.ts';
+import { releaseFlock, tryFlock } from '../fs/locks/flock.ts';
+import { LockProcess } from '../fs/locks/lock-process.ts';
+import { askUntilFree, type LockWitness, type WitnessAnswer } from '../fs/locks/lock-witness.ts';
+import { closeQuietly } from '../fs/read.ts';
+import { found, ProbeFailure, milliseconds, type Measured } from './examination.ts';
+import type { LocalContext, Probe } from './local.ts';
+
+/** Classifies a failed lock call by its message. */
+export const lockFinding = (text: string): Finding => {
+  if (/\bENOLCK\b/.test(text)) return found('lock-no-service', text);
+  if (/\b(ENOSYS|EOPNOTSUPP|ENOTSUP)\b/.test(text)) return found('lock-unsupported', text);
+  if (/flock hangs/.test(text)) return found('lock-hangs', text);
+  return found('lock-failed', text);
+};
+
+/**
+ * A lock process for files below `root`. Its timeout is doubled, so that the witness reports a hang
+ * first.
+ */
+export const lockProcessIn = (root: string, timeoutMs: number): LockProcess =>
+  new LockProcess({ root, callTimeoutMs: 2 * timeoutMs });
+
+export const answerText = (answer: WitnessAnswer): string =>
+  typeof answer === 'string' ? answer : answer.failed;
+
+/**
+ * Runs `act` under the lock, and always releases it. Throws a ProbeFailure if the lock cannot be
+ * taken.
+ */
+export const whileHeld = async <T>(
+  path: string,
+  act: () => Promise<T>,
+  ending: { readonly release: 'explicitly' | 'by-close' } = { release: 'explicitly' },
+): Promise<T> => {
+  const descriptor = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW);
+  try {
+    const own = tryFlock(descriptor);
+    if (own.kind === 'contended')
+      throw new ProbeFailure('a free lock was refused', [found('lock-refused-free', path)]);
+    if (own.kind === 'failed') throw new ProbeFailure(own.errno, [lockFinding(own.text)]);
+    return await act();
+  } finally {
+    if (ending.release === 'explicitly') releaseFlock(descriptor);
+    closeQuietly(descriptor);
+  }
+};
+
+const ask = async (
+  witness: LockWitness,
+  timeoutMs: number,
+  wanted: 'acquired' | 'contended',
+  otherwise: FindingCode,
+): Promise<void> => {
+  expectAnswer(await witness.ask(timeoutMs), wanted, otherwise);
+};
+
+const expectAnswer = (
+  answer: WitnessAnswer,
+  wanted: 'acquired' | 'contended',
+  otherwise: FindingCode,
+): void => {
+  if (answer === wanted) return;
+  const text = answerText(answer);
+  if (typeof answer !== 'string') throw new ProbeFailure(text, [lockFinding(text)]);
+  throw new ProbeFailure(`another process: ${text}`, [
+    found(otherwise, `another process: ${text}`),
+  ]);
+};
+
+const exclusion = async (context: LocalContext): Promise<Measured> => {
+  const { lockFile, witness, timeoutMs } = context;
+  writeFileSync(lockFile, '', { flag: 'wx' });
+  await ask(witness, timeoutMs, 'acquired', 'lock-refused-free');
+  const startedMs = performance.now();
+  await whileHeld(lockFile, () => ask(witness, timeoutMs, 'contended', 'lock-granted-twice'));
+  return { figure: `kept out another process, ${milliseconds(performance.now() - startedMs)}` };
+};
+
+const release = async ({ witness, timeoutMs }: LocalContext): Promise<Measured> => {
+  const startedMs = performance.now();
+  const answer = await askUntilFree(witness, timeoutMs);
+  expectAnswer(answer, 'acquired', 'lock-not-released');
+  return {
+    figure: `taken by another process after ${milliseconds(performance.now() - startedMs)}`,
+  };
+};
+
+const lockOutcome = (descriptor: number): string => {
+  const outcome = tryFlock(descriptor);
+  return outcome.kind === 'failed' ? outcome.errno : outcome.kind;
+};
+
+/** With mandatory locks, the server accepts writes from the holder only. */
+const mayWrite = (descriptor: number): boolean => {
+  try {
+    writeSync(descriptor, '.', 0);
+    fsyncSync(descriptor);
+    return true;
+  } catch {
+    return false;
+  }
+};
+
+/**
+ * Locks a read-write descriptor twice. Returns both outcomes, and whether the lock is still held
+ * afterwards.
+ */
+const holderAnswers = async ({
+  lockFile,
+  witness,
+  timeoutMs,
+}: LocalContext): Promise<{ first: string; again: string; isKept: boolean }> => {
+  const descriptor = openSync(lockFile, constants.O_RDWR | constants.O_NOFOLLOW);
+  try {
+    const [first, again] = [lockOutcome(descriptor), lockOutcome(descriptor)];
+    // If the lock is refused to both processes, this one holds it only if its writes succeed.
+    const isKept =
+      again === 'acquired' ||
+      (again === 'contended' &&
+        mayWrite(descriptor) &&
+        (await witness.ask(timeoutMs)) === 'contended');
+    return { first, again, isKept };
+  } finally {
+    releaseFlock(descriptor);
+    closeQuietly(descriptor);
+  }
+};
+
+const readOnlyAnswer = (path: string): string => {
+  const descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
+  try {
+    return lockOutcome(descriptor);
+  } finally {
+    releaseFlock(descriptor);
+    closeQuietly(descriptor);
+  }
+};
+
+const descriptors = async (context: LocalContext): Promise<Measured> => {
+  const write = await holderAnswers(context);
+  const read = readOnlyAnswer(context.lockFile);
+  const figure = `read-write: ${write.first}, again: ${write.again}, read-only: ${read}`;
+  if (write.first !== 'acquired')
+    throw new ProbeFailure(figure, [
+      write.first === 'contended'
+        ? found('lock-refused-free', figure)
+        : lockFinding(`read-write descriptor: ${write.first}`),
+    ]);
+  if (!write.isKept) throw new ProbeFailure(figure, [found('lock-not-kept', figure)]);
+  return {
+    figure,
+    findings: [
+      ...(read === 'acquired' ? [] : [found('lock-read-only', read)]),
+      ...(write.again === 'acquired' ? [] : [found('lock-asked-once', `again: ${write.again}`)]),
+    ],
+  };
+};
+
+const hex = (number: bigint): string => number.toString(16).padStart(2, '0');
+
+/** True if `listing`, the text of /proc/locks, has a lock of this type on the file. */
+export const isListed = (
+  listing: string,
+  file: { device: bigint; inode: bigint },
+  type: 'FLOCK' | 'POSIX' = 'FLOCK',
+): boolean => {
+  const { major, minor } = deviceNumbers(file.device);
+  const place = `${hex(major)}:${hex(minor)}:${BigInt.asUintN(64, file.inode)}`;
+  return listing
+    .split('\n')
+    .map((line) => line.split(/\s+/))
+    .some((words) => words.includes(type) && words.includes(place));
+};
+
+/**
+ * Finds whether the file system or only the local kernel keeps the lock. /proc/locks omits a flock
+ * that a FUSE file system handles, and lists one that it does not. For other file systems the list
+ * proves nothing, because the kernel keeps a copy of their locks.
+ */
+const keeper =
+  (isFuse: boolean) =>
+  async ({ lockFile }: LocalContext): Promise<Measured> => {
+    if (!isFuse) return { figure: 'known for FUSE file systems only' };
+    const listing = await whileHeld(lockFile, async () => readFileSync('/proc/locks', 'utf8'));
+    const descriptor = openSync(lockFile, constants.O_RDONLY);
+    const file = fileStatusOf(fstatSync(descriptor, { bigint: true }));
+    closeSync(descriptor);
+    if (!isListed(listing, file)) return { figure: 'the file system' };
+    throw new ProbeFailure('this kernel alone', [
+      found('lock-kept-here', 'flock is listed in /proc/locks of this host'),
+    ]);
+  };
+
+export const lockProbes = (isFuse: boolean): readonly Probe[] => [
+  { name: 'lock_exclusion', run: exclusion },
+  { name: 'lock_release', run: release, needs: ['lock_exclusion'] },
+  { name: 'lock_descriptors', run: descriptors, needs: ['lock_release'] },
+  { name: 'lock_keeper', run: keeper(isFuse), needs: ['lock_descriptors'] },
+];

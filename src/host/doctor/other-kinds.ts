@@ -1,0 +1,91 @@
+/**
+ * The probes of the kinds of lock besides flock. A failure is no finding, because a job needs only
+ * one kind; `base/mounts/lock-advice.ts` chooses it from the outcomes.
+ */
+import { linkSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { fileStatusOf } from '../fs/file-stamp.ts';
+import { errnoOf, messageOf } from '../../base/records/errors.ts';
+import { askUntilFree, whileHeldElsewhere, witnessBy } from '../fs/locks/lock-witness.ts';
+import { touch } from './carriers.ts';
+import { until, type Measured } from './examination.ts';
+import type { LocalContext } from './local.ts';
+import { answerText, isListed, lockProcessIn } from './locks.ts';
+
+type TwoMounts = LocalContext & { readonly peer: string };
+
+const VISIBLE_MS_MAX = 5_000;
+
+const measured = async (probe: () => Promise<string>): Promise<Measured> => {
+  try {
+    return { figure: await probe() };
+  } catch (error) {
+    return { figure: messageOf(error), failed: true };
+  }
+};
+
+/** Holds an fcntl lock on `held` while another process tries it on `tried`, which is the same file. */
+const checkFcntl = async (
+  { held, tried, timeoutMs }: { held: string; tried: string; timeoutMs: number },
+  whileHeld: () => void = () => undefined,
+): Promise<void> => {
+  const locks = lockProcessIn(dirname(tried), timeoutMs);
+  try {
+    const witness = witnessBy(locks, basename(tried), 'fcntl');
+    const answer = await whileHeldElsewhere(held, { kind: 'fcntl', timeoutMs }, () => {
+      whileHeld();
+      return witness.ask(timeoutMs);
+    });
+    if (answer !== 'contended') throw new Error(`another process: ${answerText(answer)}`);
+    const free = await askUntilFree(witness, timeoutMs);
+    if (free !== 'acquired') throw new Error(`after the release: ${answerText(free)}`);
+  } finally {
+    locks.close();
+  }
+};
+
+/** On FUSE, /proc/locks lists only the locks that the kernel keeps to itself. */
+export const fcntlLock =
+  (isFuse: boolean) =>
+  ({ lockFile, timeoutMs }: LocalContext): Promise<Measured> =>
+    measured(async () => {
+      await checkFcntl({ held: lockFile, tried: lockFile, timeoutMs }, () => {
+        const file = fileStatusOf(statSync(lockFile, { bigint: true }));
+        if (isFuse && isListed(readFileSync('/proc/locks', 'utf8'), file, 'POSIX'))
+          throw new Error('kept by this kernel alone');
+      });
+      return 'kept out another process, and was released';
+    });
+
+export const peerFcntl = ({ own, peer, timeoutMs }: TwoMounts): Promise<Measured> =>
+  measured(async () => {
+    const name = 'peer-fcntl.lock';
+    touch(`${own}/${name}`);
+    await until(() => readdirSync(peer).includes(name), VISIBLE_MS_MAX);
+    await checkFcntl({ held: `${own}/${name}`, tried: `${peer}/${name}`, timeoutMs });
+    await checkFcntl({ held: `${peer}/${name}`, tried: `${own}/${name}`, timeoutMs });
+    return 'excludes both ways';
+  });
+
+/** Links one name through `first`, then through `second`, which must be refused. */
+const checkOneWinner = (first: string, second: string, name: string): void => {
+  const link = (side: string, source: string): void => {
+    writeFileSync(`${side}/${source}`, source);
+    linkSync(`${side}/${source}`, `${side}/${name}`);
+  };
+  link(first, `${name}-winner`);
+  try {
+    link(second, `${name}-loser`);
+  } catch (error) {
+    if (errnoOf(error) === 'EEXIST') return;
+    throw error;
+  }
+  throw new Error('both mounts created one name');
+};
+
+export const peerCreateOnce = ({ own, peer }: TwoMounts): Promise<Measured> =>
+  measured(async () => {
+    checkOneWinner(own, peer, 'once-here');
+    checkOneWinner(peer, own, 'once-there');
+    return 'one winner, both ways';
+  });

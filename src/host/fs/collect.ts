@@ -1,0 +1,54 @@
+/**
+ * Removes directory trees for garbage collection, within a budget of names and time.
+ *
+ * Links are not followed, so nothing outside the given path is removed. The removal can be
+ * interrupted at any point and run again. A name that cannot be removed is recorded as a failure,
+ * and the removal continues.
+ */
+import { messageOf } from '../../base/records/errors.ts';
+import { isGone } from './read.ts';
+import { TreeRemoval } from './remove-gradually.ts';
+import type { FilePath } from '../../base/ports/output-files.ts';
+
+const FAILURES_MAX = 100;
+
+export class CollectionBudget {
+  removed = 0;
+  readonly failures: { readonly path: string; readonly text: string }[] = [];
+  /** True once a name was left in place because the budget was used up. */
+  ended = false;
+  private readonly filesMax: number;
+  private readonly deadlineMs: number;
+  private readonly now: () => number;
+
+  constructor(bounds: { filesMax: number; secondsMax: number }, now: () => number) {
+    this.filesMax = bounds.filesMax;
+    this.deadlineMs = now() + bounds.secondsMax * 1000;
+    this.now = now;
+  }
+
+  /** 66 if a name could not be removed, and 68 if the budget was used up first. */
+  get exitCode(): 0 | 66 | 68 {
+    if (this.failures.length > 0) return 66;
+    return this.ended ? 68 : 0;
+  }
+
+  noteFailure(path: FilePath, error: unknown): void {
+    if (!isGone(error) && this.failures.length < FAILURES_MAX)
+      this.failures.push({ path: path.toString(), text: messageOf(error) });
+  }
+
+  /** Whether one more name may be removed. */
+  take(): boolean {
+    if (this.removed >= this.filesMax || this.now() >= this.deadlineMs) this.ended = true;
+    return !this.ended;
+  }
+}
+
+/** Removes a file, a link or a directory tree of any depth. */
+export const collect = (root: FilePath, budget: CollectionBudget): Promise<void> =>
+  new TreeRemoval(root, {
+    take: () => budget.take(),
+    noteRemoved: () => void (budget.removed += 1),
+    noteFailure: (path, error) => budget.noteFailure(path, error),
+  }).removeAll();

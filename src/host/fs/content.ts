@@ -1,0 +1,281 @@
+/**
+ * Hashes and copies files of any size as streams.
+ *
+ * The returned digest and size describe the bytes that were read through one descriptor of a
+ * regular file; the file may have changed since. A directory, FIFO, device or socket is refused
+ * without blocking.
+ */
+import { constants, readSync, type BigIntStats } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { errnoOf, storeError } from '../../base/records/errors.ts';
+import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { OWN_NAME_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { createOwnFileWith, fsyncDescriptor, unlinkQuietly } from './durable.ts';
+import { callsFor, pooledCalls, type FileCalls } from './file-calls.ts';
+import { directoryOf } from './file-names.ts';
+import { fileStatusOf, type FileStatus } from './file-stamp.ts';
+import { callsForInput, pooledInputCalls } from './input-calls.ts';
+import { withSyncSlot } from './sync-slots.ts';
+import { closeQuietly, closeWith, isAbsent, openFresh, openWith, READ_FLAGS } from './read.ts';
+import { retryBriefly } from '../../base/ports/retry-policy.ts';
+import { isMomentary } from '../../base/records/file-failure.ts';
+import { closeAsync, writeAllAsync } from './descriptors.ts';
+import { renewInputDirectory, renewInputLink } from './name-cache.ts';
+
+/**
+ * An unreadable input is reported as refused, which must not happen because a server was busy for a
+ * moment. Other errors, such as a denied permission, are thrown at once.
+ */
+export const retryInputRead = <T>(step: () => Promise<T>): Promise<T> =>
+  retryBriefly(step, sleep, (error) => isMomentary(errnoOf(error) ?? ''));
+
+export interface ContentOptions {
+  readonly maxBytes: number;
+  /**
+   * Whether a symbolic link in the last component is followed. Default false. Such a file may lie
+   * anywhere, so it gets the calls of input-calls.ts.
+   */
+  readonly follow?: boolean;
+  /** Ends a long read early. The file is then refused as unreadable. */
+  readonly signal?: AbortSignal | undefined;
+  /** Receives the size of each chunk of a long read. */
+  readonly onRead?: (bytes: number) => void;
+  /** Receives the status of the open file before it is read, or refused as too large. */
+  readonly onStatus?: ((status: BigIntStats) => void) | undefined;
+}
+
+interface OpenFile {
+  readonly calls: FileCalls;
+  readonly descriptor: number;
+}
+
+/** Up to this size, one synchronous read is faster than a trip through the thread pool. */
+const QUICK_BYTES = 64 * 1024;
+const CHUNK_BYTES = 256 * 1024;
+const quickBuffer = Buffer.allocUnsafeSlow(QUICK_BYTES);
+
+const flagsOf = (options: ContentOptions): number =>
+  constants.O_RDONLY | constants.O_NONBLOCK | (options.follow === true ? 0 : constants.O_NOFOLLOW);
+
+const openFile = async (path: string | Buffer, options: ContentOptions): Promise<OpenFile> => {
+  const follows = options.follow === true;
+  if (follows) await renewInputDirectory(directoryOf(path));
+  const calls = follows ? await callsForInput(path) : callsFor(path);
+  try {
+    return { calls, descriptor: await openWith(calls, path, READ_FLAGS) };
+  } catch (error) {
+    if (!follows || errnoOf(error) !== 'ELOOP') throw error;
+  }
+  await renewInputLink(path);
+  return { calls, descriptor: await openWith(calls, path, flagsOf(options)) };
+};
+
+const closeFile = ({ calls, descriptor }: OpenFile): Promise<void> => closeWith(calls, descriptor);
+
+const refusalOf = (error: unknown): ContentRefusal => {
+  const errno = errnoOf(error) ?? 'unknown';
+  if (isAbsent(error)) return { kind: 'absent', text: 'does not exist', errno };
+  if (errno === 'ELOOP' || errno === 'EMLINK')
+    return { kind: 'not-a-file', text: 'is a symbolic link' };
+  if (errno === 'ENXIO' || errno === 'ENODEV' || errno === 'EISDIR')
+    return { kind: 'not-a-file', text: 'is not a regular file' };
+  return { kind: 'unreadable', text: `cannot be read: ${errno}`, errno };
+};
+
+const tooLarge = (maxBytes: number): ContentRefusal => ({
+  kind: 'too-large',
+  text: `is larger than ${maxBytes} bytes`,
+});
+
+/** Opens a file for `use`, with brief retries. Returns any failure as a refusal. */
+const withInput = <T>(
+  path: string | Buffer,
+  options: ContentOptions,
+  use: (file: OpenFile) => Promise<T>,
+): Promise<T | ContentRefusal> =>
+  retryInputRead(async () => {
+    const file = await openFile(path, options);
+    try {
+      return await use(file);
+    } finally {
+      await closeFile(file);
+    }
+  }).catch(refusalOf);
+
+/** Returns the digest and size of a file, or the reason why it cannot be read. */
+export const hashFile = (
+  path: string | Buffer,
+  options: ContentOptions,
+): Promise<ContentFacts | ContentRefusal> =>
+  withInput(path, options, (file) => readThrough(file, options, null));
+
+/**
+ * Like `hashFile`, for many files on a local disk that are known to be regular. Returns null if the
+ * file is not small, or on any error; `hashFile` then decides.
+ */
+export const hashSmallFile = (
+  path: string,
+  options: ContentOptions,
+): Omit<ContentFacts, 'links'> | null => {
+  let descriptor: number | null = null;
+  try {
+    descriptor = openFresh(path, flagsOf(options));
+    const bytes = readSync(descriptor, quickBuffer, 0, QUICK_BYTES, 0);
+    if (bytes === QUICK_BYTES || bytes > options.maxBytes) return null;
+    return { kind: 'content', sha256: contentDigest(quickBuffer.subarray(0, bytes)), bytes };
+  } catch {
+    return null;
+  } finally {
+    if (descriptor !== null) closeQuietly(descriptor);
+  }
+};
+
+/**
+ * Refuses the same files as `hashFile`, but reads nothing. It opens the file, because a network file
+ * system may answer a mere stat from its cache.
+ */
+export const fileStatus = (
+  path: string | Buffer,
+  options: ContentOptions,
+): Promise<FileStatus | ContentRefusal> =>
+  withInput(path, options, async (file): Promise<FileStatus | ContentRefusal> => {
+    const status = await file.calls.fstat(file.descriptor);
+    if (!status.isFile()) return { kind: 'not-a-file', text: 'is not a regular file' };
+    if (status.size > options.maxBytes) return tooLarge(options.maxBytes);
+    return fileStatusOf(status);
+  });
+
+type Sink = (bytes: Uint8Array) => Promise<void>;
+
+const readThrough = async (
+  { calls, descriptor }: OpenFile,
+  { maxBytes, follow, signal, onRead, onStatus }: ContentOptions,
+  sink: Sink | null,
+): Promise<ContentFacts | ContentRefusal> => {
+  const status = await calls.fstat(descriptor);
+  if (!status.isFile()) return { kind: 'not-a-file', text: 'is not a regular file' };
+  onStatus?.(status);
+  if (status.size > maxBytes) return tooLarge(maxBytes);
+  let start = Buffer.alloc(0);
+  if (sink === null && status.size < QUICK_BYTES) {
+    // The file is smaller than the buffer, so a short read proves its end.
+    const buffer = Buffer.allocUnsafe(Number(status.size) + 1);
+    start = buffer.subarray(0, await calls.read(descriptor, buffer, 0));
+    if (start.length < buffer.length)
+      return {
+        kind: 'content',
+        sha256: contentDigest(start),
+        bytes: start.length,
+        links: Number(status.nlink),
+      };
+  }
+  let bytes = start.length;
+  if (bytes > maxBytes) return tooLarge(maxBytes);
+  const hash = createHash('sha256').update(start);
+  const { read } = follow === true ? pooledInputCalls : pooledCalls;
+  // The thread pool reads into one buffer while this thread hashes the other.
+  let [chunk, other] = [Buffer.allocUnsafe(CHUNK_BYTES), Buffer.allocUnsafe(CHUNK_BYTES)];
+  let unhashed = other.subarray(0, 0);
+  for (;;) {
+    signal?.throwIfAborted();
+    const reading = read(descriptor, chunk, bytes);
+    hash.update(unhashed);
+    const bytesRead = await reading;
+    if (bytesRead === 0) break;
+    bytes += bytesRead;
+    // The file may grow while it is read.
+    if (bytes > maxBytes) return tooLarge(maxBytes);
+    unhashed = chunk.subarray(0, bytesRead);
+    [chunk, other] = [other, chunk];
+    onRead?.(bytesRead);
+    if (sink !== null) await sink(unhashed);
+  }
+  return { kind: 'content', sha256: hash.digest('hex'), bytes, links: Number(status.nlink) };
+};
+
+/**
+ * Copies a file to a new name and syncs the data, but not the name. Returns the digest of the copy.
+ * A problem with the source is returned as a refusal, and one with the target is thrown. In both
+ * cases the target is removed.
+ */
+export const copyFileDurable = async (
+  source: string | Buffer,
+  target: string,
+  options: ContentOptions,
+): Promise<ContentFacts | ContentRefusal> => {
+  let reader: OpenFile;
+  try {
+    reader = await openFile(source, options);
+  } catch (error) {
+    return refusalOf(error);
+  }
+  try {
+    return await copyFrom(reader, target, options);
+  } finally {
+    await closeFile(reader);
+  }
+};
+
+class SinkError extends Error {}
+
+const copyFrom = async (
+  reader: OpenFile,
+  target: string,
+  options: ContentOptions,
+): Promise<ContentFacts | ContentRefusal> => {
+  const writer = await createOwnFileWith(
+    callsFor(target),
+    target,
+    constants.O_WRONLY | constants.O_NOFOLLOW,
+  );
+  let facts: ContentFacts | ContentRefusal;
+  try {
+    facts = await readThrough(reader, options, (bytes) =>
+      writeAllAsync(writer, bytes).catch((cause: unknown) =>
+        Promise.reject(new SinkError('write', { cause })),
+      ),
+    ).catch((error: unknown) => {
+      if (error instanceof SinkError) throw storeError('write', target, error.cause);
+      return refusalOf(error);
+    });
+    if (facts.kind === 'content') await withSyncSlot(() => fsyncDescriptor(writer, target));
+  } catch (error) {
+    closeQuietly(writer);
+    await unlinkQuietly(target);
+    throw error;
+  }
+  try {
+    await closeAsync(writer);
+  } catch (error) {
+    await unlinkQuietly(target);
+    throw storeError('close', target, error);
+  }
+  if (facts.kind !== 'content') await unlinkQuietly(target);
+  return facts;
+};
+
+const POLL_MS_MAX = 100;
+
+/**
+ * Like `hashFile`, for a file that is known to exist. A client may have cached the name as absent,
+ * so this lists the directory and retries for a while.
+ */
+export const hashKnownFile = async (
+  path: string | Buffer,
+  options: ContentOptions,
+  timeoutMs = OWN_NAME_TIMEOUT_MS,
+): Promise<ContentFacts | ContentRefusal> => {
+  const deadline = performance.now() + timeoutMs;
+  for (let pollMs = 1; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+    const found = await hashFile(path, options);
+    if (found.kind !== 'absent' && found.kind !== 'unreadable') return found;
+    if (performance.now() >= deadline) return found;
+    await sleep(pollMs);
+    // The next attempt reports any error.
+    await callsFor(path)
+      .readdir(directoryOf(path))
+      .catch(() => undefined);
+  }
+};

@@ -1,0 +1,239 @@
+/**
+ * Implements base/ports/directory.ts on real files. The port documents what each operation promises.
+ *
+ * Get an instance from `openCoordinationDirectory` (host/fs/open.ts), which refuses unsafe
+ * directories.
+ */
+import { randomBytes } from 'node:crypto';
+import { isAbsolute } from 'node:path';
+import { invariant } from '../../base/records/assert.ts';
+import { isFlockstepError, storeErrnoOf } from '../../base/records/errors.ts';
+import type {
+  CreateOnceOutcome,
+  FileReading,
+  RegisterWriter,
+  SharedDirectory,
+  SharedPath,
+  TrailWriter,
+} from '../../base/ports/directory.ts';
+import { layout } from '../../base/records/layout.ts';
+import { appendChunks } from './append.ts';
+import {
+  fsyncDirectory,
+  isDirectoryAt,
+  makeDirectoryDurable,
+  removeEmptyDirectory,
+  renameIfPresent,
+  renameOver,
+  retireDirectory,
+  unlinkIfPresent,
+  writeNewFile,
+} from './durable.ts';
+import { noteJobDirectory } from './file-calls.ts';
+import { existsNow } from './file-stamp.ts';
+import { HeldFolder } from './registers/held-folder.ts';
+import { hasServerTime, keepsOwnTime, mountOf } from './mount/mount.ts';
+import { Medium, type SyncMode } from './mount/medium.ts';
+import { hostPathOf } from './paths.ts';
+import { createOnceAt } from './publish.ts';
+import { examineFile, readFilePart, readRegularFile, listNames } from './read.ts';
+import { readTogether } from './registers/read-together.ts';
+import { createRegisterFile } from './registers/register.ts';
+import { createFrameFiles } from './registers/frame-files.ts';
+import { Batcher } from '../../base/ports/queues.ts';
+
+export interface RealDirectoryOptions {
+  /**
+   * Forces or forbids a sync after each register write. By default, `Medium` decides by
+   * measurement.
+   */
+  readonly syncRegisters?: boolean;
+}
+
+const REGISTERS = `${layout.registers}/`;
+/**
+ * Calibration takes microseconds on a local disk. The time limit matters if each read goes to a
+ * server.
+ */
+const CALIBRATION_READS = 8;
+const CALIBRATION_MS = 10;
+
+/** Bounds the cache of directories that this process has synced. */
+const KNOWN_DIRECTORIES_MAX = 4096;
+
+export class RealDirectory implements SharedDirectory {
+  readonly root: string;
+  readonly medium = new Medium();
+  readonly #syncRegisters: boolean | undefined;
+  readonly #appender = new Batcher<Uint8Array>(appendChunks);
+  readonly #directorySync = new Batcher(fsyncDirectory);
+  readonly #durableDirectories = new Set<string>();
+  /**
+   * Held only while this process has a register, so that an observer does not keep the mount busy.
+   */
+  readonly #registers = new HeldFolder();
+  #ownTime: boolean | null = null;
+  #oneClock: boolean | null = null;
+
+  constructor(root: string, options: RealDirectoryOptions = {}) {
+    invariant(isAbsolute(root) && !root.endsWith('/'), 'the root is an absolute host directory');
+    this.root = root;
+    noteJobDirectory(root);
+    this.#syncRegisters = options.syncRegisters;
+  }
+
+  readFresh(path: SharedPath, maxBytes: number, known?: Uint8Array | null): Uint8Array | null {
+    const hostPath = hostPathOf(this.root, path);
+    if (!path.startsWith(REGISTERS)) return readRegularFile(hostPath, maxBytes, known);
+    const startedMs = performance.now();
+    const bytes =
+      this.#registers.read(path.slice(REGISTERS.length), maxBytes, known) ??
+      readRegularFile(hostPath, maxBytes, known);
+    if (bytes !== null) this.medium.noteRead(performance.now() - startedMs);
+    return bytes;
+  }
+
+  readPart(path: SharedPath, offset: number, length: number): Uint8Array | null {
+    return readFilePart(hostPathOf(this.root, path), offset, length);
+  }
+
+  readTogether(
+    files: Parameters<NonNullable<SharedDirectory['readTogether']>>[0],
+    maxBytes: number,
+  ): Promise<ReadonlyMap<SharedPath, Uint8Array>> {
+    return readTogether(this.root, files, maxBytes);
+  }
+
+  /**
+   * Times a few reads of a small existing file, to measure the medium before any register exists.
+   */
+  calibrate(path: SharedPath, maxBytes: number): void {
+    const hostPath = hostPathOf(this.root, path);
+    const untilMs = performance.now() + CALIBRATION_MS;
+    for (let count = 0; count < CALIBRATION_READS; count++) {
+      const startedMs = performance.now();
+      if (startedMs > untilMs || readRegularFile(hostPath, maxBytes) === null) return;
+      this.medium.noteRead(performance.now() - startedMs);
+    }
+  }
+
+  listFresh(path: SharedPath): string[] | null {
+    // Open the directory anew: on NFS, a handle that is kept and rewound shows old names for 29 s.
+    return listNames(this.hostPath(path))?.sort() ?? null;
+  }
+
+  existsNow(path: SharedPath): boolean {
+    return existsNow(this.hostPath(path));
+  }
+
+  createRegister(path: SharedPath, capacity: number): RegisterWriter {
+    const hostPath = hostPathOf(this.root, path);
+    const file = createRegisterFile(hostPath, { capacity, syncMode: this.#syncMode });
+    if (!path.startsWith(REGISTERS) || !mountOf(this.root).type.startsWith('fuse')) return file;
+    this.#registers.hold(this.hostPath(layout.registers));
+    return {
+      write: (line, sequence) => file.write(line, sequence),
+      close: () => {
+        this.#registers.release();
+        file.close();
+      },
+    };
+  }
+
+  createTrail(path: SharedPath): TrailWriter {
+    return createFrameFiles(hostPathOf(this.root, path), this.#syncMode);
+  }
+
+  readonly #syncMode = (): SyncMode => {
+    const fixed = this.#syncRegisters;
+    return fixed === undefined ? this.medium.syncMode : fixed ? 'before' : 'none';
+  };
+
+  async createOnce(
+    path: SharedPath,
+    bytes: Uint8Array,
+    options: Parameters<SharedDirectory['createOnce']>[2] = {},
+  ): Promise<CreateOnceOutcome> {
+    const request = {
+      ...options,
+      temporaryDirectory: hostPathOf(this.root, layout.temporary),
+      target: hostPathOf(this.root, path),
+      bytes,
+      directorySync: this.#directorySync,
+    };
+    try {
+      return await createOnceAt(request);
+    } catch (error) {
+      if (!isFlockstepError(error) || error.details['errno'] !== 'ENOENT') throw error;
+      // The temporary directory may have been removed. If another process has already recreated it,
+      // only the path in the error shows that it was the missing one.
+      const isTemporary = String(error.details['path']).startsWith(
+        `${request.temporaryDirectory}/`,
+      );
+      if (!isTemporary && isDirectoryAt(request.temporaryDirectory)) throw error;
+      await makeDirectoryDurable(request.temporaryDirectory);
+      return createOnceAt(request);
+    }
+  }
+
+  async replace(path: SharedPath, bytes: Uint8Array, triesLeft = 3): Promise<void> {
+    const temporary = `${hostPathOf(this.root, layout.temporary)}/${randomBytes(16).toString('hex')}`;
+    await writeNewFile(temporary, bytes, { durable: false, isOwn: true });
+    await renameOver(temporary, hostPathOf(this.root, path)).catch((error: unknown) => {
+      // `gc` or root has taken the temporary file for that of a dead writer.
+      if (storeErrnoOf(error) !== 'ENOENT' || triesLeft === 1) throw error;
+      return this.replace(path, bytes, triesLeft - 1);
+    });
+  }
+
+  async makeDirectory(path: SharedPath): Promise<void> {
+    hostPathOf(this.root, path); // Refuses a bad path before anything is made.
+    const segments = path.split('/');
+    for (let count = 1; count <= segments.length; count++) {
+      const hostPath = `${this.root}/${segments.slice(0, count).join('/')}`;
+      // Another process may have created the directory without syncing it, so sync it on first use.
+      // Later calls only check that it still exists.
+      if (this.#durableDirectories.has(hostPath) && isDirectoryAt(hostPath)) continue;
+      await makeDirectoryDurable(hostPath);
+      if (this.#durableDirectories.size >= KNOWN_DIRECTORIES_MAX) this.#durableDirectories.clear();
+      this.#durableDirectories.add(hostPath);
+    }
+  }
+
+  examine(path: SharedPath, maxBytes: number): FileReading {
+    return examineFile(hostPathOf(this.root, path), maxBytes);
+  }
+
+  keepsOwnTime(): boolean {
+    this.#ownTime ??= keepsOwnTime(this.root);
+    return this.#ownTime;
+  }
+
+  hasOneClock(): boolean {
+    return (this.#oneClock ??= this.keepsOwnTime() || hasServerTime(this.root));
+  }
+
+  async move(path: SharedPath, target: SharedPath): Promise<void> {
+    await renameIfPresent(hostPathOf(this.root, path), hostPathOf(this.root, target));
+  }
+
+  retire(path: SharedPath, target: SharedPath): Promise<'moved' | 'absent' | 'taken'> {
+    return retireDirectory(hostPathOf(this.root, path), hostPathOf(this.root, target));
+  }
+
+  async removeDirectory(path: SharedPath): Promise<boolean> {
+    return removeEmptyDirectory(hostPathOf(this.root, path));
+  }
+
+  async remove(path: SharedPath): Promise<void> {
+    await unlinkIfPresent(hostPathOf(this.root, path));
+  }
+
+  async append(path: SharedPath, bytes: Uint8Array): Promise<void> {
+    await this.#appender.add(hostPathOf(this.root, path), bytes);
+  }
+
+  hostPath(path: SharedPath): string {
+    return hostPathOf(this.root, path);
+  }
+}

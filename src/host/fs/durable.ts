@@ -1,0 +1,433 @@
+/**
+ * Durable file operations. They sync both data and names, and check every error, including those of
+ * close, which may be the only call that reports a full quota.
+ *
+ * What a syncing operation did survives a crash of this host once it resolves, provided that the
+ * file system honours fsync. An error after a visible step means "visible, durability unknown".
+ * Syncs run in the thread pool, so that a slow disk never delays a heartbeat.
+ */
+import { randomBytes } from 'node:crypto';
+import {
+  constants,
+  fstatSync,
+  lstatSync,
+  rmdirSync,
+  statSync,
+  unlinkSync,
+  writeSync,
+  type BigIntStats,
+} from 'node:fs';
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { rename, unlink } from 'node:fs/promises';
+import { FlockstepError, errnoOf, storeError } from '../../base/records/errors.ts';
+import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { blockingCalls, callsFor, type FileCalls } from './file-calls.ts';
+import { pathBelow } from './file-names.ts';
+import { isSameFile } from './file-stamp.ts';
+import {
+  closeQuietly,
+  closeWith,
+  notRegular,
+  openError,
+  openFresh,
+  openWith,
+  isGone,
+} from './read.ts';
+import { closeAsync, fsyncAsync } from './descriptors.ts';
+
+const DIRECTORY_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY;
+const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
+const CREATE_FLAGS = WRITE_FLAGS | constants.O_CREAT | constants.O_EXCL;
+
+/**
+ * The umask decides who may read the job, as it does for the output directory. Nothing is
+ * world-writable under any umask, because masters refuse to work in such a directory.
+ */
+export const DIRECTORY_MODE = 0o775;
+export const FILE_MODE = 0o664;
+
+/** Directories whose last fsync has failed. */
+const syncFailed = new Set<string>();
+
+/**
+ * Makes the names in a directory durable. After a failed fsync the kernel may consider the
+ * directory clean, so the next call first modifies it to force a real write.
+ */
+export const fsyncDirectory = async (directory: string | Buffer): Promise<void> => {
+  const path = String(directory);
+  const calls = callsFor(directory);
+  try {
+    const descriptor = await openWith(calls, directory, DIRECTORY_FLAGS);
+    try {
+      if (syncFailed.has(path)) {
+        const marker = pathBelow(directory, `.${randomBytes(16).toString('hex')}`);
+        await calls.close(await openWith(calls, marker, CREATE_FLAGS, FILE_MODE));
+        await calls.unlink(marker);
+        syncFailed.delete(path);
+      }
+      await fsyncAsync(descriptor).catch((error: unknown) => {
+        syncFailed.add(path);
+        throw error;
+      });
+    } finally {
+      await calls.close(descriptor);
+    }
+  } catch (error) {
+    throw storeError('sync directory', path, error);
+  }
+};
+
+/** Makes the data of an open file durable. */
+export const fsyncDescriptor = async (descriptor: number, path: string): Promise<void> => {
+  try {
+    await fsyncAsync(descriptor);
+  } catch (error) {
+    throw storeError('sync', path, error);
+  }
+};
+
+/** Removes a name and ignores all errors. Garbage collection removes leftovers in tmp/. */
+export const unlinkQuietly = (path: string | Buffer): Promise<void> =>
+  unlink(path).catch(() => undefined);
+
+export const unlinkQuietlySync = (path: string): void => {
+  try {
+    unlinkSync(path);
+  } catch {
+    // As for `unlinkQuietly`.
+  }
+};
+
+/**
+ * Removes a small file, by default synchronously. An absent file is no error, because our own removal
+ * may have succeeded with a lost reply.
+ */
+export const unlinkIfPresent = async (path: string, calls = blockingCalls): Promise<void> => {
+  try {
+    await calls.unlink(path);
+  } catch (error) {
+    if (!isGone(error)) throw storeError('remove', path, error);
+  }
+};
+
+/**
+ * Up to this size, closing an unsynced file takes no longer than any other call of a poll, even if
+ * the close sends the data to a server. A trip through the thread pool would cost more.
+ */
+export const QUICK_BYTES_MAX = 64 * 1024;
+
+/**
+ * Writes all bytes at `position`, or at the file's offset if that is null. Continues after short
+ * writes.
+ */
+export const writeAllAt = (
+  descriptor: number,
+  bytes: Uint8Array,
+  position: number | null,
+): void => {
+  for (let written = 0; written < bytes.length;)
+    written += writeSync(
+      descriptor,
+      bytes,
+      written,
+      bytes.length - written,
+      position === null ? null : position + written,
+    );
+};
+
+/** Like `writeAllAt` at the file's offset, by the given calls. */
+export const writeAllWith = async (
+  calls: FileCalls,
+  descriptor: number,
+  bytes: Uint8Array,
+): Promise<void> => {
+  for (let written = 0; written < bytes.length;)
+    written += await calls.write(descriptor, bytes.subarray(written));
+};
+
+/** Writes a new file, syncs it if `durable`, and closes it. Removes the file if any step fails. */
+const fillAndClose = async (
+  calls: FileCalls,
+  descriptor: number,
+  path: string,
+  bytes: Uint8Array,
+  { durable, staysIfWhole = false }: NewFileOptions,
+): Promise<void> => {
+  let open = true;
+  let stays = false;
+  try {
+    await writeAllWith(calls, descriptor, bytes);
+    stays = staysIfWhole;
+    if (durable && !isFaultInjected('no-data-sync')) await fsyncAsync(descriptor);
+    open = false;
+    // After a sync the close has nothing left to flush.
+    if (durable || bytes.length <= QUICK_BYTES_MAX) await calls.close(descriptor);
+    else await closeAsync(descriptor);
+  } catch (error) {
+    if (open) await closeWith(calls, descriptor);
+    if (!stays) await unlinkQuietly(path);
+    throw storeError('write', path, error);
+  }
+};
+
+/**
+ * Creates a file under a name that no other process uses. EEXIST for an empty file therefore means
+ * that our own creation succeeded with a lost reply. Any other existing file is refused.
+ */
+export const createOwnFile = (path: string, flags: number): number => {
+  try {
+    return openFresh(path, flags | constants.O_CREAT | constants.O_EXCL, FILE_MODE);
+  } catch (error) {
+    return reopenOwnFile(path, flags, error);
+  }
+};
+
+/** Like `createOwnFile`, by the given calls. Only the rare recovery from a lost reply blocks. */
+export const createOwnFileWith = (calls: FileCalls, path: string, flags: number): Promise<number> =>
+  openWith(calls, path, flags | constants.O_CREAT | constants.O_EXCL, FILE_MODE).catch(
+    (error: unknown) => reopenOwnFile(path, flags, error),
+  );
+
+const reopenOwnFile = (path: string, flags: number, error: unknown): number => {
+  if (errnoOf(error) !== 'EEXIST') throw openError('create', path, error);
+  let descriptor: number;
+  try {
+    descriptor = openFresh(path, flags);
+  } catch (second) {
+    throw openError('create', path, second);
+  }
+  const status = fstatSync(descriptor);
+  if (status.isFile() && status.size === 0 && status.nlink === 1) return descriptor;
+  closeQuietly(descriptor);
+  throw status.isFile() ? storeError('create', path, error) : notRegular(path);
+};
+
+export interface NewFileOptions {
+  readonly durable: boolean;
+  /** No other process uses this name, so a lost reply can be recognised (see `createOwnFile`). */
+  readonly isOwn?: boolean;
+  /** A file that was written whole is not removed if its sync fails. */
+  readonly staysIfWhole?: boolean;
+}
+
+/**
+ * Writes a new file with FILE_MODE, without following a symbolic link. Throws with errno EEXIST if
+ * the name is taken.
+ */
+export const writeNewFile = async (
+  path: string,
+  bytes: Uint8Array,
+  options: NewFileOptions,
+): Promise<void> => {
+  // The writer of an unsynced file has peers waiting, and that of a synced one waits for the pool anyway.
+  const calls = options.durable ? callsFor(path) : blockingCalls;
+  let descriptor: number;
+  if (options.isOwn === true) descriptor = await createOwnFileWith(calls, path, WRITE_FLAGS);
+  else
+    try {
+      descriptor = await openWith(calls, path, CREATE_FLAGS, FILE_MODE);
+    } catch (error) {
+      throw openError('create', path, error);
+    }
+  await fillAndClose(calls, descriptor, path, bytes, options);
+};
+
+const statusOrNull = (path: string | Buffer): BigIntStats | null => {
+  try {
+    return lstatSync(path, { bigint: true, throwIfNoEntry: false }) ?? null;
+  } catch (error) {
+    throw storeError('look at', String(path), error);
+  }
+};
+
+const lookAt = (path: string | Buffer): Promise<BigIntStats | null> =>
+  callsFor(path)
+    .lstat(path)
+    .catch((error: unknown) => {
+      throw storeError('look at', String(path), error);
+    });
+
+const notDirectory = (path: string, isLink: boolean): FlockstepError =>
+  new FlockstepError(
+    'E_DIRECTORY',
+    isLink
+      ? `${path} is a symbolic link, not a directory; move it away`
+      : `${path} is not a directory; move it away`,
+    { details: { path } },
+  );
+
+const isDirectory = (path: string, status: BigIntStats | null): boolean => {
+  if (status === null) return false;
+  if (!status.isDirectory()) throw notDirectory(path, status.isSymbolicLink());
+  return true;
+};
+
+/** True when `path` is a directory, false when absent; throws E_DIRECTORY for anything else. */
+export const isDirectoryAt = (path: string): boolean => isDirectory(path, statusOrNull(path));
+
+/**
+ * When two GlusterFS clients create the same directory at once, each may for a while get EEXIST
+ * from mkdir and ENOENT from stat. This is how long such a race is retried.
+ */
+const MKDIR_RACE_MS = 2_000;
+const MKDIR_RETRY_MS = 20;
+
+const isMkdirRace = (error: unknown, path: string): boolean => {
+  const errno = errnoOf(error);
+  if (errno === 'EEXIST' || errno === 'ESTALE') return true;
+  return errno === 'ENOENT' && leadsToDirectory(dirname(path));
+};
+
+/**
+ * Creates one directory under an existing parent, unless it exists. Checks the result instead of
+ * trusting mkdir, whose reply may have been lost. Syncs nothing. Throws with errno EEXIST if the
+ * directory exists but stays invisible for MKDIR_RACE_MS.
+ */
+export const makeDirectoryOnce = async (path: string): Promise<void> => {
+  const untilMs = performance.now() + MKDIR_RACE_MS;
+  while (!isDirectory(path, await lookAt(path)))
+    try {
+      await callsFor(path).mkdir(path, DIRECTORY_MODE);
+      return;
+    } catch (error) {
+      if (isDirectory(path, await lookAt(path))) return;
+      if (performance.now() >= untilMs || !isMkdirRace(error, path))
+        throw storeError('make directory', path, error);
+      await sleep(MKDIR_RETRY_MS);
+    }
+};
+
+/** Creates one directory under an existing parent. Syncs the directory first, and then its name. */
+export const makeDirectoryDurable = async (path: string): Promise<void> => {
+  const untilMs = performance.now() + MKDIR_RACE_MS;
+  for (;;)
+    try {
+      await makeDirectoryOnce(path);
+      await fsyncDirectory(path);
+      break;
+    } catch (error) {
+      // In a mkdir race, the directory may disappear again between the check and the sync.
+      const cause = error instanceof FlockstepError ? error.cause : error;
+      if (performance.now() >= untilMs || !isMkdirRace(cause, path)) throw error;
+      await sleep(MKDIR_RETRY_MS);
+    }
+  await fsyncDirectory(dirname(path));
+};
+
+const leadsToDirectory = (path: string): boolean => {
+  try {
+    return statSync(path).isDirectory();
+  } catch {
+    return false;
+  }
+};
+
+/**
+ * Durably creates a directory and its missing parents, from the top down. Follows links in the
+ * parents.
+ */
+export const makeDirectoriesDurable = async (path: string): Promise<void> => {
+  const parent = dirname(path);
+  if (parent !== path && !leadsToDirectory(parent)) await makeDirectoriesDurable(parent);
+  await makeDirectoryDurable(path);
+};
+
+/** An SMB server returns these errnos while another client has the file open. */
+const BUSY_ERRNOS: ReadonlySet<string> = new Set(['EACCES', 'EBUSY', 'EPERM']);
+const BUSY_DELAYS_MS = [10, 20, 40, 80];
+
+/**
+ * rename(2) for a source that only the caller uses. Retries while another client has one of the
+ * names open. After an error it checks the target's inode, because the reply may have been lost.
+ */
+const renameWithRetry = async (source: string | Buffer, target: string | Buffer): Promise<void> => {
+  const ours = await lookAt(source);
+  for (const delayMs of [...BUSY_DELAYS_MS, null]) {
+    try {
+      return await rename(source, target);
+    } catch (error) {
+      if (ours !== null && isSameFile(ours, await lookAt(target))) return;
+      if (delayMs === null || !BUSY_ERRNOS.has(errnoOf(error) ?? '')) throw error;
+      await sleep(delayMs);
+    }
+  }
+};
+
+/**
+ * An absent `source` is no error: another process has renamed it, or we have and the reply was
+ * lost.
+ */
+export const renameIfPresent = async (source: string, target: string): Promise<void> => {
+  try {
+    await renameWithRetry(source, target);
+  } catch (error) {
+    if (!isGone(error)) throw storeError('rename', `${source} to ${target}`, error);
+  }
+};
+
+/** Renames a file over `target` without syncing. Removes the source on failure. */
+export const renameOver = async (
+  source: string | Buffer,
+  target: string | Buffer,
+): Promise<void> => {
+  try {
+    await renameWithRetry(source, target);
+  } catch (error) {
+    await unlinkQuietly(source);
+    throw storeError('rename', `${String(source)} to ${String(target)}`, error);
+  }
+};
+
+/**
+ * Renames a synced file over `target`. Syncs the target's directory first, and then the source's.
+ */
+export const renameDurable = async (source: string, target: string): Promise<void> => {
+  try {
+    await renameWithRetry(source, target);
+  } catch (error) {
+    throw storeError('rename', `${source} to ${target}`, error);
+  }
+  await fsyncDirectory(dirname(target));
+  if (dirname(source) !== dirname(target)) await fsyncDirectory(dirname(source));
+};
+
+/** rename(2) returns these errnos if a directory cannot replace the target. */
+const TAKEN: ReadonlySet<string> = new Set(['EEXIST', 'ENOTEMPTY', 'ENOTDIR']);
+
+/**
+ * Durably renames a directory without replacing any data. If the target appears after the check,
+ * rename(2) replaces it only if it is an empty directory.
+ */
+export const retireDirectory = async (
+  source: string,
+  target: string,
+): Promise<'moved' | 'absent' | 'taken'> => {
+  if (statusOrNull(source) === null) return 'absent';
+  if (statusOrNull(target) !== null) return 'taken';
+  try {
+    await renameWithRetry(source, target);
+  } catch (error) {
+    const errno = errnoOf(error) ?? '';
+    // Another process has renamed it first.
+    if (isGone(error)) return 'absent';
+    if (TAKEN.has(errno)) return 'taken';
+    throw storeError('rename', `${source} to ${target}`, error);
+  }
+  await fsyncDirectory(dirname(target));
+  if (dirname(source) !== dirname(target)) await fsyncDirectory(dirname(source));
+  return 'moved';
+};
+
+/** Returns false if the directory has entries, and true if it is absent. */
+export const removeEmptyDirectory = (path: string): boolean => {
+  try {
+    rmdirSync(path);
+    return true;
+  } catch (error) {
+    const errno = errnoOf(error) ?? '';
+    if (isGone(error)) return true;
+    if (errno === 'ENOTEMPTY' || errno === 'EEXIST') return false;
+    throw storeError('remove directory', path, error);
+  }
+};

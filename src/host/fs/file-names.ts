@@ -1,0 +1,38 @@
+/**
+ * Converts file names to text. Bytes that are not UTF-8 are escaped as \xNN.
+ *
+ * Two different names never get the same text.
+ */
+import { isUtf8 } from 'node:buffer';
+import { dirname } from 'node:path';
+import { escapeRawBytes, textOfBytes } from '../../base/strings/bytes.ts';
+
+/**
+ * A UTF-8 name that looks like an escaped name is escaped too, so that the two cannot be confused.
+ */
+const LOOKS_ESCAPED = /\\x(?:[89a-f][0-9a-f]|5c)/;
+
+export interface FileName {
+  readonly text: string;
+  /** Nothing was escaped, so the text can be used to open the file. */
+  readonly isExact: boolean;
+}
+
+export const fileName = (bytes: Buffer): FileName => {
+  const isText = isUtf8(bytes);
+  const text = isText ? bytes.toString('utf8') : textOfBytes(bytes);
+  if (isText && !LOOKS_ESCAPED.test(text)) return { text, isExact: true };
+  return { text: escapeRawBytes(text.replaceAll('\\', '\\x5c')), isExact: false };
+};
+
+/** Joins a directory and a name. Returns bytes if either of them is bytes. */
+export const pathBelow = (parent: string | Buffer, leaf: string | Buffer): string | Buffer =>
+  typeof parent === 'string' && typeof leaf === 'string'
+    ? `${parent}/${leaf}`
+    : Buffer.concat([Buffer.from(parent), Buffer.from('/'), Buffer.from(leaf)]);
+
+/** Like `dirname`, also for the bytes of an absolute path. */
+export const directoryOf = (path: string | Buffer): string | Buffer =>
+  typeof path === 'string'
+    ? dirname(path)
+    : Buffer.from(dirname(path.toString('latin1')), 'latin1');

@@ -1,0 +1,276 @@
+/**
+ * Implements JournalFiles (base/ports/journal.ts) in one directory, which may be local or shared.
+ *
+ * Synced data survives a crash of this host, provided that the file system honours fsync. Symbolic
+ * links are not followed.
+ *
+ * Space is preallocated with zero bytes, because a sync that must also record a new file size takes
+ * several times as long. Syncs run on the event loop while they are fast, and otherwise in the
+ * thread pool, so a disk that turns slow blocks the master for one sync.
+ */
+import {
+  constants,
+  fdatasync,
+  fdatasyncSync,
+  fstatSync,
+  ftruncateSync,
+  lstatSync,
+  openSync,
+} from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { promisify } from 'node:util';
+import { rename } from 'node:fs/promises';
+import { errnoOf, storeError } from '../../base/records/errors.ts';
+import type { JournalFiles, SegmentHandle, SegmentName } from '../../base/ports/journal.ts';
+import { appendChunks } from './append.ts';
+import {
+  QUICK_BYTES_MAX,
+  fsyncDirectory,
+  FILE_MODE,
+  makeDirectoriesDurable,
+  unlinkIfPresent,
+  unlinkQuietly,
+  writeAllAt,
+} from './durable.ts';
+import { isSameFile } from './file-stamp.ts';
+import { createOnceAt } from './publish.ts';
+import { readRegularFile, listNames } from './read.ts';
+import { closeAsync, writeAllAsync } from './descriptors.ts';
+
+const fdatasyncAsync = promisify(fdatasync);
+
+/** A journal is compacted long before it reaches this size. */
+const SEGMENT_BYTES_MAX = 1024 * 1024 * 1024;
+const DAMAGED_FILES_KEPT = 8;
+const CREATE_ATTEMPTS_MAX = 4;
+
+const LIFE_NAME = /^([1-9][0-9]{0,9})\.json$/;
+const SEGMENT_NAME = /^([1-9][0-9]{0,9})\.([1-9][0-9]{0,9})\.ndjson$/;
+const TEMPORARY_NAME = /^\.[0-9a-f]{32}$/;
+
+const CREATE_FLAGS =
+  constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
+
+const listOf = (path: string): string[] => listNames(path) ?? [];
+
+const isOpenAt = (descriptor: number, path: string): boolean => {
+  try {
+    return isSameFile(fstatSync(descriptor, { bigint: true }), lstatSync(path, { bigint: true }));
+  } catch {
+    return false;
+  }
+};
+
+/** Each preallocation is as large as the data written so far, within these bounds. */
+const PREALLOCATED_BYTES = { min: 256 * 1024, max: 4 * 1024 * 1024 };
+const ZEROS = Buffer.alloc(64 * 1024);
+
+/** A faster sync blocks the event loop no longer than reading a few files does. */
+const QUICK_SYNC_MS = 1;
+/** Syncs move to the event loop only if most of the last so many were fast. */
+const SYNC_SAMPLES = 16;
+/** After a sync that took SLOW_SYNC_MS or longer, this many run in the thread pool. */
+const SYNCS_AFTER_SLOW = 256;
+const SLOW_SYNC_MS = 20;
+
+/** Predicts from recent syncs whether the next one will be fast. */
+export class SyncPredictor {
+  readonly #isQuick: boolean[] = [];
+  #next = 0;
+  #asyncSyncsLeft = 0;
+
+  get isQuick(): boolean {
+    const quick = this.#isQuick;
+    return (
+      this.#asyncSyncsLeft === 0 &&
+      quick.length === SYNC_SAMPLES &&
+      quick.filter(Boolean).length > SYNC_SAMPLES / 2
+    );
+  }
+
+  note(tookMs: number): void {
+    if (tookMs >= SLOW_SYNC_MS) this.#asyncSyncsLeft = SYNCS_AFTER_SLOW;
+    else if (this.#asyncSyncsLeft > 0) this.#asyncSyncsLeft -= 1;
+    this.#isQuick[this.#next] = tookMs < QUICK_SYNC_MS;
+    this.#next = (this.#next + 1) % SYNC_SAMPLES;
+  }
+}
+
+class FileSegment implements SegmentHandle {
+  readonly #directory: string;
+  readonly #descriptor: number;
+  readonly #predictor = new SyncPredictor();
+  #path: string;
+  #isNamed = false;
+  /** The end of the data, and the end of the preallocated space. */
+  #end = 0;
+  #size = 0;
+
+  private constructor(directory: string, path: string) {
+    this.#directory = directory;
+    this.#path = path;
+    this.#descriptor = openSync(path, CREATE_FLAGS, FILE_MODE);
+  }
+
+  /**
+   * The name is random, so EEXIST means that our own creation lost its reply. Retries with a new
+   * name.
+   */
+  static async create(directory: string): Promise<FileSegment> {
+    for (let attempt = 1; ; attempt += 1) {
+      const path = `${directory}/.${randomBytes(16).toString('hex')}`;
+      try {
+        return new FileSegment(directory, path);
+      } catch (error) {
+        if (errnoOf(error) !== 'EEXIST' || attempt === CREATE_ATTEMPTS_MAX)
+          throw storeError('create', path, error);
+        await unlinkQuietly(path);
+      }
+    }
+  }
+
+  async append(bytes: Uint8Array): Promise<void> {
+    try {
+      if (this.#end + bytes.length > this.#size) this.#preallocate(bytes.length);
+      if (bytes.length <= QUICK_BYTES_MAX) writeAllAt(this.#descriptor, bytes, null);
+      else await writeAllAsync(this.#descriptor, bytes);
+      this.#end += bytes.length;
+    } catch (error) {
+      throw storeError('append', this.#path, error);
+    }
+  }
+
+  /**
+   * Writes zeros after the data without moving the file's offset. A failure is ignored: the append
+   * that follows either fits or reports the error.
+   */
+  #preallocate(wanted: number): void {
+    const room = Math.min(Math.max(PREALLOCATED_BYTES.min, this.#end), PREALLOCATED_BYTES.max);
+    const size = this.#end + wanted + room;
+    try {
+      for (let at = this.#end; at < size; at += ZEROS.length)
+        writeAllAt(this.#descriptor, ZEROS.subarray(0, size - at), at);
+    } catch {
+      return;
+    }
+    this.#size = size;
+  }
+
+  async sync(): Promise<void> {
+    const beganMs = performance.now();
+    try {
+      if (this.#predictor.isQuick) fdatasyncSync(this.#descriptor);
+      else await fdatasyncAsync(this.#descriptor);
+    } catch (error) {
+      throw storeError('sync', this.#path, error);
+    }
+    this.#predictor.note(performance.now() - beganMs);
+  }
+
+  /**
+   * The name includes the life, which has only one writer, so the rename replaces no other file.
+   */
+  async name({ life, index }: SegmentName): Promise<void> {
+    const target = `${this.#directory}/${life}.${index}.ndjson`;
+    try {
+      await rename(this.#path, target);
+    } catch (error) {
+      // The rename may have succeeded with a lost reply.
+      if (!isOpenAt(this.#descriptor, target)) throw storeError('rename', target, error);
+    }
+    this.#path = target;
+    this.#isNamed = true;
+  }
+
+  async close(): Promise<void> {
+    try {
+      // Cut off the preallocated zeros, so that other tools can read the file.
+      if (this.#size > this.#end) ftruncateSync(this.#descriptor, this.#end);
+      await closeAsync(this.#descriptor);
+    } catch {
+      // All data that had to be durable was synced earlier, and any error was reported then.
+    }
+    if (!this.#isNamed) await unlinkQuietly(this.#path);
+  }
+}
+
+export class DirectoryJournalFiles implements JournalFiles {
+  readonly path: string;
+  readonly #livesPath: string;
+  readonly #damagedPath: string;
+
+  /** `path` is a directory for this journal alone. `prepare` creates it if it is missing. */
+  constructor(path: string) {
+    this.path = path;
+    this.#livesPath = `${path}/lives`;
+    this.#damagedPath = `${path}/damaged`;
+  }
+
+  async prepare(): Promise<void> {
+    await makeDirectoriesDurable(this.#livesPath);
+    for (const name of listOf(this.path))
+      if (TEMPORARY_NAME.test(name)) await unlinkQuietly(`${this.path}/${name}`);
+  }
+
+  lives(): number[] {
+    return listOf(this.#livesPath)
+      .flatMap((name) => {
+        const found = LIFE_NAME.exec(name);
+        return found === null ? [] : [Number(found[1])];
+      })
+      .toSorted((a, b) => a - b);
+  }
+
+  segments(): SegmentName[] {
+    return listOf(this.path)
+      .flatMap((name) => {
+        const found = SEGMENT_NAME.exec(name);
+        return found === null ? [] : [{ life: Number(found[1]), index: Number(found[2]) }];
+      })
+      .toSorted((a, b) => a.life - b.life || a.index - b.index);
+  }
+
+  async createLife(life: number, bytes: Uint8Array): Promise<boolean> {
+    const target = `${this.#livesPath}/${life}.json`;
+    // The temporary name begins with a dot, so that `prepare` removes it after a crash.
+    const made = await createOnceAt({
+      temporaryDirectory: this.path,
+      temporaryPrefix: '.',
+      target,
+      bytes,
+    });
+    return made.outcome === 'created';
+  }
+
+  async removeLife(life: number): Promise<void> {
+    await unlinkQuietly(`${this.#livesPath}/${life}.json`);
+  }
+
+  read(segment: SegmentName): Uint8Array | null {
+    return readRegularFile(this.#pathOf(segment), SEGMENT_BYTES_MAX);
+  }
+
+  async create(): Promise<SegmentHandle> {
+    return FileSegment.create(this.path);
+  }
+
+  syncNames(): Promise<void> {
+    return fsyncDirectory(this.path);
+  }
+
+  async remove(segment: SegmentName): Promise<void> {
+    await unlinkIfPresent(this.#pathOf(segment));
+  }
+
+  async setAside(life: number, bytes: Uint8Array): Promise<void> {
+    await makeDirectoriesDurable(this.#damagedPath);
+    const old = listOf(this.#damagedPath).toSorted((a, b) => parseInt(a) - parseInt(b));
+    for (const name of old.slice(0, Math.max(0, old.length - DAMAGED_FILES_KEPT + 1)))
+      await unlinkQuietly(`${this.#damagedPath}/${name}`);
+    await appendChunks(`${this.#damagedPath}/${life}.ndjson`, [bytes]);
+  }
+
+  #pathOf({ life, index }: SegmentName): string {
+    return `${this.path}/${life}.${index}.ndjson`;
+  }
+}

@@ -1,0 +1,80 @@
+/**
+ * Lists one directory while other processes may create, replace and remove files in it.
+ *
+ * Each name is returned once, and a file that disappears during the listing hides no other file.
+ * Node's errors are passed on unchanged, so that each caller can interpret an absent or unreadable
+ * directory.
+ */
+import { opendirSync, type Dirent } from 'node:fs';
+import { opendir } from 'node:fs/promises';
+import { errnoOf } from '../../base/records/errors.ts';
+import { retryInputRead } from './content.ts';
+import { callsFor } from './file-calls.ts';
+
+export interface Listed {
+  readonly bytes: Buffer;
+  readonly entry: Dirent;
+}
+
+/** The number of names that Node reads in one call. */
+const BATCH_NAMES = 256;
+/**
+ * The listing yields to the event loop this often, so that a large directory delays no heartbeat.
+ */
+const ENTRIES_PER_TURN = 512;
+
+export const yieldToEventLoop = (): Promise<void> =>
+  new Promise((resolve) => setImmediate(resolve));
+
+const TURN_MS = 10;
+let yieldedAtMs = 0;
+
+/** For a long series of synchronous calls, in which yielding after each would cost too much. */
+export const yieldIfDue = async (): Promise<void> => {
+  if (performance.now() - yieldedAtMs < TURN_MS) return;
+  await yieldToEventLoop();
+  yieldedAtMs = performance.now();
+};
+
+/**
+ * Some file systems list names without types, so Node calls lstat on each. If one file has just
+ * disappeared, the error loses its whole batch, and the directory must be read name by name.
+ */
+const isVanishedEntry = (error: unknown): boolean =>
+  errnoOf(error) === 'ENOENT' && (error as NodeJS.ErrnoException).syscall === 'lstat';
+
+/**
+ * `readdir` would queue the lstat of every name without a type at once, ahead of the master's own
+ * calls. An NFS client lists a large directory with types only while its names are being looked up.
+ */
+const readEntries = async (path: string | Buffer, batchSize: number): Promise<Listed[] | null> => {
+  const listed = new Map<string, Listed>();
+  // Names are read as bytes, because they need not be UTF-8. Node's types lack this option.
+  const options = { encoding: 'buffer' as BufferEncoding, bufferSize: batchSize };
+  const { isQuick } = callsFor(path);
+  const directory = isQuick ? opendirSync(path, options) : await opendir(path, options);
+  try {
+    for (let count = 1; ; count++) {
+      let entry: Dirent | null;
+      try {
+        entry = isQuick ? directory.readSync() : await directory.read();
+      } catch (error) {
+        if (!isVanishedEntry(error)) throw error;
+        if (batchSize > 1) return null;
+        continue;
+      }
+      if (entry === null) return [...listed.values()];
+      const bytes = entry.name as unknown as Buffer;
+      listed.set(bytes.toString('latin1'), { bytes, entry });
+      if (count % ENTRIES_PER_TURN === 0) await yieldToEventLoop();
+    }
+  } finally {
+    if (isQuick) directory.closeSync();
+    else await directory.close();
+  }
+};
+
+export const listEntries = (path: string | Buffer): Promise<Listed[]> =>
+  retryInputRead(
+    async () => (await readEntries(path, BATCH_NAMES)) ?? (await readEntries(path, 1)) ?? [],
+  );

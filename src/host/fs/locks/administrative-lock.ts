@@ -1,0 +1,50 @@
+/**
+ * Keeps two garbage collections from working in one directory at once, which would only waste
+ * effort. Correctness does not depend on this lock: two processes can hold it, for example if
+ * clocks are skewed.
+ */
+import {
+  FlockstepError,
+  errnoOf,
+  messageOf,
+  NO_SPACE_ERRNOS,
+} from '../../../base/records/errors.ts';
+
+/** The lock of a killed holder can be taken over after this time. */
+const STALE_MS = 10_000;
+
+/** Runs `part` under the lock. Throws E_IN_USE if another process holds it. */
+export const underAdministrativeLock = async <T>(
+  directory: string,
+  part: () => Promise<T>,
+): Promise<T> => {
+  const { lock } = await import('proper-lockfile');
+  const lockfilePath = `${directory}/gc.lock`;
+  let release: () => Promise<void>;
+  try {
+    release = await lock(directory, {
+      lockfilePath,
+      realpath: false,
+      stale: STALE_MS,
+      retries: 0,
+      // Another process took the lock over. It is harmless for both to continue.
+      onCompromised: () => undefined,
+    });
+  } catch (error) {
+    // A full disk is when a collection is needed most.
+    if (NO_SPACE_ERRNOS.has(errnoOf(error) ?? '')) return part();
+    if (errnoOf(error) !== 'ELOCKED')
+      throw new FlockstepError('E_STORE', `lock ${lockfilePath}: ${messageOf(error)}`, {
+        cause: error,
+      });
+    throw new FlockstepError(
+      'E_IN_USE',
+      `${lockfilePath} is held by another collection; the lock of a killed one expires after ${STALE_MS / 1000} s`,
+    );
+  }
+  try {
+    return await part();
+  } finally {
+    await release().catch(() => undefined);
+  }
+};

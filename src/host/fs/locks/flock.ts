@@ -1,0 +1,183 @@
+/**
+ * flock(2), and the record locks of fcntl(2). This is the only file that loads the native addon.
+ *
+ * Every flock is LOCK_EX | LOCK_NB. It never blocks by design, because the addon's asynchronous
+ * form would occupy a thread of the pool that all file operations share. An attempt has three
+ * distinct outcomes: acquired, contended (EAGAIN, EWOULDBLOCK or EACCES), or failed with its own
+ * errno and text. The call can still hang if the mount's lock service is down.
+ */
+import type * as Native from 'fs-ext';
+import {
+  FlockstepError,
+  boundedText,
+  errnoOf,
+  isFlockstepError,
+  messageOf,
+} from '../../../base/records/errors.ts';
+import type { LockOutcome } from '../../../base/ports/locks.ts';
+import { requireDependency } from '../../process/package-files.ts';
+
+type FlockSync = (descriptor: number, flags: 'exnb' | 'un') => void;
+
+const loadAddon = (): typeof Native => requireDependency('fs-ext') as typeof Native;
+
+let flockSync: FlockSync | null = null;
+
+/** Loads the addon on first use, so that commands without locks work even if it was not built. */
+export const loadFlock = (load: () => { flockSync: FlockSync } = loadAddon): FlockSync => {
+  if (flockSync !== null) return flockSync;
+  try {
+    flockSync = load().flockSync;
+    return flockSync;
+  } catch (error) {
+    if (isFlockstepError(error)) throw error;
+    throw new FlockstepError(
+      'E_NATIVE',
+      `the native flock addon fs-ext cannot be loaded: npm has not built it (${messageOf(error)})`,
+      { cause: error },
+    );
+  }
+};
+
+/** What each errno of flock usually means on a shared mount, and which mount option to check. */
+export const FLOCK_ERRNOS: Readonly<Record<string, string>> = {
+  EBADF:
+    'the descriptor is not open for writing, or the server dropped the lock (NFSv4 and SMB map ' +
+    'flock to a byte-range lock; MooseFS says so after a lost session)',
+  ENOLCK:
+    'no locks available: the lock service does not answer or its table is full (NFSv3: rpc.statd ' +
+    'and lockd on client and server; mount option nolock hides it by local locks)',
+  ENOSYS:
+    'this mount has no flock (Lustre: mount with -o flock, not -o noflock; FUSE: the file system ' +
+    'must implement it)',
+  EOPNOTSUPP:
+    'this mount has no flock (Lustre: mount with -o flock; 9p and old clients: not supported)',
+  EIO: 'the server or the connection failed, or the lock was revoked (NFSv4: lease expired)',
+  EINTR: 'interrupted again and again while waiting for the lock server',
+  ESTALE: 'the lock file or the export is gone on the server: mount it again',
+  ENOTCONN: 'the file system is disconnected (FUSE daemon or server gone): mount it again',
+  EROFS: 'the file system is mounted read-only',
+  ETIMEDOUT: 'the lock server did not answer (soft mount)',
+  EHOSTDOWN: 'the file server is down',
+  EDEADLK: 'the lock server sees a deadlock: do not mix flock and fcntl locks on one file',
+  EINVAL: 'the file system refuses flock on this kind of file',
+};
+
+const CONTENDED: ReadonlySet<string> = new Set(['EAGAIN', 'EWOULDBLOCK', 'EACCES']);
+const INTERRUPTED_RETRIES_MAX = 64;
+
+/**
+ * The addon reports contention by throwing, and a stack trace would cost ten times as much as the
+ * call.
+ */
+const withoutStacks = <T>(call: () => T): T => {
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = 0;
+  try {
+    return call();
+  } finally {
+    Error.stackTraceLimit = limit;
+  }
+};
+
+/** On Linux, ENOTSUP and EOPNOTSUPP are the same number. */
+const sameErrno = (errno: string): string => (errno === 'ENOTSUP' ? 'EOPNOTSUPP' : errno);
+
+const lockFailure = (error: unknown, call = 'flock'): LockOutcome => {
+  const errno = sameErrno(errnoOf(error) ?? 'unknown');
+  const meaning = FLOCK_ERRNOS[errno]?.replace('no flock', `no ${call}`) ?? messageOf(error);
+  return { kind: 'failed', errno, text: boundedText(`${call} failed with ${errno}: ${meaning}`) };
+};
+
+/**
+ * Makes one exclusive, non-blocking attempt. On a descriptor that holds the lock, this checks the
+ * lock: any outcome but 'acquired' means that it is lost.
+ */
+export const tryFlock = (descriptor: number): LockOutcome => {
+  const flock = loadFlock();
+  return withoutStacks(() => tryOnce(flock, descriptor));
+};
+
+const tryOnce = (flock: FlockSync, descriptor: number): LockOutcome => {
+  for (let attempt = 0; ; attempt++) {
+    try {
+      flock(descriptor, 'exnb');
+      return { kind: 'acquired' };
+    } catch (error) {
+      const errno = errnoOf(error) ?? '';
+      if (CONTENDED.has(errno)) return { kind: 'contended' };
+      if (errno !== 'EINTR' || attempt === INTERRUPTED_RETRIES_MAX) return lockFailure(error);
+    }
+  }
+};
+
+/** Releases a held lock. Throws the error of flock. */
+export const unlockFlock = (descriptor: number): void => loadFlock()(descriptor, 'un');
+
+/**
+ * Releases a held lock before its file is closed, because a FUSE file system learns of a close only
+ * some time after the call has returned. Ignores errors, since the close releases the lock in any
+ * case.
+ */
+export const releaseFlock = (descriptor: number): void => {
+  try {
+    unlockFlock(descriptor);
+  } catch {
+    // The close that follows reports the error.
+  }
+};
+
+/** The Linux values, on every architecture that Node supports. */
+const F_WRLCK = 1;
+const F_UNLCK = 2;
+const F_SETFL = 4;
+const F_SETOWN = 8;
+const O_ASYNC = 0o20000;
+
+type Fcntl = (
+  descriptor: number,
+  command: 'setlk',
+  type: number,
+  done: (error: unknown) => void,
+) => void;
+
+/**
+ * F_SETLK on the whole file. Resolves to the error, or to null. Only the addon's asynchronous form
+ * passes a `struct flock`, and that form aborts the process if it is called in a worker thread.
+ */
+const setRecordLock = (descriptor: number, type: number): Promise<unknown> =>
+  new Promise((resolve) => {
+    const fcntl = loadAddon().fcntl as unknown as Fcntl;
+    fcntl(descriptor, 'setlk', type, (error) => resolve(error ?? null));
+  });
+
+/** Makes one non-blocking attempt. The lock belongs to the process: see fcntl-lock.ts. */
+export const tryFcntl = async (descriptor: number): Promise<LockOutcome> => {
+  for (let attempt = 0; ; attempt++) {
+    const error = await setRecordLock(descriptor, F_WRLCK);
+    if (error === null) return { kind: 'acquired' };
+    const errno = errnoOf(error) ?? '';
+    if (CONTENDED.has(errno)) return { kind: 'contended' };
+    if (errno !== 'EINTR' || attempt === INTERRUPTED_RETRIES_MAX)
+      return lockFailure(error, 'fcntl');
+  }
+};
+
+/** Like `releaseFlock`, for a record lock. */
+export const releaseFcntl = async (descriptor: number): Promise<void> => {
+  await setRecordLock(descriptor, F_UNLCK);
+};
+
+type FcntlSync = (descriptor: number, command: number, argument: number) => number;
+
+/**
+ * Makes the kernel end this process with SIGIO as soon as the other end of a pipe is closed, even
+ * during a call that hangs. Nothing may ever be written to the pipe. Outside Linux this does
+ * nothing, and the process ends when it next reads its input.
+ */
+export const endWithPeer = (descriptor: number): void => {
+  if (process.platform !== 'linux') return;
+  const fcntl = loadAddon().fcntlSync as unknown as FcntlSync;
+  fcntl(descriptor, F_SETOWN, process.pid);
+  fcntl(descriptor, F_SETFL, O_ASYNC);
+};

@@ -1,0 +1,269 @@
+/**
+ * The master's side of one lock process: starts it, sends it requests in order, and abandons it if
+ * a call hangs.
+ *
+ * Every call ends within `callTimeoutMs` after the calls before it have ended. A process that
+ * exceeds this is killed and never awaited, and all calls on its descriptors fail with the reason.
+ * The kernel may keep a killed process, and with it its locks, for an unbounded time.
+ *
+ * An idle lock process does not keep the event loop alive, and it exits when the master's exit
+ * closes its input.
+ */
+import {
+  FlockstepError,
+  boundedText,
+  isFlockstepError,
+  messageOf,
+} from '../../../base/records/errors.ts';
+import { helperEnvironment } from '../../../base/records/helper-environment.ts';
+import { Child } from '../../process/child.ts';
+import {
+  errorOf,
+  lineOf,
+  type LockAnswer,
+  type LockRequest,
+  type LockValues,
+} from './lock-messages.ts';
+import { packageFile } from '../../process/package-files.ts';
+
+/** A busy host may take seconds to start a process, which says nothing about its locks. */
+const START_TIMEOUT_MS = 60_000;
+const WATCHDOG_MS = 20;
+/**
+ * After a call has run this long, waiting calls move to another process if they can. The time is
+ * long enough that a busy host rarely starts a second process needlessly.
+ */
+const STALLED_MS = 250;
+/** A call that has not returned after this time is reported through `onLate`. */
+const LATE_MS = 5_000;
+
+/** Our own errno names, for a call that timed out and for a lock process that has ended. */
+const HUNG = 'ELOCKHANG';
+const GONE = 'ELOCKGONE';
+type OwnErrno = typeof HUNG | typeof GONE;
+
+const failure = (errno: OwnErrno, text: string): FlockstepError =>
+  new FlockstepError('E_LOCK', boundedText(text), { details: { errno } });
+
+/** The name and text of a HUNG or GONE failure. Null for an error of the call itself. */
+export const ownFailure = (
+  error: unknown,
+): { readonly errno: OwnErrno; readonly text: string } | null => {
+  if (!isFlockstepError(error)) return null;
+  const { errno } = error.details;
+  return errno === HUNG || errno === GONE ? { errno, text: error.message } : null;
+};
+
+export const goneFailure = (text: string): FlockstepError => failure(GONE, text);
+
+export interface Call {
+  readonly request: LockRequest;
+  /** The operation and its file, for messages. */
+  readonly what: string;
+  /** `helper` is the process that answered. A handle is valid only in that process. */
+  readonly resolve: (value: LockValues[LockRequest['call']], helper: LockHelper) => void;
+  readonly reject: (error: unknown) => void;
+  /** How often the call was reassigned because its process ended before the call was sent. */
+  moves: number;
+}
+
+export interface HelperOptions {
+  readonly root: string;
+  readonly callTimeoutMs: number;
+  readonly onLate?: (what: string) => void;
+  /** Reassigns unsent calls that need no descriptor of this process. */
+  readonly onDisplaced: (calls: readonly Call[]) => void;
+  /**
+   * Called when all calls are answered, so that this process can take calls from one that is still
+   * starting.
+   */
+  readonly onIdle: () => void;
+  /** Called once when the process has exited, which may be long after it was killed. */
+  readonly onExit: () => void;
+}
+
+const dependsOnHandle = ({ request }: Call): boolean => 'handle' in request;
+
+export class LockHelper {
+  readonly #options: HelperOptions;
+  readonly #child: Child;
+  #queue: Call[] = [];
+  /**
+   * The calls that were sent and not yet answered, in the order in which the process performs them.
+   */
+  #inFlight: Call[] = [];
+  /**
+   * When the process began the oldest of those calls or, until it is ready, when it was started.
+   */
+  #sinceMs = performance.now();
+  #isReady = false;
+  /** The start time of the call that was last reported as late. */
+  #lateSinceMs = 0;
+  /** Why the process was abandoned, or null while it is in use. */
+  #endReason: string | null = null;
+  #watchdog: NodeJS.Timeout | null = null;
+
+  constructor(options: HelperOptions) {
+    this.#options = options;
+    const child = Child.node([packageFile('lockProcess'), options.root], {
+      // A signal to the master's process group, as from a terminal, must reach only the master.
+      detached: true,
+      env: helperEnvironment(process.env).given,
+      stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
+    });
+    this.#child = child;
+    child.readLines((line) => this.#onAnswer(JSON.parse(line) as LockAnswer));
+    void child.exited.then(() => options.onExit());
+    void child.ended.then(({ status, signal, startError }) =>
+      this.giveUp(
+        startError === null
+          ? `ended with ${signal ?? `exit status ${status}`}`
+          : `could not be started: ${messageOf(startError)}`,
+      ),
+    );
+    child.keepAlive(false);
+  }
+
+  get pid(): number | null {
+    return this.#child.process.pid ?? null;
+  }
+
+  get isServing(): boolean {
+    return this.#isReady && this.#endReason === null;
+  }
+
+  get isGone(): boolean {
+    return this.#endReason !== null;
+  }
+
+  /** True while a call takes so long that new calls should go to another process. */
+  get isStalled(): boolean {
+    return this.#inFlight.length > 0 && performance.now() - this.#sinceMs >= STALLED_MS;
+  }
+
+  get load(): number {
+    return this.#queue.length + this.#inFlight.length;
+  }
+
+  submit(call: Call): void {
+    if (this.#endReason !== null) {
+      call.reject(this.#lost(call));
+      return;
+    }
+    if (this.load === 0) this.#child.keepAlive(true);
+    this.#queue.push(call);
+    this.#sendNext();
+  }
+
+  /** Removes and returns the unsent calls that need no descriptor of this process. */
+  takeWaiting(): readonly Call[] {
+    const free = this.#queue.filter((call) => !dependsOnHandle(call));
+    this.#queue = this.#queue.filter(dependsOnHandle);
+    if (free.length > 0 && this.load === 0) this.#child.keepAlive(false);
+    return free;
+  }
+
+  /** Kills the process and fails all calls that need it. Does not wait for its exit. */
+  giveUp(reason: string): void {
+    this.#finish(reason, null);
+  }
+
+  #finish(reason: string, hung: FlockstepError | null): void {
+    if (this.#endReason !== null) return;
+    this.#endReason = reason;
+    if (this.#watchdog !== null) clearInterval(this.#watchdog);
+    this.#child.abandon();
+    const calls = this.#queue;
+    this.#queue = [];
+    const [first, ...others] = this.#inFlight;
+    this.#inFlight = [];
+    first?.reject(hung ?? this.#lost(first));
+    for (const call of others) call.reject(this.#lost(call));
+    for (const call of calls.filter(dependsOnHandle)) call.reject(this.#lost(call));
+    const free = calls.filter((call) => !dependsOnHandle(call));
+    // If the process never became ready, another would not either, so its calls fail with the
+    // reason.
+    if (this.#isReady) this.#options.onDisplaced(free);
+    else for (const call of free) call.reject(this.#lost(call));
+  }
+
+  #lost({ what, request }: Call): FlockstepError {
+    const lost = 'handle' in request ? ', and every lock that it held is lost' : '';
+    return goneFailure(`${what}: the lock process ${this.#endReason ?? 'ended'}${lost}`);
+  }
+
+  #sendNext(): void {
+    let lines = '';
+    while (this.#isReady) {
+      const [call] = this.#queue;
+      // Calls on a descriptor are pipelined. The others stay queued, so that they can still be
+      // reassigned.
+      if (call === undefined || (this.#inFlight.length > 0 && !dependsOnHandle(call))) break;
+      this.#queue.shift();
+      if (this.#inFlight.length === 0) this.#sinceMs = performance.now();
+      this.#inFlight.push(call);
+      lines += lineOf(call.request);
+    }
+    if (lines !== '') this.#child.process.stdin?.write(lines);
+    if (this.load === 0) this.#child.keepAlive(false);
+    else this.#startWatchdog();
+  }
+
+  #onAnswer(answer: LockAnswer): void {
+    if (answer.kind === 'ready') {
+      this.#isReady = true;
+    } else {
+      const call = this.#inFlight.shift();
+      this.#sinceMs = performance.now();
+      if (answer.kind === 'value') call?.resolve(answer.value, this);
+      // An error without a call is the reason why the process could not start.
+      else if (call === undefined) this.giveUp(`could not be started: ${answer.error.message}`);
+      else call.reject(errorOf(answer.error));
+    }
+    this.#sendNext();
+    if (this.load === 0) this.#options.onIdle();
+  }
+
+  /** One timer checks all calls. It stops when there are none. */
+  #startWatchdog(): void {
+    if (this.#watchdog !== null || this.#endReason !== null) return;
+    this.#watchdog = setInterval(() => this.#checkDeadlines(), WATCHDOG_MS);
+    this.#watchdog.unref();
+  }
+
+  #checkDeadlines(): void {
+    if (this.load === 0) {
+      if (this.#watchdog !== null) clearInterval(this.#watchdog);
+      this.#watchdog = null;
+      return;
+    }
+    const sinceMs = this.#sinceMs;
+    const ageMs = performance.now() - sinceMs;
+    const boundMs = this.#isReady ? this.#options.callTimeoutMs : START_TIMEOUT_MS;
+    const [late] = this.#inFlight;
+    if (late !== undefined && ageMs >= LATE_MS && this.#lateSinceMs !== sinceMs) {
+      this.#lateSinceMs = sinceMs;
+      this.#options.onLate?.(late.what);
+    }
+    if (ageMs >= boundMs) {
+      // This event loop may itself have been blocked, so first read any answer that has already
+      // arrived.
+      setImmediate(() => {
+        if (this.#sinceMs === sinceMs && this.load > 0) this.#expire(boundMs);
+      });
+    } else if (this.isStalled) {
+      const free = this.takeWaiting();
+      if (free.length > 0) this.#options.onDisplaced(free);
+    }
+  }
+
+  #expire(boundMs: number): void {
+    const [call] = this.#inFlight;
+    if (call === undefined) {
+      this.giveUp(`was not ready within ${boundMs} ms`);
+      return;
+    }
+    const text = `${call.what} did not return within ${boundMs} ms: the lock service of the mount hangs`;
+    this.#finish(`was ended because ${text}`, failure(HUNG, text));
+  }
+}

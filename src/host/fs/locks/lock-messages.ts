@@ -1,0 +1,78 @@
+/**
+ * The messages between a master and its lock process. Each request line gets one answer line, in
+ * order.
+ *
+ * An error keeps its code, message and scalar details, so that it looks like the error of a local
+ * call.
+ */
+import {
+  FlockstepError,
+  isFlockstepError,
+  messageOf,
+  type ErrorCode,
+} from '../../../base/records/errors.ts';
+import type { FileIdentity, LockOutcome } from '../../../base/ports/locks.ts';
+import type { LockKind } from '../../../base/records/lock-kinds.ts';
+
+/** Identifies an open lock file or anchor within one lock process. A handle is never reused. */
+export type Handle = number;
+
+export type LockRequest =
+  | {
+      readonly call: 'open';
+      readonly path: string;
+      readonly create: boolean;
+      readonly kind: LockKind;
+    }
+  | { readonly call: 'anchor'; readonly path: string; readonly kind: LockKind }
+  | { readonly call: 'openLock'; readonly handle: Handle; readonly name: string }
+  | {
+      readonly call: 'prepareLock';
+      readonly handle: Handle;
+      readonly name: string;
+      /** Base64. */
+      readonly record: string;
+    }
+  | { readonly call: 'flock'; readonly handle: Handle }
+  | { readonly call: 'read'; readonly handle: Handle }
+  | { readonly call: 'close'; readonly handle: Handle };
+
+export interface Opened extends FileIdentity {
+  readonly handle: Handle;
+}
+
+/** The result type of each call. */
+export interface LockValues {
+  readonly open: Opened;
+  readonly anchor: Opened;
+  readonly openLock: Opened;
+  readonly prepareLock: 'wrote' | 'same' | 'different';
+  readonly flock: LockOutcome;
+  /** Base64. */
+  readonly read: string;
+  readonly close: null;
+}
+
+export interface WireError {
+  readonly code: ErrorCode;
+  readonly message: string;
+  readonly details: Readonly<Record<string, unknown>>;
+}
+
+export type LockAnswer =
+  | { readonly kind: 'ready' }
+  | { readonly kind: 'value'; readonly value: LockValues[LockRequest['call']] }
+  | { readonly kind: 'error'; readonly error: WireError };
+
+export const lineOf = (message: LockRequest | LockAnswer): string => `${JSON.stringify(message)}\n`;
+
+const PLAIN: ReadonlySet<string> = new Set(['string', 'number', 'boolean']);
+
+export const wireError = (error: unknown): WireError => {
+  if (!isFlockstepError(error)) return { code: 'E_LOCK', message: messageOf(error), details: {} };
+  const details = Object.entries(error.details).filter(([, value]) => PLAIN.has(typeof value));
+  return { code: error.code, message: error.message, details: Object.fromEntries(details) };
+};
+
+export const errorOf = (error: WireError): FlockstepError =>
+  new FlockstepError(error.code, error.message, { details: error.details });

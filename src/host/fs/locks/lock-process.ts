@@ -1,0 +1,247 @@
+/**
+ * Implements LockPort by running FileLocks in helper processes. A call that never returns, because
+ * of a hung server or uninterruptible sleep, then blocks neither the master nor its exit.
+ *
+ * Each call has a timeout. A call that exceeds it gets its process killed. All later calls on that
+ * process's descriptors fail with ELOCKGONE, and no descriptor is silently reopened. A new process
+ * serves new requests.
+ *
+ *   caller            lock process A                       lock process B
+ *   flock x           never returns
+ *   open y            waits 0.25 s behind it, moves ----> open, flock: answered
+ *   flock z (of A)    waits
+ *   (timeout)         killed: x hung; z lost with A
+ *
+ * However the master ends, its locks are released as soon as the kernel ends the lock process. That
+ * may take long if the kernel is waiting for a dead server.
+ */
+import { invariant } from '../../../base/records/assert.ts';
+import type { SharedPath } from '../../../base/ports/directory.ts';
+import type {
+  DirectoryAnchor,
+  FileIdentity,
+  LockDescriptor,
+  LockOutcome,
+  LockPort,
+  OpenLockOptions,
+} from '../../../base/ports/locks.ts';
+import { LockHelper, goneFailure, ownFailure, type Call } from './lock-helper.ts';
+import type { LockRequest, LockValues, Opened } from './lock-messages.ts';
+import { LOCK_KINDS, type LockKind } from '../../../base/records/lock-kinds.ts';
+
+export interface LockProcessOptions {
+  /** The coordination directory on this host. */
+  readonly root: string;
+  /** The timeout of each call, from when the lock process begins it. */
+  readonly callTimeoutMs: number;
+  /** Reports a call that is slow but has not yet timed out. */
+  readonly onLate?: (what: string) => void;
+}
+
+/** The limit of processes in use. Another is started only while all of them are stalled. */
+const SERVING_MAX = 4;
+/**
+ * This limit includes killed processes that have not exited, so that a hung mount cannot accumulate
+ * them.
+ */
+const PROCESSES_MAX = 8;
+const MOVES_MAX = 4;
+
+interface Answered<V> {
+  readonly value: V;
+  readonly helper: LockHelper;
+}
+
+const ask = <R extends LockRequest>(
+  submit: (call: Call) => void,
+  request: R,
+  what: string,
+): Promise<Answered<LockValues[R['call']]>> =>
+  new Promise((resolve, reject) => {
+    const answered = (value: LockValues[LockRequest['call']], helper: LockHelper): void =>
+      resolve({ value: value as LockValues[R['call']], helper });
+    submit({ request, what, resolve: answered, reject, moves: 0 });
+  });
+
+class Remote {
+  readonly identity: FileIdentity;
+  protected readonly name: string;
+  protected readonly kind: LockKind;
+  readonly #helper: LockHelper;
+  readonly #handle: number;
+  #isOpen = true;
+
+  constructor(helper: LockHelper, opened: Opened, name: string, kind: LockKind) {
+    this.kind = kind;
+    this.#helper = helper;
+    this.#handle = opened.handle;
+    this.identity = { device: opened.device, inode: opened.inode };
+    this.name = name;
+  }
+
+  protected get helper(): LockHelper {
+    return this.#helper;
+  }
+
+  protected get handle(): number {
+    invariant(this.#isOpen, `descriptor of ${this.name} is open`);
+    return this.#handle;
+  }
+
+  protected async ask<R extends LockRequest>(
+    request: R,
+    what: string,
+  ): Promise<LockValues[R['call']]> {
+    const answered = await ask((call) => this.#helper.submit(call), request, what);
+    return answered.value;
+  }
+
+  /**
+   * Fails if the lock process has ended, because it is then unknown whether the lock was released.
+   */
+  async close(): Promise<void> {
+    if (!this.#isOpen) return;
+    this.#isOpen = false;
+    await this.ask({ call: 'close', handle: this.#handle }, `closing ${this.name}`);
+  }
+}
+
+class RemoteLock extends Remote implements LockDescriptor {
+  async tryExclusive(): Promise<LockOutcome> {
+    const { handle } = this;
+    try {
+      return await this.ask({ call: 'flock', handle }, this.kind);
+    } catch (error) {
+      const own = ownFailure(error);
+      if (own === null) throw error;
+      return { kind: 'failed', ...own };
+    }
+  }
+
+  async read(): Promise<Uint8Array> {
+    const { handle } = this;
+    return Buffer.from(await this.ask({ call: 'read', handle }, `reading ${this.name}`), 'base64');
+  }
+}
+
+class RemoteAnchor extends Remote implements DirectoryAnchor {
+  async openLock(name: string): Promise<LockDescriptor> {
+    const { handle } = this;
+    const path = `${this.name}/${name}`;
+    const opened = await this.ask({ call: 'openLock', handle, name }, `opening ${path}`);
+    return new RemoteLock(this.helper, opened, path, this.kind);
+  }
+
+  async prepareLock(name: string, record: Uint8Array): Promise<'wrote' | 'same' | 'different'> {
+    const { handle } = this;
+    return this.ask(
+      { call: 'prepareLock', handle, name, record: Buffer.from(record).toString('base64') },
+      `preparing ${this.name}/${name}`,
+    );
+  }
+}
+
+export class LockProcess implements LockPort {
+  readonly kinds = LOCK_KINDS;
+  readonly #options: LockProcessOptions;
+  #serving: LockHelper[] = [];
+  #processes = 0;
+  #isClosed = false;
+
+  constructor(options: LockProcessOptions) {
+    this.#options = options;
+  }
+
+  /** The pids of the processes in use, for diagnosis. */
+  get pids(): number[] {
+    return this.#serving
+      .filter(({ isGone }) => !isGone)
+      .map(({ pid }) => pid)
+      .filter((pid) => pid !== null);
+  }
+
+  /** Starts a process now, so that the first call need not wait for it. */
+  warmUp(): void {
+    if (!this.#isClosed && this.#serving.length === 0) this.#start();
+  }
+
+  async open(
+    path: SharedPath,
+    { create, kind = 'flock' }: OpenLockOptions,
+  ): Promise<LockDescriptor> {
+    const request = { call: 'open', path, create, kind } as const;
+    const { value, helper } = await ask(this.#dispatch, request, `opening ${path}`);
+    return new RemoteLock(helper, value, path, kind);
+  }
+
+  async anchor(path: SharedPath, kind: LockKind = 'flock'): Promise<DirectoryAnchor> {
+    const request = { call: 'anchor', path, kind } as const;
+    const { value, helper } = await ask(this.#dispatch, request, `opening ${path}`);
+    return new RemoteAnchor(helper, value, path, kind);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.giveUp('was ended with its master');
+  }
+
+  /** Kills the current processes, including any hanging calls. The next call starts a new one. */
+  giveUp(reason: string): void {
+    for (const helper of this.#serving) helper.giveUp(reason);
+    this.#serving = [];
+  }
+
+  /** Assigns an `open` or `anchor` call to a process that is not known to be stalled. */
+  readonly #dispatch = (call: Call): void => {
+    if (this.#isClosed) {
+      call.reject(goneFailure(`${call.what}: the lock port is closed`));
+      return;
+    }
+    if (call.moves > MOVES_MAX) {
+      call.reject(
+        goneFailure(`${call.what}: ${call.moves} lock processes in a row ended before the call`),
+      );
+      return;
+    }
+    this.#serving = this.#serving.filter((helper) => !helper.isGone);
+    const free = this.#serving.filter((each) => !each.isStalled);
+    // Prefer a process that is ready, because a busy host may take seconds to start one.
+    const helper =
+      free.find((each) => each.isServing) ?? free[0] ?? this.#start() ?? this.#leastLoaded();
+    if (helper === null)
+      call.reject(
+        goneFailure(`${call.what}: ${this.#processes} lock processes hang in the kernel`),
+      );
+    else helper.submit(call);
+  };
+
+  /** Returns null if a limit on processes has been reached. */
+  #start(): LockHelper | null {
+    if (this.#serving.length >= SERVING_MAX || this.#processes >= PROCESSES_MAX) return null;
+    this.#processes++;
+    const helper = new LockHelper({
+      ...this.#options,
+      onDisplaced: (calls) => {
+        for (const call of calls) {
+          if (helper.isGone) call.moves++;
+          this.#dispatch(call);
+        }
+      },
+      onIdle: () => {
+        for (const each of this.#serving)
+          if (!each.isServing) for (const call of each.takeWaiting()) this.#dispatch(call);
+      },
+      onExit: () => {
+        this.#processes--;
+      },
+    });
+    this.#serving.push(helper);
+    return helper;
+  }
+
+  #leastLoaded(): LockHelper | null {
+    const [first, ...rest] = this.#serving;
+    if (first === undefined) return null;
+    return rest.reduce((least, each) => (each.load < least.load ? each : least), first);
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * A second process that tries a lock on request, to show whether locks exclude on this host.
+ *
+ * It answers within `timeoutMs` of opening the file, even if the lock call hangs. It closes the file after
+ * each attempt, so an answer describes only that moment.
+ */
+import { basename, dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { boundedText, messageOf } from '../../../base/records/errors.ts';
+import type { SharedPath } from '../../../base/ports/directory.ts';
+import type { LockDescriptor } from '../../../base/ports/locks.ts';
+import { LockProcess } from './lock-process.ts';
+import type { LockKind } from '../../../base/records/lock-kinds.ts';
+
+export type WitnessAnswer = 'acquired' | 'contended' | { readonly failed: string };
+
+export interface LockWitness {
+  /** Makes one attempt. Calls must not overlap. */
+  ask(timeoutMs: number): Promise<WitnessAnswer>;
+}
+
+const hangText = (timeoutMs: number, kind: LockKind): string =>
+  `no answer within ${timeoutMs} ms: ${kind} hangs on this mount`;
+
+const tryOnce = async (lock: LockDescriptor): Promise<WitnessAnswer> => {
+  const outcome = await lock.tryExclusive();
+  await lock.close();
+  return outcome.kind === 'failed' ? { failed: boundedText(outcome.text) } : outcome.kind;
+};
+
+/**
+ * Uses the master's lock process. If that hangs it is killed, because it might block the file for
+ * others.
+ */
+export const witnessBy = (
+  locks: LockProcess,
+  path: SharedPath,
+  kind: LockKind = 'flock',
+): LockWitness => ({
+  ask: async (timeoutMs) => {
+    const answered = new AbortController();
+    try {
+      const lock = await locks.open(path, { create: false, kind });
+      const answer = await Promise.race([tryOnce(lock), sleep(timeoutMs, null, answered)]);
+      if (answer !== null) return answer;
+      const text = hangText(timeoutMs, kind);
+      locks.giveUp(`was ended: ${text}`);
+      return { failed: text };
+    } catch (error) {
+      return { failed: boundedText(messageOf(error)) };
+    } finally {
+      answered.abort();
+    }
+  },
+});
+
+/** On FUSE, a close may take effect some time after it has returned, so contention is retried. */
+const RELEASE_POLL_MS = 5;
+
+export const askUntilFree = async (
+  witness: LockWitness,
+  timeoutMs: number,
+): Promise<WitnessAnswer> => {
+  const untilMs = performance.now() + timeoutMs;
+  for (;;) {
+    const answer = await witness.ask(timeoutMs);
+    if (answer !== 'contended' || performance.now() >= untilMs) return answer;
+    await sleep(RELEASE_POLL_MS);
+  }
+};
+
+/**
+ * Runs `act` while a lock process of its own holds the lock on the file at `hostPath`. A witness
+ * cannot share that process, because the fcntl locks of one process never conflict.
+ */
+export const whileHeldElsewhere = async <T>(
+  hostPath: string,
+  { kind, timeoutMs }: { readonly kind: LockKind; readonly timeoutMs: number },
+  act: () => Promise<T>,
+): Promise<T> => {
+  const holder = new LockProcess({ root: dirname(hostPath), callTimeoutMs: timeoutMs });
+  try {
+    const lock = await holder.open(basename(hostPath), { create: false, kind });
+    const own = await lock.tryExclusive();
+    if (own.kind !== 'acquired')
+      throw new Error(own.kind === 'failed' ? own.text : 'a free lock was refused: contended');
+    const value = await act();
+    await lock.close();
+    return value;
+  } finally {
+    holder.close();
+  }
+};

@@ -1,0 +1,272 @@
+/**
+ * Implements LockPort in the calling process. A call may hang with the mount's lock service, so a
+ * master uses lock-process.ts instead.
+ *
+ * Lock files are opened for reading and writing, because NFSv4 and SMB refuse to lock them
+ * otherwise. They are never opened through a symbolic link and never unlinked. No call waits for a
+ * lock, and closing the descriptor releases it. Names in an anchor are resolved through its
+ * descriptor, so another directory at the same path is never mistaken for it.
+ */
+import { closeSync, constants, fstatSync, readSync } from 'node:fs';
+import { FlockstepError, storeError } from '../../../base/records/errors.ts';
+import { invariant } from '../../../base/records/assert.ts';
+import type { SharedPath } from '../../../base/ports/directory.ts';
+import type {
+  DirectoryAnchor,
+  FileIdentity,
+  LockDescriptor,
+  LockOutcome,
+  LockPort,
+  OpenLockOptions,
+} from '../../../base/ports/locks.ts';
+import { FILE_MODE, fsyncDescriptor, writeAllAt } from '../durable.ts';
+import { identityOf } from '../file-stamp.ts';
+import { releaseFlock, tryFlock, unlockFlock } from './flock.ts';
+import { checkLeaf, hostPathOf } from '../paths.ts';
+import { closeQuietly, notRegular, openError, openFresh } from '../read.ts';
+import { LOCK_KINDS, type LockKind } from '../../../base/records/lock-kinds.ts';
+import { FcntlLock } from './fcntl-lock.ts';
+import { NameLock } from './name-lock.ts';
+
+const LOCK_FLAGS = constants.O_RDWR | constants.O_NOFOLLOW;
+const ANCHOR_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
+const RECORD_BYTES_MAX = 4096;
+
+/** Reused by every read; its content never leaves this module. */
+const scratch = Buffer.allocUnsafeSlow(RECORD_BYTES_MAX);
+
+/** An open lock file with synchronous operations. */
+export class LockFile {
+  readonly identity: FileIdentity;
+  /** For messages. */
+  readonly name: string;
+  #descriptor: number | null;
+  #isHeld = false;
+
+  private constructor(descriptor: number, name: string) {
+    this.#descriptor = descriptor;
+    this.name = name;
+    const status = fstatSync(descriptor, { bigint: true });
+    if (!status.isFile()) throw notRegular(name);
+    this.identity = identityOf(status);
+  }
+
+  /** `name` is for messages, because `path` may lead through /proc/self/fd. */
+  static open(path: string, name: string, create = false): LockFile {
+    let descriptor: number;
+    try {
+      descriptor = openFresh(path, create ? LOCK_FLAGS | constants.O_CREAT : LOCK_FLAGS, FILE_MODE);
+    } catch (error) {
+      throw openError('open lock file', name, error);
+    }
+    try {
+      return new LockFile(descriptor, name);
+    } catch (error) {
+      closeQuietly(descriptor);
+      throw storeError('open lock file', name, error);
+    }
+  }
+
+  get descriptor(): number {
+    invariant(this.#descriptor !== null, `lock descriptor of ${this.name} is open`);
+    return this.#descriptor;
+  }
+
+  /** Whether the last attempt acquired the lock. The server may have dropped it since. */
+  get isHeld(): boolean {
+    return this.#isHeld;
+  }
+
+  /** Makes one non-blocking attempt to take the lock. */
+  take(): LockOutcome {
+    const outcome = tryFlock(this.descriptor);
+    this.#isHeld = outcome.kind === 'acquired';
+    return outcome;
+  }
+
+  read(): Uint8Array {
+    try {
+      // A regular file reads short at its end only.
+      const filled = readSync(this.descriptor, scratch, 0, scratch.length, 0);
+      return Buffer.from(scratch.subarray(0, filled));
+    } catch (error) {
+      throw storeError('read lock file', this.name, error);
+    }
+  }
+
+  /** Releases the lock and keeps the file open for another attempt. */
+  release(): void {
+    if (!this.#isHeld) return;
+    try {
+      unlockFlock(this.descriptor);
+    } catch (error) {
+      throw storeError('unlock', this.name, error);
+    }
+    this.#isHeld = false;
+  }
+
+  /** Releases the lock, if it is held. */
+  close(): void {
+    const descriptor = this.#descriptor;
+    if (descriptor === null) return;
+    this.#descriptor = null;
+    if (this.#isHeld) releaseFlock(descriptor);
+    try {
+      closeSync(descriptor);
+    } catch (error) {
+      throw storeError('close lock file', this.name, error);
+    }
+  }
+}
+
+/** An open directory of lock files with synchronous operations. */
+export class LockDirectory {
+  readonly identity: FileIdentity;
+  readonly path: string;
+  #descriptor: number | null;
+
+  constructor(path: string) {
+    this.path = path;
+    try {
+      this.#descriptor = openFresh(path, ANCHOR_FLAGS);
+      this.identity = identityOf(fstatSync(this.#descriptor, { bigint: true }));
+    } catch (error) {
+      throw storeError('open directory', path, error);
+    }
+  }
+
+  get descriptor(): number {
+    invariant(this.#descriptor !== null, `anchor of ${this.path} is open`);
+    return this.#descriptor;
+  }
+
+  open(name: string, create = false): LockFile {
+    const shown = `${this.path}/${checkLeaf(name)}`;
+    return LockFile.open(`/proc/self/fd/${this.descriptor}/${name}`, shown, create);
+  }
+
+  close(): void {
+    const descriptor = this.#descriptor;
+    if (descriptor === null) return;
+    this.#descriptor = null;
+    closeQuietly(descriptor);
+  }
+}
+
+class OpenLock implements LockDescriptor {
+  readonly #file: LockFile;
+
+  constructor(file: LockFile) {
+    this.#file = file;
+  }
+
+  get identity(): FileIdentity {
+    return this.#file.identity;
+  }
+
+  async tryExclusive(): Promise<LockOutcome> {
+    return this.#file.take();
+  }
+
+  async read(): Promise<Uint8Array> {
+    return this.#file.read();
+  }
+
+  async close(): Promise<void> {
+    this.#file.close();
+  }
+}
+
+const lockOf = (file: LockFile, kind: LockKind): LockDescriptor => {
+  if (kind === 'flock') return new OpenLock(file);
+  return kind === 'fcntl' ? new FcntlLock(file) : new NameLock(file, file.name);
+};
+
+class OpenAnchor implements DirectoryAnchor {
+  readonly #directory: LockDirectory;
+  readonly #kind: LockKind;
+
+  constructor(directory: LockDirectory, kind: LockKind) {
+    this.#directory = directory;
+    this.#kind = kind;
+  }
+
+  get identity(): FileIdentity {
+    return this.#directory.identity;
+  }
+
+  async openLock(name: string): Promise<LockDescriptor> {
+    return lockOf(this.#directory.open(name), this.#kind);
+  }
+
+  async prepareLock(name: string, record: Uint8Array): Promise<'wrote' | 'same' | 'different'> {
+    invariant(
+      record.length > 0 && record.length < RECORD_BYTES_MAX,
+      'a lock record has 1 to 4095 bytes',
+    );
+    const file = this.#directory.open(name, true);
+    const lock = lockOf(file, this.#kind);
+    let answer: 'wrote' | 'same' | 'different';
+    try {
+      await takeOrThrow(lock, file.name);
+      answer = await writeIfEmpty(file, record);
+      await lock.close();
+    } catch (error) {
+      // The first error is the one to report.
+      await lock.close().catch(() => undefined);
+      throw storeError('prepare lock file', file.name, error);
+    }
+    if (answer === 'wrote') await fsyncDescriptor(this.#directory.descriptor, this.#directory.path);
+    return answer;
+  }
+
+  async close(): Promise<void> {
+    this.#directory.close();
+  }
+}
+
+/** Throws E_IN_USE if another process holds the lock. */
+const takeOrThrow = async (lock: LockDescriptor, name: string): Promise<void> => {
+  const outcome = await lock.tryExclusive();
+  if (outcome.kind === 'contended')
+    throw new FlockstepError(
+      'E_IN_USE',
+      `${name} is locked by another process: another run works in this directory, or the server ` +
+        'still keeps the lock of a client that vanished',
+      { details: { path: name } },
+    );
+  if (outcome.kind === 'failed')
+    throw new FlockstepError('E_LOCK', `${name}: ${outcome.text}`, {
+      details: { path: name, errno: outcome.errno },
+    });
+};
+
+const writeIfEmpty = async (
+  file: LockFile,
+  record: Uint8Array,
+): Promise<'wrote' | 'same' | 'different'> => {
+  const found = file.read();
+  if (found.length > 0) return Buffer.compare(found, record) === 0 ? 'same' : 'different';
+  writeAllAt(file.descriptor, record, 0);
+  await fsyncDescriptor(file.descriptor, file.name);
+  return 'wrote';
+};
+
+/** `root` is the coordination directory on this host. */
+export class FileLocks implements LockPort {
+  readonly kinds = LOCK_KINDS;
+  readonly #root: string;
+
+  constructor(root: string) {
+    this.#root = root;
+  }
+
+  async open(path: SharedPath, options: OpenLockOptions): Promise<LockDescriptor> {
+    const hostPath = hostPathOf(this.#root, path);
+    return lockOf(LockFile.open(hostPath, hostPath, options.create), options.kind ?? 'flock');
+  }
+
+  async anchor(path: SharedPath, kind: LockKind = 'flock'): Promise<DirectoryAnchor> {
+    return new OpenAnchor(new LockDirectory(hostPathOf(this.#root, path)), kind);
+  }
+}

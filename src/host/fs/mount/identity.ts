@@ -1,0 +1,87 @@
+/**
+ * Identifies the file system client of this process by the kernel's boot id and the superblock of
+ * the coordination directory.
+ *
+ * Two processes on one kernel and one mount are one client, also in different containers. Two
+ * mounts of a network file system with separate superblocks are two clients. No option, file or
+ * environment variable overrides this, and an identity that a test injects is marked as synthetic.
+ */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { hostname, release, type } from 'node:os';
+import { invariant } from '../../../base/records/assert.ts';
+import { storeError } from '../../../base/records/errors.ts';
+import type { ClientIdentity, IdentityPort } from '../../../base/ports/identity.ts';
+import { mountWithFuseOptions } from './mount-options.ts';
+
+const BOOT_ID = '/proc/sys/kernel/random/boot_id';
+const CLIENT_CHARACTERS_MAX = 255;
+
+export const deviceNumbers = (device: bigint): { major: bigint; minor: bigint } => ({
+  major: ((device >> 8n) & 0xfffn) | ((device >> 32n) & ~0xfffn),
+  minor: (device & 0xffn) | ((device >> 12n) & ~0xffn & 0xffffffffn),
+});
+
+/** Formats st_dev as the kernel does: "major:minor". */
+export const deviceText = (device: bigint): string => {
+  const { major, minor } = deviceNumbers(device);
+  return `${major}:${minor}`;
+};
+
+const readBootId = (): string => {
+  try {
+    return readFileSync(BOOT_ID, 'utf8').trim();
+  } catch (error) {
+    throw storeError('read the boot id from', BOOT_ID, error);
+  }
+};
+
+const superblockOf = (directory: string): string => {
+  try {
+    return deviceText(statSync(directory, { bigint: true }).dev);
+  } catch (error) {
+    throw storeError('look at', directory, error);
+  }
+};
+
+/** Whether the member has this host's name, and no process here has its pid. */
+export const isMissingHere = ({
+  host,
+  pid,
+}: {
+  readonly host: string;
+  readonly pid: number;
+}): boolean => host === hostname() && !existsSync(`/proc/${pid}`);
+
+export class RealIdentity implements IdentityPort {
+  readonly #directory: string;
+
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  observe(): ClientIdentity {
+    const client = `${readBootId()}/${superblockOf(this.#directory)}`;
+    invariant(client.length <= CLIENT_CHARACTERS_MAX, 'a client identity has 255 characters');
+    const mount = mountWithFuseOptions(this.#directory);
+    return {
+      client,
+      synthetic: false,
+      host: hostname(),
+      pid: process.pid,
+      kernel: `${type()} ${release()}`,
+      mount: { type: mount.type, source: mount.source, options: mount.options },
+    };
+  }
+}
+
+/**
+ * For tests only. Makes the process appear as another client, which every record marks as
+ * synthetic.
+ */
+export const syntheticIdentity = (real: IdentityPort, name: string): IdentityPort => {
+  invariant(
+    name.length > 0 && name.length <= CLIENT_CHARACTERS_MAX && !name.includes('\0'),
+    'a client identity is 1 to 255 characters without NUL',
+  );
+  return { observe: () => ({ ...real.observe(), client: name, synthetic: true }) };
+};

@@ -1,0 +1,139 @@
+/**
+ * Finds the mount of a path in /proc/self/mountinfo.
+ *
+ * The mount is found by the mount id of an open descriptor, or else as the deepest mount point
+ * above the path. No file system type ever replaces the proof of the lock.
+ */
+import { closeSync, constants, openSync, readFileSync, realpathSync } from 'node:fs';
+import { unescaped } from '../../../base/mounts/mount-diagnoses.ts';
+
+export interface MountFacts {
+  readonly type: string;
+  readonly source: string;
+  /** Per-mount and superblock options, each once, joined by a comma and escaped as the kernel lists them. */
+  readonly options: string;
+  readonly mountPoint: string;
+  /** Directory of the file system that is mounted here ('/' unless it is a bind mount). */
+  readonly root: string;
+  /** Superblock, "major:minor" as the kernel lists it. */
+  readonly superblock: string;
+}
+
+export interface MountEntry extends MountFacts {
+  readonly id: string;
+}
+
+export const UNKNOWN_MOUNT: MountFacts = {
+  type: 'unknown',
+  source: 'unknown',
+  options: '',
+  mountPoint: 'unknown',
+  root: 'unknown',
+  superblock: 'unknown',
+};
+
+const joinOptions = (first: string, second: string): string =>
+  [...new Set([...first.split(','), ...second.split(',')])].filter((one) => one !== '').join(',');
+
+const parseLine = (line: string): MountEntry | null => {
+  const separator = line.indexOf(' - ');
+  if (separator < 0) return null;
+  const [id, , superblock, root, mountPoint, mountOptions] = line.slice(0, separator).split(' ');
+  const [type, source, superOptions] = line.slice(separator + 3).split(' ');
+  if (!id || !superblock || !root || !mountPoint || !type) return null;
+  return {
+    id,
+    superblock,
+    root: unescaped(root),
+    mountPoint: unescaped(mountPoint),
+    type,
+    source: unescaped(source ?? ''),
+    options: joinOptions(mountOptions ?? '', superOptions ?? ''),
+  };
+};
+
+/** Skips lines that do not parse, because a newer kernel may use a format that we do not know. */
+export const parseMountInfo = (text: string): MountEntry[] =>
+  text
+    .split('\n')
+    .map(parseLine)
+    .filter((entry) => entry !== null);
+
+/**
+ * The deepest mount that contains `path`. Of two mounts on one point, the later one hides the
+ * earlier.
+ */
+export const deepestMount = (entries: readonly MountEntry[], path: string): MountEntry | null => {
+  let best: MountEntry | null = null;
+  for (const entry of entries) {
+    const point = entry.mountPoint === '/' ? '/' : `${entry.mountPoint}/`;
+    if (!`${path}/`.startsWith(point)) continue;
+    if (best === null || entry.mountPoint.length >= best.mountPoint.length) best = entry;
+  }
+  return best;
+};
+
+/** The kernel's id of the directory's mount, or null if it is unavailable. */
+const mountIdOf = (directory: string): string | null => {
+  try {
+    const descriptor = openSync(directory, constants.O_RDONLY | constants.O_DIRECTORY);
+    try {
+      const text = readFileSync(`/proc/self/fdinfo/${descriptor}`, 'utf8');
+      return /^mnt_id:\s*(\d+)$/m.exec(text)?.[1] ?? null;
+    } finally {
+      closeSync(descriptor);
+    }
+  } catch {
+    return null;
+  }
+};
+
+/** The mount of an existing directory, or UNKNOWN_MOUNT if it cannot be determined. */
+export const mountOf = (directory: string): MountFacts => {
+  try {
+    const entries = parseMountInfo(readFileSync('/proc/self/mountinfo', 'utf8'));
+    const id = mountIdOf(directory);
+    const found =
+      entries.find((entry) => entry.id === id) ?? deepestMount(entries, realpathSync(directory));
+    if (!found) return UNKNOWN_MOUNT;
+    const { id: _, ...facts } = found;
+    return facts;
+  } catch {
+    return UNKNOWN_MOUNT;
+  }
+};
+
+const LOCAL_TYPES: ReadonlySet<string> = new Set(
+  'bcachefs btrfs ext2 ext3 ext4 f2fs jfs overlay ramfs tmpfs xfs zfs'.split(' '),
+);
+
+/** Whether the file system is local, so that this host's clock sets its file times. */
+export const keepsOwnTime = (directory: string): boolean =>
+  LOCAL_TYPES.has(mountOf(directory).type);
+
+const MOUNTS_KEPT_MS = 10_000;
+let kept = { entries: [] as MountEntry[], atMs: -Infinity };
+
+/** Like `keepsOwnTime`, for a path without links. It makes no call on that path, which could wait. */
+export const isOnLocalMount = (realPath: string): boolean => {
+  if (performance.now() - kept.atMs > MOUNTS_KEPT_MS)
+    try {
+      const entries = parseMountInfo(readFileSync('/proc/self/mountinfo', 'utf8'));
+      kept = { entries, atMs: performance.now() };
+    } catch {
+      return false;
+    }
+  return LOCAL_TYPES.has(deepestMount(kept.entries, realPath)?.type ?? '');
+};
+
+/** An NFS server sets the file times. On most other shared file systems, each writer's clock does. */
+export const hasServerTime = (directory: string): boolean =>
+  /^nfs4?$/.test(mountOf(directory).type);
+
+/** The types of known shared file systems. They are used only for diagnosis. */
+const DISTRIBUTED_TYPES: ReadonlySet<string> = new Set(
+  '9p afs beegfs ceph cifs gfs2 glusterfs gpfs lustre nfs nfs4 ocfs2 smb2 smb3'.split(' '),
+);
+
+export const isDistributed = (type: string): boolean =>
+  DISTRIBUTED_TYPES.has(type) || /^fuse\.(ceph|glusterfs|mfs|moosefs|sshfs)/.test(type);

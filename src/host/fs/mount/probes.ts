@@ -1,0 +1,348 @@
+/**
+ * The nine local probes, which check that the two roots of a job support the operations that a
+ * master needs.
+ *
+ * Each operation is performed in a private directory below a root, and its effect is read back.
+ * Another process tries the lock while it is held and while it is free. The first failure names the
+ * probe, the cause and the remedy. The private directories are removed afterwards. The probes
+ * show nothing about other hosts.
+ */
+import { randomBytes } from 'node:crypto';
+import {
+  closeSync,
+  constants,
+  existsSync,
+  linkSync,
+  openSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
+import {
+  FlockstepError,
+  NO_SPACE_ERRNOS,
+  errnoOf,
+  isFlockstepError,
+  messageOf,
+} from '../../../base/records/errors.ts';
+import { PROBE_TIMEOUT_MS_DEFAULT } from '../../../base/records/limits.ts';
+import { inodeOf } from '../file-stamp.ts';
+import { rootIdentity, type CapabilitySnapshot } from './capability.ts';
+import {
+  fsyncDirectory,
+  makeDirectoriesDurable,
+  makeDirectoryDurable,
+  renameDurable,
+  unlinkIfPresent,
+  writeNewFile,
+} from '../durable.ts';
+import { collectFacts, type LocalFacts } from './facts.ts';
+import { loadFlock, tryFlock } from '../locks/flock.ts';
+import type { LockProcess } from '../locks/lock-process.ts';
+import {
+  askUntilFree,
+  whileHeldElsewhere,
+  witnessBy,
+  type LockWitness,
+  type WitnessAnswer,
+} from '../locks/lock-witness.ts';
+import { removeGradually } from '../remove-gradually.ts';
+import { isDistributed } from './mount.ts';
+import { closeQuietly, readRegularFile } from '../read.ts';
+import { operationsFor, type LocalOperation } from '../../../base/ports/identity.ts';
+import type { LockKind } from '../../../base/records/lock-kinds.ts';
+
+export interface ProbeOptions {
+  /** The host path of the epoch's state root. Created if missing. */
+  readonly stateRoot: string;
+  /** The host path of the output directory. Created if missing. */
+  readonly publicationRoot: string;
+  /** The helper process that competes for the lock. Its paths are relative to the state root. */
+  readonly locks: LockProcess;
+  /** The timeout for each answer of the helper. Clamped to between 1 ms and 60 s. */
+  readonly timeoutMs?: number;
+  /** Default: flock. With `names`, the two probes of the lock are left out. */
+  readonly kind?: LockKind;
+}
+
+const TIMEOUT_MS_MIN = 1;
+const TIMEOUT_MS_MAX = 60_000;
+const PROBE_DIRECTORY = '.flockstep-probe-';
+const LOCK_FILE = 'record.lock';
+const CONTENT_BYTES_MAX = 64;
+/** The limit for every error text that may enter a record. */
+const ERROR_CHARACTERS_MAX = 512;
+
+const REMEDIES: Readonly<Record<LocalOperation, string>> = {
+  file_fsync: 'use a file system that can sync files',
+  directory_fsync: 'use a file system that can sync directories',
+  same_directory_replace: 'use a file system on which a rename replaces a file',
+  cross_directory_replace: 'use a file system on which a rename moves between directories',
+  publication_replace: 'put --dir and --output on one file system',
+  hard_link: 'use a file system with hard links',
+  durable_unlink: 'check that files in the output directory may be removed',
+  advisory_lock_exclusion:
+    'mount the file system so that its locks exclude between its clients (no nolock, local_lock or localflocks)',
+  advisory_lock_release: 'mount the file system so that closing a file releases its lock',
+};
+
+/** The private directories and helpers of one probe run. */
+export interface ProbeContext {
+  readonly left: string;
+  readonly right: string;
+  readonly publication: string;
+  readonly lockFile: string;
+  /** Another process, which tries the lock while it is held and after its release. */
+  readonly witness: LockWitness;
+  readonly timeoutMs: number;
+  /** The witness's kind of lock. Default: flock. */
+  readonly kind?: LockKind;
+}
+
+type Stage = LocalOperation | 'setup' | 'facts';
+
+const failure = (stage: Stage, error: unknown): FlockstepError => {
+  const remedy = (REMEDIES as Readonly<Record<string, string>>)[stage] ?? null;
+  const cause = isFlockstepError(error) ? error.details['errno'] : errnoOf(error);
+  const errno = typeof cause === 'string' ? cause : undefined;
+  const full = errno !== undefined && NO_SPACE_ERRNOS.has(errno);
+  const native = isFlockstepError(error) && error.code === 'E_NATIVE';
+  const advice = full ? 'free space or inodes there' : native ? null : remedy;
+  const before = `shared filesystem capability probe failed during ${stage}: `;
+  const after = advice === null ? '' : `; ${advice}`;
+  // Truncate the cause, which may hold long paths, and never the advice.
+  const room = ERROR_CHARACTERS_MAX - before.length - after.length;
+  return new FlockstepError(
+    full ? 'E_NO_SPACE' : native ? 'E_NATIVE' : 'E_NOT_QUALIFIED',
+    `${before}${messageOf(error).slice(0, room)}${after}`,
+    { details: { probe: stage, errno }, cause: error },
+  );
+};
+
+const expectContent = (path: string, expected: string): void => {
+  const bytes = readRegularFile(path, CONTENT_BYTES_MAX);
+  const found = bytes === null ? 'nothing' : JSON.stringify(Buffer.from(bytes).toString('latin1'));
+  if (found !== JSON.stringify(expected))
+    throw new Error(`${path} holds ${found} instead of ${JSON.stringify(expected)}`);
+};
+
+const writeSynced = (path: string, content: string): Promise<void> =>
+  writeNewFile(path, Buffer.from(content), { durable: true, isOwn: true });
+
+const replaceAndCheck = async (source: string, target: string, content: string): Promise<void> => {
+  await writeSynced(source, content);
+  await renameDurable(source, target);
+  expectContent(target, content);
+};
+
+const checkLink = async (source: string, target: string): Promise<void> => {
+  let refused: unknown = null;
+  try {
+    linkSync(source, target);
+  } catch (error) {
+    // The link may have succeeded with a lost reply, so the target decides.
+    refused = error;
+    if (!existsSync(target)) throw error;
+  }
+  const [first, second] = [source, target].map((path) => inodeOf(statSync(path, { bigint: true })));
+  if (first !== second) throw new Error(`${target} is not the file ${source}`, { cause: refused });
+};
+
+const checkUnlink = async (path: string, directory: string): Promise<void> => {
+  await unlinkIfPresent(path);
+  await fsyncDirectory(directory);
+  if (readRegularFile(path, CONTENT_BYTES_MAX) !== null) throw new Error(`${path} is still there`);
+};
+
+const describe = (answer: WitnessAnswer): string =>
+  typeof answer === 'string' ? answer : answer.failed;
+
+const expectContended = async ({ witness, timeoutMs }: ProbeContext): Promise<void> => {
+  const answer = await witness.ask(timeoutMs);
+  if (answer === 'acquired') throw new Error('another process acquired a lock that is held');
+  if (answer !== 'contended') throw new Error(answer.failed);
+};
+
+/**
+ * The witness tries the free lock first, so that a hanging flock blocks the witness and not the
+ * master. Then we hold the lock, and the witness must find it contended.
+ */
+const checkExclusion = async (context: ProbeContext): Promise<void> => {
+  const { lockFile, witness, timeoutMs, kind = 'flock' } = context;
+  await writeSynced(lockFile, '');
+  const firstAnswer = await witness.ask(timeoutMs);
+  if (firstAnswer !== 'acquired')
+    throw new Error(`another process cannot take a free lock: ${describe(firstAnswer)}`);
+  if (kind !== 'flock')
+    return whileHeldElsewhere(lockFile, { kind, timeoutMs }, () => expectContended(context));
+  const descriptor = openSync(lockFile, constants.O_RDWR | constants.O_NOFOLLOW);
+  try {
+    const own = tryFlock(descriptor);
+    if (own.kind !== 'acquired')
+      throw new Error(own.kind === 'failed' ? own.text : 'a free lock was refused: contended');
+    await expectContended(context);
+    closeSync(descriptor);
+  } catch (error) {
+    closeQuietly(descriptor);
+    throw error;
+  }
+};
+
+/** `checkExclusion` has closed its descriptor, so the lock must be free. */
+const checkRelease = async ({ witness, timeoutMs }: ProbeContext): Promise<void> => {
+  const answer = await askUntilFree(witness, timeoutMs);
+  if (answer !== 'acquired')
+    throw new Error(`another process cannot take a lock that was released: ${describe(answer)}`);
+};
+
+/** Each step uses the files that the earlier steps left. */
+export const STEPS: Readonly<Record<LocalOperation, (context: ProbeContext) => Promise<void>>> = {
+  file_fsync: async ({ left }) => {
+    await writeSynced(`${left}/current`, 'first');
+    expectContent(`${left}/current`, 'first');
+  },
+  directory_fsync: ({ left }) => fsyncDirectory(left),
+  same_directory_replace: ({ left }) =>
+    replaceAndCheck(`${left}/replacement.tmp`, `${left}/current`, 'second'),
+  cross_directory_replace: ({ left, right }) =>
+    replaceAndCheck(`${left}/cross.tmp`, `${right}/cross`, 'crossed'),
+  publication_replace: ({ left, publication }) =>
+    replaceAndCheck(`${left}/publication.tmp`, `${publication}/published`, 'published'),
+  hard_link: ({ left, right }) => checkLink(`${left}/current`, `${right}/linked`),
+  durable_unlink: ({ publication }) => checkUnlink(`${publication}/published`, publication),
+  advisory_lock_exclusion: checkExclusion,
+  advisory_lock_release: checkRelease,
+};
+
+const runSteps = async (context: ProbeContext): Promise<Record<LocalOperation, true>> => {
+  const done: Partial<Record<LocalOperation, true>> = {};
+  for (const name of operationsFor(context.kind)) {
+    try {
+      await STEPS[name](context);
+    } catch (error) {
+      throw failure(name, error);
+    }
+    done[name] = true;
+  }
+  return done as Record<LocalOperation, true>;
+};
+
+/** A directory that stays is small and hidden, and says nothing about the operations of a master. */
+const cleanUp = async (paths: readonly string[]): Promise<void> => {
+  for (const path of paths)
+    await removeGradually(path).catch((error: unknown) => {
+      if (!isFlockstepError(error)) throw error;
+    });
+};
+
+const clamp = (timeoutMs: number): number =>
+  Math.min(TIMEOUT_MS_MAX, Math.max(TIMEOUT_MS_MIN, timeoutMs));
+
+interface Findings {
+  readonly operations: Record<LocalOperation, true>;
+  readonly facts: LocalFacts;
+}
+
+const probeIn = async (
+  roots: { readonly state: string; readonly publication: string },
+  directories: { readonly state: string; readonly publication: string },
+  locking: Required<Pick<ProbeContext, 'witness' | 'timeoutMs' | 'kind'>>,
+): Promise<Findings> => {
+  const lockFile = `${directories.state}/${LOCK_FILE}`;
+  loadFlock();
+  const left = `${directories.state}/left`;
+  const right = `${directories.state}/right`;
+  try {
+    for (const path of [directories.state, left, right, directories.publication])
+      await makeDirectoryDurable(path);
+  } catch (error) {
+    throw failure('setup', error);
+  }
+  const operations = await runSteps({
+    left,
+    right,
+    publication: directories.publication,
+    lockFile,
+    ...locking,
+  });
+  try {
+    const facts = collectFacts({
+      stateRoot: roots.state,
+      publicationRoot: roots.publication,
+      file: locking.kind === 'names' ? `${left}/current` : lockFile,
+      skipsFlock: locking.kind !== 'flock',
+    });
+    return { operations, facts };
+  } catch (error) {
+    throw failure('facts', error);
+  }
+};
+
+/** Runs all nine probes and collects the facts. Throws E_NOT_QUALIFIED, E_NO_SPACE or E_NATIVE. */
+export const probeCapabilities = async (options: ProbeOptions): Promise<CapabilitySnapshot> => {
+  const started = performance.now();
+  const roots = { state: options.stateRoot, publication: options.publicationRoot };
+  try {
+    for (const path of [roots.state, roots.publication]) await makeDirectoriesDurable(path);
+  } catch (error) {
+    throw failure('setup', error);
+  }
+  const name = `${PROBE_DIRECTORY}${randomBytes(8).toString('hex')}`;
+  const directories = {
+    state: `${roots.state}/${name}`,
+    publication: `${roots.publication}/${name}-p`,
+  };
+  let findings: Findings;
+  try {
+    const { kind = 'flock' } = options;
+    const witness = witnessBy(options.locks, `${name}/${LOCK_FILE}`, kind);
+    const timeoutMs = clamp(options.timeoutMs ?? PROBE_TIMEOUT_MS_DEFAULT);
+    findings = await probeIn(roots, directories, { witness, timeoutMs, kind });
+  } finally {
+    await cleanUp([directories.publication, directories.state]);
+  }
+  const stateRoot = realpathSync(roots.state);
+  const publicationRoot = realpathSync(roots.publication);
+  return {
+    schema: 'flockstep-capabilities-v1',
+    stateRoot,
+    publicationRoot,
+    state: rootIdentity(stateRoot),
+    publication: rootIdentity(publicationRoot),
+    mount: findings.facts.stateMount,
+    distributed: isDistributed(findings.facts.stateMount.type),
+    probeScope: 'same-host-subprocess-v1',
+    operations: findings.operations,
+    facts: findings.facts,
+    elapsedMs: performance.now() - started,
+  };
+};
+
+/**
+ * Runs the probes for a master. `run` returns '' if all pass, and otherwise a one-line failure for
+ * the peers. A full file system is thrown instead, because it says nothing about the mount and has
+ * its own exit status. The snapshot of the last success is kept for the evidence.
+ */
+export class LocalProbes {
+  readonly #options: ProbeOptions;
+  #snapshot: CapabilitySnapshot | null = null;
+
+  constructor(options: ProbeOptions) {
+    this.#options = options;
+  }
+
+  get snapshot(): CapabilitySnapshot | null {
+    return this.#snapshot;
+  }
+
+  async run(kind: LockKind = 'flock'): Promise<string> {
+    try {
+      this.#snapshot = await probeCapabilities({ ...this.#options, kind });
+      return '';
+    } catch (error) {
+      const isOrdinary =
+        isFlockstepError(error) && error.code !== 'E_INVARIANT' && error.code !== 'E_NO_SPACE';
+      if (!isOrdinary) throw error;
+      return messageOf(error);
+    }
+  }
+}

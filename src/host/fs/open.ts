@@ -1,0 +1,263 @@
+/**
+ * Opens the coordination directory and the output directory.
+ *
+ * An unsuitable directory is refused with one line that names the path and the remedy. It may be
+ * absent, not a directory, a symbolic link, owned by another user, world-writable or not writable.
+ * A coordination directory is also refused if it holds unrelated files or the marker of another
+ * version, or requires a capability.
+ *
+ * Many masters may open the same empty directory at once. The checks are made only on opening;
+ * every user who may write to the directory is trusted.
+ */
+import {
+  accessSync,
+  constants,
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  realpathSync,
+  rmdirSync,
+  type Stats,
+} from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { FlockstepError, errnoOf, storeError } from '../../base/records/errors.ts';
+import { isDirectory } from '../../base/records/generated/directory.ts';
+import { layout } from '../../base/records/layout.ts';
+import { JOB_LINKS } from './job-links.ts';
+import { RealDirectory, type RealDirectoryOptions } from './directory.ts';
+import { makeDirectoryDurable } from './durable.ts';
+import { createOnceAt } from './publish.ts';
+import { readRegularFile } from './read.ts';
+import { parseJson } from '../../base/strings/json.ts';
+import { checkCapabilities } from './capabilities.ts';
+
+export interface OpenOptions {
+  /** Creates the directory if only its last component is missing. */
+  readonly create?: boolean;
+  /** With `create`, also creates missing parents. */
+  readonly parents?: boolean;
+}
+
+const MARKER_SCHEMA = 'flockstep-directory-v1';
+const MARKER_TEXT = `${JSON.stringify({ schema: MARKER_SCHEMA })}\n`;
+const MARKER_BYTES_MAX = 4096;
+
+/** These exist in every coordination directory that has been opened. */
+const FIXED_DIRECTORIES: readonly string[] = [
+  layout.rosters,
+  layout.registers,
+  layout.views,
+  layout.aborts,
+  layout.payloads,
+  layout.temporary,
+  layout.epochs,
+];
+
+const refuse = (path: string, why: string): FlockstepError =>
+  new FlockstepError('E_DIRECTORY', `${path} ${why}`, { details: { path } });
+
+const statusOf = (path: string): Stats | null => {
+  try {
+    return lstatSync(path, { throwIfNoEntry: false }) ?? null;
+  } catch (error) {
+    const errno = errnoOf(error);
+    if (errno === 'ENOTDIR')
+      throw refuse(path, 'lies below something that is not a directory; name another path');
+    if (errno === 'EACCES')
+      throw refuse(
+        path,
+        'cannot be reached: a directory above it may not be searched by this user',
+      );
+    if (errno === 'ELOOP')
+      throw refuse(path, 'cannot be reached: symbolic links above it form a loop');
+    throw storeError('look at', path, error);
+  }
+};
+
+const makeMissing = async (path: string, parents: boolean): Promise<void> => {
+  const parent = dirname(path);
+  if (statusOf(parent) === null) {
+    if (!parents) throw refuse(path, `does not exist, nor does ${parent}; make ${parent} first`);
+    await makeMissing(parent, parents);
+  }
+  try {
+    await makeDirectoryDurable(path);
+  } catch (error) {
+    if (errnoOf((error as Error).cause) === 'EACCES')
+      throw refuse(path, `cannot be made: ${parent} is not writable by this user`);
+    throw error;
+  }
+};
+
+const accessProblem = (path: string): string | null => {
+  try {
+    accessSync(path, constants.R_OK | constants.W_OK | constants.X_OK);
+    return null;
+  } catch (error) {
+    const errno = errnoOf(error);
+    if (errno === 'EROFS') return 'is on a file system mounted read-only; mount it read-write';
+    if (errno === 'EACCES')
+      return 'is not readable, writable and searchable by this user; change its mode';
+    throw storeError('check access of', path, error);
+  }
+};
+
+/** Whether a directory that is made with mode 700 in `path` is writable by everybody all the same. */
+const ignoresModes = (path: string): boolean => {
+  try {
+    const probe = mkdtempSync(`${path}/.flockstep-probe-`);
+    const { mode } = lstatSync(probe);
+    rmdirSync(probe);
+    return (mode & 0o002) !== 0;
+  } catch (error) {
+    if (errnoOf(error) === undefined) throw error;
+    return false;
+  }
+};
+
+const MODES_IGNORED =
+  'is writable by everybody, because its mount ignores file modes, as exFAT and the Windows drives ' +
+  'of WSL do; name a directory on a Linux file system, such as one in your home';
+
+/** The most relevant reason why a directory is unusable, or null. */
+export const problemOf = (path: string, status: Stats): string | null => {
+  if (status.isSymbolicLink()) return 'is a symbolic link; name the directory itself';
+  if (!status.isDirectory()) return 'is not a directory; name another path';
+  const user = process.geteuid?.() ?? 0;
+  if (user !== 0 && status.uid !== user)
+    return (
+      `belongs to another user (uid ${status.uid}, we are ${user}); ` +
+      'make one of your own, or continue its job in a copy (cp -a)'
+    );
+  if ((status.mode & 0o002) !== 0)
+    return ignoresModes(path)
+      ? MODES_IGNORED
+      : 'is writable by everybody; run chmod o-w on it, or make a directory inside it';
+  return accessProblem(path);
+};
+
+/** Resolves symbolic links in the parents, but never in the last component. */
+const canonicalParent = (path: string): string => {
+  if (path === '/') throw refuse(path, 'is the root of the file system; name a directory below it');
+  try {
+    return join(realpathSync(dirname(path)), basename(path));
+  } catch {
+    return path; // statusOf reports the error.
+  }
+};
+
+/** Returns the absolute path of a directory that this process may work in. Throws E_DIRECTORY. */
+const checkedDirectory = async (given: string, options: OpenOptions): Promise<string> => {
+  const path = canonicalParent(resolve(given));
+  let status = statusOf(path);
+  if (status === null) {
+    if (!options.create) throw refuse(path, 'does not exist; make it, or check the path');
+    await makeMissing(path, options.parents ?? false);
+    status = statusOf(path);
+    if (status === null) throw refuse(path, 'was created but is not visible; is the mount stable?');
+  }
+  const problem = problemOf(path, status);
+  if (problem !== null) throw refuse(path, problem);
+  return path;
+};
+
+/** Names that may exist before the marker does, or before this client sees it. */
+const isOurName = (name: string): boolean =>
+  [...FIXED_DIRECTORIES, layout.requests, layout.submissions, layout.retired].includes(name) ||
+  name.startsWith(layout.requiresPrefix) ||
+  name.startsWith(JOB_LINKS.coordination) ||
+  /^\.flockstep-(marker|doctor)-[0-9a-f]{32}$/.test(name) ||
+  // NFS and FUSE clients give these names to files that are removed while open.
+  /^\.(nfs[0-9a-f]+|fuse_hidden[0-9a-f]+)$/.test(name);
+
+const readMarker = (path: string): 'ours' | 'absent' => {
+  const bytes = readRegularFile(path, MARKER_BYTES_MAX);
+  if (bytes === null) return 'absent';
+  const text = Buffer.from(bytes).toString('utf8');
+  if (text === MARKER_TEXT) return 'ours';
+  const parsed = parseJson(text);
+  if (parsed === undefined)
+    throw new FlockstepError(
+      'E_RECORD',
+      `${path} is damaged: not whole JSON; move it away for inspection`,
+    );
+  const { schema } = (parsed ?? {}) as { schema?: unknown };
+  const why =
+    typeof schema === 'string' && schema !== MARKER_SCHEMA
+      ? `is of another version: schema is ${JSON.stringify(schema)}, ` +
+        `this program reads ${MARKER_SCHEMA}; use that version or another directory`
+      : `is ${isDirectory(parsed) ? 'not canonical' : 'malformed'}; move it away for inspection`;
+  throw new FlockstepError('E_RECORD', `${path} ${why}`, { details: { path } });
+};
+
+/**
+ * Creates the marker in an empty directory, or accepts the marker that another master has created.
+ */
+const markDirectory = async (path: string): Promise<void> => {
+  const marker = `${path}/${layout.marker}`;
+  if (readMarker(marker) === 'ours') return;
+  let names: string[];
+  try {
+    names = readdirSync(path);
+  } catch (error) {
+    throw storeError('list', path, error);
+  }
+  // The marker may be listed although the read missed it, because an NFS client may cache a failed
+  // lookup for a minute. The listing has cleared that cache, and createOnceAt reads the existing
+  // marker.
+  const isMarked = names.includes(layout.marker);
+  const foreign = names.filter((name) => !isOurName(name)).sort();
+  if (!isMarked && foreign.length > 0)
+    throw refuse(
+      path,
+      `is not a flockstep directory and not empty (it holds ${JSON.stringify(foreign[0])}); name an empty or new one`,
+    );
+  // The temporary file goes beside the marker, so that no subdirectory needs to exist yet.
+  const outcome = await createOnceAt({
+    temporaryDirectory: path,
+    temporaryPrefix: '.flockstep-marker-',
+    target: marker,
+    bytes: Buffer.from(MARKER_TEXT),
+    maxBytes: MARKER_BYTES_MAX,
+  });
+  if (outcome.outcome === 'exists') readMarker(marker);
+};
+
+/** Opens a coordination directory, and marks it if it is new. */
+export const openCoordinationDirectory = async (
+  path: string,
+  options: OpenOptions & RealDirectoryOptions = {},
+): Promise<RealDirectory> => {
+  const root = await checkedDirectory(path, options);
+  await markDirectory(root);
+  checkCapabilities(root);
+  const directory = new RealDirectory(root, options);
+  directory.calibrate(layout.marker, MARKER_BYTES_MAX);
+  for (const name of FIXED_DIRECTORIES) await directory.makeDirectory(name);
+  return directory;
+};
+
+/** Opens an existing directory without creating or changing anything. */
+export const openForReading = (path: string): RealDirectory => {
+  const root = canonicalParent(resolve(path));
+  const status = statusOf(root);
+  if (status === null) throw refuse(root, 'does not exist; check the path');
+  if (!status.isDirectory()) throw refuse(root, 'is not a directory; name another path');
+  return new RealDirectory(root);
+};
+
+/** Like `openForReading`, but requires the marker of a coordination directory. */
+export const openCoordinationForReading = (path: string): RealDirectory => {
+  const directory = openForReading(path);
+  if (readMarker(`${directory.root}/${layout.marker}`) === 'absent')
+    throw refuse(directory.root, `is not a flockstep directory: it has no ${layout.marker}`);
+  checkCapabilities(directory.root);
+  return directory;
+};
+
+/**
+ * Checks an output directory, creates it if asked, and returns its absolute path. It may hold any
+ * files.
+ */
+export const openOutputDirectory = (path: string, options: OpenOptions = {}): Promise<string> =>
+  checkedDirectory(path, { parents: true, ...options });

@@ -1,0 +1,391 @@
+/** Implements base/ports/output-files.ts on real files. */
+import { randomBytes } from 'node:crypto';
+import { constants, link, type BigIntStats } from 'node:fs';
+import { promisify } from 'node:util';
+import { contentDigest } from '../../base/records/content.ts';
+import { errnoOf, storeError, storeErrnoOf } from '../../base/records/errors.ts';
+import { isOfFileSystem } from '../../base/records/file-failure.ts';
+import type {
+  AppendOnlyFile,
+  Attributes,
+  ContentFacts,
+  ContentRefusal,
+  FilePath,
+  OutputFiles,
+  TreeEntry,
+} from '../../base/ports/output-files.ts';
+import { copyFileDurable, hashKnownFile } from './content.ts';
+import {
+  DIRECTORY_MODE,
+  FILE_MODE,
+  createOwnFileWith,
+  fsyncDescriptor,
+  fsyncDirectory,
+  makeDirectoryOnce,
+  renameIfPresent,
+  renameOver,
+  unlinkIfPresent,
+  unlinkQuietly,
+  writeAllWith,
+  writeNewFile,
+} from './durable.ts';
+import { callsFor, noteJobDirectory, type FileCalls } from './file-calls.ts';
+import { pathBelow } from './file-names.ts';
+import { modifiedUsOf, versionKey } from './file-stamp.ts';
+import { secondsOf } from './user-files.ts';
+import { yieldIfDue, yieldToEventLoop } from './listing.ts';
+import { LINK_REFUSED } from './publish.ts';
+import { closeWith, isAbsent, openWith, READ_FLAGS, readWholeFile } from './read.ts';
+import { makeAccessible, removeGradually } from './remove-gradually.ts';
+import { limitTo, withSyncSlot } from './sync-slots.ts';
+import { walkTree, type WalkEntry } from './walk.ts';
+import { openAsync } from './descriptors.ts';
+
+const linkAsync = promisify(link);
+
+/** New files stay open until their sync, and a process may have as few as 1024 descriptors. */
+const withDescriptor = limitTo(256);
+
+/** A copy takes a sync slot only for its sync, so that a large one holds up no other result. */
+const withCopySlot = limitTo(16);
+
+const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
+
+/** Up to this size, a file is read while it is open for its sync, which holds a slot meanwhile. */
+const READ_AT_SYNC_BYTES_MAX = 64 * 1024;
+
+/** Purges count in days. Many items of one run may have equal output, which then costs no request. */
+const RECENT_US = 3_600_000_000;
+
+const temporaryIn = (directory: string): string =>
+  `${directory}/.${randomBytes(16).toString('hex')}`;
+
+/** Ignores a name that was removed or replaced, because the caller checks the name afterwards. */
+const ignoreGone = (error: unknown): void => {
+  if (!/^(ENOENT|ENOTDIR|ELOOP)$/.test(storeErrnoOf(error))) throw error;
+};
+
+/** Throws if `found` reports a failure of the file system instead of a fault of the file. */
+const checkFileSystem = (operation: string, path: FilePath, found: object): void => {
+  const errno = 'errno' in found ? String(found.errno) : '';
+  if (!isOfFileSystem(errno)) return;
+  const cause = Object.assign(new Error('the file system failed'), { code: errno });
+  throw storeError(operation, String(path), cause);
+};
+
+/** Null if the name is absent, or a directory above it may not be searched. */
+const statusOf = async (path: FilePath): Promise<BigIntStats | null> => {
+  try {
+    return await callsFor(path).lstat(path);
+  } catch (error) {
+    if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('look at', String(path), error);
+    return null;
+  }
+};
+
+const attributesOf = (status: BigIntStats): Attributes => ({
+  mode: Number(status.mode) & 0o777,
+  modifiedUs: modifiedUsOf(status),
+});
+
+type OnRead = Parameters<OutputFiles['syncFile']>[1];
+
+/** Reports nothing unless one read gets all of a small regular file. `hash` decides the other cases. */
+const readIfSmall = async (calls: FileCalls, descriptor: number, onRead: OnRead): Promise<void> => {
+  if (onRead === undefined) return;
+  const status = await calls.fstat(descriptor);
+  if (!status.isFile() || status.size > READ_AT_SYNC_BYTES_MAX) return;
+  const buffer = Buffer.allocUnsafe(Number(status.size) + 1);
+  const bytes = await calls.read(descriptor, buffer, 0);
+  if (bytes !== Number(status.size)) return;
+  const sha256 = contentDigest(buffer.subarray(0, bytes));
+  onRead({ kind: 'content', sha256, bytes, links: Number(status.nlink) }, attributesOf(status));
+};
+
+/** Syncs the data of a file that another process wrote. */
+const syncAndRead = async (path: FilePath, onRead: OnRead): Promise<void> => {
+  const calls = callsFor(path);
+  const descriptor = await openWith(calls, path, READ_FLAGS).catch((error: unknown) => {
+    throw storeError('open', String(path), error);
+  });
+  try {
+    await fsyncDescriptor(descriptor, String(path));
+    await readIfSmall(calls, descriptor, onRead).catch(() => undefined);
+  } finally {
+    await closeWith(calls, descriptor);
+  }
+};
+
+/**
+ * Syncs through the descriptor that wrote the file, because only that one is sure to report every
+ * write error. Only the sync waits for a slot: if all files of a batch are written first, their
+ * syncs take less than half the processor time.
+ */
+const createSynced = async (path: string, bytes: Uint8Array): Promise<void> => {
+  const calls = callsFor(path);
+  const descriptor = await openAsync(path, 'wx', FILE_MODE);
+  try {
+    await writeAllWith(calls, descriptor, bytes);
+    await withSyncSlot(() => fsyncDescriptor(descriptor, path));
+  } catch (error) {
+    await closeWith(calls, descriptor);
+    throw error;
+  }
+  await calls.close(descriptor);
+};
+
+/** Removes the remains of a failed write, unless another process has put a complete file there. */
+const removePartial = async (path: string, bytes: Uint8Array): Promise<void> => {
+  try {
+    const part = await readWholeFile(path, bytes.length - 1);
+    if (part !== null && Buffer.compare(part, bytes.subarray(0, part.length)) === 0)
+      await unlinkQuietly(path);
+  } catch {
+    // The file is complete, or the next publication replaces it.
+  }
+};
+
+/** Most directories are new, and asking first would cost a request. The caller handles all other cases. */
+const makesNewDirectory = async (path: string): Promise<boolean> => {
+  try {
+    await callsFor(path).mkdir(path, DIRECTORY_MODE);
+    return true;
+  } catch {
+    return false;
+  }
+};
+
+export class RealOutputFiles implements OutputFiles {
+  readonly #root: string;
+
+  constructor(root: string) {
+    this.#root = root;
+    noteJobDirectory(root);
+  }
+
+  get #calls(): FileCalls {
+    return callsFor(this.#root);
+  }
+
+  hostPath(path: string): string {
+    return path === '' ? this.#root : `${this.#root}/${path}`;
+  }
+
+  #exactPath(path: FilePath): FilePath {
+    return typeof path === 'string' ? this.hostPath(path) : pathBelow(this.#root, path);
+  }
+
+  turn(): Promise<void> {
+    return yieldToEventLoop();
+  }
+
+  randomName(): string {
+    return randomBytes(8).toString('hex');
+  }
+
+  async exists(path: string): Promise<boolean> {
+    return (await this.#calls.stat(this.hostPath(path)).catch(() => null)) !== null;
+  }
+
+  async isDirectory(path: string): Promise<boolean> {
+    return (await statusOf(this.hostPath(path)))?.isDirectory() === true;
+  }
+
+  list(path: string): Promise<string[]> {
+    return this.#calls.readdir(this.hostPath(path)).catch((error: unknown) => {
+      if (isAbsent(error)) return [];
+      throw storeError('list', this.hostPath(path), error);
+    });
+  }
+
+  async walk(
+    path: string,
+    entriesMax: number,
+    onDirectory?: Parameters<OutputFiles['walk']>[2],
+  ): Promise<TreeEntry[] | null> {
+    const root = this.hostPath(path);
+    const start = Buffer.byteLength(`${root}/`);
+    const entered: { readonly folder: FilePath; readonly name: string }[] = [];
+    const enter = (folder: FilePath, _: unknown, name: string): boolean => {
+      entered.push({ folder, name });
+      return true;
+    };
+    const entries = await walkTree(root, { entriesMax, tolerant: true, enter }).catch(
+      (error: unknown): WalkEntry[] => {
+        const errno = storeErrnoOf(error);
+        if (errno === '' || isOfFileSystem(errno)) throw error;
+        return [{ name: '', kind: 'closed', utf8: true, errno }];
+      },
+    );
+    for (const entry of entries ?? []) checkFileSystem('list', `${root}/${entry.name}`, entry);
+    for (const { folder, name } of onDirectory === undefined || entries === null ? [] : entered) {
+      await yieldIfDue();
+      const status = await statusOf(folder);
+      const exact = typeof folder === 'string' ? {} : { nameBytes: folder.subarray(start) };
+      if (status !== null) onDirectory?.({ name, ...exact }, attributesOf(status));
+    }
+    const withBytes = (entry: WalkEntry): TreeEntry =>
+      entry.path === undefined ? entry : { ...entry, nameBytes: entry.path.subarray(start) };
+    return entries?.map(withBytes) ?? null;
+  }
+
+  read(path: string, maxBytes: number): Promise<Uint8Array | null> {
+    return readWholeFile(this.hostPath(path), maxBytes);
+  }
+
+  async readLink(path: FilePath): Promise<Uint8Array | null> {
+    try {
+      return await this.#calls.readlink(this.#exactPath(path));
+    } catch (error) {
+      if (!isOfFileSystem(errnoOf(error) ?? '')) return null;
+      throw storeError('read link', this.hostPath(String(path)), error);
+    }
+  }
+
+  async versionOf(path: FilePath): Promise<string | null> {
+    await yieldIfDue();
+    const status = await statusOf(this.#exactPath(path));
+    return status === null ? null : versionKey(status);
+  }
+
+  async hash(
+    path: FilePath,
+    maxBytes: number,
+    timeoutMs = 0,
+    onAttributes?: (attributes: Attributes) => void,
+  ): Promise<ContentFacts | ContentRefusal> {
+    // A small file is read synchronously, and a command may leave many.
+    await yieldIfDue();
+    const onStatus = onAttributes && ((status: BigIntStats) => onAttributes(attributesOf(status)));
+    const found = await hashKnownFile(this.#exactPath(path), { maxBytes, onStatus }, timeoutMs);
+    checkFileSystem('read', this.#exactPath(path), found);
+    return found;
+  }
+
+  async makeDirectory(path: string): Promise<void> {
+    if (!(await makesNewDirectory(this.hostPath(path))))
+      await makeDirectoryOnce(this.hostPath(path));
+  }
+
+  async makeEmptyDirectory(path: string): Promise<void> {
+    await yieldIfDue();
+    if (await makesNewDirectory(this.hostPath(path))) return;
+    await this.removeTree(path);
+    await makeDirectoryOnce(this.hostPath(path));
+  }
+
+  async touch(path: string): Promise<void> {
+    const calls = this.#calls;
+    await closeWith(calls, await createOwnFileWith(calls, this.hostPath(path), WRITE_FLAGS));
+  }
+
+  async renewTime(path: string, stored: Attributes, source: FilePath): Promise<void> {
+    if (stored.modifiedUs > Date.now() * 1000 - RECENT_US) return;
+    const status = await statusOf(this.#exactPath(source));
+    if (status === null || modifiedUsOf(status) <= stored.modifiedUs) return;
+    const target = this.hostPath(path);
+    try {
+      await this.#calls.utimes(target, new Date(), secondsOf(modifiedUsOf(status)));
+    } catch (error) {
+      // Only its owner may set the time of a file, and the content is stored in any case.
+      if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('write', target, error);
+      if (errnoOf(error) === undefined) throw error;
+    }
+  }
+
+  async create(path: string, bytes: Uint8Array): Promise<boolean> {
+    const target = this.hostPath(path);
+    try {
+      await withDescriptor(() => createSynced(target, bytes));
+      return true;
+    } catch (error) {
+      if (errnoOf(error) === 'EEXIST') return false;
+      await removePartial(target, bytes);
+      throw storeError('write', target, error);
+    }
+  }
+
+  async writeTemporary(directory: string, bytes: Uint8Array): Promise<string> {
+    const path = temporaryIn(directory);
+    const options = { durable: true, isOwn: true };
+    await withSyncSlot(() => writeNewFile(this.hostPath(path), bytes, options));
+    return path;
+  }
+
+  async copyTemporary(
+    directory: string,
+    source: FilePath,
+    expected: { readonly sha256: string; readonly bytes: number },
+  ): Promise<string | null> {
+    const path = temporaryIn(directory);
+    const copied = await withCopySlot(() =>
+      copyFileDurable(this.#exactPath(source), this.hostPath(path), { maxBytes: expected.bytes }),
+    );
+    if (copied.kind === 'content' && copied.sha256 === expected.sha256) return path;
+    await unlinkQuietly(this.hostPath(path));
+    checkFileSystem('read', this.#exactPath(source), copied);
+    return null;
+  }
+
+  async createAppendOnly(name: string): Promise<AppendOnlyFile> {
+    const [path, calls] = [this.hostPath(name), this.#calls];
+    const descriptor = await createOwnFileWith(calls, path, WRITE_FLAGS);
+    return {
+      append: async (bytes) => {
+        try {
+          await writeAllWith(calls, descriptor, bytes);
+        } catch (error) {
+          throw storeError('write', path, error);
+        }
+      },
+      sync: () => withSyncSlot(() => fsyncDescriptor(descriptor, path)),
+      close: () => void closeWith(calls, descriptor),
+    };
+  }
+
+  async link(source: FilePath, target: string): Promise<'linked' | 'exists' | 'refused'> {
+    try {
+      await linkAsync(this.#exactPath(source), this.hostPath(target));
+      return 'linked';
+    } catch (error) {
+      const errno = errnoOf(error) ?? '';
+      if (LINK_REFUSED.has(errno)) return 'refused';
+      // Any other error may be a lost reply.
+      if (errno === 'EEXIST' || (await this.exists(target))) return 'exists';
+      throw storeError('link', this.hostPath(target), error);
+    }
+  }
+
+  replace(temporary: string, target: string): Promise<void> {
+    return renameOver(this.hostPath(temporary), this.hostPath(target));
+  }
+
+  async move(source: string, target: string): Promise<void> {
+    // A directory must be writable to get another parent.
+    const status = await statusOf(this.hostPath(source));
+    if (status?.isDirectory() === true) await makeAccessible(this.hostPath(source), status);
+    await renameIfPresent(this.hostPath(source), this.hostPath(target));
+  }
+
+  remove(path: string): Promise<void> {
+    return unlinkIfPresent(this.hostPath(path), this.#calls);
+  }
+
+  async removeTree(path: string, expected: readonly FilePath[] = []): Promise<void> {
+    // A thousand stages may be removed in a row, while workers and heartbeats need the event loop.
+    await yieldToEventLoop();
+    const texts = expected.filter((each) => typeof each === 'string');
+    await removeGradually(
+      this.hostPath(path),
+      texts.map((each) => this.hostPath(each)),
+    );
+  }
+
+  syncFile(path: FilePath, onRead?: OnRead): Promise<void> {
+    return withSyncSlot(() => syncAndRead(this.#exactPath(path), onRead)).catch(ignoreGone);
+  }
+
+  syncDirectory(path: FilePath): Promise<void> {
+    return withSyncSlot(() => fsyncDirectory(this.#exactPath(path))).catch(ignoreGone);
+  }
+}

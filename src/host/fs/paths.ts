@@ -1,0 +1,23 @@
+/**
+ * Converts a shared path to a path on this host.
+ *
+ * A path cannot name anything outside the root, except through a symbolic link. Directories are
+ * checked for links only when they are opened or created (host/fs/open.ts and `makeDirectory`).
+ */
+import { invariant } from '../../base/records/assert.ts';
+import type { SharedPath } from '../../base/ports/directory.ts';
+
+const SEGMENTS = /^(?!\.{1,2}(?:\/|$))[^/\0]+(?:\/(?!\.{1,2}(?:\/|$))[^/\0]+)*$/;
+const SEGMENT = /^(?!\.{1,2}$)[^/\0]+$/;
+
+/** An absolute path, or an empty, '.' or '..' segment, is a bug of the caller. */
+export const hostPathOf = (root: string, path: SharedPath): string => {
+  invariant(SEGMENTS.test(path), `shared path is relative and plain: ${JSON.stringify(path)}`);
+  return `${root}/${path}`;
+};
+
+/** Asserts that `name` is a single path segment. */
+export const checkLeaf = (name: string): string => {
+  invariant(SEGMENT.test(name), `leaf is one plain name: ${JSON.stringify(name)}`);
+  return name;
+};

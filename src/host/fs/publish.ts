@@ -1,0 +1,238 @@
+/**
+ * Creates a file exactly once, by link(2) from a complete temporary file.
+ *
+ * A name never holds more than one content, and a reader finds all of it or nothing. The outcome is
+ * decided by reading the name afterwards, never by an error, because a call whose reply was lost
+ * reports a failure although it succeeded:
+ *
+ *   client                              server
+ *   link tmp/x -> views/2.json   ->     done; the reply is lost
+ *   link again (retransmitted)   ->     EEXIST
+ *   read views/2.json            ->     our own bytes: created
+ *
+ * Two callers with equal bytes therefore both get 'created'.
+ *
+ * Where links are refused, the file is created with O_EXCL. A reader may then briefly find it empty
+ * or half written, and a creator that dies leaves it so.
+ */
+import { link, linkSync } from 'node:fs';
+import { unlink } from 'node:fs/promises';
+import { randomBytes } from 'node:crypto';
+import { dirname } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { errnoOf, isFlockstepError, storeError, storeErrnoOf } from '../../base/records/errors.ts';
+import type { CreateOnceOutcome } from '../../base/ports/directory.ts';
+import { isFaultInjected } from '../../base/records/fault-points.ts';
+import {
+  DAMAGE_TIMEOUT_MS,
+  OWN_NAME_TIMEOUT_MS,
+  RECORD_BYTES_MAX,
+  VISIBILITY_TIMEOUT_MS,
+} from '../../base/records/limits.ts';
+import {
+  fsyncDirectory,
+  QUICK_BYTES_MAX,
+  unlinkQuietly,
+  writeNewFile,
+  unlinkQuietlySync,
+} from './durable.ts';
+import { blockingCalls, callsFor } from './file-calls.ts';
+import { readWholeFile, refreshNames } from './read.ts';
+import type { Batcher } from '../../base/ports/queues.ts';
+
+const linkAsync = promisify(link);
+
+/** These errnos mean that the file system has no hard links, or none across directories. */
+export const LINK_REFUSED: ReadonlySet<string> = new Set([
+  'EPERM',
+  'ENOTSUP',
+  'EOPNOTSUPP',
+  'ENOSYS',
+  'EMLINK',
+  'EXDEV',
+]);
+
+/** How long to poll for our own content after a failed call, in case only its reply was lost. */
+const LOST_REPLY_MS = 50;
+const POLL_MS_MAX = 100;
+
+/** Reading a newly published name may briefly fail with these errnos (SMB: EINVAL, EACCES). */
+const TRANSIENT_ERRNOS: ReadonlySet<string> = new Set(['EINVAL', 'EACCES', 'EBUSY', 'EAGAIN']);
+
+export interface CreateOnceRequest {
+  /** Directory for the temporary file, on the same file system as `target`. */
+  readonly temporaryDirectory: string;
+  /** The temporary name is this prefix and random hex digits. Default: ''. */
+  readonly temporaryPrefix?: string;
+  readonly target: string;
+  readonly bytes: Uint8Array;
+  /** Default true: data and name are synced before the promise resolves. */
+  readonly durable?: boolean;
+  /**
+   * No other process uses this name. The file is created with O_EXCL, without a temporary file, and
+   * is not read back if all calls succeeded. Takes effect only with `durable: false`.
+   */
+  readonly alone?: boolean;
+  /** Where links are refused, a failed sync leaves the file, because readers may have acted on it. */
+  readonly staysIfWhole?: boolean;
+  /** The largest content of another writer that is read back. */
+  readonly maxBytes?: number;
+  /**
+   * Batches directory syncs with other publications. Without it, each publication syncs by itself.
+   */
+  readonly directorySync?: Batcher;
+}
+
+const NEWLINE = 0x0a;
+
+/**
+ * Another writer's content counts as complete if it is not empty, and ends in a newline if ours
+ * does.
+ */
+const seemsComplete = (found: Uint8Array, ours: Uint8Array): boolean =>
+  found.length > 0 && (ours.at(-1) !== NEWLINE || found.at(-1) === NEWLINE);
+
+/** Reads the target. A transient error is returned instead of thrown. */
+const readTarget = async (
+  request: CreateOnceRequest,
+  maxBytes: number,
+): Promise<{ bytes: Uint8Array | null; transientError: unknown | null }> => {
+  const calls = isQuick(request) ? blockingCalls : callsFor(request.target);
+  try {
+    return { bytes: await readWholeFile(request.target, maxBytes, calls), transientError: null };
+  } catch (error) {
+    if (!TRANSIENT_ERRNOS.has(storeErrnoOf(error))) throw error;
+    return { bytes: null, transientError: error };
+  }
+};
+
+/**
+ * Decides the outcome by the target's content. `reported` is the error of the publishing call, or
+ * null if that call succeeded.
+ */
+const verify = async (
+  request: CreateOnceRequest,
+  reported: unknown | null,
+  viaLink: boolean,
+): Promise<CreateOnceOutcome> => {
+  const { target, bytes } = request;
+  const maxBytes = Math.max(request.maxBytes ?? RECORD_BYTES_MAX, bytes.length);
+  const mayBeThere = reported === null || errnoOf(reported) === 'EEXIST';
+  const sinceMs = performance.now();
+  let prior: Uint8Array | null = null;
+  for (let pollMs = 1; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+    const found = await readTarget(request, maxBytes);
+    if (found.bytes !== null) {
+      if (Buffer.compare(found.bytes, bytes) === 0) return { outcome: 'created' };
+      const stable = viaLink || (prior !== null && Buffer.compare(prior, found.bytes) === 0);
+      if (seemsComplete(found.bytes, bytes) && stable)
+        return { outcome: 'exists', bytes: found.bytes };
+    }
+    // A file with content may still be being written. An absent or empty file that another client
+    // created may take longer to become visible.
+    const absentMs = reported === null ? OWN_NAME_TIMEOUT_MS : VISIBILITY_TIMEOUT_MS;
+    const timeoutMs = (found.bytes?.length ?? 0) > 0 ? DAMAGE_TIMEOUT_MS : absentMs;
+    if (performance.now() - sinceMs >= (mayBeThere ? timeoutMs : LOST_REPLY_MS)) {
+      // The file's writer left it incomplete. The caller reports it as damaged.
+      if (found.bytes !== null) return { outcome: 'exists', bytes: found.bytes };
+      const cause =
+        reported ?? found.transientError ?? new Error('published, but cannot be read back');
+      throw storeError('publish', target, cause);
+    }
+    prior = found.bytes;
+    await delay(pollMs);
+    refreshNames(dirname(target));
+  }
+};
+
+/**
+ * A small file that need not be durable is published synchronously. Its caller holds the cluster
+ * lock or has peers waiting, and a trip through the thread pool costs more than the call itself.
+ */
+const isQuick = (request: CreateOnceRequest): boolean =>
+  request.durable === false && request.bytes.length <= QUICK_BYTES_MAX;
+
+const discard = async (request: CreateOnceRequest, temporary: string): Promise<void> => {
+  if (isQuick(request)) unlinkQuietlySync(temporary);
+  else await unlinkQuietly(temporary);
+};
+
+/**
+ * The temporary name is random, so EEXIST means that our own creation lost its reply. That file is
+ * removed, and another name is tried.
+ */
+const writeTemporary = async (request: CreateOnceRequest): Promise<string> => {
+  for (let attempt = 0; ; attempt++) {
+    const name = `${request.temporaryPrefix ?? ''}${randomBytes(16).toString('hex')}`;
+    const path = `${request.temporaryDirectory}/${name}`;
+    try {
+      await writeNewFile(path, request.bytes, { durable: request.durable ?? true });
+      return path;
+    } catch (error) {
+      if (storeErrnoOf(error) !== 'EEXIST' || attempt === 3) throw error;
+      await unlinkQuietly(path);
+    }
+  }
+};
+
+/** Asks the server, because a client may still show a name that another has removed. */
+const wasRemoved = (temporary: string): Promise<boolean> =>
+  unlink(temporary).then(
+    () => false,
+    (error: unknown) => errnoOf(error) === 'ENOENT',
+  );
+
+/** Null if the temporary file was removed before it was linked. */
+const publishByLink = async (
+  request: CreateOnceRequest,
+  temporary: string,
+): Promise<CreateOnceOutcome | null> => {
+  try {
+    if (isQuick(request)) linkSync(temporary, request.target);
+    else await linkAsync(temporary, request.target);
+  } catch (error) {
+    if (LINK_REFUSED.has(errnoOf(error) ?? '')) return publishByCreation(request);
+    if (errnoOf(error) === 'ENOENT' && (await wasRemoved(temporary))) return null;
+    return verify(request, error, true);
+  }
+  return verify(request, null, true);
+};
+
+/** Used where links are refused. A failed write removes the half-written file. */
+const publishByCreation = async (request: CreateOnceRequest): Promise<CreateOnceOutcome> => {
+  try {
+    await writeNewFile(request.target, request.bytes, {
+      ...request,
+      durable: request.durable ?? true,
+    });
+  } catch (error) {
+    const taken = isFlockstepError(error) && error.details['errno'] === 'EEXIST';
+    if (!taken) throw error;
+    return verify(request, error.cause, false);
+  }
+  // If no other process uses the name and every call succeeded, reading back would add nothing.
+  return request.alone === true ? { outcome: 'created' } : verify(request, null, false);
+};
+
+/** Publishes `bytes` under `target` if and only if the name is free. */
+export const createOnceAt = async (request: CreateOnceRequest): Promise<CreateOnceOutcome> => {
+  if (request.alone === true && request.durable === false) return publishByCreation(request);
+  const temporary = await writeTemporary(request);
+  let removal: Promise<void> | undefined;
+  try {
+    const outcome = await publishByLink(request, temporary);
+    removal = discard(request, temporary);
+    // `gc` and root take the file of a writer that stalls for that of a dead one.
+    if (outcome === null) return await createOnceAt(request);
+    if (isFaultInjected('no-name-sync')) return outcome;
+    // Another writer's record must also be durable before we act on it.
+    if (request.durable ?? true) {
+      const parent = dirname(request.target);
+      await (request.directorySync ? request.directorySync.add(parent) : fsyncDirectory(parent));
+    }
+    return outcome;
+  } finally {
+    await (removal ?? discard(request, temporary));
+  }
+};

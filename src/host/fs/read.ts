@@ -1,0 +1,347 @@
+/**
+ * Reads a whole file by name.
+ *
+ * Each read opens the file anew, because on NFS and GlusterFS a descriptor that is kept open stops
+ * seeing changes. Only a regular file of at most `maxBytes` is read, and a symbolic link in the
+ * last component is not followed. The content may be incomplete or stale; readers verify it by its
+ * digest.
+ *
+ * `readRegularFile` is synchronous on purpose. Every poll of a register opens, reads and closes a small
+ * file, which takes about 10 µs, a tenth of the time of the asynchronous calls. What is read for
+ * each item goes through `readWholeFile`.
+ */
+import { closeSync, constants, fstatSync, openSync, readSync, readdirSync } from 'node:fs';
+import {
+  FlockstepError,
+  errnoOf,
+  isFlockstepError,
+  messageOf,
+  storeError,
+} from '../../base/records/errors.ts';
+import type { FileReading } from '../../base/ports/directory.ts';
+import { readingProgress } from '../../base/ports/reading-progress.ts';
+import { callsFor, type FileCalls } from './file-calls.ts';
+
+// With O_NONBLOCK, a FIFO under the name cannot hang the master. Regular files ignore the flag,
+// except that a delegation held by another client causes EAGAIN, which openForReading handles.
+export const READ_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
+const BLOCKING_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW;
+
+const ABSENT_ERRNOS: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR', 'ESTALE']);
+
+/** open(2) returns these errnos for a link, socket, device or directory. */
+const IRREGULAR_ERRNOS: ReadonlySet<string> = new Set([
+  'ELOOP',
+  'EMLINK',
+  'ENXIO',
+  'ENODEV',
+  'EISDIR',
+]);
+
+export const isAbsent = (error: unknown): boolean => ABSENT_ERRNOS.has(errnoOf(error) ?? '');
+
+/** Whether a name that was to be removed or renamed is gone already. */
+export const isGone = (error: unknown): boolean =>
+  ['ENOENT', 'ESTALE'].includes(errnoOf(error) ?? '');
+
+export const notRegular = (path: string, cause?: unknown): FlockstepError =>
+  new FlockstepError('E_RECORD', `${path} is not a regular file; move it away`, {
+    details: { path },
+    cause,
+  });
+
+/** Converts the error of an open(2) that expected a regular file. */
+export const openError = (operation: string, path: string, error: unknown): FlockstepError =>
+  IRREGULAR_ERRNOS.has(errnoOf(error) ?? '')
+    ? notRegular(path, error)
+    : storeError(operation, path, error);
+
+const STALE_RETRIES = 2;
+
+/**
+ * open(2) that retries on ESTALE, because the next lookup fetches a new handle. Use it for files
+ * that must exist. A poll instead treats a stale handle as an absent file, since it will read again
+ * anyway.
+ */
+export const openFresh = (path: string | Buffer, flags: number, mode?: number): number => {
+  for (let retries = STALE_RETRIES; ; retries--)
+    try {
+      return openSync(path, flags, mode);
+    } catch (error) {
+      if (retries === 0 || errnoOf(error) !== 'ESTALE') throw error;
+    }
+};
+
+/** Like `openFresh`, by the given calls. */
+export const openWith = async (
+  calls: FileCalls,
+  path: string | Buffer,
+  flags: number,
+  mode?: number,
+): Promise<number> => {
+  for (let retries = STALE_RETRIES; ; retries--)
+    try {
+      return await calls.open(path, flags, mode);
+    } catch (error) {
+      if (retries === 0 || errnoOf(error) !== 'ESTALE') throw error;
+    }
+};
+
+/** Like `closeQuietly`, by the given calls. */
+export const closeWith = (calls: FileCalls, descriptor: number): Promise<void> =>
+  calls.close(descriptor).catch(() => undefined);
+
+/** Reused by every read; its content never leaves this module. */
+const scratch = Buffer.allocUnsafeSlow(64 * 1024);
+
+const openForReading = (path: string): number => {
+  try {
+    return openSync(path, READ_FLAGS);
+  } catch (error) {
+    if (errnoOf(error) !== 'EAGAIN') throw error;
+    return openSync(path, BLOCKING_FLAGS);
+  }
+};
+
+export const closeQuietly = (descriptor: number): void => {
+  try {
+    closeSync(descriptor);
+  } catch {
+    // A close error is irrelevant: nothing was written, or the caller reports an earlier error.
+  }
+};
+
+const tooLarge = (path: string, maxBytes: number): FlockstepError =>
+  new FlockstepError('E_RECORD', `${path} is larger than ${maxBytes} bytes; move it away`, {
+    details: { path, maxBytes },
+  });
+
+/** A positioned read returns these errnos for a pipe, directory or terminal. */
+const UNREADABLE_ERRNOS: ReadonlySet<string> = new Set(['ESPIPE', 'EISDIR', 'EAGAIN', 'ENXIO']);
+
+/**
+ * Reads the beginning of the file into `scratch`. The file's type is checked only if that fails.
+ */
+const readFirst = (descriptor: number, path: string, room: number): number => {
+  try {
+    return readSync(descriptor, scratch, 0, room, 0);
+  } catch (error) {
+    if (UNREADABLE_ERRNOS.has(errnoOf(error) ?? '') && !fstatSync(descriptor).isFile())
+      throw notRegular(path, error);
+    throw error;
+  }
+};
+
+/**
+ * Reads the rest of a file whose beginning fills `scratch`. Returns null if it exceeds `maxBytes`.
+ */
+const readLarge = (descriptor: number, expectedBytes: number, maxBytes: number): Buffer | null => {
+  let target = Buffer.allocUnsafeSlow(Math.max(expectedBytes + 1, 2 * scratch.length));
+  let filled = scratch.copy(target);
+  for (;;) {
+    const room = Math.min(target.length, maxBytes + 1) - filled;
+    const count = readSync(descriptor, target, filled, room, filled);
+    filled += count;
+    if (filled > maxBytes) return null;
+    if (count < room) return target.subarray(0, filled);
+    const larger = Buffer.allocUnsafeSlow(target.length * 2);
+    target.copy(larger, 0, 0, filled);
+    target = larger;
+  }
+};
+
+/** Reads to the end of the file. Asks for one byte more than `maxBytes` to detect a larger file. */
+const readToEnd = (
+  descriptor: number,
+  path: string,
+  maxBytes: number,
+  known: Uint8Array | null,
+): Uint8Array => {
+  const room = Math.min(scratch.length, maxBytes + 1);
+  // A regular file reads short at its end only, so the usual case is a single call.
+  const filled = readFirst(descriptor, path, room);
+  if (filled > maxBytes) throw tooLarge(path, maxBytes);
+  if (filled > 0 && filled < room) {
+    const found = scratch.subarray(0, filled);
+    return known !== null && found.equals(known) ? known : Buffer.from(found);
+  }
+  const status = fstatSync(descriptor);
+  if (!status.isFile()) throw notRegular(path);
+  if (filled === 0) return Buffer.alloc(0);
+  const content = status.size > maxBytes ? null : readLarge(descriptor, status.size, maxBytes);
+  if (content === null) throw tooLarge(path, maxBytes);
+  return content;
+};
+
+/** Opens the file for `read`. Null if it is absent or its handle went stale. */
+const withOpenFile = (
+  path: string,
+  read: (descriptor: number) => Uint8Array,
+): Uint8Array | null => {
+  let descriptor: number;
+  try {
+    descriptor = openForReading(path);
+  } catch (error) {
+    if (isAbsent(error)) return null;
+    throw openError('open', path, error);
+  }
+  try {
+    const bytes = read(descriptor);
+    readingProgress.listener?.onRead(path, bytes.length);
+    return bytes;
+  } catch (error) {
+    if (isAbsent(error)) return null;
+    throw storeError('read', path, error);
+  } finally {
+    closeQuietly(descriptor);
+  }
+};
+
+/** Like `readRegularFile`, for at most `length` bytes from `offset`. */
+export const readFilePart = (path: string, offset: number, length: number): Uint8Array | null =>
+  withOpenFile(path, (descriptor) => {
+    const status = fstatSync(descriptor);
+    if (!status.isFile()) throw notRegular(path);
+    const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, status.size - offset)));
+    let filled = 0;
+    // A read may return fewer bytes than the file has, and callers take a short part for its end.
+    while (filled < bytes.length) {
+      const count = readSync(descriptor, bytes, filled, bytes.length - filled, offset + filled);
+      if (count === 0) break;
+      filled += count;
+    }
+    return bytes.subarray(0, filled);
+  });
+
+/**
+ * Returns the file's content, or null if it is absent or its handle went stale. Returns `known`
+ * itself if the content is unchanged, so that polling an idle file allocates no buffer. Throws
+ * E_RECORD for anything but a regular file of at most `maxBytes`, and a store error for other
+ * failures.
+ */
+export const readRegularFile = (
+  path: string,
+  maxBytes: number,
+  known: Uint8Array | null = null,
+): Uint8Array | null =>
+  withOpenFile(path, (descriptor) => readToEnd(descriptor, path, maxBytes, known));
+
+/** Like `withOpenFile`, by calls that run in the thread pool. */
+const withPooledFile = async (
+  calls: FileCalls,
+  path: string,
+  read: (descriptor: number, size: number) => Promise<Uint8Array>,
+): Promise<Uint8Array | null> => {
+  let descriptor: number;
+  try {
+    descriptor = await calls.open(path, READ_FLAGS).catch((error: unknown) => {
+      if (errnoOf(error) !== 'EAGAIN') throw error;
+      return calls.open(path, BLOCKING_FLAGS);
+    });
+  } catch (error) {
+    if (isAbsent(error)) return null;
+    throw openError('open', path, error);
+  }
+  try {
+    const status = await calls.fstat(descriptor);
+    if (!status.isFile()) throw notRegular(path);
+    const bytes = await read(descriptor, Number(status.size));
+    readingProgress.listener?.onRead(path, bytes.length);
+    return bytes;
+  } catch (error) {
+    if (isAbsent(error)) return null;
+    throw storeError('read', path, error);
+  } finally {
+    await closeWith(calls, descriptor);
+  }
+};
+
+/** Like `readRegularFile`, but in the thread pool where the medium is not quick. */
+export const readWholeFile = async (
+  path: string,
+  maxBytes: number,
+  calls: FileCalls = callsFor(path),
+): Promise<Uint8Array | null> => {
+  if (calls.isQuick) return readRegularFile(path, maxBytes);
+  return withPooledFile(calls, path, async (descriptor, size) => {
+    if (size > maxBytes) throw tooLarge(path, maxBytes);
+    // The byte of room beyond the size shows whether the file has grown.
+    let target = Buffer.allocUnsafe(size + 1);
+    for (let filled = 0; ;) {
+      const count = await calls.read(descriptor, target.subarray(filled), filled);
+      filled += count;
+      if (filled > maxBytes) throw tooLarge(path, maxBytes);
+      if (filled === target.length) target = Buffer.concat([target], 2 * filled + scratch.length);
+      else if (count === 0 || filled === size) return target.subarray(0, filled);
+    }
+  });
+};
+
+/** Like `readFilePart`, but in the thread pool where the medium is not quick. */
+export const readFilePartWith = async (
+  calls: FileCalls,
+  path: string,
+  offset: number,
+  length: number,
+): Promise<Uint8Array | null> => {
+  if (calls.isQuick) return readFilePart(path, offset, length);
+  return withPooledFile(calls, path, async (descriptor, size) => {
+    const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, size - offset)));
+    let filled = 0;
+    while (filled < bytes.length) {
+      const count = await calls.read(descriptor, bytes.subarray(filled), offset + filled);
+      if (count === 0) break;
+      filled += count;
+    }
+    return bytes.subarray(0, filled);
+  });
+};
+
+/** These errnos mean that the name exists but cannot be read as a file by this user. */
+const REFUSED_ERRNOS: ReadonlySet<string> = new Set(['EACCES', 'EPERM', ...IRREGULAR_ERRNOS]);
+
+/** Reads a path that may hold any kind of file. Checks its type and size first. */
+export const examineFile = (path: string, maxBytes: number): FileReading => {
+  let descriptor: number;
+  try {
+    descriptor = openForReading(path);
+  } catch (error) {
+    if (isAbsent(error)) return { kind: 'absent' };
+    if (REFUSED_ERRNOS.has(errnoOf(error) ?? '')) return { kind: 'odd', reason: messageOf(error) };
+    throw openError('open', path, error);
+  }
+  try {
+    const status = fstatSync(descriptor);
+    if (!status.isFile()) return { kind: 'odd', reason: 'not a regular file' };
+    if (status.size > maxBytes) return { kind: 'too-large', bytes: status.size };
+    const ageMs = Date.now() - status.mtimeMs;
+    return { kind: 'bytes', bytes: readToEnd(descriptor, path, maxBytes, null), ageMs };
+  } catch (error) {
+    if (isAbsent(error)) return { kind: 'absent' };
+    // The file has grown since its size was checked.
+    if (isFlockstepError(error) && error.code === 'E_RECORD')
+      return { kind: 'too-large', bytes: maxBytes + 1 };
+    throw storeError('read', path, error);
+  } finally {
+    closeQuietly(descriptor);
+  }
+};
+
+/** The names in a directory, or null if it is absent. */
+export const listNames = (path: string): string[] | null => {
+  try {
+    return readdirSync(path);
+  } catch (error) {
+    if (isAbsent(error)) return null;
+    throw storeError('list', path, error);
+  }
+};
+
+/** Makes the client forget which names of a directory it has cached as absent. */
+export const refreshNames = (directory: string | Buffer): void => {
+  try {
+    readdirSync(directory);
+  } catch {
+    // The read that follows reports the error.
+  }
+};

@@ -1,0 +1,43 @@
+/** Reads small files concurrently. Each read opens its file anew, as `readRegularFile` does. */
+import { open } from 'node:fs/promises';
+import type { SharedPath } from '../../../base/ports/directory.ts';
+import { hostPathOf } from '../paths.ts';
+import { READ_FLAGS } from '../read.ts';
+
+const BYTES_MAX = 64 * 1024;
+/** A register changes its length with every write, by less than this. */
+const GROWTH_BYTES = 256;
+
+interface Wanted {
+  readonly path: SharedPath;
+  readonly known: Uint8Array | null;
+}
+
+const readOne = async (hostPath: string, known: Uint8Array | null): Promise<Uint8Array | null> => {
+  const file = await open(hostPath, READ_FLAGS);
+  try {
+    const room = known === null ? BYTES_MAX : Math.min(BYTES_MAX, known.length + GROWTH_BYTES);
+    const target = Buffer.allocUnsafe(room);
+    const { bytesRead } = await file.read(target, 0, room, 0);
+    if (bytesRead === 0 || bytesRead === room) return null;
+    const found = target.subarray(0, bytesRead);
+    return known !== null && found.equals(known) ? known : Buffer.from(found);
+  } finally {
+    await file.close();
+  }
+};
+
+/** Omits files that are unreadable, empty or large. */
+export const readTogether = async (
+  root: string,
+  files: readonly Wanted[],
+  maxBytes: number,
+): Promise<ReadonlyMap<SharedPath, Uint8Array>> => {
+  const found = new Map<SharedPath, Uint8Array>();
+  const reading = files.map(async ({ path, known }) => {
+    const bytes = await readOne(hostPathOf(root, path), known);
+    if (bytes !== null && bytes.length <= maxBytes) found.set(path, bytes);
+  });
+  await Promise.allSettled(reading);
+  return found;
+};

@@ -1,0 +1,147 @@
+/**
+ * Waits for the registers to change. A file watcher reports writers on this kernel, and polling
+ * with backoff covers all others.
+ *
+ * A wait ends by its deadline, within a timer tick of about 1 ms, even if the watcher fails. A lost
+ * notification costs one poll interval. A wake-up does not imply a change.
+ */
+import { watch, type FSWatcher } from 'node:fs';
+import type { Clock } from '../../../base/ports/clock.ts';
+import type { Wakeup } from '../../../base/ports/wakeup.ts';
+import type { Pace } from '../mount/medium.ts';
+
+export interface DirectoryWakeupOptions {
+  readonly clock: Pick<Clock, 'now'>;
+  /** The host path of the directory to watch, or null to rely on polling. */
+  readonly watched: string | null;
+  /** Selects our own files, whose changes end no wait. */
+  readonly ignore?: (name: string) => boolean;
+  /** The current polling parameters. By default, the watcher is assumed to see all writers. */
+  readonly pace?: () => Pace;
+}
+
+/** The poll interval doubles after this many polls. */
+const POLLS_PER_DOUBLING = 16;
+const POLL_MS_MAX = 5;
+/** The longest poll interval while the watcher sees all writers. */
+const WATCHED_POLL_MS_MAX = 25;
+
+/** A longer delay would overflow the timer and fire at once. Waking early is harmless. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+/** The poll interval in milliseconds after `attempt` polls without progress. */
+export const pollIntervalMs = (attempt: number, isWatched: boolean): number =>
+  Math.min(
+    isWatched ? WATCHED_POLL_MS_MAX : POLL_MS_MAX,
+    2 ** Math.floor(attempt / POLLS_PER_DOUBLING),
+  );
+
+type WakeReason = 'nudged' | 'changed' | 'timeout';
+
+interface Waiter {
+  readonly wake: (end: WakeReason) => void;
+  /** The waiter ignores the watcher. */
+  readonly ignoresWatcher: boolean;
+}
+
+export class DirectoryWakeup implements Wakeup {
+  readonly #clock: Pick<Clock, 'now'>;
+  readonly #ignore: (name: string) => boolean;
+  readonly #pace: () => Pace;
+  readonly #waiters = new Set<Waiter>();
+  #watcher: FSWatcher | null = null;
+  /** A nudge found no waiter, so the next wait returns at once. */
+  #isNudged = false;
+  /**
+   * The watcher saw a change that no waiter received, so the next wait that listens to it returns
+   * at once.
+   */
+  #hasChanged = false;
+  #closed = false;
+
+  constructor(options: DirectoryWakeupOptions) {
+    this.#clock = options.clock;
+    this.#ignore = options.ignore ?? (() => false);
+    this.#pace = options.pace ?? (() => ({ watcherSeesAll: true, pollMinMs: 0 }));
+    if (options.watched !== null) this.#watch(options.watched);
+  }
+
+  /** False when there is no watcher, or it failed (inotify limit, directory gone). */
+  get watching(): boolean {
+    return this.#watcher !== null;
+  }
+
+  async wait(untilMs: number, attempt: number): Promise<void> {
+    const { watcherSeesAll, pollMinMs } = this.#pace();
+    const pollMs = Math.max(pollIntervalMs(attempt, this.watching && watcherSeesAll), pollMinMs);
+    await this.#sleep(Math.min(untilMs, this.#clock.now() + pollMs));
+  }
+
+  async idle(untilMs: number, calmMs = 0): Promise<void> {
+    const calmUntilMs = Math.min(untilMs, this.#clock.now() + calmMs);
+    const end = await this.#sleep(untilMs);
+    if (end === 'changed' && calmMs > 0) await this.#sleep(calmUntilMs, true);
+  }
+
+  nudge(): void {
+    this.#isNudged = this.#waiters.size === 0;
+    for (const { wake } of this.#waiters) wake('nudged');
+  }
+
+  close(): void {
+    this.#closed = true;
+    this.#unwatch();
+    this.nudge();
+  }
+
+  #onChange(): void {
+    const listening = [...this.#waiters].filter(({ ignoresWatcher }) => !ignoresWatcher);
+    this.#hasChanged ||= listening.length === 0;
+    for (const { wake } of listening) wake('changed');
+  }
+
+  /** Consumes a nudge or change that arrived before this wait. */
+  #takeEarlier(ignoresWatcher: boolean): WakeReason | null {
+    const earlier = this.#closed || this.#isNudged ? 'nudged' : null;
+    this.#isNudged = false;
+    if (ignoresWatcher) return earlier;
+    const hasChanged = this.#hasChanged;
+    this.#hasChanged = false;
+    return earlier ?? (hasChanged ? 'changed' : null);
+  }
+
+  async #sleep(untilMs: number, ignoresWatcher = false): Promise<WakeReason> {
+    const earlier = this.#takeEarlier(ignoresWatcher);
+    const restMs = Math.min(Math.ceil(untilMs - this.#clock.now()), TIMER_MS_MAX);
+    // Still yield to the event loop, because the awaited peer may be in this process.
+    if (earlier !== null || restMs <= 0)
+      return new Promise((resolve) => setImmediate(resolve, earlier ?? 'timeout'));
+    return new Promise((resolve) => {
+      const wake = (end: WakeReason): void => {
+        clearTimeout(timer);
+        this.#waiters.delete(waiter);
+        resolve(end);
+      };
+      const waiter = { wake, ignoresWatcher };
+      const timer = setTimeout(wake, restMs, 'timeout');
+      this.#waiters.add(waiter);
+    });
+  }
+
+  #watch(directory: string): void {
+    try {
+      this.#watcher = watch(directory, { persistent: false }, (_, name) => {
+        if (name === null || !this.#ignore(name)) this.#onChange();
+      });
+      // Polling continues if the watcher fails later.
+      this.#watcher.on('error', () => this.#unwatch());
+    } catch {
+      this.#watcher = null; // ENOSPC or EMFILE: an inotify limit was reached.
+    }
+  }
+
+  #unwatch(): void {
+    this.#watcher?.close();
+    this.#watcher = null;
+  }
+}

@@ -1,0 +1,160 @@
+/**
+ * Removes a tree of any size, depth and permissions without blocking the event loop or filling the
+ * thread pool. Follows no links. The tree may be absent, and other processes may remove it at the
+ * same time. An interrupted removal leaves nothing outside the tree, and can be run again.
+ */
+import { randomBytes } from 'node:crypto';
+import type { BigIntStats } from 'node:fs';
+import { readdir, rename, unlink } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { errnoOf, storeError } from '../../base/records/errors.ts';
+import type { FilePath } from '../../base/ports/output-files.ts';
+import { callsFor, type FileCalls } from './file-calls.ts';
+import { pathBelow } from './file-names.ts';
+import { yieldIfDue } from './listing.ts';
+import { withSyncSlot } from './sync-slots.ts';
+
+/** Removing the last name of a file frees its blocks, which takes seconds for gigabytes. */
+export const QUICK_REMOVAL_BYTES_MAX = 1024 * 1024;
+
+/**
+ * A system call takes a path of less than 4096 bytes, and Node has no calls relative to a directory.
+ * A directory with a longer path than this is therefore first moved to the top of the tree.
+ */
+const ENTERED_PATH_BYTES_MAX = 2048;
+
+/** A listing of a file server may omit names, so a directory that is not empty after it is listed again. */
+const LISTINGS_MAX = 4;
+
+export interface RemovalObserver {
+  /** Whether one more name may be removed. */
+  take(): boolean;
+  noteRemoved(): void;
+  /** The removal continues with the next name, unless this throws. */
+  noteFailure(path: FilePath, error: unknown): void;
+}
+
+/** Lets the owner list, change and move a directory, whatever mode a command has given it. */
+export const makeAccessible = async (path: FilePath, status: BigIntStats): Promise<void> => {
+  const mode = Number(status.mode);
+  try {
+    if ((mode & 0o700) !== 0o700) await callsFor(path).chmod(path, (mode & 0o7777) | 0o700);
+  } catch {
+    // The call that needs the permission reports the error.
+  }
+};
+
+export class TreeRemoval {
+  readonly #root: FilePath;
+  readonly #calls: FileCalls;
+  readonly #observer: RemovalObserver;
+  /** Directories that were moved to the top, and are still to be removed. */
+  readonly #moved: FilePath[] = [];
+  /** The paths that each directory probably holds. */
+  readonly #expected = new Map<FilePath, string[]>();
+  #failures = 0;
+
+  constructor(root: FilePath, observer: RemovalObserver, expected: readonly string[] = []) {
+    for (const path of expected) {
+      const siblings = this.#expected.get(dirname(path)) ?? [];
+      siblings.push(path);
+      this.#expected.set(dirname(path), siblings);
+    }
+    this.#root = root;
+    this.#calls = callsFor(root);
+    this.#observer = observer;
+  }
+
+  /** Removes the root, which may be a file, a link or a directory. */
+  removeAll(): Promise<void> {
+    return this.#remove(this.#root);
+  }
+
+  async #remove(path: FilePath): Promise<void> {
+    await yieldIfDue();
+    if (!this.#observer.take()) return;
+    try {
+      const status = await this.#calls.lstat(path);
+      if (status === null) return;
+      if (status.isDirectory()) {
+        await makeAccessible(path, status);
+        if (await this.#moveUpIfDeep(path)) return;
+        if (!(await this.#removeUnlisted(path)) && !(await this.#removeListed(path))) return;
+      } else if (status.size > QUICK_REMOVAL_BYTES_MAX) await withSyncSlot(() => unlink(path));
+      else await this.#calls.unlink(path);
+      this.#observer.noteRemoved();
+    } catch (error) {
+      this.#fail(path, error);
+    }
+  }
+
+  /** Saves the listing, which takes several requests. False if the directory is still there. */
+  async #removeUnlisted(path: FilePath): Promise<boolean> {
+    if (this.#expected.size === 0) return false;
+    for (const entry of this.#expected.get(path) ?? []) await this.#remove(entry);
+    try {
+      await this.#calls.rmdir(path);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** False if no more names may be removed. */
+  async #removeListed(path: FilePath): Promise<boolean> {
+    const failuresBefore = this.#failures;
+    for (let listings = 1; ; listings += 1) {
+      await this.#empty(path);
+      if (!this.#observer.take()) return false;
+      try {
+        await this.#calls.rmdir(path);
+        return true;
+      } catch (error) {
+        const wasOmitted = errnoOf(error) === 'ENOTEMPTY' && this.#failures === failuresBefore;
+        if (!wasOmitted || listings === LISTINGS_MAX) throw error;
+      }
+    }
+  }
+
+  async #empty(path: FilePath): Promise<void> {
+    // Names are read as bytes, because they need not be UTF-8.
+    for (const name of await readdir(path, 'buffer')) {
+      if (!this.#observer.take()) return;
+      await this.#remove(pathBelow(path, name));
+    }
+    if (path !== this.#root) return;
+    for (let moved = this.#moved.pop(); moved !== undefined; moved = this.#moved.pop())
+      await this.#remove(moved);
+  }
+
+  async #moveUpIfDeep(path: FilePath): Promise<boolean> {
+    const bytes = Buffer.byteLength(path);
+    if (bytes <= ENTERED_PATH_BYTES_MAX) return false;
+    const target = pathBelow(this.#root, randomBytes(8).toString('hex'));
+    if (bytes <= Buffer.byteLength(target)) return false;
+    // Noted first, because a rename that reports a failure may have taken effect.
+    this.#moved.push(target);
+    await rename(path, target);
+    return true;
+  }
+
+  #fail(path: FilePath, error: unknown): void {
+    if (errnoOf(error) === 'ENOENT') return;
+    this.#failures += 1;
+    this.#observer.noteFailure(path, error);
+  }
+}
+
+/** Stops at the first failure, and throws it as a store error. */
+export const removeGradually = (root: FilePath, expected?: readonly string[]): Promise<void> =>
+  new TreeRemoval(
+    root,
+    {
+      take: () => true,
+      noteRemoved: () => undefined,
+      noteFailure: (_, error) => {
+        throw storeError('remove', root.toString(), error);
+      },
+    },
+    expected,
+  ).removeAll();

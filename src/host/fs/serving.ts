@@ -1,0 +1,63 @@
+/**
+ * The child's side of a helper process that answers a master's requests, one line each.
+ *
+ * Between requests the helper blocks in read(2), so that an answer needs no turn of an event loop.
+ */
+import { readSync } from 'node:fs';
+import { errnoOf } from '../../base/records/errors.ts';
+import { endWithPeer } from './locks/flock.ts';
+import { forEachLine } from '../../base/strings/lines.ts';
+import { writeAllAt } from './durable.ts';
+
+const REQUESTS = 0;
+const ANSWERS = 1;
+const LIFELINE = 3;
+const CHUNK_BYTES = 16 * 1024;
+
+/**
+ * A stop signal may go to the whole process group. The helper ignores it, because the master needs
+ * its locks until it exits.
+ */
+const SIGNALS_LEFT_TO_MASTER: readonly NodeJS.Signals[] = [
+  'SIGHUP',
+  'SIGINT',
+  'SIGTERM',
+  'SIGUSR1',
+  'SIGUSR2',
+  'SIGXCPU',
+];
+
+/**
+ * Makes this process exit with the master. Descriptor 3 carries no data; when the master's end
+ * closes, the process is killed even in a hanging call, though not in uninterruptible sleep.
+ */
+export const exitWithMaster = (): void => {
+  for (const signal of SIGNALS_LEFT_TO_MASTER) process.on(signal, () => {});
+  endWithPeer(LIFELINE);
+};
+
+/**
+ * Returns a function that blocks until the next request line, and returns null at the end of input.
+ */
+export const requestReader = (): (() => string | null) => {
+  const chunk = Buffer.alloc(CHUNK_BYTES);
+  const lines: string[] = [];
+  const push = forEachLine((line) => lines.push(line));
+  return () => {
+    for (;;) {
+      const line = lines.shift();
+      if (line !== undefined) return line;
+      let count: number;
+      try {
+        count = readSync(REQUESTS, chunk);
+      } catch (error) {
+        if (errnoOf(error) === 'EINTR') continue;
+        return null;
+      }
+      if (count === 0) return null;
+      push(chunk.subarray(0, count));
+    }
+  };
+};
+
+export const answerLine = (text: string): void => writeAllAt(ANSWERS, Buffer.from(text), null);

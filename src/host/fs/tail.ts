@@ -1,0 +1,61 @@
+/** Reads the beginning or the end of a file that may be large, or may still grow. */
+import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { callsFor } from './file-calls.ts';
+import { readFilePartWith } from './read.ts';
+
+/** The first `bytesMax` bytes. Node's errors are passed on. */
+export const readHead = (
+  path: string | Buffer,
+  bytesMax: number,
+  flags = constants.O_RDONLY,
+): Buffer => {
+  const descriptor = openSync(path, flags);
+  try {
+    const bytes = Buffer.alloc(bytesMax);
+    return bytes.subarray(0, readSync(descriptor, bytes, 0, bytesMax, 0));
+  } finally {
+    closeSync(descriptor);
+  }
+};
+
+const completeLines = (part: Uint8Array, offset: number): string[] =>
+  Buffer.from(part)
+    .toString()
+    .split('\n')
+    .slice(offset === 0 ? 0 : 1, -1);
+
+/**
+ * The complete lines in the last `bytesMax` bytes. Empty if the file is absent or access is denied.
+ */
+export const lastLinesOf = (path: string, bytesMax: number): string[] => {
+  let descriptor: number;
+  try {
+    descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
+  } catch (error) {
+    if (errnoOf(error) === 'ENOENT' || errnoOf(error) === 'EACCES') return [];
+    throw storeError('open', path, error);
+  }
+  try {
+    const { size } = fstatSync(descriptor);
+    const start = Math.max(0, size - bytesMax);
+    const bytes = Buffer.alloc(size - start);
+    const count = readSync(descriptor, bytes, 0, bytes.length, start);
+    return completeLines(bytes.subarray(0, count), start);
+  } catch (error) {
+    throw storeError('read', path, error);
+  } finally {
+    closeSync(descriptor);
+  }
+};
+
+/** Like `lastLinesOf` for a file of a known size. It blocks only on a quick medium. Null if it is absent. */
+export const readLastLines = async (
+  path: string,
+  size: number,
+  bytesMax: number,
+): Promise<string[] | null> => {
+  const start = Math.max(0, size - bytesMax);
+  const part = await readFilePartWith(callsFor(path), path, start, bytesMax);
+  return part && completeLines(part, start);
+};

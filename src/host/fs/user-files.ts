@@ -1,0 +1,118 @@
+/**
+ * Writes the files that a user has asked for: standard output, the job log, metrics, reports and exports.
+ *
+ * Guarantee: a promise of this module resolves only if every byte was written and the file system has
+ * reported no error at `fsync` or `close`, which is where NFS reports a full quota. A failure is thrown as
+ * the error of the system call, so that the caller can name the file as the user did (`storeError`).
+ * Not guaranteed: that the name of a new file survives a power loss; directories are not synced.
+ */
+import { randomBytes } from 'node:crypto';
+import { ftruncate, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { errnoOf } from '../../base/records/errors.ts';
+import { renameOver, unlinkQuietly } from './durable.ts';
+import { directoryOf, pathBelow } from './file-names.ts';
+import { closeAfter, fstatAsync, fsyncAsync, openAsync, writeAsync } from './descriptors.ts';
+
+const ftruncateAsync = promisify(ftruncate);
+
+const RETRY_MS = 10;
+
+/** Whether the reader of a pipe or socket has exited, as `head` does. That is not a failure. */
+export const isClosedPipe = (error: unknown): boolean =>
+  ['EPIPE', 'ECONNRESET'].includes(errnoOf(error) ?? '');
+
+/** Continues after a short write, since only the next call reports why it was short. */
+export const writeAll = async (descriptor: number, bytes: Uint8Array): Promise<void> => {
+  for (let start = 0; start < bytes.length;)
+    try {
+      start += (await writeAsync(descriptor, bytes, start)).bytesWritten;
+    } catch (error) {
+      if (errnoOf(error) !== 'EAGAIN') throw error;
+      await sleep(RETRY_MS);
+    }
+};
+
+/** Accepts a pipe, a device or a file system that has no `fsync`. */
+export const syncData = async (descriptor: number): Promise<void> => {
+  try {
+    await fsyncAsync(descriptor);
+  } catch (error) {
+    if (!['EINVAL', 'ENOTSUP', 'ENOSYS'].includes(errnoOf(error) ?? '')) throw error;
+  }
+};
+
+/** Opens a file, lets `use` write to it, and closes it in any case. */
+const withFile = async (
+  path: string | Buffer,
+  flags: string,
+  use: (descriptor: number) => Promise<void>,
+): Promise<void> => closeAfter(await openAsync(path, flags), use);
+
+/** Syncs a file that another call has written, such as a copy. */
+export const syncFile = (path: string | Buffer): Promise<void> => withFile(path, 'r', syncData);
+
+/**
+ * A time as `utimes` takes it.
+ *
+ * Node drops what is below a microsecond, so a rounding error must lead away from zero. It takes a
+ * negative number for the present time, but not a negative number in a string.
+ */
+export const secondsOf = (us: number): string => String((us + Math.sign(us) / 2) / 1e6);
+
+export const temporaryName = (): string => `.${randomBytes(8).toString('hex')}.part`;
+export const isTemporaryName = (name: string): boolean => /^\.[0-9a-f]{16}\.part$/.test(name);
+export const TEMPORARY_NAME_BYTES = temporaryName().length;
+
+/**
+ * Replaces `path` by the file that `make` creates under a temporary name. A failure leaves `path`
+ * unchanged.
+ */
+export const replaceBy = async (
+  path: string | Buffer,
+  make: (temporary: string | Buffer) => Promise<void>,
+): Promise<void> => {
+  const temporary = pathBelow(directoryOf(path), temporaryName());
+  try {
+    await make(temporary);
+    await renameOver(temporary, path).catch((error: Error) => Promise.reject(error.cause as Error));
+  } finally {
+    // Also after success: rename does nothing if both names are links to one file.
+    await unlinkQuietly(temporary);
+  }
+};
+
+/** Readers find either the previous file or all of `bytes`. */
+export const replaceFile = (path: string | Buffer, bytes: Uint8Array): Promise<void> =>
+  replaceBy(path, (temporary) =>
+    withFile(temporary, 'wx', async (descriptor) => {
+      await writeAll(descriptor, bytes);
+      if (bytes.length > 0) await syncData(descriptor);
+    }),
+  );
+
+/**
+ * Appends `lines` to a regular file, after `header` if it is empty. After a failure the file is cut back to
+ * its previous size, so that it does not end in half a line. The caller must be the only writer.
+ */
+export const appendLines = (path: string, header: string, lines: string): Promise<void> =>
+  withFile(path, 'a', async (descriptor) => {
+    const { size } = await fstatAsync(descriptor);
+    const text = size === 0 ? header + lines : lines;
+    if (text === '') return;
+    try {
+      await writeAll(descriptor, Buffer.from(text));
+      await syncData(descriptor);
+    } catch (error) {
+      await ftruncateAsync(descriptor, size).catch(() => undefined);
+      throw error;
+    }
+  });
+
+/** Writes a whole file without syncing it, and creates its directories. */
+export const writeWithParents = (path: string, bytes: Uint8Array): void => {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, bytes);
+};

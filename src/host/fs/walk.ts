@@ -1,0 +1,92 @@
+/**
+ * Lists a directory tree, sorted, without following symbolic links to directories.
+ *
+ * Names are compared by code units, so that all hosts get the same order whatever their locale. A
+ * name that is not UTF-8 is flagged, and its invalid bytes are replaced or escaped.
+ */
+import { isUtf8 } from 'node:buffer';
+import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { fileName, pathBelow } from './file-names.ts';
+import { listEntries, type Listed } from './listing.ts';
+import { isAbsent } from './read.ts';
+import type { TreeEntry } from '../../base/ports/output-files.ts';
+
+export interface WalkEntry extends TreeEntry {
+  /** The real path, if the name was escaped. Set only with `tolerant`. */
+  readonly path?: Buffer;
+}
+
+export interface WalkOptions {
+  /** Called for every name. Returning false omits the name and everything below it. */
+  readonly admit?: (name: string, leaf: string, isDirectory: boolean) => boolean;
+  /** With more entries than this, including directories, the walk stops and returns null. */
+  readonly entriesMax?: number;
+  /**
+   * For a user's tree: escapes names that are not UTF-8, and reports unreadable directories as
+   * entries.
+   */
+  readonly tolerant?: boolean;
+  /**
+   * Called with the entries of every directory below the root. Returning false omits the directory.
+   */
+  readonly enter?: (path: string | Buffer, listed: readonly Listed[], name: string) => boolean;
+}
+
+interface Folder {
+  readonly name: string;
+  readonly path: string | Buffer;
+}
+
+export const walkTree = async (
+  root: string,
+  options: WalkOptions = {},
+): Promise<WalkEntry[] | null> => {
+  const entries: WalkEntry[] = [];
+  const folders: Folder[] = [{ name: '', path: root }];
+  const { entriesMax = Infinity, tolerant = false } = options;
+  let visited = 0;
+  for (let folder = folders.pop(); folder !== undefined; folder = folders.pop()) {
+    const listed = await listFolder(folder, tolerant && folder.name !== '');
+    if (!Array.isArray(listed)) {
+      entries.push(listed);
+      continue;
+    }
+    if (folder.name !== '' && options.enter?.(folder.path, listed, folder.name) === false) continue;
+    for (const { bytes, entry } of listed) {
+      const utf8 = isUtf8(bytes);
+      const { text: leaf, isExact } = tolerant
+        ? fileName(bytes)
+        : { text: bytes.toString('utf8'), isExact: true };
+      const name = folder.name === '' ? leaf : `${folder.name}/${leaf}`;
+      const isDirectory = entry.isDirectory();
+      if (options.admit?.(name, leaf, isDirectory) === false) continue;
+      if (++visited > entriesMax) return null;
+      const path = pathBelow(folder.path, isExact ? leaf : bytes);
+      if (isDirectory && (utf8 || tolerant)) {
+        folders.push({ name, path });
+        continue;
+      }
+      const kind = entry.isFile() ? 'file' : entry.isSymbolicLink() ? 'link' : 'other';
+      entries.push({ name, kind, utf8, ...(typeof path === 'string' ? {} : { path }) });
+    }
+  }
+  return entries.sort((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0));
+};
+
+const listFolder = async (
+  { name, path }: Folder,
+  tolerant: boolean,
+): Promise<Listed[] | WalkEntry> => {
+  try {
+    return await listEntries(path);
+  } catch (error) {
+    if (!tolerant) throw storeError('list', String(path), error);
+    const place = { name, utf8: true, ...(typeof path === 'string' ? {} : { path }) };
+    // The directory was removed or replaced. The caller finds out which when it opens the entry.
+    return {
+      ...place,
+      kind: isAbsent(error) ? 'file' : 'closed',
+      errno: errnoOf(error) ?? 'unknown',
+    };
+  }
+};

@@ -1,0 +1,103 @@
+/**
+ * Writes the explorer's kept files as the queue of an AFL++ instance. `afl-fuzz` stops reading a
+ * queue at a gap, and skips a number that is filled in late.
+ *
+ * Guarantee: entry N is the Nth exported file of the coverage log, whose order is permanent, and it
+ * appears whole and after all lower numbers. So every exporter writes the same bytes under the same
+ * name, and one that wakes after another has taken over can change nothing.
+ */
+import { randomBytes } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import {
+  fsyncDirectory,
+  makeDirectoriesDurable,
+  renameOver,
+  unlinkQuietly,
+  writeNewFile,
+} from '../../fs/durable.ts';
+import type { HybridContext } from '../../../base/ports/hybrid.ts';
+import type { CoverageEntry, KeptInput } from '../../../base/records/exploration/entry.ts';
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { explorerName, namesIn } from './names.ts';
+
+/** `afl-fuzz` ignores larger files. */
+const BYTES_MAX = 1024 * 1024;
+/** `afl-fuzz` sorts names as text, so a seventh digit would break the order. */
+const ENTRIES_MAX = 1_000_000;
+/** The ranks of a new edge and of a new class of hit counts. */
+const NEW_RANK_MAX = 1;
+/** A file of another host may be invisible for about a minute. */
+const UNSEEN_ROUNDS_MAX = 120;
+
+/**
+ * Depends on the entry alone and must never change, because it decides the numbers. Without a
+ * coverage build, a rank says nothing about what is new to AFL++.
+ */
+const exportedOf = ({ inputs, program }: CoverageEntry): KeptInput[] =>
+  inputs
+    .filter(({ source, finding }) => source !== 'import' && finding === undefined)
+    .filter(({ isRedundant }) => isRedundant !== true)
+    .filter(({ bytes }) => bytes > 0 && bytes <= BYTES_MAX)
+    .filter(({ rank = 0 }) => program === '' || rank <= NEW_RANK_MAX);
+
+export type ExporterContext = Pick<HybridContext, 'epoch' | 'entries' | 'pathOf'>;
+
+/** After an error, create a new Exporter: it continues from what the queue holds. */
+export class Exporter {
+  readonly #context: ExporterContext;
+  readonly #name: string;
+  readonly #queue: string;
+  readonly #temporary: string;
+  #present: Set<string> | null = null;
+  /** The next entry of the log, and the number of its first file in the queue. */
+  #next = { entry: 1, number: 0 };
+  #unseenRounds = 0;
+
+  constructor(sync: string, context: ExporterContext) {
+    this.#context = context;
+    this.#name = explorerName(context.epoch);
+    this.#queue = `${sync}/${this.#name}/queue`;
+    this.#temporary = `${sync}/${this.#name}/tmp`;
+  }
+
+  /** Exports what is new in the log, for as long as `mayWrite` allows. */
+  async run(mayWrite: () => boolean): Promise<void> {
+    const present = (this.#present ??= await this.#open());
+    for await (const entry of this.#context.entries(this.#next.entry)) {
+      if (!mayWrite()) return;
+      let { number } = this.#next;
+      const sizeBefore = present.size;
+      const names: string[] = [];
+      for (const input of exportedOf(entry).slice(0, ENTRIES_MAX - number)) {
+        const id = `${number++}`.padStart(6, '0');
+        const name = `id:${id},from:${this.#name},sha256:${input.content.slice(0, 16)}`;
+        if (!present.has(name) && !(await this.#write(name, input, mayWrite))) return;
+        present.add(name);
+        names.push(name);
+      }
+      if (present.size > sizeBefore) await fsyncDirectory(this.#queue);
+      for (const name of names) present.delete(name);
+      this.#next = { entry: entry.number + 1, number };
+    }
+  }
+
+  async #open(): Promise<Set<string>> {
+    await makeDirectoriesDurable(this.#queue);
+    await makeDirectoriesDurable(this.#temporary);
+    for (const left of await namesIn(this.#temporary))
+      await unlinkQuietly(`${this.#temporary}/${left}`);
+    return new Set(await namesIn(this.#queue));
+  }
+
+  async #write(name: string, input: KeptInput, mayWrite: () => boolean): Promise<boolean> {
+    const path = await this.#context.pathOf(input);
+    this.#unseenRounds = path === null ? this.#unseenRounds + 1 : 0;
+    if (this.#unseenRounds > UNSEEN_ROUNDS_MAX)
+      throw new FlockstepError('E_STORE', `the kept file ${input.content} is missing`);
+    if (path === null || !mayWrite()) return false;
+    const temporary = `${this.#temporary}/${randomBytes(8).toString('hex')}`;
+    await writeNewFile(temporary, await readFile(path), { durable: true, isOwn: true });
+    await renameOver(temporary, `${this.#queue}/${name}`);
+    return true;
+  }
+}

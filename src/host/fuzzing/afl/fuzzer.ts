@@ -1,0 +1,216 @@
+/** Keeps one `afl-fuzz` instance running: starts or resumes it, and restarts it with backoff. */
+import { mkdir, rm } from 'node:fs/promises';
+import { stripVTControlCharacters } from 'node:util';
+import { Child } from '../../process/child.ts';
+import { exactEnvironment } from '../../process/raw-bytes.ts';
+import { withoutLauncher } from '../../workers/launcher-variables.ts';
+import type { HybridContext } from '../../../base/ports/hybrid.ts';
+import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { timeText } from '../../../base/strings/error-text.ts';
+import { boundedText, FlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { bareDriverArgv, harnessOf, impliedVariables, type Harness } from '../coverage/harness.ts';
+import { returnMovedFiles, targetDirectory } from '../../workers/target-directory.ts';
+import { TargetMemory } from '../coverage/target-memory.ts';
+import { sanitizerVariables } from '../crashes/sanitizer-options.ts';
+import { isEntry, namesIn } from './names.ts';
+import { prepareInstance } from './resume.ts';
+import { KILL_MS, type Watchdog } from '../watchdog.ts';
+
+export const FUZZER = 'afl-fuzz';
+
+/** The pause before a restart doubles, until the instance has run for the longest pause. */
+const BACKOFF_MS = { least: 1_000, most: 300_000 };
+/** An instance that has never got as far as fuzzing ends its master after this many starts. */
+const STARTS_MAX = 3;
+const POLL_MS = 500;
+/** The first seeds are measured within seconds. */
+const SEEDLESS_MS = 60_000;
+/** The fork server may hold the pipe for a moment. */
+const PIPE_WAIT_MS = 500;
+/** Waits until the watchdog knows the pid, so that no death of the master leaves the process. */
+const GATE = 'read -r go && exec "$@" </dev/null 2>&1';
+
+/** The refusals of `afl-fuzz` that a restart would only repeat, each with its remedy. */
+const REMEDIES: readonly (readonly [RegExp, string])[] = [
+  [
+    /core_pattern/,
+    'as root, write "core" to /proc/sys/kernel/core_pattern, or set AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES=1',
+  ],
+  [/No instrumentation|shell script|not an ELF/, 'give --coverage a binary built with afl-cc'],
+  [/invalid option|requires an argument|Bad syntax|Multiple -/, 'see --fuzzer-options'],
+];
+const ERROR_LINE =
+  /^(?:\[-\] +(?:PROGRAM ABORT|SYSTEM ERROR) : |OS message : |afl-fuzz: |sh: )(.*)/;
+
+export interface FuzzerSpec {
+  readonly sync: string;
+  readonly name: string;
+  readonly isMain: boolean;
+  /** The explorer's queue, from which a new instance begins. */
+  readonly seeds: string;
+  readonly build: CoverageBuild;
+  readonly options: readonly string[];
+  /** On a local disk, for the file that is rewritten for each execution. */
+  readonly scratch: string;
+}
+
+export interface FuzzerContext extends Pick<HybridContext, 'clock' | 'warn' | 'fatal'> {
+  readonly watchdog: Watchdog;
+  /** False while the directory may be another master's. */
+  readonly mayStart: () => boolean;
+}
+
+interface RunEnd {
+  readonly why: string;
+  readonly hasFuzzed: boolean;
+}
+
+const argumentsOf = (spec: FuzzerSpec, resumes: boolean, harness: Harness): string[] => {
+  const { sync, name, isMain, seeds, build, options } = spec;
+  // Without -t, one slow seed makes afl-fuzz refuse to start.
+  const limit = options.some((word) => word.startsWith('-t')) ? [] : ['-t', `${build.hangMs}`];
+  const places = ['-i', resumes ? '-' : seeds, '-o', sync, isMain ? '-M' : '-S', name];
+  const extension = build.extension === undefined ? [] : ['-e', build.extension];
+  const target = bareDriverArgv(build, harness) ?? build.argv;
+  return [...places, ...limit, ...extension, ...options, '--', ...target];
+};
+
+/** A persistent process ends after many inputs, and the last would be blamed for the leaks of all. */
+const sanitizersFor = ({ isPersistent }: Harness): Record<string, string> => {
+  const variables = sanitizerVariables(process.env, 'measure');
+  if (isPersistent) variables['LSAN_OPTIONS'] += ':leak_check_at_exit=0';
+  return variables;
+};
+
+const environmentOf = ({ isMain, scratch }: FuzzerSpec, harness: Harness): NodeJS.ProcessEnv => ({
+  AFL_IMPORT_FIRST: '1',
+  // In minutes. Only the main reads the explorer's queue, and each secondary visits all instances.
+  AFL_SYNC_TIME: isMain ? '1' : '5',
+  AFL_SKIP_CPUFREQ: '1',
+  // The batch system binds processes to processors, and afl-fuzz would find none of them free.
+  ...(process.env['AFL_TRY_AFFINITY'] === undefined ? { AFL_NO_AFFINITY: '1' } : {}),
+  ...withoutLauncher(exactEnvironment()),
+  ...sanitizersFor(harness),
+  ...impliedVariables(harness),
+  AFL_NO_UI: '1',
+  AFL_TMPDIR: scratch,
+});
+
+export class Fuzzer {
+  readonly #spec: FuzzerSpec;
+  readonly #context: FuzzerContext;
+  readonly #stop = new AbortController();
+  readonly #ended: Promise<void>;
+  #child: Child | null = null;
+
+  constructor(spec: FuzzerSpec, context: FuzzerContext) {
+    this.#spec = spec;
+    this.#context = context;
+    this.#ended = this.#supervise().catch(context.fatal);
+  }
+
+  get #isStopped(): boolean {
+    return this.#stop.signal.aborted;
+  }
+
+  async #supervise(): Promise<void> {
+    const { clock, warn } = this.#context;
+    const { name } = this.#spec;
+    let hasFuzzed = false;
+    let pauseMs = 0;
+    for (let starts = 1; !this.#isStopped; starts++) {
+      const beganMs = clock.now();
+      const end = await this.#run().catch((error: unknown) => ({
+        why: messageOf(error),
+        hasFuzzed: false,
+      }));
+      if (end === null || this.#isStopped) return;
+      hasFuzzed ||= end.hasFuzzed;
+      const remedy = REMEDIES.find(([pattern]) => pattern.test(end.why))?.[1];
+      if (!hasFuzzed && (starts >= STARTS_MAX || remedy !== undefined)) {
+        const text = [`${FUZZER} cannot start: ${end.why}`, remedy ?? []].flat().join('; ');
+        throw new FlockstepError('E_FUZZER', boundedText(text));
+      }
+      if (clock.now() - beganMs >= BACKOFF_MS.most) pauseMs = 0;
+      pauseMs = Math.min(BACKOFF_MS.most, Math.max(BACKOFF_MS.least, 2 * pauseMs));
+      // The signal that has ended it may be about to stop the master too.
+      await clock.sleep(POLL_MS, this.#stop.signal);
+      if (hasFuzzed && !this.#isStopped)
+        warn(`${name} has ended (${end.why}), and resumes in ${timeText(pauseMs)}`);
+      await clock.sleep(pauseMs - POLL_MS, this.#stop.signal);
+    }
+  }
+
+  /** Waits until the instance may start. Returns whether it resumes, or null after a stop. */
+  async #prepare(): Promise<boolean | null> {
+    const { clock, mayStart, warn } = this.#context;
+    const { sync, name, seeds, scratch, isMain } = this.#spec;
+    await rm(scratch, { recursive: true, force: true });
+    await mkdir(scratch, { recursive: true, mode: 0o700 });
+    for (let polls = 0; !this.#isStopped; polls++) {
+      if (mayStart()) {
+        const resumes = await prepareInstance(`${sync}/${name}`);
+        const isReady = resumes || (await namesIn(seeds)).some(isEntry);
+        if (isReady && mayStart() && !this.#isStopped) return resumes;
+        if (isMain && polls === SEEDLESS_MS / POLL_MS)
+          warn(
+            'the fuzzers wait for a seed of 1 byte to 1 MiB that the coverage build runs without a finding',
+          );
+      }
+      await clock.sleep(POLL_MS, this.#stop.signal);
+    }
+    return null;
+  }
+
+  async #run(): Promise<RunEnd | null> {
+    const harness = await harnessOf(this.#spec.build);
+    const resumes = await this.#prepare();
+    if (resumes === null || this.#isStopped) return null;
+    const { watchdog } = this.#context;
+    const child = new Child(
+      '/bin/sh',
+      ['-c', GATE, 'sh', FUZZER, ...argumentsOf(this.#spec, resumes, harness)],
+      {
+        // Its own process group, so that only the master reacts to the terminal's signals.
+        detached: true,
+        stdio: ['pipe', 'pipe', 'ignore'],
+        cwd: targetDirectory(this.#spec.scratch),
+        env: environmentOf(this.#spec, harness),
+        pipeWaitMs: () => PIPE_WAIT_MS,
+      },
+    );
+    this.#child = child;
+    const errors: string[] = [];
+    let hasFuzzed = false;
+    child.readLines((coloured) => {
+      const line = stripVTControlCharacters(coloured)
+        .replaceAll(/\p{Cc}/gu, '')
+        .trim();
+      hasFuzzed ||= line.includes('All set and ready to roll');
+      const error = ERROR_LINE.exec(line)?.[1];
+      if (error !== undefined && errors.length < 2) errors.push(error);
+    });
+    const { pid } = child.process;
+    if (pid !== undefined) watchdog.add(pid);
+    child.process.stdin?.end('\n');
+    const { build, options } = this.#spec;
+    const memory = options.some((word) => word.startsWith('-m'))
+      ? null
+      : new TargetMemory(pid, build);
+    const { status, signal, startError } = await child.ended;
+    memory?.stop();
+    returnMovedFiles(this.#spec.scratch);
+    if (pid !== undefined) watchdog.remove(pid);
+    child.process.stdout?.destroy();
+    if (startError !== null) throw startError;
+    return { why: errors.join(': ') || (signal ?? `status ${status}`), hasFuzzed };
+  }
+
+  /** Resolves when the process has ended. */
+  stop(): Promise<void> {
+    this.#stop.abort();
+    this.#child?.signal('SIGTERM');
+    this.#child?.setDeadline(KILL_MS, KILL_MS);
+    return this.#ended;
+  }
+}

@@ -1,0 +1,129 @@
+/**
+ * Implements base/ports/hybrid.ts. Root exports and imports while its proof is valid, and every master
+ * runs its fuzzers. Each of these has its own loop, so that none delays another.
+ */
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { makeDirectoryDurable } from '../../fs/durable.ts';
+import type { HybridContext, HybridPort } from '../../../base/ports/hybrid.ts';
+import type { ExploreOptions, HybridOptions } from '../../../base/records/exploration/options.ts';
+import { FlockstepError, messageOf } from '../../../base/records/errors.ts';
+import type { View } from '../../../base/records/record-kinds.ts';
+import { Exporter } from './exporter.ts';
+import { Fuzzers } from './fuzzers.ts';
+import { Importer } from './importer.ts';
+
+const PAUSE_MS = { fuzzers: 250, exporter: 500, importer: 1_000, afterError: 10_000 };
+/** The importer's pause grows with the number of masters, because their instances do. */
+const IMPORT_MS_PER_FUZZER = 50;
+const BEATS_PER_TTL = 10;
+
+interface Settings extends HybridOptions, Pick<ExploreOptions, 'coverage'> {
+  readonly memberTtlMs: number;
+}
+
+/** Creates the directory, but not its parent, which may be a missing mount. Throws E_DIRECTORY. */
+export const openSyncDirectory = async (sync: string): Promise<void> => {
+  const refuse = (why: string): never => {
+    throw new FlockstepError('E_DIRECTORY', `--afl-sync: ${why}`);
+  };
+  if (existsSync(`${sync}/queue`) && existsSync(`${sync}/fuzzer_stats`))
+    refuse(`${sync} is one instance; give the -o of afl-fuzz, ${dirname(sync)}`);
+  if (!existsSync(`${sync}/.`))
+    await makeDirectoryDurable(sync).catch((error: unknown) => refuse(messageOf(error)));
+};
+
+export class Hybrid implements HybridPort {
+  readonly #settings: Settings;
+  readonly #context: HybridContext;
+  readonly #importer: Importer;
+  readonly #stop = new AbortController();
+  #exporter: Exporter | null = null;
+  #fuzzers: Fuzzers | null = null;
+  #view: View | null = null;
+  #syncing: Promise<unknown> = Promise.resolve();
+  #fuzzing: Promise<unknown> = Promise.resolve();
+  #stopped: Promise<void> | null = null;
+
+  constructor(settings: Settings, context: HybridContext) {
+    this.#settings = settings;
+    this.#context = context;
+    this.#importer = new Importer(settings.sync, settings.coverage?.digest ?? '', context);
+  }
+
+  readonly #isStopping = (): boolean => this.#stop.signal.aborted;
+
+  get #isRoot(): boolean {
+    return this.#view?.members[0]?.incarnation === this.#context.incarnation;
+  }
+
+  readonly #maySync = (): boolean =>
+    this.#isRoot && !this.#isStopping() && this.#context.hasValidProof();
+
+  enterView(view: View): void {
+    const isFirst = this.#view === null;
+    this.#view = view;
+    if (!isFirst || this.#isStopping()) return;
+    const { fuzzers: count, coverage: build, memberTtlMs } = this.#settings;
+    const importMs = (): number =>
+      Math.max(PAUSE_MS.importer, IMPORT_MS_PER_FUZZER * count * (this.#view?.members.length ?? 1));
+    this.#syncing = Promise.all([
+      this.#repeat(
+        () => PAUSE_MS.exporter,
+        () => this.#export(),
+      ),
+      this.#repeat(importMs, async () => {
+        if (this.#maySync()) await this.#importer.run(this.#maySync);
+      }),
+    ]);
+    if (count === 0 || build === null) return;
+    const fuzzers = new Fuzzers({ ...this.#settings, build }, this.#context);
+    this.#fuzzers = fuzzers;
+    this.#fuzzing = Promise.all([
+      this.#repeat(
+        () => PAUSE_MS.fuzzers,
+        () => fuzzers.adjust(this.#view ?? view, this.#isStopping),
+      ),
+      this.#repeat(
+        () => memberTtlMs / BEATS_PER_TTL,
+        () => (this.#context.isSilent() ? undefined : fuzzers.watchdog.beat()),
+      ),
+    ]);
+  }
+
+  async #export(): Promise<void> {
+    if (!this.#maySync()) return;
+    const exporter = this.#exporter ?? new Exporter(this.#settings.sync, this.#context);
+    this.#exporter = null;
+    await exporter.run(this.#maySync);
+    this.#exporter = exporter;
+  }
+
+  /** The exploration goes on while the sync directory fails, so an error is only a warning. */
+  async #repeat(pauseMs: () => number, step: () => Promise<void> | void): Promise<void> {
+    const { clock, warn } = this.#context;
+    let hasFailed = false;
+    while (!this.#isStopping()) {
+      try {
+        await step();
+        hasFailed = false;
+      } catch (error) {
+        if (!hasFailed && !this.#isStopping())
+          warn(`--afl-sync: ${messageOf(error)}; trying again`);
+        hasFailed = true;
+      }
+      await clock.sleep(hasFailed ? PAUSE_MS.afterError : pauseMs(), this.#stop.signal);
+    }
+  }
+
+  stop(): Promise<void> {
+    this.#stop.abort();
+    this.#stopped ??= (async () => {
+      await this.#fuzzing;
+      await this.#fuzzers?.close();
+      await this.#syncing;
+      if (this.#isRoot && this.#context.hasValidProof()) await this.#importer.offerLastCrashes();
+    })().catch((error: unknown) => this.#context.warn(`--afl-sync: ${messageOf(error)}`));
+    return this.#stopped;
+  }
+}

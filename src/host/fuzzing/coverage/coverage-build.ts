@@ -1,0 +1,96 @@
+/** Finds the program of `--coverage` and tries it, so that a wrong one costs one clear message. */
+import { hash, randomBytes } from 'node:crypto';
+import { statSync, writeFileSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { hashFile } from '../../fs/content.ts';
+import { workingDirectory } from '../../process/raw-bytes.ts';
+import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { hasRawBytes } from '../../../base/strings/bytes.ts';
+import { locateHere, locateProgram } from '../../process/locate-program.ts';
+import { killMarked } from '../../process/process-group.ts';
+import { withoutWrappers } from '../../process/wrappers.ts';
+import { crashVariables } from '../crashes/sanitizer-options.ts';
+import { harnessOf, impliedVariables, standaloneDriverWords } from './harness.ts';
+import { withScratch } from './scratch.ts';
+import { SHOWMAP, Showmap } from './showmap.ts';
+
+const refuse = (why: string): never => {
+  throw new FlockstepError('E_USAGE', `--coverage: ${why}`);
+};
+
+/** Returns why the build gives no coverage, or ''. */
+const probe = async (build: CoverageBuild, directory: string): Promise<string> => {
+  const mark = randomBytes(16).toString('hex');
+  const showmap = new Showmap(build, directory, mark);
+  try {
+    await mkdir(`${directory}/inputs`);
+    writeFileSync(`${directory}/inputs/0`, '\n');
+    const measured = await showmap.measure('inputs', 1);
+    if ('failed' in measured) return measured.failed.replace(/^[^:]*: /, '');
+    return (measured.get(0)?.features?.length ?? 0) > 0 ? '' : 'no edge was reached';
+  } finally {
+    await showmap.close();
+    killMarked(mark);
+  }
+};
+
+export const absolute = (path: string): string =>
+  path.startsWith('/') || hasRawBytes(workingDirectory())
+    ? path
+    : `${workingDirectory()}/${path.replace(/^(?:\.\/+)+/, '')}`;
+
+/** A plain word, such as a subcommand, may equal the name of a file by chance. */
+const namesFile = (word: string): boolean => {
+  try {
+    return /[./]/.test(word) && (statSync(word).isFile() || word.includes('/'));
+  } catch {
+    return false;
+  }
+};
+
+export const anchoredWords = (words: readonly string[]): string[] =>
+  words.map((word) => (namesFile(word) ? absolute(word) : word));
+
+/** Mount points differ between hosts, so only the last component of a path counts. */
+export const portableWords = (words: readonly string[]): string[] =>
+  words.map((word) => word.replace(/^\/.*\//, '/'));
+
+/** The program whose content identifies the build, also behind a wrapper such as `timeout`. */
+export const targetFileOf = (file: string, words: readonly string[]): string =>
+  locateHere(withoutWrappers([file, ...words])[0] ?? file).file ?? file;
+
+/** Throws E_USAGE unless `afl-showmap` gets coverage from the program. */
+export const openCoverageBuild = async (
+  [program = '', ...words]: readonly string[],
+  hangMs: number,
+  extension?: string,
+  memoryBytes?: number,
+): Promise<CoverageBuild> => {
+  const located = locateProgram(program, process.env['PATH']);
+  if (located.file === null) return refuse(located.refusal);
+  const missing = locateHere(SHOWMAP).refusal;
+  if (missing !== null) refuse(`${missing}; it comes with AFL++`);
+  const target = targetFileOf(located.file, words);
+  const found = await hashFile(target, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
+  if (found.kind !== 'content') return refuse(`${program} ${found.text}`);
+  const portable = portableWords(words);
+  const named = extension === undefined ? {} : { extension };
+  const parts = [found.sha256, portable, ...Object.values(named)];
+  const file = absolute(located.file);
+  const harness = await harnessOf({ argv: [file], digest: hash('sha256', JSON.stringify(parts)) });
+  const { isLibFuzzer, crashStatuses } = harness;
+  // With other statuses a kept input may be a crash, and only a new digest has it measured again.
+  const digest = hash('sha256', JSON.stringify([...parts, ...crashStatuses]));
+  const own = anchoredWords(words);
+  const argv = [file, ...(isLibFuzzer ? standaloneDriverWords(own) : own)];
+  const place = hasRawBytes(workingDirectory()) ? {} : { directory: workingDirectory() };
+  const variables = crashVariables({ ...process.env, ...impliedVariables(harness) });
+  // The limit is no part of the digest, because it does not change the edges.
+  const limit = memoryBytes === undefined ? {} : { memoryBytes };
+  const build = { argv, digest, hangMs, ...limit, ...named, ...place, variables };
+  const why = await withScratch((directory) => probe(build, directory));
+  if (why !== '')
+    refuse(`${SHOWMAP} gets no coverage from ${program} (${why}); build it with afl-cc`);
+  return build;
+};

@@ -1,0 +1,215 @@
+/**
+ * Implements base/ports/children.ts in a scratch directory of this host. Each batch has a directory,
+ * which is the executor's {out}: NAME.features lists the features of the child NAME, and .features
+ * those of the input. From there the children move to a workspace (workspace.ts).
+ *
+ * The scratch directory is registered with neighbours.ts, so the next master on this host removes
+ * it after a crash.
+ */
+import { randomBytes } from 'node:crypto';
+import { chmodSync, rmSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { copyInput } from '../../fs/input-calls.ts';
+import { removeGradually } from '../../fs/remove-gradually.ts';
+import { walkTree, type WalkEntry } from '../../fs/walk.ts';
+import type {
+  Batch,
+  ChildrenPort,
+  CopiedInput,
+  IsKnown,
+  LocalFile,
+  Sanitized,
+  Unmeasured,
+} from '../../../base/ports/children.ts';
+import type { Assignment } from '../../../base/ports/workers.ts';
+import type { ExploreOptions } from '../../../base/records/exploration/options.ts';
+import { invariant } from '../../../base/records/assert.ts';
+import { errnoOf, isFlockstepError, storeError } from '../../../base/records/errors.ts';
+import { OUTPUT_FILES_MAX } from '../../../base/records/limits.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { killMarked } from '../../process/process-group.ts';
+import { makePrivateDirectory, scratchParent } from '../../workers/host-resources.ts';
+import { Neighbours, newScratch } from '../../workers/neighbours.ts';
+import { BuildWatch } from './build-watch.ts';
+import { equipped } from './engines.ts';
+import { TargetChecks } from './target-checks.ts';
+import { Workspace, type Source } from './workspace.ts';
+
+const FEATURES = '.features';
+
+export interface LocalChildrenOptions {
+  readonly explore: ExploreOptions;
+  /** The number of words of the command as it was typed. */
+  readonly words: number;
+  /** Larger files are left out. */
+  readonly bytesMax: number;
+  readonly warn: (text: string) => void;
+}
+
+export class LocalChildren implements ChildrenPort {
+  readonly #options: LocalChildrenOptions;
+  readonly #root = newScratch(scratchParent());
+  readonly #mark = randomBytes(16).toString('hex');
+  /** The key is the name of the batch that the workspace holds. */
+  readonly #busy = new Map<string, Workspace>();
+  readonly #idle: Workspace[] = [];
+  /** The file whose copy the executor of each batch has got, and may have changed. */
+  readonly #originals = new Map<string, string>();
+  readonly #checks: TargetChecks;
+  readonly #builds: BuildWatch;
+  #made = 0;
+  #isAborted = false;
+  #neighbours: Neighbours | null = null;
+
+  constructor(options: LocalChildrenOptions) {
+    this.#options = options;
+    const { extension, readsStdin } = options.explore;
+    this.#checks = new TargetChecks(options.warn, extension !== undefined || readsStdin);
+    this.#builds = new BuildWatch(options.explore.coverage, options.warn);
+    try {
+      this.#neighbours = new Neighbours();
+      this.#neighbours.change((_, own) => ({ ...own, directories: [this.#root] }));
+    } catch {
+      // The pool warns of an unusable registry. Without it, only a crash leaves the directory.
+    }
+  }
+
+  outOf(batch: string): string {
+    return `${this.#root}/${batch}`;
+  }
+
+  /** The copy has a directory of its own, because a program may write further files beside it. */
+  async copyInput(batch: string, path: string): Promise<CopiedInput> {
+    const { extension } = this.#options.explore;
+    const directory = `${this.outOf(batch)}.input`;
+    const copy = `${directory}/${extension === undefined ? basename(path) : `input.${extension}`}`;
+    makePrivateDirectory(directory);
+    const target = bytesOfText(copy);
+    try {
+      rmSync(target, { force: true });
+      await copyInput(bytesOfText(path), target);
+      chmodSync(target, statSync(target).mode | 0o600);
+    } catch (error) {
+      const errno = errnoOf(error);
+      // A list may name a directory, which is never a stored file.
+      if (errno === 'EISDIR') return {};
+      if (errno === 'ENOENT' || errno === 'EACCES')
+        return { refusal: `not run: ${printable(path)} cannot be read (${errno})` };
+      throw storeError('copy an input to', copy, error);
+    }
+    this.#originals.set(batch, path);
+    return { copy };
+  }
+
+  equip(batch: string, worker: number, assignment: Assignment): Assignment {
+    const out = this.outOf(batch);
+    makePrivateDirectory(out);
+    const pruningMap = `${this.#root}/pruning-${worker}`;
+    return equipped(assignment, { ...this.#options, out, pruningMap });
+  }
+
+  async collect(
+    batch: string,
+    input: LocalFile | null,
+    isKnown: IsKnown,
+  ): Promise<Batch | Unmeasured> {
+    const out = this.outOf(batch);
+    let entries: WalkEntry[] | null;
+    try {
+      entries = await walkTree(out, { entriesMax: OUTPUT_FILES_MAX, tolerant: true });
+    } catch (error) {
+      if (!isFlockstepError(error)) throw error;
+      return { failed: `{out} cannot be listed: ${error.message}` };
+    }
+    if (entries === null) return { failed: `left more than ${OUTPUT_FILES_MAX} files in {out}` };
+    const files = new Map(
+      entries
+        .filter(({ kind }) => kind === 'file')
+        .map(({ name, path }) => [name, path ?? `${out}/${name}`]),
+    );
+    const children = [...files]
+      .filter(([name]) => !name.endsWith(FEATURES))
+      .map(([name, path]): Source => ({
+        name,
+        path,
+        role: 'child',
+        list: files.get(name + FEATURES),
+      }));
+    const path = this.#originals.get(batch) ?? input?.path ?? '';
+    const own: Source[] =
+      input === null ? [] : [{ ...input, path, role: 'input', list: files.get(FEATURES) }];
+    return this.#measure(batch, [...own, ...children], isKnown);
+  }
+
+  measure(
+    batch: string,
+    files: readonly LocalFile[],
+    isKnown: IsKnown,
+  ): Promise<Batch | Unmeasured> {
+    const sources = files.map((file): Source => ({ ...file, role: 'outside' }));
+    return this.#measure(batch, sources, isKnown);
+  }
+
+  async #measure(
+    batch: string,
+    sources: readonly Source[],
+    isKnown: IsKnown,
+  ): Promise<Batch | Unmeasured> {
+    this.#builds.checkIfDue();
+    const workspace = this.#idle.pop() ?? this.#newWorkspace();
+    this.#busy.set(batch, workspace);
+    if (this.#isAborted) await workspace.stop();
+    const measured = await workspace.measure(sources, isKnown);
+    return 'failed' in measured ? { ...measured, isOfHost: true } : measured;
+  }
+
+  async sanitize(batch: string, files: readonly LocalFile[]): Promise<Sanitized | Unmeasured> {
+    const workspace = this.#busy.get(batch);
+    invariant(workspace !== undefined, 'a batch is measured before the sanitizer build sees it');
+    const found = await workspace.sanitize(files);
+    return 'failed' in found ? { ...found, isOfHost: true } : found;
+  }
+
+  #newWorkspace(): Workspace {
+    const { explore, bytesMax } = this.#options;
+    const directory = `${this.#root}/workspace-${++this.#made}`;
+    return new Workspace(directory, {
+      coverage: explore.coverage,
+      bytesMax,
+      mark: this.#mark,
+      checks: this.#checks,
+    });
+  }
+
+  async remove(batch: string): Promise<void> {
+    const workspace = this.#busy.get(batch);
+    // If a removal fails, `close` removes the directory together with its parent.
+    await removeGradually(this.outOf(batch)).catch(() => undefined);
+    if (this.#originals.delete(batch))
+      await removeGradually(`${this.outOf(batch)}.input`).catch(() => undefined);
+    if (workspace === undefined) return;
+    if (await workspace.clear()) this.#idle.push(workspace);
+    else await workspace.remove().catch(() => undefined);
+    this.#busy.delete(batch);
+  }
+
+  abort(batch?: string): void {
+    void (batch === undefined ? this.#stopAll() : this.#busy.get(batch)?.stop());
+  }
+
+  async #stopAll(): Promise<void> {
+    this.#isAborted = true;
+    await Promise.all([...this.#busy.values(), ...this.#idle].map((each) => each.stop()));
+  }
+
+  async close(): Promise<void> {
+    const neighbours = this.#neighbours;
+    this.#neighbours = null;
+    this.#builds.check();
+    await this.#stopAll();
+    killMarked(this.#mark);
+    await removeGradually(this.#root).catch(() => undefined);
+    await neighbours?.close();
+  }
+}

@@ -1,0 +1,273 @@
+/**
+ * A local directory in which one batch of files after another is measured:
+ *
+ *   inputs/     the files to measure, named by numbers, so that no name of a child reaches a tool
+ *   again/      the same for a second try
+ *   crashes/    the second runs of crashes, and their reports
+ *   sanitized/  the same for the files that only the sanitizer build may crash on
+ *
+ * It is reused, because making and removing directories costs more than a small batch.
+ */
+import { constants, copyFileSync, readFileSync, renameSync, unlinkSync } from 'node:fs';
+import { copyFile } from 'node:fs/promises';
+import { hashFile, hashSmallFile } from '../../fs/content.ts';
+import { yieldIfDue } from '../../fs/listing.ts';
+import { QUICK_REMOVAL_BYTES_MAX, removeGradually } from '../../fs/remove-gradually.ts';
+import type {
+  Batch,
+  IsKnown,
+  LocalFile,
+  MeasuredFile,
+  Sanitized,
+  Unmeasured,
+} from '../../../base/ports/children.ts';
+import {
+  parseFeatures,
+  type Finding,
+  type Measurement,
+} from '../../../base/records/exploration/features.ts';
+import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { errnoOf, NO_SPACE_ERRNOS, storeError } from '../../../base/records/errors.ts';
+import { BatchExaminer } from '../crashes/batch.ts';
+import { makePrivateDirectory } from '../../workers/host-resources.ts';
+import { harnessOf } from './harness.ts';
+import { fitsBatch, Showmap } from './showmap.ts';
+import type { MeasureAgain, TargetChecks } from './target-checks.ts';
+
+export interface Source {
+  readonly name: string;
+  readonly path: string | Buffer;
+  /** A child is moved. Any other file is copied, because it may change or lie on another disk. */
+  readonly role: 'child' | 'input' | 'outside';
+  /** The executor's list of its features. */
+  readonly list?: string | Buffer | undefined;
+  readonly suspected?: Finding;
+  readonly isStored?: true;
+  readonly variables?: readonly string[];
+}
+
+export interface WorkspaceOptions {
+  /** Without it, the executor lists the features. */
+  readonly coverage: CoverageBuild | null;
+  /** Larger files are left out. */
+  readonly bytesMax: number;
+  /** Marks the processes of the coverage build. */
+  readonly mark: string;
+  readonly checks?: TargetChecks;
+}
+
+/** A file that cannot be read is left out, but a full disk is no fault of that file. */
+const throwIfFull = (error: unknown, target: string): false => {
+  if (NO_SPACE_ERRNOS.has(errnoOf(error) ?? '')) throw storeError('write', target, error);
+  return false;
+};
+
+const move = (path: Source['path'], target: string): boolean => {
+  try {
+    renameSync(path, target);
+    return true;
+  } catch (error) {
+    return throwIfFull(error, target);
+  }
+};
+
+/** Without COPYFILE_EXCL, Node truncates the new file, and ext4 then writes it to the disk at once. */
+const copy = (path: Source['path'], target: string): Promise<boolean> =>
+  copyFile(path, target, constants.COPYFILE_EXCL).then(
+    () => true,
+    (error: unknown) => throwIfFull(error, target),
+  );
+
+const listedIn = (list: Source['list']): Measurement => {
+  try {
+    return list === undefined ? { features: null } : parseFeatures(readFileSync(list, 'latin1'));
+  } catch {
+    return { features: null };
+  }
+};
+
+const isHang = (measurement?: Measurement): boolean => measurement?.finding?.kind === 'hang';
+
+export class Workspace {
+  readonly #directory: string;
+  readonly #bytesMax: number;
+  readonly #coverage: CoverageBuild | null;
+  readonly #showmap: Showmap | null;
+  readonly #checks: TargetChecks | undefined;
+  readonly #crashes: BatchExaminer | null;
+  readonly #sanitized: BatchExaminer | null;
+  /** The content of `inputs`, by number. */
+  #files: MeasuredFile[] = [];
+  /** The directory holds nothing else, or a later batch would measure that too. */
+  #isTidy = true;
+  #isStopped = false;
+
+  constructor(directory: string, { coverage, bytesMax, mark, checks }: WorkspaceOptions) {
+    this.#checks = checks;
+    this.#directory = directory;
+    this.#bytesMax = bytesMax;
+    this.#coverage = coverage;
+    this.#showmap = coverage === null ? null : new Showmap(coverage, directory, mark);
+    this.#crashes =
+      coverage &&
+      new BatchExaminer(coverage, `${directory}/crashes`, mark, (why) =>
+        checks?.noteSanitizerRefusal(why),
+      );
+    this.#sanitized = coverage && new BatchExaminer(coverage, `${directory}/sanitized`, mark);
+  }
+
+  /** Call `clear` before the next batch. */
+  async measure(sources: readonly Source[], isKnown: IsKnown): Promise<Batch | Unmeasured> {
+    this.#isTidy = false;
+    // Made for each batch, because a cleaner of old temporary files may have removed it.
+    makePrivateDirectory(`${this.#directory}/inputs`);
+    const skipped = await this.#bring(sources, isKnown);
+    const showmap = this.#showmap;
+    const failure =
+      showmap && ((await this.#runBatch(showmap)) ?? (await this.#runOthers(showmap)));
+    if (failure !== null) return failure;
+    const checked = (await showmap?.checkMemory(this.#files)) ?? this.#files;
+    if ('failed' in checked) return checked;
+    this.#files = checked;
+    const unread = await showmap?.checkStatuses(this.#files);
+    if (unread) return unread;
+    if (showmap !== null) await this.#checkTarget(showmap);
+    const unexamined = await this.#crashes?.examine(this.#files);
+    if (unexamined) return unexamined;
+    this.#isTidy = true;
+    return { files: this.#files, skipped };
+  }
+
+  /** For files of the measured batch. */
+  async sanitize(files: readonly LocalFile[]): Promise<Sanitized | Unmeasured> {
+    return (await this.#sanitized?.sanitize(files)) ?? new Map();
+  }
+
+  /** Fills `inputs` with each new content once. Returns how many children or imports it left out. */
+  async #bring(sources: readonly Source[], isKnown: IsKnown): Promise<number> {
+    const files = this.#files;
+    const options = { maxBytes: this.#bytesMax };
+    const seen = new Set<string>();
+    let skipped = 0;
+    for (const source of sources) {
+      await yieldIfDue();
+      const { name, role, suspected, isStored, variables } = source;
+      const isInput = role === 'input';
+      const path = `${this.#directory}/inputs/${files.length}`;
+      const isThere = role === 'child' ? move(source.path, path) : await copy(source.path, path);
+      const found = isThere
+        ? (hashSmallFile(path, options) ?? (await hashFile(path, options)))
+        : null;
+      if (
+        found?.kind === 'content' &&
+        (isInput || !(seen.has(found.sha256) || isKnown(found.sha256)))
+      ) {
+        const { sha256: content, bytes } = found;
+        const listed = listedIn(this.#showmap === null ? source.list : undefined);
+        files.push({
+          name,
+          path,
+          content,
+          bytes,
+          isInput,
+          ...listed,
+          ...(suspected && { suspected }),
+          ...(isStored && { isStored }),
+          ...(variables && { variables }),
+        });
+        seen.add(content);
+        continue;
+      }
+      if (isThere) unlinkSync(path);
+      if (found?.kind === 'too-large' && !isInput) this.#checks?.noteTooLarge(this.#bytesMax);
+      if (!isInput) skipped += 1;
+    }
+    return skipped;
+  }
+
+  /** A hang counts only if it happens twice, because a busy host may delay any input. */
+  async #runBatch(showmap: Showmap): Promise<Unmeasured | null> {
+    const files = this.#files;
+    const numbers = [...files.keys()].filter((number) => fitsBatch(files[number]?.bytes ?? 0));
+    if (numbers.length === 0) return null;
+    const measured = await showmap.measure('inputs', files.length);
+    if ('failed' in measured) return measured;
+    if (!numbers.every((number) => measured.has(number)))
+      return { failed: 'afl-showmap has not measured all children; is it older than AFL++ 4.00?' };
+    const hangs = numbers.filter((number) => isHang(measured.get(number)));
+    const again = hangs.length === 0 ? null : await this.#runAgain(showmap, hangs);
+    if (again !== null && 'failed' in again) return again;
+    for (const number of numbers)
+      Object.assign(files[number] as MeasuredFile, again?.get(number) ?? measured.get(number));
+    return null;
+  }
+
+  async #runAgain(
+    showmap: Showmap,
+    numbers: readonly number[],
+    extension?: string,
+  ): ReturnType<Showmap['measure']> {
+    const folder = `${this.#directory}/again`;
+    makePrivateDirectory(folder);
+    for (const number of numbers)
+      copyFileSync(`${this.#directory}/inputs/${number}`, `${folder}/${number}`);
+    const measured = await showmap.measure('again', numbers.length, extension);
+    await removeGradually(folder);
+    return measured;
+  }
+
+  async #checkTarget(showmap: Showmap): Promise<void> {
+    const measureAgain: MeasureAgain = async (files, extension) => {
+      const numbers = files.map((file) => this.#files.indexOf(file));
+      const measured = await this.#runAgain(showmap, numbers, extension);
+      return 'failed' in measured ? null : numbers.map((number) => measured.get(number));
+    };
+    const sound = this.#files.filter(({ finding, bytes }) => !finding && fitsBatch(bytes));
+    await this.#checks?.check(sound, measureAgain);
+    const hasEmpty = this.#files.some(({ bytes }) => bytes === 0);
+    if (hasEmpty && this.#coverage !== null && (await harnessOf(this.#coverage)).isLibFuzzer)
+      this.#checks?.noteSkippedEmpty();
+  }
+
+  /** Measures the files that are too large for a batch, and an empty one. */
+  async #runOthers(showmap: Showmap): Promise<Unmeasured | null> {
+    for (const file of this.#files.filter(({ bytes }) => !fitsBatch(bytes))) {
+      const first = await showmap.measureAlone(file.path);
+      const measured =
+        'failed' in first || !isHang(first) ? first : await showmap.measureAlone(file.path);
+      if ('failed' in measured) return measured;
+      Object.assign(file, measured);
+    }
+    return null;
+  }
+
+  /** Removes the files of the batch. Returns false if the workspace is unfit for another one. */
+  async clear(): Promise<boolean> {
+    if (!this.#isTidy) return false;
+    const files = this.#files;
+    this.#files = [];
+    try {
+      for (const { path, bytes } of files) {
+        await yieldIfDue();
+        if (bytes <= QUICK_REMOVAL_BYTES_MAX) unlinkSync(path);
+        else await removeGradually(path);
+      }
+      await this.#crashes?.clear();
+      await this.#sanitized?.clear();
+      return !this.#isStopped;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Ends a running measurement, and fails all later ones. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await Promise.all([this.#showmap?.close(), this.#crashes?.stop(), this.#sanitized?.stop()]);
+  }
+
+  async remove(): Promise<void> {
+    await this.stop();
+    await removeGradually(this.#directory);
+  }
+}

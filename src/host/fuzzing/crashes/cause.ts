@@ -1,0 +1,116 @@
+/** Says what kind of error a crash is and where it happened. The texts may hold anything. */
+import {
+  FAILED_CHECK,
+  familyOf,
+  OVERFLOW,
+  UNCAUGHT,
+  type Cause,
+  type Frame,
+} from '../../../base/records/exploration/bugs.ts';
+import { assertionIn, exceptionIn, failedCheckIn, panicIn } from './messages.ts';
+import { checkFrames, cycleFrames, stacksIn, topFrames, type Place, type Stack } from './stacks.ts';
+
+export interface Evidence {
+  /** What a sanitizer or the debugger says, with symbols. The program cannot write into it. */
+  readonly report: string;
+  /** The end of the program's standard error. */
+  readonly messages: string;
+  /** The signal, or a text such as `exit-101`. */
+  readonly ending: string;
+}
+
+export const LEAK = 'memory-leak';
+/** The title of the stack that the debugger adds to the report of a rethrown exception. */
+export const THROWN = 'gdb: the exception was thrown here';
+const TYPE_CHARACTERS_MAX = 128;
+const HEAP = 'heap-corruption';
+
+/** The first line of an error that a sanitizer or libFuzzer has found. */
+export const HEADING =
+  /^(?:==\d+== ?)?(?:ERROR|WARNING): (?:\w+Sanitizer|libFuzzer): (?!failed to )(.*)|^(.*): runtime error: /m;
+const SUMMARY = /^SUMMARY: (?:\w+Sanitizer|libFuzzer): (.*)/m;
+/** The words before the first address, size or place. */
+const KIND = /^[a-z_-]+(?: (?!on\b|in\b|at\b|after\b)[a-z_-]+(?= |$))*/i;
+const SIGNAL = /^(?:SEGV|BUS|ABRT|FPE|ILL|TRAP)$/;
+
+/** Other errors show wherever the program next touches what is damaged. */
+const CHECKS = new Set(['SIGABRT', 'SIGILL', 'SIGTRAP', 'fuzz-target-exited']);
+
+/** The last words of the C and C++ libraries before they abort, and whether a check has failed. */
+const ABORTS: readonly (readonly [RegExp, type: string, isCheck: boolean])[] = [
+  [/\*\*\* stack smashing detected \*\*\*.*\n*$/, 'stack-smashing', false],
+  [/\*\*\* buffer overflow detected \*\*\*.*\n*$/, 'buffer-overflow', true],
+  [/(?:free|alloc|map_chunk|malloc_consolidate)\(\): .*\n*$/, HEAP, false],
+  [/(?:double free or corruption|corrupted (?:size|double-linked)).*\n*$/, HEAP, false],
+  [/(?:Fatal glibc error: malloc|: malloc\.c:\d+: ).*\n*$/, HEAP, false],
+  [/Assertion (?:.* failed\.|failed: .*: \d+\))\n*$/, 'assertion-failure', true],
+  [/terminate called |terminating (?:with|due to) uncaught /, UNCAUGHT, true],
+  [/has overflowed its stack\nfatal runtime error: .*\n*$/, OVERFLOW, false],
+];
+
+const causeWith = (type: string, frames: Frame[], isCheck: boolean): Cause =>
+  isCheck && frames.length > 0 ? { type, frames, isCheck } : { type, frames };
+
+const causeAt = (type: string, stack: Stack, isCheck: boolean): Cause => {
+  const frames = type === OVERFLOW ? cycleFrames(stack) : topFrames(stack);
+  // The callers of a function with a smashed stack may be overwritten.
+  return causeWith(type, type === 'stack-smashing' ? frames.slice(0, 1) : frames, isCheck);
+};
+
+const checkAt = (type: string, stack: Stack, place?: Place): Cause =>
+  causeWith(type.slice(0, TYPE_CHARACTERS_MAX), checkFrames(stack, place), true);
+
+/** The program's own message comes first, because an optimiser cannot change it. */
+const causeOfEnding = (ending: string, stack: Stack, messages: string): Cause => {
+  const known = ending === 'SIGABRT' ? ABORTS.find(([words]) => words.test(messages)) : undefined;
+  const isOwnEnd = known === undefined && (CHECKS.has(ending) || ending.startsWith('exit-'));
+  const panic = isOwnEnd ? panicIn(messages) : null;
+  if (panic !== null) return checkAt('panic', panic.stack, panic.place);
+  const [, type, isCheck] = known ?? [null, ending, CHECKS.has(ending)];
+  const exception = type === UNCAUGHT ? exceptionIn(messages) : undefined;
+  if (exception !== undefined) return checkAt(`${type} ${exception}`, stack);
+  const assertion = type === 'assertion-failure' ? assertionIn(messages) : undefined;
+  if (assertion !== undefined) return checkAt(type, stack, assertion);
+  const place = isOwnEnd ? failedCheckIn(messages, stack) : undefined;
+  if (place !== undefined) return checkAt(FAILED_CHECK, stack, place);
+  if (stack.length === 0) return { type: ending, frames: [] };
+  return isCheck ? checkAt(type, stack) : causeAt(type, stack, false);
+};
+
+/** Whether a handler has caught the exception and thrown it again, so that the stack lacks its origin. */
+export const isRethrown = (type: string, report: string): boolean =>
+  type.startsWith(`${UNCAUGHT} `) && !report.includes(THROWN) && !/ in __cxa_throw /.test(report);
+
+const typeOf = (words: string): string =>
+  (KIND.exec(words)?.[0] ?? 'unknown-crash').replaceAll(' ', '-').slice(0, TYPE_CHARACTERS_MAX);
+
+/** Leaks are listed by size, and the accesses of a race by time. Neither order may choose the bug. */
+const firstByName = (type: string, stacks: readonly { stack: Stack }[]): Cause => {
+  const causes = stacks.map(({ stack }) => causeAt(type, stack, false));
+  const placed = causes.filter(({ frames }) => frames.length > 0);
+  return placed.toSorted((a, b) => (familyOf(a) < familyOf(b) ? -1 : 1))[0] ?? { type, frames: [] };
+};
+
+export const causeOf = ({ report, messages, ending }: Evidence): Cause => {
+  const heading = HEADING.exec(report);
+  const text = report.slice(heading?.index);
+  const stacks = stacksIn(text);
+  // Later stacks say where the memory was allocated or freed.
+  const stack = (stacks.find(({ title }) => title === THROWN) ?? stacks[0])?.stack ?? [];
+  if (heading === null) return causeOfEnding(ending, stack, messages);
+  const [, words = '', place] = heading;
+  const summary = SUMMARY.exec(text)?.[1];
+  if (place !== undefined) {
+    const [, file, line] = /^(.+?):(\d{1,9})(?::\d+)?$/.exec(place) ?? [];
+    const type = typeOf(summary ?? 'undefined-behavior');
+    return checkAt(type, stack, file === undefined ? undefined : { file, line: Number(line) });
+  }
+  if (words.startsWith('detected memory leaks')) {
+    const direct = stacks.filter(({ title }) => title.startsWith('Direct leak'));
+    return firstByName(LEAK, direct.length > 0 ? direct : stacks);
+  }
+  const type = typeOf(summary ?? words);
+  if (type === 'data-race') return firstByName(type, stacks.slice(0, 2));
+  if (SIGNAL.test(type)) return causeOfEnding(`SIG${type}`, stack, messages);
+  return causeAt(type, stack, CHECKS.has(type));
+};

@@ -1,0 +1,196 @@
+/**
+ * Gets the stack of a crash from gdb, for a build without a sanitizer. One session serves many
+ * inputs. It gives only addresses, so that symbolizer.ts names the frames of all reports alike.
+ */
+import type { Child } from '../../process/child.ts';
+import { treeOf } from '../../process/process-tree.ts';
+import { OVERFLOW } from '../../../base/records/exploration/bugs.ts';
+import { THROWN } from './cause.ts';
+import { KILL_WAIT_MS, type Processes } from './processes.ts';
+import { moduleAt } from './symbolizer.ts';
+
+/** As many as a sanitizer prints. */
+const STACK_FRAMES_MAX = 256;
+const DONE = '@done';
+/** The same bounds as in ASan: a fault this near to the stack pointer means that the stack is full. */
+const NEAR_STACK_BYTES = { below: 4096, above: 0xffff };
+
+const SETTINGS = [
+  'auto-load off',
+  'debuginfod enabled off',
+  'debug-file-directory',
+  'confirm off',
+  // The commands below are C, whatever the program's language.
+  'language c',
+  'width 0',
+  'height 0',
+  'prompt',
+  'disable-randomization off',
+  'backtrace past-main on',
+  'breakpoint pending on',
+];
+
+const PRINT_FRAME = String.raw`printf "@frame 0x%lx 0x%lx\n", $pc, $sp`;
+/** `backtrace` leaves some addresses out. The loop ends with an error at the outermost frame. */
+const PRINT_STACK = [
+  'set $count = 0',
+  `while $count++ < ${STACK_FRAMES_MAX}`,
+  PRINT_FRAME,
+  'up-silently',
+  'end',
+];
+const THROW = '@throw';
+const OBJECT = /@object (thrown|rethrown) (\w+)$/;
+
+/** An error in an action would skip `continue`. */
+const atEach = (location: string, ...actions: string[]): string[] => [
+  `break ${location}`,
+  'commands',
+  'silent',
+  ...actions,
+  'continue',
+  'end',
+];
+
+/**
+ * `throw;` does not call __cxa_throw. The probes of libstdc++ name the object (eh_throw.cc), and the one
+ * that ends the program is the last to be rethrown (vterminate.cc). Without probes, the last throw counts.
+ */
+const PRINT_EACH_THROW = [
+  ...['throw', 'rethrow'].flatMap((probe) =>
+    atEach(
+      `-probe-stap libstdcxx:${probe}`,
+      String.raw`printf "@object ${probe}n %lx\n", $_probe_arg0`,
+    ),
+  ),
+  ...atEach(
+    '__cxa_throw',
+    String.raw`echo ${THROW}\n`,
+    `frame apply ${STACK_FRAMES_MAX} -q -s ${PRINT_FRAME}`,
+  ),
+];
+
+/** The stack at the signal, or where the C++ exception that led to it was thrown. */
+export type Moment = 'signal' | 'throw';
+
+const MAPPING = /^ *(0x[\da-f]+) +(0x[\da-f]+) +0x[\da-f]+ +(0x[\da-f]+) +(?:[-rwxps]{4} +)?(.*)/gm;
+const FRAME = /(?<=@frame )0x[\da-f]+ .*/g;
+
+export interface Backtrace {
+  /** In the form of a sanitizer's report, without symbols. */
+  readonly report: string;
+  /** The signal, or `stack-overflow`. */
+  readonly ending: string;
+}
+
+const backtraceIn = async (output: string, signal: string): Promise<Backtrace | null> => {
+  if (!output.includes(`received signal ${signal},`)) return null;
+  const mappings = Array.from(output.matchAll(MAPPING), ([, start, end, offset, path = '']) => ({
+    start: Number(start),
+    end: Number(end),
+    offset: Number(offset),
+    path: path.trimEnd(),
+  }));
+  const frames: string[] = [];
+  // An inlined function has the address and the stack pointer of its caller.
+  for (const frame of new Set(output.match(FRAME))) {
+    const [text] = frame.split(' ');
+    // A return address may belong to the next line or function.
+    const address = Number(text) - (frames.length > 0 ? 1 : 0);
+    const { path = '' } =
+      mappings.find(({ start, end }) => start <= address && address < end) ?? {};
+    const start = mappings.find((each) => each.path === path && each.offset === 0)?.start ?? 0;
+    const module = path.startsWith('/') ? await moduleAt(path) : null;
+    const offset = module === null ? 0 : address - start + (module.symbols?.base ?? 0);
+    const place = module === null && path !== '[vdso]' ? '' : `${path}+0x${offset.toString(16)}`;
+    frames.push(`    #${frames.length} ${text} (${place || '<unknown module>'})\n`);
+  }
+  if (output.startsWith(THROW)) return { report: `${THROWN}\n${frames.join('')}`, ending: signal };
+  const [, fault, pointer] = /@fault (0x[\da-f]+) (0x[\da-f]+)/m.exec(output) ?? [];
+  const distance = Number(fault) - Number(pointer);
+  const isFull =
+    signal === 'SIGSEGV' &&
+    distance > -NEAR_STACK_BYTES.below &&
+    distance < NEAR_STACK_BYTES.above &&
+    // Neither a write beyond the outermost frame nor a jump into the stack.
+    !mappings.some(
+      ({ start, end, path }) =>
+        path === '[stack]' && Number(fault) >= start && Number(fault) <= end + 4096,
+    );
+  const where = fault !== undefined && /SEGV|BUS/.test(signal) ? ` at address ${fault}` : '';
+  const heading = `gdb: ${signal}${where}${isFull ? ` (${OVERFLOW})` : ''}\n`;
+  return { report: heading + frames.join(''), ending: isFull ? OVERFLOW : signal };
+};
+
+export class Debugger {
+  readonly #child: Child;
+  #output = '';
+  /** The output about each throw, by the address of its exception. */
+  readonly #throws = new Map<string, string>();
+  #onDone = (): void => undefined;
+
+  /** `script` is a file for /bin/sh that executes `program`. */
+  constructor(processes: Processes, program: string, script: string) {
+    const settings = [...SETTINGS, 'exec-wrapper /bin/sh "$START_SCRIPT"'];
+    const words = settings.flatMap((setting) => ['-iex', `set ${setting}`]);
+    this.#child = processes.start(
+      ['gdb', '-nx', '-q', ...words, program],
+      ['pipe', 'pipe', 'ignore'],
+      { SHELL: '/bin/sh', START_SCRIPT: script, LANGUAGE: 'C' },
+    );
+    this.#child.readLines((line) => {
+      const [, event, object = ''] = OBJECT.exec(line) ?? [];
+      if (line.endsWith(DONE)) this.#onDone();
+      else if (event === 'thrown') this.#throws.set(object, this.#output);
+      else if (event === 'rethrown') this.#output = this.#throws.get(object) ?? '';
+      else if (line.endsWith(THROW)) this.#output = `${THROW}\n`;
+      else if (/@f|^ *0x|received signal|^\[Inferior .* exited/.test(line))
+        this.#output += `${line}\n`;
+    });
+  }
+
+  get isRunning(): boolean {
+    return this.#child.isRunning;
+  }
+
+  /** The program that is being debugged, with its descendants. */
+  get processes(): number[] {
+    const { pid } = this.#child.process;
+    return pid === undefined || !this.isRunning ? [] : treeOf(pid).slice(1);
+  }
+
+  /** Runs the script once. Returns null unless it gets this signal or exits in time. */
+  async backtrace(
+    signal: string,
+    limitMs: number,
+    moment: Moment,
+  ): Promise<Backtrace | 'exited' | null> {
+    const commands = [
+      'handle all nostop noprint pass',
+      ...(signal === 'SIGTRAP' ? [] : [`handle ${signal} stop print`]),
+      'delete',
+      ...(moment === 'throw' ? PRINT_EACH_THROW : []),
+      'run',
+      'info proc mappings',
+      String.raw`printf "@fault 0x%lx 0x%lx\n", $_siginfo._sifields._sigfault.si_addr, $sp`,
+      ...(moment === 'signal' ? PRINT_STACK : []),
+      'kill',
+      String.raw`echo ${DONE}\n`,
+    ];
+    this.#output = '';
+    this.#throws.clear();
+    const done = new Promise<void>((resolve) => (this.#onDone = resolve));
+    const timer = setTimeout(() => this.#child.setDeadline(0, KILL_WAIT_MS), limitMs);
+    this.#child.process.stdin?.write(`${commands.join('\n')}\n`);
+    await Promise.race([done, this.#child.exited, this.#child.ended]);
+    clearTimeout(timer);
+    return this.#output.includes('[Inferior ') ? 'exited' : backtraceIn(this.#output, signal);
+  }
+
+  /** gdb collects the program's exit status before it ends. */
+  async close(): Promise<void> {
+    this.#child.process.stdin?.end();
+    this.#child.setDeadline(KILL_WAIT_MS);
+    await this.#child.ended;
+  }
+}

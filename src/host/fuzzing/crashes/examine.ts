@@ -1,0 +1,260 @@
+/** Runs an input that has crashed again, and says why it crashes. */
+import { hash } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { Diagnosis } from '../../../base/records/exploration/bugs.ts';
+import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
+import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { messageOf } from '../../../base/records/errors.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { locateHere } from '../../process/locate-program.ts';
+import { causeOf, isRethrown, LEAK, THROWN, type Evidence } from './cause.ts';
+import { withFormerVariables } from './former-variables.ts';
+import { memoryReport } from './out-of-memory.ts';
+import { Processes } from './processes.ts';
+import { Symbolizer } from './symbolizer.ts';
+import { Target, type Run } from './target.ts';
+
+/** A crash that happens in every second run is missed once in 32 times. */
+const TRIES = 5;
+const MESSAGES_CHARACTERS_MAX = 8 * 1024;
+const REPORT_CHARACTERS = { head: 48 * 1024, tail: 8 * 1024 };
+
+interface Crash extends Evidence {
+  /** Absent if the program has exited. */
+  readonly signal?: string;
+}
+
+export interface Examined {
+  readonly diagnosis: Diagnosis;
+  /** What the diagnosis rests on. */
+  readonly evidence?: Evidence;
+  readonly signal?: string;
+}
+
+export interface Examination {
+  /** Null if no build has crashed. */
+  readonly examined: Examined | null;
+  /** A build whose run could have changed the answer did not start, or did not finish. */
+  readonly isInDoubt: boolean;
+}
+
+type BuildKind = 'sanitizer' | 'coverage';
+type Attempt = Crash | 'no-crash' | 'inconclusive';
+
+/** The end of the program's messages and the report, safe to print on a terminal. */
+export const reportText = ({ messages, report }: Omit<Evidence, 'ending'>): string => {
+  const { head, tail } = REPORT_CHARACTERS;
+  const parts = [
+    messages.length > MESSAGES_CHARACTERS_MAX ? '[…]' : '',
+    messages.slice(-MESSAGES_CHARACTERS_MAX),
+    ...(report.length > head + tail
+      ? [report.slice(0, head), '[…]', report.slice(-tail)]
+      : [report]),
+  ];
+  return parts
+    .filter((part) => part.trim() !== '')
+    .flatMap((part) => part.replaceAll(/^\n+/g, '').trimEnd().split('\n'))
+    .map((line) => `${printable(line.replaceAll('\t', '    '))}\n`)
+    .join('');
+};
+
+/** Calls of one instance must not overlap. */
+export class Examiner {
+  readonly #build: CoverageBuild;
+  readonly #directory: string;
+  readonly #processes: Processes;
+  readonly #symbolizer: Symbolizer;
+  readonly #hasDebugger = locateHere('gdb').file !== null;
+  /** The variables with which the builds run in the present examination. */
+  #variables: CoverageBuild['variables'];
+  /** A target is kept for each build and set of variables. */
+  readonly #targets = new Map<string, Target>();
+  readonly #onRefusal: ((why: string) => void) | undefined;
+  #reports = 0;
+
+  /**
+   * The reports stay in `directory`. Call `close` at the end. With `onRefusal`, the coverage build
+   * replaces a sanitizer build that cannot be started.
+   */
+  constructor(
+    build: CoverageBuild,
+    directory: string,
+    processes: Processes,
+    onRefusal?: (why: string) => void,
+  ) {
+    this.#onRefusal = onRefusal;
+    this.#build = build;
+    this.#directory = resolve(directory);
+    this.#processes = processes;
+    this.#symbolizer = new Symbolizer(processes);
+  }
+
+  #target(kind: BuildKind): Target {
+    const key = JSON.stringify([kind, this.#variables]);
+    const build = { ...this.#build, ...(this.#variables && { variables: this.#variables }) };
+    const directory = `${this.#directory}/target-${this.#targets.size}`;
+    const target =
+      this.#targets.get(key) ?? new Target(build, kind === 'sanitizer', directory, this.#processes);
+    this.#targets.set(key, target);
+    return target;
+  }
+
+  async #crashOf(target: Target, path: string, first?: Run): Promise<Attempt> {
+    let run = first ?? (await target.run(path));
+    // ASan gives no stack if the signal arrives while it records that of an allocation.
+    for (
+      let tries = 1;
+      tries < TRIES && run.exceededMemory && run.report.includes('<empty stack>');
+      tries++
+    )
+      run = await target.run(path);
+    const { ending, report, messages, fault, exceededMemory } = run;
+    if (exceededMemory) {
+      const traced = report === '' && this.#hasDebugger ? await target.backtrace(path) : null;
+      const stack = memoryReport(
+        this.#build,
+        traced === 'exited' ? '' : (traced?.report ?? report),
+      );
+      return { ending: OUT_OF_MEMORY.type, signal: 'SIGKILL', report: stack, messages };
+    }
+    if (report === '' && (ending === null || fault !== '')) return 'inconclusive';
+    const signal = ending?.startsWith('SIG') === true ? { signal: ending } : null;
+    const crash = { ending: ending ?? '', report, messages, ...signal };
+    if (report !== '') return crash;
+    if (signal === null) {
+      const code = target.invocation.variables['AFL_CRASH_EXITCODE'];
+      // AFL++ also takes a negative number.
+      return code !== undefined && ending === `exit-${Number(code) & 0xff}` ? crash : 'no-crash';
+    }
+    if (!this.#hasDebugger || ending === 'SIGKILL') return crash;
+    for (let tries = 0; tries < TRIES; tries++) {
+      const backtrace = await target.backtrace(path, signal.signal);
+      if (backtrace !== 'exited') return { ...crash, ...backtrace };
+    }
+    return crash;
+  }
+
+  async #try(kind: BuildKind, path: string): Promise<Attempt> {
+    try {
+      return await this.#crashOf(this.#target(kind), path);
+    } catch (error) {
+      this.#processes.throwIfStopped();
+      if (kind === 'coverage' || this.#onRefusal === undefined) throw error;
+      this.#onRefusal(messageOf(error));
+      return 'inconclusive';
+    }
+  }
+
+  async #evidenceOf(crash: Crash, kind: BuildKind, path: string): Promise<Crash> {
+    const report = await this.#symbolizer.symbolized(crash.report);
+    const evidence = { ...crash, report };
+    if (!this.#hasDebugger || !isRethrown(causeOf(evidence).type, report)) return evidence;
+    const thrown = await this.#target(kind).backtrace(path, 'SIGABRT', 'throw');
+    if (thrown === 'exited' || thrown?.report.startsWith(THROWN) !== true) return evidence;
+    return { ...crash, report: `${report}\n${await this.#symbolizer.symbolized(thrown.report)}` };
+  }
+
+  #diagnose(evidence: Crash, kind: BuildKind): Examined {
+    const text = Buffer.from(reportText(evidence));
+    const path = `${this.#directory}/report-${this.#reports++}`;
+    if (text.length > 0) writeFileSync(path, text);
+    const report = { path, content: hash('sha256', text), bytes: text.length };
+    const diagnosis: Diagnosis = {
+      ...causeOf(evidence),
+      ...(text.length > 0 ? { report } : {}),
+      ...(kind === 'sanitizer' ? { isOfSanitizerBuild: true } : {}),
+      ...(this.#variables && { variables: this.#variables }),
+    };
+    const { signal } = evidence;
+    return { diagnosis, evidence, ...(signal && { signal }) };
+  }
+
+  /**
+   * Runs the input with the `former` variables of a stored crash, and if no build crashes, with
+   * those of this run. Throws if a build cannot be started, or after a stop.
+   */
+  async examine(path: string, former?: readonly string[]): Promise<Examination> {
+    const { variables } = withFormerVariables(this.#build, former);
+    const first = await this.#examineUnder(variables, path);
+    const isFinal = first.examined !== null || first.isInDoubt;
+    if (isFinal || isDeepStrictEqual(variables, this.#build.variables)) return first;
+    return this.#examineUnder(this.#build.variables, path);
+  }
+
+  /**
+   * Runs the sanitizer build on an input that the coverage build runs well. Null if it does not crash.
+   * Throws if that build cannot run on this host, or after a stop.
+   */
+  async sanitize(path: string): Promise<Examined | null> {
+    this.#variables = this.#build.variables;
+    const target = this.#target('sanitizer');
+    const run = await target.run(path);
+    if (run.fault !== '') throw new Error(run.fault);
+    // A sanitizer needs memory of its own, so only the coverage build decides on the limit.
+    if (run.exceededMemory || (run.ending === 'SIGKILL' && run.report === '')) return null;
+    const crash = await this.#crashOf(target, path, run);
+    if (typeof crash === 'string') return null;
+    return this.#diagnose(await this.#evidenceOf(crash, 'sanitizer', path), 'sanitizer');
+  }
+
+  async #examineUnder(variables: CoverageBuild['variables'], path: string): Promise<Examination> {
+    this.#variables = variables;
+    const all: BuildKind[] =
+      this.#build.sanitizerArgv === undefined ? ['coverage'] : ['sanitizer', 'coverage'];
+    const answering = new Set(all);
+    const examined = await this.#examineWith(answering, path);
+    const inconclusive = all.filter((kind) => !answering.has(kind));
+    const isInDoubt =
+      examined === null
+        ? inconclusive.length > 0
+        : inconclusive.includes('sanitizer') && examined.diagnosis.type !== OUT_OF_MEMORY.type;
+    return { examined, isInDoubt };
+  }
+
+  /** Removes the builds that give no answer from `builds`. */
+  async #examineWith(builds: Set<BuildKind>, path: string): Promise<Examined | null> {
+    let weak: Examined | null = null;
+    let sanitizerAboveLimit: Examined | null = null;
+    for (let tries = 0; tries < TRIES && weak === null; tries++)
+      for (const kind of builds) {
+        const crash = await this.#try(kind, path);
+        if (crash === 'inconclusive') builds.delete(kind);
+        if (typeof crash === 'string') continue;
+        const examined = this.#diagnose(await this.#evidenceOf(crash, kind, path), kind);
+        const { type, frames } = examined.diagnosis;
+        // A sanitizer needs memory of its own, so only the coverage build decides on the limit.
+        if (crash.ending === OUT_OF_MEMORY.type) {
+          if (kind === 'coverage')
+            return frames.length > 0 ? examined : (sanitizerAboveLimit ?? examined);
+          sanitizerAboveLimit = examined;
+          builds.delete(kind);
+          continue;
+        }
+        // A leak in the sanitizer build must not hide a crash of the coverage build.
+        if (type !== LEAK && frames.length > 0) return examined;
+        if (weak === null || (weak.diagnosis.type === LEAK && type !== LEAK)) weak = examined;
+      }
+    return weak;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#targets.values()].map((target) => target.close()));
+    this.#processes.killAll();
+  }
+}
+
+/** For one input. `directory` is an empty local directory, in which the report stays. */
+export const examine = async (
+  build: CoverageBuild,
+  inputPath: string,
+  directory: string,
+): Promise<Diagnosis | 'unreproduced'> => {
+  const examiner = new Examiner(build, directory, new Processes());
+  try {
+    return (await examiner.examine(inputPath)).examined?.diagnosis ?? 'unreproduced';
+  } finally {
+    await examiner.close();
+  }
+};

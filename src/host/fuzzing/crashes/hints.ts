@@ -1,0 +1,46 @@
+/** Says when a build hides the difference between bugs, and which compiler options show it. */
+import { FAILED_CHECK, type Cause } from '../../../base/records/exploration/bugs.ts';
+import { isRethrown } from './cause.ts';
+import type { Trait } from './invocation.ts';
+
+export const HINTS = {
+  counters:
+    "this race may be on AFL++'s own counters, and hide real ones; build with AFL_LLVM_THREADSAFE_INST=1",
+  rethrown:
+    'the exception was caught and thrown again; with gdb installed, its origin tells bugs apart',
+  noStack:
+    'without a stack, different bugs look alike; build with -g -fsanitize=address, or install gdb',
+  noLines: 'without lines, different bugs may look alike; build with -g -O0, and do not strip',
+  noRustLines:
+    'without lines, different bugs may look alike; build with -C debuginfo=1 -C strip=none -C opt-level=0',
+  merged: 'the optimiser may have given several checks one line; build with -g -O0',
+} as const;
+
+/** A counter is one byte of a global array. */
+const ON_COUNTER = / of size 1 at [^]*Location is global/;
+/** A check in a library fails for many callers. */
+const DEPENDENCY = /\/\.cargo\/|\/rustlib\/|^\/rustc\/|^library\/(?:core|alloc|std)\//;
+/** An optimiser does not change the place in a message. That of the C++ library is of no use. */
+const NAMES_PLACE = /: runtime error: |^(?!.*\/include\/c\+\+\/).*Assertion .*failed/m;
+
+/** `report` is the stored text, and `traits` are those of the build that has given it. */
+export const hintOf = (
+  { type, frames, isCheck }: Cause,
+  report: string,
+  traits: ReadonlySet<Trait>,
+): string | undefined => {
+  if (type === 'data-race' && traits.has('counters') && ON_COUNTER.test(report))
+    return HINTS.counters;
+  const top = frames.find(({ file = '' }) => !DEPENDENCY.test(file));
+  if (top === undefined && type !== 'panic')
+    return /^SIG(?!KILL)|^uncaught/.test(type) ? HINTS.noStack : undefined;
+  if (isRethrown(type, report)) return HINTS.rethrown;
+  const isRust = type === 'panic' || traits.has('rust');
+  if (top?.file === undefined || (isRust && top.line === undefined))
+    return isRust ? HINTS.noRustLines : HINTS.noLines;
+  // LLVM gives a call that stands for several no line, and gcc gives it that of one of them.
+  if (top.line === undefined) return isCheck === true ? HINTS.merged : HINTS.noLines;
+  const isByStack =
+    isCheck === true && type !== 'panic' && type !== FAILED_CHECK && !NAMES_PLACE.test(report);
+  return isByStack && traits.has('mergesCalls') ? HINTS.merged : undefined;
+};

@@ -1,0 +1,89 @@
+/** Reads what a program has said about its own crash. The text may hold anything. */
+import { printable } from '../../../base/strings/words.ts';
+import { anyOf, isSameFile, rustStackIn, topFrames, type Place, type Stack } from './stacks.ts';
+
+const placeOf = (match: RegExpMatchArray | null | undefined): Place | undefined => {
+  const { file, line, name } = match?.groups ?? {};
+  return file === undefined ? undefined : { file, line: Number(line), ...(name && { name }) };
+};
+
+const firstPlace = (patterns: readonly RegExp[], text: string): Place | undefined =>
+  placeOf(patterns.map((pattern) => pattern.exec(text)).find(Boolean));
+
+const lastLineOf = (messages: string): string => messages.trimEnd().split('\n').at(-1) ?? '';
+
+/** Before Rust 1.73, the message stands in quotes before the place. */
+const PANIC =
+  /^thread '.*' (?:\(\d+\) )?panicked at (?:'[^]*?', )?(?:(?<file>.+?):(?<line>\d{1,9}))?/m;
+const PANIC_START = /(?=thread '[^'\n]*' (?:\(\d+\) )?panicked at )/;
+/** What the library or an `unwrap` says after an earlier panic. */
+const CONSEQUENCE =
+  /function that cannot unwind|destructor during cleanup|Any \{ \.\. \}|PoisonError|JoinError/;
+
+const threadOf = (panic = ''): string => panic.slice(0, panic.indexOf(' panicked at '));
+
+/** Other threads fail because the first has. That thread may have caught all its panics but the last. */
+export const panicIn = (messages: string): { place: Place | undefined; stack: Stack } | null => {
+  const all = messages.split(PANIC_START).filter((text) => PANIC.test(text));
+  const panics = all
+    .filter((text) => threadOf(text) === threadOf(all[0]))
+    .map((text) => text.split('\nstack backtrace:\n'));
+  const [message, backtrace = ''] =
+    panics.findLast(([text = '']) => !CONSEQUENCE.test(text)) ?? panics[0] ?? [];
+  return message === undefined
+    ? null
+    : { place: placeOf(PANIC.exec(message)), stack: rustStackIn(backtrace) };
+};
+
+/** The assertion messages of glibc and libstdc++, and of musl. */
+const ASSERTIONS = [
+  /^(?:.*?: )??(?<file>[^:]+):(?<line>\d{1,9}): (?:(?<name>.+?): )?Assertion [`'].*' failed\.$/,
+  /^Assertion failed: .* \((?<file>[^:]+): (?<name>.+): (?<line>\d{1,9})\)$/,
+];
+
+const NEVER_HOLDS = /Assertion (?:[`']|failed: )(?:(?:0|false)(?:'| &&| \()|!")/;
+
+export const assertionIn = (messages: string): Place | undefined => {
+  const last = lastLineOf(messages);
+  const place = firstPlace(ASSERTIONS, last);
+  return place && { ...place, hasCondition: !NEVER_HOLDS.test(last) };
+};
+
+/** The fatal messages of glog, Abseil, Chromium and GLib. More lines may follow them. */
+const FATAL_LOGS = [
+  /^F\d{4,8} [\d:.]+ +\w+ (?<file>[^:\n]+):(?<line>\d{1,9})\] /m,
+  /^\[[\d:/.]*FATAL:(?<file>[^:(\n]+)[:(](?<line>\d{1,9})\)?\] /m,
+  /^(?:[\w-]+:)?ERROR:(?<file>[^:\n]+):(?<line>\d{1,9}):(?<name>\S.*?): /m,
+];
+const SOURCE_PLACE =
+  /(?<![\w./+-])(?<file>[\w./+-]+\.(?:[ch](?:pp|xx)?|cc|hh|inc|rs))(?: ?: ?|\(|"?,? line )(?<line>\d{1,9})/;
+const FAILURE = anyOf(
+  /\b(?:assert(?:ion)?|fatal|panic|unreachable|abort(?:ing)?|invariant|bug)\b|\] raw: /,
+  /(?:check|require(?:ment)?|verify|ensures?|expects?|condition)(?![a-z]).*\bfail/,
+);
+const HARMLESS = /\b(?:warn(?:ing)?|info|debug|non-fatal)[:\]]/;
+/** A target that reads source code names places in its input, too. */
+const INPUT_FILE = /(?:^|\/)input\/input\.\w+$/;
+
+/** The place of a failed check that a logging library or the program's last line names. */
+export const failedCheckIn = (messages: string, stack: Stack): Place | undefined => {
+  const logged = firstPlace(FATAL_LOGS, messages);
+  if (logged !== undefined) return logged;
+  const last = lastLineOf(messages);
+  const place = placeOf(SOURCE_PLACE.exec(last));
+  if (place === undefined || INPUT_FILE.test(place.file)) return undefined;
+  const inFile = stack.filter(({ file }) => isSameFile(file, place.file));
+  if (inFile.some(({ line }) => line === place.line)) return place;
+  const isContradicted = inFile.length === 0 && topFrames(stack)[0]?.file !== undefined;
+  const words = last.replace(place.file, '').toLowerCase();
+  return !isContradicted && FAILURE.test(words) && !HARMLESS.test(words) ? place : undefined;
+};
+
+/** The messages of libstdc++ (vterminate.cc) and libc++abi (cxa_default_handlers.cpp). */
+const EXCEPTION =
+  /terminate called after throwing an instance of '(.+)'$|uncaught exception of type (.+?)(?:: |$)/m;
+
+export const exceptionIn = (messages: string): string | undefined => {
+  const [, ofGnu, name = ofGnu] = EXCEPTION.exec(messages) ?? [];
+  return name && printable(name);
+};

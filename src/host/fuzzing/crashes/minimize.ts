@@ -1,0 +1,157 @@
+/**
+ * Shrinks an input so that it still shows the same bug. afl-tmin is fast, but cannot tell bugs apart,
+ * so each of its results is examined. Where that is not enough, blocks are removed one by one, with
+ * an examination of each step.
+ */
+import { writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { isSameBug, titleOf, type Cause } from '../../../base/records/exploration/bugs.ts';
+import { isRefinedBy } from '../../../base/records/exploration/coarse-bugs.ts';
+import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { Examiner } from './examine.ts';
+import { Processes } from './processes.ts';
+import { removeBlocks } from './reduction.ts';
+import { runTmin } from './tmin.ts';
+
+/** Each of the two runs of afl-tmin gets this share of the time, so that some is left to check them. */
+const TMIN_SHARE = 1 / 3;
+/** An input may crash in several ways, for example if the program reads uninitialised memory. */
+const START_TRIES = 5;
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+export interface MinimizeOptions {
+  readonly build: CoverageBuild;
+  /** An empty directory on this host, as an absolute path. */
+  readonly directory: string;
+  readonly hasTmin: boolean;
+  readonly limitMs: number;
+  readonly interrupted: AbortSignal;
+}
+
+export type Minimized =
+  /** `best` is null if the time was over before any input had shown the bug. */
+  | { readonly outcome: 'complete' | 'unfinished'; readonly best: Uint8Array | null }
+  | { readonly outcome: 'impossible'; readonly reason: string };
+
+/** Calls `use` with a signal that is aborted with `outer`, or after `limitMs`. */
+const within = async <T>(
+  limitMs: number,
+  outer: AbortSignal,
+  use: (stop: AbortSignal) => Promise<T>,
+): Promise<T> => {
+  const limit = new AbortController();
+  const timer = setTimeout(() => limit.abort(), Math.min(limitMs, TIMER_MS_MAX));
+  try {
+    return await use(AbortSignal.any([outer, limit.signal]));
+  } finally {
+    clearTimeout(timer);
+  }
+};
+
+class Minimizer {
+  /** The smallest input that has shown the bug. */
+  best: Uint8Array | null = null;
+  /** What the last input has shown. */
+  #seen: Cause | null = null;
+  #bug: Cause;
+  readonly #options: MinimizeOptions;
+  readonly #examiner: Examiner;
+  readonly #stop: AbortSignal;
+
+  constructor(bug: Cause, options: MinimizeOptions, examiner: Examiner, stop: AbortSignal) {
+    this.#bug = bug;
+    this.#options = options;
+    this.#examiner = examiner;
+    this.#stop = stop;
+  }
+
+  /** Returns whether the input shows the bug, and keeps it then. It must not be larger than `best`. */
+  async offer(input: Uint8Array): Promise<boolean> {
+    const path = `${this.#options.directory}/candidate`;
+    writeFileSync(path, input);
+    const { diagnosis } = (await this.#examiner.examine(path)).examined ?? {};
+    if (diagnosis?.report !== undefined) await rm(diagnosis.report.path);
+    this.#seen = diagnosis ?? null;
+    if (diagnosis !== undefined && this.best === null && isRefinedBy(this.#bug, diagnosis))
+      this.#bug = diagnosis;
+    if (diagnosis === undefined || !isSameBug(diagnosis, this.#bug)) return false;
+    this.best = input;
+    return true;
+  }
+
+  /** Offers an input until it shows the bug or runs well. Returns what it has shown instead. */
+  async begin(input: Uint8Array): Promise<(Cause | null)[]> {
+    const others: (Cause | null)[] = [];
+    while (others.length < START_TRIES && !others.includes(null) && !(await this.offer(input)))
+      others.push(this.#seen);
+    return others;
+  }
+
+  /** Returns true if afl-tmin has removed all that it could, and the bug is still the same. */
+  async #tryTmin(start: Uint8Array): Promise<boolean> {
+    const { build, directory, limitMs } = this.#options;
+    const run = (isExact: boolean): ReturnType<typeof runTmin> =>
+      within(limitMs * TMIN_SHARE, this.#stop, (stop) =>
+        runTmin(start, { build, directory: `${directory}/tmin`, isExact, stop }),
+      );
+    const any = await run(false);
+    if (any === null) return false;
+    if (await this.offer(any.bytes)) return any.sawCrash && any.isFinished;
+    const exact = any.sawCrash ? await run(true) : null;
+    if (exact !== null) await this.offer(exact.bytes);
+    return false;
+  }
+
+  async shrink(start: Uint8Array): Promise<void> {
+    if (this.#options.hasTmin && (await this.#tryTmin(start))) return;
+    await removeBlocks(this.best ?? start, (input) => this.offer(input), this.#stop);
+  }
+}
+
+/** Runs that all agree cannot tell a rebuild from a crash that depends on the host or on chance. */
+const reasonOf = (runs: readonly (Cause | null)[]): string => {
+  const titles = [...new Set(runs.map((run) => (run === null ? 'no crash' : titleOf(run))))];
+  if (titles.length > 1)
+    return `its crash varies between runs, which showed ${titles.join(', ')}; try again`;
+  const now = runs[0] === null ? 'no longer crashes' : `now shows ${titles[0]}`;
+  const causes = 'either the crash varies between runs, or the build has changed';
+  return `its input ${now}; ${causes} (then resume the job)`;
+};
+
+const minimizeUntil = async (
+  stop: AbortSignal,
+  bug: Cause,
+  starts: readonly Uint8Array[],
+  options: MinimizeOptions,
+): Promise<Minimized> => {
+  if (stop.aborted) return { outcome: 'unfinished', best: null };
+  const processes = new Processes();
+  const examiner = new Examiner(options.build, `${options.directory}/examined`, processes);
+  const end = (): void => processes.stop();
+  stop.addEventListener('abort', end);
+  const minimizer = new Minimizer(bug, options, examiner, stop);
+  try {
+    let runs: (Cause | null)[] = [];
+    for (const start of starts) if (minimizer.best === null) runs = await minimizer.begin(start);
+    const { best } = minimizer;
+    if (best === null) return { outcome: 'impossible', reason: reasonOf(runs) };
+    await minimizer.shrink(best);
+  } catch (error) {
+    if (!stop.aborted) throw error;
+  } finally {
+    stop.removeEventListener('abort', end);
+    await examiner.close();
+  }
+  return { outcome: stop.aborted ? 'unfinished' : 'complete', best: minimizer.best };
+};
+
+/**
+ * Begins with the first of `starts` that shows the bug on this host. Throws if a build cannot be
+ * started.
+ */
+export const minimize = (
+  bug: Cause,
+  starts: readonly Uint8Array[],
+  options: MinimizeOptions,
+): Promise<Minimized> =>
+  within(options.limitMs, options.interrupted, (stop) => minimizeUntil(stop, bug, starts, options));

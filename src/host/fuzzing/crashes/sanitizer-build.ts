@@ -1,0 +1,61 @@
+/** Finds the program of `--sanitizer-build` and tries it, so that a wrong one costs one message. */
+import { hash } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { hashFile } from '../../fs/content.ts';
+import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { FlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { printable } from '../../../base/strings/words.ts';
+import {
+  absolute,
+  anchoredWords,
+  portableWords,
+  targetFileOf,
+} from '../coverage/coverage-build.ts';
+import { withScratch } from '../coverage/scratch.ts';
+import { locateProgram } from '../../process/locate-program.ts';
+import { withoutWrappers } from '../../process/wrappers.ts';
+import { Processes } from './processes.ts';
+import { Target } from './target.ts';
+
+const refuse = (why: string): never => {
+  throw new FlockstepError('E_USAGE', `--sanitizer-build: ${printable(why)}`);
+};
+
+/** Returns why the build cannot run, or ''. A crash on this input is no fault of the build. */
+const probe = async (build: CoverageBuild, directory: string): Promise<string> => {
+  const processes = new Processes();
+  let target: Target | undefined;
+  try {
+    await writeFile(`${directory}/newline`, '\n');
+    target = new Target(build, true, directory, processes);
+    const { ending, fault } = await target.run(`${directory}/newline`);
+    return ending === null ? 'it does not end on an input of one byte' : fault;
+  } catch (error) {
+    return messageOf(error);
+  } finally {
+    await target?.close();
+    processes.killAll();
+  }
+};
+
+/** Without `words`, the program gets the arguments of the coverage build. Throws E_USAGE. */
+export const withSanitizerBuild = async (
+  coverage: CoverageBuild,
+  [program = '', ...words]: readonly string[],
+): Promise<CoverageBuild> => {
+  const located = locateProgram(program, process.env['PATH']);
+  if (located.file === null) return refuse(located.refusal);
+  const target = targetFileOf(located.file, words);
+  const found = await hashFile(target, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
+  if (found.kind !== 'content') return refuse(`${program} ${found.text}`);
+  const own = words.length > 0 ? anchoredWords(words) : withoutWrappers(coverage.argv).slice(1);
+  // The first part has the corpus measured again if an earlier release has kept it without this build.
+  const parts = ['kept inputs', coverage.digest, found.sha256, portableWords(words)];
+  const build = {
+    ...coverage,
+    sanitizerArgv: [absolute(located.file), ...own],
+    digest: hash('sha256', JSON.stringify(parts)),
+  };
+  const why = await withScratch((directory) => probe(build, directory));
+  return why === '' ? build : refuse(`${program} cannot run (${why})`);
+};

@@ -1,0 +1,97 @@
+/**
+ * Runs `afl-tmin` on the coverage build. It accepts any crash, or in exact mode any crash with the
+ * same edges. If the input does not crash that build, it keeps the edges. So its result is only a
+ * proposal, which may show another bug or none.
+ */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { bareDriverArgv, harnessOf, type Harness } from '../coverage/harness.ts';
+import { returnMovedFiles, targetDirectory } from '../../workers/target-directory.ts';
+import { TargetMemory } from '../coverage/target-memory.ts';
+import { makePrivateDirectory } from '../../workers/host-resources.ts';
+import { invocationOf } from './invocation.ts';
+import { KILL_WAIT_MS, Processes } from './processes.ts';
+import { sanitizerVariables } from './sanitizer-options.ts';
+
+export const TMIN = 'afl-tmin';
+
+/** afl-tmin refuses a lower limit. */
+const HANG_MS_MIN = 10;
+const SAW_CRASH = 'Program exits with a signal';
+/** The program, and afl-tmin without -f, write to the working directory. */
+const START = 'ulimit -c 0; unset AFL_TMIN_EXACT; cd "$0" && exec env "$@"';
+
+export interface TminOptions {
+  readonly build: CoverageBuild;
+  /** An absolute path on this host. */
+  readonly directory: string;
+  readonly isExact: boolean;
+  /** afl-tmin then ends with what it has. */
+  readonly stop: AbortSignal;
+}
+
+export interface Proposal {
+  readonly bytes: Uint8Array;
+  /** The first input crashed the coverage build. */
+  readonly sawCrash: boolean;
+  readonly isFinished: boolean;
+}
+
+const wordsOf = ({ build, directory, isExact }: TminOptions, harness: Harness): string[] => {
+  const { program, words, readsFile, inputName } = invocationOf(build, false);
+  const stored = (build.variables ?? []).map((text) => text.split(/=(.*)/s));
+  const user = Object.fromEntries(stored) as NodeJS.ProcessEnv;
+  const options = Object.entries(sanitizerVariables(user, 'measure'));
+  const file = readsFile ? ['-f', `${directory}/current/${inputName}`] : [];
+  // With one input for each process, no crash depends on an earlier input.
+  const target =
+    bareDriverArgv(build, harness) === null
+      ? [...file, '--', program, ...words]
+      : ['--', program, '-1'];
+  return [
+    ...(build.variables ?? []),
+    ...options.map(([name, value]) => `${name}=${value}`),
+    ...(isExact ? ['AFL_TMIN_EXACT=1'] : []),
+    ...[TMIN, '-i', `${directory}/before`, '-o', `${directory}/after`],
+    ...['-t', `${Math.max(HANG_MS_MIN, Math.ceil(build.hangMs))}`, ...target],
+  ];
+};
+
+/** Returns null if afl-tmin gives no result, as for an input that is empty or too large for it. */
+export const runTmin = async (
+  input: Uint8Array,
+  options: TminOptions,
+): Promise<Proposal | null> => {
+  const { directory, stop } = options;
+  const harness = await harnessOf(options.build);
+  if (stop.aborted) return null;
+  rmSync(directory, { recursive: true, force: true });
+  makePrivateDirectory(`${directory}/current`);
+  writeFileSync(`${directory}/before`, input);
+  const cwd = targetDirectory(directory, options.build.directory);
+  const processes = new Processes();
+  const child = processes.start(
+    ['/bin/sh', '-c', START, cwd, ...wordsOf(options, harness)],
+    ['ignore', 'pipe', 'ignore'],
+  );
+  let messages = '';
+  child.process.stdout?.setEncoding('utf8').on('data', (text: string) => (messages += text));
+  void child.exited.then(() => processes.killAll());
+  // On TERM it writes its result and frees its shared memory, which KILL would leave behind.
+  const end = (): void => {
+    child.signal('SIGTERM');
+    child.setDeadline(KILL_WAIT_MS, KILL_WAIT_MS);
+  };
+  stop.addEventListener('abort', end);
+  const memory = new TargetMemory(child.process.pid, options.build);
+  const { status } = await child.ended;
+  memory.stop();
+  returnMovedFiles(directory, options.build.directory);
+  stop.removeEventListener('abort', end);
+  try {
+    const bytes = readFileSync(`${directory}/after`);
+    return { bytes, sawCrash: messages.includes(SAW_CRASH), isFinished: status === 0 };
+  } catch {
+    return null;
+  }
+};

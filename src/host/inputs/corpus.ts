@@ -1,0 +1,230 @@
+/**
+ * Implements InputPort and ResultPort on real file systems, by combining these parts:
+ *
+ *   host/inputs/files/file-inputs.ts     inputs that are files
+ *   host/inputs/values/value-inputs.ts   inputs that are values
+ *   host/inputs/files/multiplied.ts      each file with each of the values
+ *   host/inputs/kept.ts                  inputs submitted while the job runs
+ *   protocol/commit/result-store.ts          the output of commands
+ *
+ * No path of this host enters a record, unless the user named an input by that path.
+ */
+import { constants, copyFile } from 'node:fs/promises';
+import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { bytesOfText } from '../../base/strings/bytes.ts';
+import { ResultStore, type ResultStoreOptions } from '../../protocol/commit/result-store.ts';
+import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../../base/records/limits.ts';
+import type { CorpusPort } from '../../base/ports/corpus.ts';
+import type {
+  EnteredJob,
+  EnteredStep,
+  OpenedContent,
+  OpenedItem,
+  ScanEntry,
+  ScanShare,
+  LaidOut,
+  PreparedPaths,
+  StartingAttempt,
+  StepSource,
+} from '../../base/ports/inputs.ts';
+import { catalogInMemory, type SourceCatalog } from '../../base/ports/sources.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import type { InputSource } from './files/source.ts';
+import { InputStore, openStored } from './files/store.ts';
+import { Inputs, type InputsOptions } from './files/file-inputs.ts';
+import { MultipliedFiles, openFile } from './files/multiplied.ts';
+import { KeptContents, type Kept } from './kept.ts';
+import { RealOutputFiles } from '../fs/output-files.ts';
+import { moveBesideLog } from '../fs/unpublished-output.ts';
+import { layout } from '../../base/records/layout.ts';
+import { whyNoRoom } from '../fs/mount/free-space.ts';
+import type { Values } from './values/value-inputs.ts';
+import type { Lease } from '../../base/records/items/item.ts';
+import {
+  declaredPathsOf,
+  sourceOf,
+  type DeclaredPaths,
+} from '../../base/template/declared-paths.ts';
+import { prepareDeclared } from './made-paths.ts';
+import { PathOwners } from './path-owners.ts';
+import { parseMakes, slotsIn } from '../../base/template/template.ts';
+
+/** By default all files are inputs, and the catalog is in memory only. */
+export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 'sources'>> {
+  readonly epoch: string;
+  /** The coordination directory on this host. */
+  readonly directory: string;
+  /** The output directory on this host. It must exist. */
+  readonly output: string;
+  readonly input: InputSource | readonly InputSource[];
+  /** If set, the items are these values, or each file with each of them. */
+  readonly values?: Values | null;
+  /** The results of other jobs, and what all items share. */
+  readonly step?: StepSource | undefined;
+  /** A step neither waits nor writes. */
+  readonly isPreview?: boolean;
+  /** An earlier incarnation of this master has had the pipes among the inputs. */
+  readonly skipsPipes?: boolean;
+  /** Default: no limit for an input that stays in place, and ITEM_BYTES_MAX_DEFAULT for a copy. */
+  readonly itemBytesMax?: number | undefined;
+  readonly outputFilesMax?: number | undefined;
+  readonly outputBytesMax?: number | undefined;
+  /** The limit for one output file. By default only the limit for all files applies. */
+  readonly outputFileBytesMax?: number;
+  /** One file per result (the default), or a few append-only tables. */
+  readonly results?: 'files' | 'table';
+  readonly onPublished?: ResultStoreOptions['onPublished'];
+  /** Holds the job's copies of inputs. Default: a store in the coordination directory. */
+  readonly store?: InputStore;
+  /** See `InputPort.inputOptions`. */
+  readonly inputOptions?: string;
+  /** See `RootsOptions.isAddition`. */
+  readonly isAddition?: boolean;
+}
+
+export class RealCorpus extends ResultStore implements CorpusPort {
+  private readonly output: string;
+  private readonly inputs: Inputs;
+  private readonly values: Values | null;
+  private readonly product: MultipliedFiles | null;
+  private readonly owners: PathOwners | null;
+  private readonly declaredPaths: DeclaredPaths;
+  private readonly catalog: SourceCatalog;
+  private readonly kept: KeptContents;
+  private readonly optionsDigest: string | undefined;
+  private readonly skipsPipes: boolean;
+  private readonly stepOptions: Pick<CorpusOptions, 'step' | 'epoch' | 'isPreview'>;
+  private step: EnteredStep | undefined;
+
+  constructor(options: CorpusOptions) {
+    super(new RealOutputFiles(options.output), {
+      epoch: options.epoch,
+      results: options.results ?? 'files',
+      onPublished: options.onPublished,
+      keepStream: (path, name) =>
+        moveBesideLog(path, `${options.directory}/${layout.logs(options.epoch)}/${name}`),
+      budgets: {
+        outputFilesMax: options.outputFilesMax ?? OUTPUT_FILES_MAX_DEFAULT,
+        outputBytesMax: options.outputBytesMax ?? Number.MAX_SAFE_INTEGER,
+        outputFileBytesMax: options.outputFileBytesMax ?? Number.MAX_SAFE_INTEGER,
+      },
+    });
+    const { epoch, directory, output, input } = options;
+    const bytesMax = options.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT;
+    this.output = output;
+    this.stepOptions = options;
+    this.enterStep(null);
+    this.optionsDigest = options.inputOptions;
+    this.skipsPipes = options.skipsPipes === true && options.watch !== true;
+    this.values = options.values ?? null;
+    this.catalog = options.catalog ?? catalogInMemory();
+    this.inputs = new Inputs(
+      {
+        ...options,
+        bytesMax: options.itemBytesMax ?? Number.MAX_SAFE_INTEGER,
+        sources: Array.isArray(input) ? input : [input],
+        catalog: this.catalog,
+        watch: options.watch ?? false,
+        patterns: options.patterns ?? { include: [], exclude: [] },
+        isNull: options.isNull ?? false,
+        isLocal: options.isLocal ?? false,
+        remark: options.remark ?? (() => undefined),
+      },
+      options.store ?? new InputStore({ root: directory, epoch, bytesMax }),
+    );
+    this.product =
+      this.values?.multipliesFiles === true ? new MultipliedFiles(this.inputs, this.values) : null;
+    const { declared } = options;
+    const mayCollide = declared !== undefined && slotsIn(parseMakes(sourceOf(declared))).length > 0;
+    this.owners = mayCollide ? new PathOwners(declared, options.watch === true) : null;
+    this.declaredPaths = declaredPathsOf(declared ? sourceOf(declared) : {}, process.cwd());
+    this.kept = new KeptContents(output, bytesMax);
+  }
+
+  namesInputs(): boolean {
+    return this.values !== null || !this.inputs.isEmpty || this.isStep();
+  }
+
+  isStep(): boolean {
+    return this.stepOptions.step?.hasResults === true;
+  }
+
+  inputOptions(): string | undefined {
+    return this.optionsDigest;
+  }
+
+  enterJob(job: EnteredJob): void {
+    this.enterStep(job);
+    const entered = this.step?.job ?? job;
+    this.inputs.roots.job = this.product?.enter(entered) ?? entered;
+  }
+
+  private enterStep(job: EnteredJob | null): void {
+    const { step, epoch, isPreview = false } = this.stepOptions;
+    this.step = step?.enter(job, isPreview ? null : epoch);
+  }
+
+  scan(share: ScanShare): AsyncIterable<ScanEntry> {
+    const scanAll = (part: ScanShare): AsyncIterable<ScanEntry> =>
+      this.step?.scan(part, (own) => this.scanOwn(own)) ?? this.scanOwn(part);
+    return this.owners?.scan(share, scanAll) ?? scanAll(share);
+  }
+
+  private scanOwn(given: ScanShare): AsyncIterable<ScanEntry> {
+    // A rank beyond the size has an empty share.
+    const isEmpty = this.skipsPipes && this.sources() === null;
+    const share = isEmpty ? { ...given, rank: given.size } : given;
+    return (this.product ?? this.values)?.scan(share, this.catalog) ?? this.inputs.scan(share);
+  }
+
+  sources(): string | null {
+    if (this.isStep() && this.values === null) return this.optionsDigest ?? null;
+    return (this.product ?? this.values ?? this.inputs).sources();
+  }
+
+  async open(item: OpenedItem): Promise<OpenedContent> {
+    if (item.adopted) return openStored(`${this.output}/${outputLayout.file(item.id)}`, item.id);
+    const opened = await openFile(this.inputs, item);
+    if (this.step === undefined || !('changed' in opened)) return opened;
+    return { changed: await this.step.withKey(opened.changed) };
+  }
+
+  async layOut(
+    { item, token, from }: Pick<Lease, 'item' | 'token' | 'from'>,
+    isOver: () => boolean,
+  ): Promise<LaidOut> {
+    if (this.step === undefined)
+      return { refusal: 'not run: this master was started without --from' };
+    const results = from && { from, path: this.inputDirectory(item, token) };
+    const laidOut = await this.step.layOut(item, results, isOver);
+    if ('files' in laidOut) this.noteStaged(item, token, laidOut.files);
+    return laidOut;
+  }
+
+  async copyToStage({ item, token }: Pick<Lease, 'item' | 'token'>, path: string): Promise<string> {
+    const copy = this.inputDirectory(item, token);
+    await copyFile(bytesOfText(path), bytesOfText(copy), constants.COPYFILE_FICLONE).catch(
+      (error: unknown) => {
+        // The command then fails, and runs again if its stage was removed.
+        if (errnoOf(error) !== 'ENOENT') throw storeError('copy an input to', copy, error);
+      },
+    );
+    return copy;
+  }
+
+  prepareDeclared(attempt: StartingAttempt): Promise<PreparedPaths> {
+    return prepareDeclared(this.declaredPaths(attempt));
+  }
+
+  hasChanged(opened: OpenedContent): Promise<boolean> {
+    return this.inputs.opened.hasChanged(opened);
+  }
+
+  keep(content: { readonly path: string } | { readonly bytes: Uint8Array }): Promise<Kept> {
+    return this.kept.keep(content);
+  }
+
+  async lacksRoom(wantedBytes?: number): Promise<string> {
+    return whyNoRoom(this.output, wantedBytes);
+  }
+}

@@ -1,0 +1,87 @@
+/** Implements DependenciesPort on real files. */
+import type { NamesFile } from '../../base/template/expansion.ts';
+import type { FileWords } from '../../base/template/file-words.ts';
+import type { DependenciesPort } from '../../base/ports/inputs.ts';
+import type { ComparedPath } from '../../base/records/items/item.ts';
+import type { Program } from '../../base/records/record-kinds.ts';
+import { tidy } from '../../base/strings/paths.ts';
+import { isDirectoryItem } from './files/reader.ts';
+import { PathValues } from './named-files.ts';
+import { PathRecorder } from './path-recorder.ts';
+import { PathComparison } from './path-states.ts';
+import { ProgramWatch } from './program-watch.ts';
+import { faultOfMade } from './made-paths.ts';
+
+/** The limit of `paths` in schemas/shared.json, and of their names in one transaction. */
+const PATHS_MAX = 1024;
+const CHARACTERS_MAX = 128 * 1024;
+
+const withinLimits = (paths: readonly ComparedPath[]): ComparedPath[] => {
+  let characters = 0;
+  return paths
+    .slice(0, PATHS_MAX)
+    .filter(({ name, place = '' }) => (characters += name.length + place.length) <= CHARACTERS_MAX);
+};
+
+interface Watched {
+  /** They count as programs and have no file. */
+  readonly constants?: readonly Program[];
+  readonly fileWords?: (namesFile: NamesFile) => FileWords;
+  readonly warn?: (text: string) => void;
+}
+
+/**
+ * `findPrograms` maps each word that names a program to its file. It is called on first use, and
+ * after `forget`.
+ */
+export const realDependencies = (
+  findPrograms: () => Promise<ReadonlyMap<string, string>>,
+  { constants = [], fileWords = () => () => null, warn = () => undefined }: Watched = {},
+): DependenciesPort & { readonly forget: () => void } => {
+  const recorder = new PathRecorder();
+  const paths = new PathValues();
+  const wordsOf = fileWords(paths.namesFile);
+  let hasWarned = false;
+  let made: ProgramWatch | undefined;
+  const watch = (): ProgramWatch => (made ??= new ProgramWatch(findPrograms()));
+  const beginFiles: DependenciesPort['beginFiles'] = async (item) => {
+    const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
+    const named = await paths.lookUp(() => wordsOf({ ...item, isDirectory }));
+    if (named === null) return null;
+    const programs = watch().versions.map(({ name }) => tidy(name));
+    const files = await recorder.begin(named.filter(({ name }) => !programs.includes(name)));
+    return {
+      end: () => files.end(),
+      paths: async (hasFailed) => {
+        const all = await files.paths(hasFailed);
+        const kept = withinLimits(all);
+        if (kept.length < all.length && !hasWarned) {
+          hasWarned = true;
+          warn(
+            `only ${kept.length} of a command's files are compared; --with takes their directory`,
+          );
+        }
+        // A directory without the entries of its files would count as changed.
+        const cut = all[kept.length]?.name ?? '';
+        return kept.filter(({ name }) => !cut.startsWith(`${name}/`));
+      },
+    };
+  };
+  return {
+    look: () => {
+      recorder.expire();
+      return watch().look();
+    },
+    beginCommand: async () => {
+      const begun = watch();
+      await begun.looked;
+      const { versions } = begun;
+      return async () => [...(await begun.since(versions)), ...constants];
+    },
+    forget: () => (made = undefined),
+    beginFiles,
+    compare: () => new PathComparison().port,
+    faultOfMade,
+    namesFile: paths.namesFile,
+  };
+};

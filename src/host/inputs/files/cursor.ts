@@ -1,0 +1,365 @@
+/**
+ * Finds the new files in a growing directory tree, without listing every directory in each poll.
+ *
+ * A directory is listed again when its status changes, a few more times after that because
+ * timestamps are coarse, and periodically in any case because a network file system reports changes
+ * late. A new file is reported once two polls at least `settleMs` apart have seen the same size and
+ * time, so that a half-written file is seldom taken. A file that changes later is reported again
+ * (rechecks.ts). A subdirectory that cannot be listed is reported once, as 'closed'.
+ *
+ * In an AFL++ instance (a directory with `fuzzer_stats` or `fuzzer_setup`), only `queue` is
+ * scanned. Its names carry ascending numbers (`id:000123,…`), so one number replaces the set of
+ * seen names.
+ */
+import type { BigIntStats } from 'node:fs';
+import { basename } from 'node:path';
+import { errnoOf, storeError } from '../../../base/records/errors.ts';
+import { rankOfName } from '../../../base/records/items/input-share.ts';
+import { fileName, pathBelow, type FileName } from '../../fs/file-names.ts';
+import { isJobDirectory } from './job-places.ts';
+import { listEntries, yieldToEventLoop, type Listed } from '../../fs/listing.ts';
+import { isAbsent } from '../../fs/read.ts';
+import { lstatInput } from '../../fs/input-calls.ts';
+import { cachedInputStatus, identityKey, touchedNs, versionKey } from '../../fs/file-stamp.ts';
+import { overlapping } from './overlapping-reads.ts';
+import { Rechecks } from './rechecks.ts';
+import type { WalkEntry } from '../../fs/walk.ts';
+
+/** After a directory changes, it is listed in this many polls. */
+const LISTINGS_AFTER_CHANGE = 4;
+/** An unchanged directory is listed once in this many polls. */
+const LISTING_EVERY = 60;
+const DIRECTORIES_PER_TURN = 16;
+/** The names of temporary files of editors, copy programs and fuzzers. */
+const UNFINISHED = /^\.|^#.*#$|~$|\.(tmp|part|partial|swp|crdownload)$|^README\.txt$/;
+const AFL_NAME = /^id:([0-9]{6,9})[,:]/;
+/** The fingerprint of an absent file. */
+const GONE = 'gone';
+const AFL_MARKS: readonly string[] = ['fuzzer_stats', 'fuzzer_setup'];
+
+/** A file whose fingerprint has not changed for `settleMs`. */
+export interface SettledEntry extends WalkEntry {
+  readonly fingerprint: string;
+  /** It was reported before, with another fingerprint. */
+  readonly isRewritten?: true;
+}
+
+interface UnsettledFile {
+  readonly fingerprint: string;
+  /** When this fingerprint was first seen. */
+  readonly sinceMs: number;
+  readonly entry: Omit<SettledEntry, 'fingerprint'>;
+}
+
+interface Folder {
+  readonly name: string;
+  readonly path: string | Buffer;
+}
+
+interface DirectoryState {
+  identity: string;
+  stamp: string;
+  polls: number;
+  unchangedPolls: number;
+  changedAtMs: number;
+  folders: readonly Folder[];
+  readonly seen: Set<string>;
+  /** Files that were reported and then removed. */
+  readonly removed: Set<string>;
+  /** The files that have not settled yet. */
+  readonly waiting: Map<string, UnsettledFile>;
+  /** The number of names in the last listing. */
+  names: number;
+  /** All entries of an AFL++ queue up to this number have been reported. */
+  highest: number;
+}
+
+export interface Share {
+  readonly rank: number;
+  readonly size: number;
+}
+
+const statusOf = (path: string | Buffer): Promise<BigIntStats | null> =>
+  lstatInput(path).catch((error: unknown) => {
+    if (errnoOf(error) === 'ESTALE') return null;
+    throw error;
+  });
+
+/**
+ * A text that changes when the file does. An error yields its errno, and the later read reports it.
+ */
+const fingerprintOf = async (path: string | Buffer): Promise<string> => {
+  try {
+    const own = await statusOf(path);
+    if (own === null) return GONE;
+    const file = own.isSymbolicLink() ? ((await cachedInputStatus(path)) ?? own) : own;
+    const later = touchedNs(file) > touchedNs(own) ? file : own;
+    return `${versionKey(file)} ${touchedNs(later)}`;
+  } catch (error) {
+    return errnoOf(error) ?? 'unknown';
+  }
+};
+
+/** The status change time in a fingerprint, if the file could be looked at. */
+export const changedNsOf = ({ fingerprint }: SettledEntry): string | undefined =>
+  fingerprint.split(' ')[1];
+
+/** Whether the name is that of an entry in an AFL++ queue. */
+export const isQueueEntry = (leaf: string): boolean => AFL_NAME.test(leaf);
+
+export class InputCursor {
+  private readonly root: string;
+  private readonly admit: (name: string) => boolean;
+  private readonly known = new Map<string, DirectoryState>();
+  /** The directories that could not be listed in the last poll. */
+  private readonly closed = new Set<string>();
+  private share = '';
+  private reported = new Rechecks<SettledEntry>();
+  /** The directories that were skipped because they belong to other jobs. */
+  readonly jobDirectories = new Set<string>();
+  /** The first name that was skipped as that of a temporary file, unless it is hidden. */
+  unfinished: string | null = null;
+  /** Counts listings, so that tests can check that an unchanged tree causes none. */
+  listings = 0;
+
+  private readonly settleMs: number;
+
+  /** `admit` decides for each directory whether it is scanned. */
+  constructor(root: string, admit: (name: string) => boolean, settleMs = 0) {
+    this.root = root;
+    this.admit = admit;
+    this.settleMs = settleMs;
+  }
+
+  /** The number of names in all directories at their last listing. */
+  get names(): number {
+    return [...this.known.values()].reduce((sum, { names }) => sum + names, 0);
+  }
+
+  /** The files of this share that have settled since the last poll. A changed share starts over. */
+  async poll(share: Share): Promise<SettledEntry[]> {
+    const named = `${share.rank}/${share.size}`;
+    if (named !== this.share) {
+      this.known.clear();
+      this.closed.clear();
+      this.reported = new Rechecks();
+    }
+    this.share = named;
+    await Promise.all(
+      this.reported.due().map((entry) => this.confirm({ ...entry, isRewritten: true })),
+    );
+    const found: SettledEntry[] = [];
+    const visited = new Set<string>();
+    const folders: Folder[] = [{ name: '', path: this.root }];
+    for (let at = folders.pop(); at !== undefined; at = folders.pop()) {
+      const known = await this.tryVisit(at, share, found);
+      if (known === null) continue;
+      visited.add(at.name);
+      for (const folder of known.folders) if (this.admit(folder.name)) folders.push(folder);
+      if (visited.size % DIRECTORIES_PER_TURN === 0) await yieldToEventLoop();
+    }
+    for (const name of this.known.keys()) if (!visited.has(name)) this.known.delete(name);
+    for (const entry of found)
+      if (entry.kind !== 'closed' && !isQueueEntry(basename(entry.name))) this.reported.add(entry);
+    return found;
+  }
+
+  /**
+   * Whether the file still has the fingerprint with which it was reported. If not, it counts as new
+   * again.
+   */
+  async confirm({ fingerprint, ...entry }: SettledEntry): Promise<boolean> {
+    if ((await fingerprintOf(entry.path ?? `${this.root}/${entry.name}`)) === fingerprint)
+      return true;
+    this.forget(entry);
+    return false;
+  }
+
+  /** Makes a reported file count as new again. */
+  private forget(entry: UnsettledFile['entry']): void {
+    const { name } = entry;
+    this.reported.delete(name);
+    const slash = name.lastIndexOf('/');
+    const known = this.known.get(slash < 0 ? '' : name.slice(0, slash));
+    const leaf = name.slice(slash + 1);
+    if (known === undefined) return;
+    known.seen.delete(leaf);
+    known.waiting.set(leaf, { fingerprint: '', sinceMs: 0, entry });
+  }
+
+  /** Reports an unreadable directory once, and again only after it has been readable in between. */
+  private async tryVisit(
+    at: Folder,
+    share: Share,
+    found: SettledEntry[],
+  ): Promise<DirectoryState | null> {
+    const { name, path } = at;
+    try {
+      const known = await this.visit(at, share, found);
+      this.closed.delete(name);
+      return known;
+    } catch (error) {
+      if (name === '') throw storeError('list', this.root, error);
+      if (!this.closed.has(name) && rankOfName(name, share.size) === share.rank)
+        found.push({
+          name,
+          kind: 'closed',
+          utf8: true,
+          fingerprint: '',
+          errno: errnoOf(error) ?? 'unknown',
+          ...(typeof path === 'string' ? {} : { path }),
+        });
+      this.closed.add(name);
+      return null;
+    }
+  }
+
+  private async visit(
+    at: Folder,
+    share: Share,
+    found: SettledEntry[],
+  ): Promise<DirectoryState | null> {
+    const status = await statusOf(at.path);
+    if (status === null || !(status.isDirectory() || at.name === '')) return null;
+    const identity = identityKey(status);
+    let known = this.known.get(at.name);
+    // The directory was replaced. A restarted AFL++ instance counts from zero again.
+    if (known === undefined || known.identity !== identity) {
+      known = { ...fresh(), identity };
+      this.known.set(at.name, known);
+    }
+    const stamp = versionKey(status);
+    known.polls += 1;
+    const nowMs = performance.now();
+    known.unchangedPolls = stamp === known.stamp ? known.unchangedPolls + 1 : 0;
+    if (known.unchangedPolls === 0) known.changedAtMs = nowMs;
+    known.stamp = stamp;
+    const isDue =
+      known.unchangedPolls < LISTINGS_AFTER_CHANGE ||
+      // Hints bring polls forward, so the number of polls alone may cover too little time.
+      nowMs - known.changedAtMs < LISTINGS_AFTER_CHANGE * this.settleMs ||
+      known.polls % LISTING_EVERY === 0;
+    if (isDue) await this.list(at, { known, share });
+    await this.settle(at.path, known, found);
+    return known;
+  }
+
+  private async list(at: Folder, into: { known: DirectoryState; share: Share }): Promise<void> {
+    const { known, share } = into;
+    this.listings += 1;
+    const entries = await entriesOf(at.path);
+    known.names = entries.length;
+    known.folders = [];
+    if (at.name !== '' && isJobDirectory(at.path, entries)) {
+      known.waiting.clear();
+      this.jobDirectories.add(at.name);
+      return;
+    }
+    const names = new Set(entries.map(({ text }) => text));
+    const isFuzzer = names.has('queue') && AFL_MARKS.some((mark) => names.has(mark));
+    const folders: Folder[] = [];
+    for (const { text: leaf, isExact, bytes, entry } of entries) {
+      const name = at.name === '' ? leaf : `${at.name}/${leaf}`;
+      if (UNFINISHED.test(leaf)) {
+        if (!isFuzzer && !leaf.startsWith('.')) this.unfinished ??= name;
+        continue;
+      }
+      const path = pathBelow(at.path, isExact ? leaf : bytes);
+      if (entry.isDirectory()) {
+        if (!isFuzzer || leaf === 'queue') folders.push({ name, path });
+        continue;
+      }
+      if (isFuzzer || known.seen.has(leaf) || known.waiting.has(leaf)) continue;
+      if (numberOf(leaf) <= known.highest) continue;
+      if (rankOfName(name, share.size) !== share.rank) continue;
+      const kind = entry.isFile() ? 'file' : entry.isSymbolicLink() ? 'link' : 'other';
+      const place = typeof path === 'string' ? {} : { path };
+      known.waiting.set(leaf, {
+        fingerprint: '',
+        sinceMs: 0,
+        entry: {
+          name,
+          kind,
+          utf8: true,
+          ...place,
+          ...(known.removed.delete(leaf) && { isRewritten: true }),
+        },
+      });
+    }
+    known.folders = folders;
+  }
+
+  private async settle(
+    path: string | Buffer,
+    known: DirectoryState,
+    found: SettledEntry[],
+  ): Promise<void> {
+    const read = async ([leaf, file]: [string, UnsettledFile]): Promise<
+      [string, UnsettledFile, string]
+    > => [leaf, file, await fingerprintOf(file.entry.path ?? pathBelow(path, leaf))];
+    const nowMs = performance.now();
+    for await (const [leaf, { fingerprint, sinceMs, entry }, now] of overlapping(
+      [...known.waiting],
+      { read },
+    )) {
+      // A writer may remove a file before it rewrites it, so drop the file only after two polls
+      // miss it.
+      if (now === GONE && fingerprint === GONE) {
+        known.waiting.delete(leaf);
+        if (entry.isRewritten === true) known.removed.add(leaf);
+      } else if (now !== fingerprint)
+        known.waiting.set(leaf, { fingerprint: now, sinceMs: nowMs, entry });
+      else if (nowMs - sinceMs >= this.settleMs) {
+        known.waiting.delete(leaf);
+        known.seen.add(leaf);
+        found.push({ ...entry, fingerprint });
+      }
+    }
+    compact(known);
+  }
+}
+
+const fresh = (): Omit<DirectoryState, 'identity'> => ({
+  stamp: '',
+  polls: 0,
+  unchangedPolls: 0,
+  changedAtMs: 0,
+  folders: [],
+  seen: new Set(),
+  removed: new Set(),
+  waiting: new Map(),
+  names: 0,
+  highest: -1,
+});
+
+/** The number in the name of an AFL++ queue entry, or Infinity for other names. */
+const numberOf = (leaf: string): number => {
+  const named = AFL_NAME.exec(leaf);
+  return named === null ? Infinity : Number(named[1]);
+};
+
+/**
+ * Replaces seen AFL++ names by their highest number, as far as no lower number is still unsettled.
+ */
+const compact = (known: DirectoryState): void => {
+  const lowest = Math.min(...[...known.waiting.keys()].map(numberOf));
+  for (const leaf of known.seen) {
+    const number = numberOf(leaf);
+    if (number === Infinity || number >= lowest) continue;
+    known.seen.delete(leaf);
+    known.highest = Math.max(known.highest, number);
+  }
+};
+
+const entriesOf = async (path: string | Buffer): Promise<(Listed & FileName)[]> => {
+  let listed: Listed[];
+  try {
+    listed = await listEntries(path);
+  } catch (error) {
+    if (!isAbsent(error)) throw error;
+    return [];
+  }
+  return listed
+    .map((each) => ({ ...each, ...fileName(each.bytes) }))
+    .sort((a, b) => (a.text < b.text ? -1 : 1));
+};

@@ -1,0 +1,150 @@
+/**
+ * Lists input directories once, and counts what is skipped.
+ *
+ * A subdirectory that cannot be listed is reported and does not stop the scan. A file that
+ * disappears during the scan is not an input, but a file that is still listed is never skipped
+ * silently.
+ */
+import { statSync, type Stats } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { cachedStatus, identityKey } from '../../fs/file-stamp.ts';
+import { FlockstepError, errnoOf, storeError } from '../../../base/records/errors.ts';
+import { outputLayout } from '../../../base/records/output-layout.ts';
+import type { InputRoots } from './roots.ts';
+import type { InputSelection } from './filters.ts';
+import type { InputSource } from './source.ts';
+import { isJobDirectory } from './job-places.ts';
+import { listEntries } from '../../fs/listing.ts';
+import { walkTree, type WalkEntry } from '../../fs/walk.ts';
+
+export type DirectorySource = Extract<InputSource, { kind: 'directory' }>;
+
+export interface ListedInput {
+  readonly name: string;
+  /** The path on this host. It is given as bytes if the name had to be escaped. */
+  readonly path: string | Buffer;
+  readonly kind: WalkEntry['kind'];
+  readonly errno?: string;
+  /** See FoundInput.origin. */
+  readonly origin: string;
+}
+
+export interface DirectoryListing {
+  readonly entries: ListedInput[];
+  /** The number of hidden names that were skipped, not counting flockstep's own. */
+  readonly hidden: number;
+  /** The directories that were skipped because they belong to other jobs. */
+  readonly jobDirectories: string[];
+}
+
+const OWN_NAME = /^\.flockstep/;
+const OUTPUT_PARTS: ReadonlySet<string> = new Set([outputLayout.results, outputLayout.files]);
+
+/** Device and inode, which identify a directory under any path. Null if stat fails. */
+const identityOf = (path: string): string | null => {
+  const status = cachedStatus(path);
+  return status === null ? null : identityKey(status);
+};
+
+/**
+ * Returns a filter that rejects the directories in which this job keeps its records and results.
+ */
+export const outsideOwnDirectories = (
+  directory: string,
+  output: string,
+): ((path: string) => boolean) => {
+  const own = new Set([directory, output].map(identityOf));
+  const outputIdentity = identityOf(output);
+  own.delete(null);
+  // Match these by name: a stat before they exist would make the client cache them as absent.
+  const isPart = (path: string): boolean =>
+    OUTPUT_PARTS.has(basename(path)) && identityOf(dirname(path)) === outputIdentity;
+  return (path) => !own.has(identityOf(path)) && !isPart(path);
+};
+
+export const checkInputDirectory = (path: string): void => {
+  let status: Stats;
+  try {
+    status = statSync(path);
+  } catch (error) {
+    if (errnoOf(error) === 'ENOENT')
+      throw new FlockstepError('E_DIRECTORY', `input directory ${path} does not exist`);
+    throw storeError('look at', path, error);
+  }
+  if (!status.isDirectory())
+    throw new FlockstepError('E_DIRECTORY', `input ${path} is not a directory`);
+};
+
+export const listedInput = (
+  { path: root, prefix = '' }: DirectorySource,
+  { name, path, kind, errno }: WalkEntry,
+  roots: InputRoots,
+): ListedInput => ({
+  name: prefix + name,
+  path: path ?? `${root}/${name}`,
+  kind,
+  origin: roots.originBelow(root, name),
+  ...(errno === undefined ? {} : { errno }),
+});
+
+export interface ListingOptions {
+  /** Decides by its path whether a directory is scanned. */
+  readonly mayEnter: (path: string) => boolean;
+  readonly selection: InputSelection;
+  readonly roots: InputRoots;
+}
+
+export const listInputs = async (
+  source: DirectorySource,
+  { mayEnter, selection, roots }: ListingOptions,
+): Promise<DirectoryListing> => {
+  const { path: root, prefix = '' } = source;
+  checkInputDirectory(root);
+  let hidden = 0;
+  const jobDirectories: string[] = [];
+  const entries = await walkTree(root, {
+    tolerant: true,
+    admit: (name, leaf, isDirectory) => {
+      if (leaf.startsWith('.')) {
+        if (!OWN_NAME.test(leaf)) hidden += 1;
+        return false;
+      }
+      return selection.admits(name, isDirectory) && (!isDirectory || mayEnter(`${root}/${name}`));
+    },
+    enter: (path, listed, name) => {
+      const belongsToJob = isJobDirectory(path, listed);
+      if (belongsToJob) jobDirectories.push(prefix + name);
+      return !belongsToJob;
+    },
+  });
+  return {
+    entries: (entries ?? []).map((entry) => listedInput(source, entry, roots)),
+    hidden,
+    jobDirectories,
+  };
+};
+
+/**
+ * Returns the inputs that a fresh listing still shows; the others have been removed. A failed open
+ * is no proof of that, because a client may cache a name as absent.
+ */
+export const stillListed = async (inputs: readonly ListedInput[]): Promise<ListedInput[]> => {
+  const listings = new Map<string, Promise<ReadonlySet<string>>>();
+  const namesIn = async (path: string): Promise<ReadonlySet<string>> => {
+    try {
+      return new Set((await listEntries(path)).map(({ bytes }) => bytes.toString('utf8')));
+    } catch {
+      return new Set();
+    }
+  };
+  const still: ListedInput[] = [];
+  for (const input of inputs) {
+    const path = String(input.path);
+    const parent = dirname(path);
+    const listing = listings.get(parent) ?? namesIn(parent);
+    listings.set(parent, listing);
+    // An escaped name cannot be compared with the listing, so the caller just tries it again.
+    if (typeof input.path !== 'string' || (await listing).has(basename(path))) still.push(input);
+  }
+  return still;
+};

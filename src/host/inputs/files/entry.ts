@@ -1,0 +1,61 @@
+/** Builds the scan entries for found and refused inputs. */
+import type { FoundInput, ScanEntry } from '../../../base/ports/inputs.ts';
+import { isQueueEntry } from './cursor.ts';
+import { placed, type Place } from './order.ts';
+import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
+
+const NAME_CHARACTERS_MAX = 4096;
+/** Longer names are abbreviated in messages. */
+const SHOWN_CHARACTERS = 320;
+
+export const shortened = (text: string): string =>
+  text.length <= SHOWN_CHARACTERS
+    ? text
+    : `${text.slice(0, SHOWN_CHARACTERS / 2)}…${text.slice(-SHOWN_CHARACTERS / 2)}`;
+
+export const whyNotName = (name: string): string => {
+  if (name.includes('\0')) return 'has a NUL character in its name';
+  return name.length > NAME_CHARACTERS_MAX ? 'has too long a name' : '';
+};
+
+export interface IdentifiedContent
+  extends
+    Pick<ContentFacts, 'kind' | 'sha256' | 'bytes'>,
+    Pick<FoundInput, 'modifiedNs' | 'inode' | 'unhashed' | 'isFinished'> {}
+
+export const isOncePerContent = (name: string): boolean =>
+  isQueueEntry(name.slice(name.lastIndexOf('/') + 1));
+
+export const foundInput = (
+  name: string,
+  { sha256, bytes, modifiedNs, inode, unhashed, isFinished }: Omit<IdentifiedContent, 'kind'>,
+  {
+    stored,
+    place,
+    origin,
+  }: { readonly stored: boolean; readonly place?: Place; readonly origin?: string | undefined },
+): FoundInput => ({
+  name,
+  id: sha256,
+  bytes,
+  ...(modifiedNs === undefined ? {} : { modifiedNs }),
+  ...(inode === undefined ? {} : { inode }),
+  ...(unhashed === undefined ? {} : { unhashed }),
+  ...(isFinished === undefined ? {} : { isFinished }),
+  ...(origin === undefined ? {} : { origin }),
+  ...(stored ? { stored } : {}),
+  ...(place === undefined ? {} : placed(place)),
+  ...(isOncePerContent(name) ? { oncePerContent: true } : {}),
+});
+
+export const refusedInput = (
+  name: string,
+  refusal: ContentRefusal,
+): Extract<ScanEntry, { kind: 'refused' }> => ({
+  kind: 'refused',
+  name,
+  reason: refusal.kind === 'absent' ? 'unreadable' : refusal.kind,
+  text: refusal.kind === 'too-large' ? `${refusal.text} (--max-item-bytes)` : refusal.text,
+});
+
+export const unreadable = (text: string): ContentRefusal => ({ kind: 'unreadable', text });

@@ -1,0 +1,434 @@
+/**
+ * Inputs that are files: finds them in directories and lists, and opens them for an attempt.
+ *
+ * The files of a directory stay in place and are found again by their origin (origins.ts). Each
+ * attempt checks that the content is still the one that was imported. A symbolic link is followed
+ * if it leads to a regular file and refused otherwise, because a linked directory could lead
+ * anywhere or form a cycle. Hidden names and the directories of jobs are skipped.
+ *
+ * The files of a watched directory are copied into the job's input store, because a fuzzer rewrites
+ * its entries. For all other files, reader.ts decides whether to copy.
+ *
+ * identifier.ts decides whether a file must be read for its id. A refused input is yielded with its
+ * reason and does not stop the scan. Files that appear or disappear during a scan do not change the
+ * share of any other file.
+ */
+import type { BigIntStats } from 'node:fs';
+import { resolve } from 'node:path';
+import type {
+  FoundInput,
+  OpenedContent,
+  OpenedItem,
+  ScanEntry,
+  ScanShare,
+} from '../../../base/ports/inputs.ts';
+import type { SourceCatalog } from '../../../base/ports/sources.ts';
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { rankOfOrigin, rankOfRefusal } from '../../../base/records/items/input-share.ts';
+import {
+  listInputs,
+  outsideOwnDirectories,
+  stillListed,
+  type DirectorySource,
+  type ListedInput,
+  type DirectoryListing,
+} from './directories.ts';
+import { foundInput, refusedInput, shortened, whyNotName } from './entry.ts';
+import type { ListSource } from '../lists/list.ts';
+import { ListedInputs } from '../lists/list-inputs.ts';
+import { overlapping } from './overlapping-reads.ts';
+import { withFlushes } from './pacing.ts';
+import { OpenedFiles } from './opened-files.ts';
+import { InputOrder, type Place } from './order.ts';
+import { InputReader, isDirectoryAt, isDirectoryItem, type ReaderOptions } from './reader.ts';
+import { InputRoots } from './roots.ts';
+import { InputSelection, type Patterns } from './filters.ts';
+import { sourcesOf, type InputSource } from './source.ts';
+import type { InputStore } from './store.ts';
+import { WatchedDirectories } from './watch.ts';
+import { yieldToEventLoop } from '../../fs/listing.ts';
+import type { Declarations, Parameters } from '../../../base/records/items/item.ts';
+import { MadeFiles } from './made-files.ts';
+
+export interface InputsOptions extends ReaderOptions {
+  readonly sources: readonly InputSource[];
+  readonly catalog: SourceCatalog;
+  /** Keeps scanning the input directories for new files. */
+  readonly watch: boolean;
+  readonly patterns: Patterns;
+  /** The lines of lists end with NUL (--null). */
+  readonly isNull: boolean;
+  readonly declared?: Declarations | undefined;
+}
+
+/**
+ * The scan yields to the event loop after this many names. A file read counts as NAMES_PER_READ
+ * names.
+ */
+const NAMES_PER_TURN = 512;
+const NAMES_PER_READ = 32;
+const DIRECTORIES_SHOWN = 3;
+
+interface Remarks extends Omit<DirectoryListing, 'entries'> {
+  /** One message for each pattern that matched nothing. */
+  readonly unmatched: readonly string[];
+  /** The number of files that `--makes` declares. */
+  readonly made?: number;
+}
+
+interface PlacedInput {
+  readonly input: ListedInput;
+  readonly place: Place;
+}
+
+const isDirectory = (source: InputSource): source is DirectorySource => source.kind === 'directory';
+const isList = (source: InputSource): source is ListSource =>
+  source.kind !== 'directory' && source.kind !== 'none';
+
+export class Inputs {
+  readonly roots: InputRoots;
+  readonly opened = new OpenedFiles();
+  /** The values with which each file runs, which its declared paths may have. */
+  rows: readonly Parameters[] = [];
+  private readonly options: InputsOptions;
+  private readonly store: InputStore;
+  private readonly reader: InputReader;
+  private readonly directories: readonly DirectorySource[];
+  private readonly lists: ListedInputs;
+  /**
+   * The share of the last unfiltered scan. It decides which master reports a refusal and reads the
+   * lists.
+   */
+  private share = { rank: 0, size: 1 };
+  private readonly refused = new Set<string>();
+  private hasRemarked = false;
+  private hasRemarkedUnfinished = false;
+
+  constructor(options: InputsOptions, store: InputStore) {
+    this.options = options;
+    this.store = store;
+    this.directories = options.sources.filter(isDirectory);
+    this.roots = new InputRoots({
+      ...options,
+      directories: this.directories.map(({ path }) => path),
+    });
+    this.reader = new InputReader(options, store, this.roots);
+    this.lists = new ListedInputs(options.sources.filter(isList), options.isNull, this.reader);
+  }
+
+  async *scan(share: ScanShare): AsyncIterable<ScanEntry> {
+    const isFullScan = share.only === undefined;
+    this.reader.persist = share.persist ?? ((step) => step());
+    if (isFullScan) this.share = { rank: share.rank, size: share.size };
+    if (this.directories.length > 0) await this.reader.persist(() => this.roots.ready());
+    this.reader.identifier.signal = share.signal;
+    const entries = this.scanSources(share);
+    for await (const entry of share.flush ? withFlushes(entries, share.flush) : entries) {
+      if (entry.kind === 'refused') {
+        if (!isFullScan && !this.shouldReport(entry)) continue;
+        this.refused.add(entry.name);
+        yield { ...entry, name: shortened(entry.name) };
+      } else yield entry;
+    }
+  }
+
+  sources(): string | null {
+    const { sources, watch, patterns, isNull } = this.options;
+    const originals = sources.filter((source) => !('copy' in source));
+    if (watch || originals.some(({ kind }) => kind === 'stdin')) return null;
+    const named = originals.filter((source) => 'path' in source);
+    // The lines of a list may be relative to the working directory.
+    const base = this.lists.isEmpty ? '' : resolve();
+    const prefixes = named.map((source) => ('prefix' in source ? source.prefix : ''));
+    const copies = sources.flatMap((source) => ('copy' in source ? [source.copy?.sha256] : []));
+    return sourcesOf(
+      named.map(({ path }) => path),
+      { patterns, isNull, base, prefixes, ...(copies.length > 0 && { copies }) },
+    );
+  }
+
+  get isWatched(): boolean {
+    return this.options.watch;
+  }
+
+  get isEmpty(): boolean {
+    return this.directories.length === 0 && this.lists.isEmpty;
+  }
+
+  async open(item: OpenedItem): Promise<OpenedContent> {
+    const { id, name, stored, origin } = item;
+    if (name === null || stored === true) return this.store.open(id, name);
+    if (origin !== undefined) return this.openByOrigin(item, name, origin);
+    if (this.isEmpty) return this.store.open(id, name);
+    const places = this.pathsOf(name);
+    // An earlier run may have named the file in a list, relative to the working directory.
+    const found = await this.openAmong(item, name, places, resolve(name));
+    // An earlier release did not record whether it had copied the input into the store.
+    const isStored = !('path' in found) && stored === undefined && (await this.store.has(id, null));
+    return isStored ? this.store.open(id, name) : found;
+  }
+
+  private async openByOrigin(
+    item: OpenedItem,
+    name: string,
+    origin: string,
+  ): Promise<OpenedContent> {
+    const located = await this.roots.locate(origin);
+    if (located === 'unknown') return { unseen: `the directory of ${shortened(name)}` };
+    // Give the command the path as the user spelled it, if that leads to the same file.
+    const spelled = this.pathsOf(name).filter((path) => this.roots.originOf(path) === origin);
+    const places = located === 'gone' || spelled.length > 0 ? spelled : [located.path];
+    const found = await this.openAmong(item, name, places);
+    if (!('missing' in found) || (located !== 'gone' && located.isOwn)) return found;
+    // Only one master reads a list, so the others have not recorded where its files are on their
+    // hosts.
+    const listed = await this.openAmong(item, name, this.lists.pathsOf(name));
+    // Listed files are copied for the hosts that may not see them, so a missing one is a failure.
+    return 'path' in listed
+      ? listed
+      : { ...found, isOfOthers: !this.isEmpty && this.lists.isEmpty };
+  }
+
+  /**
+   * Looks for the item's content at `places` and `elsewhere`. Only at `places` does a different
+   * content mean that the input has changed.
+   */
+  private async openAmong(
+    item: OpenedItem,
+    name: string,
+    places: readonly string[],
+    ...elsewhere: readonly string[]
+  ): Promise<OpenedContent> {
+    const { id, origin } = item;
+    const { identifier, outages } = this.reader;
+    // A directory has no size, and comparing that first saves two digests for each file.
+    const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
+    let changed: FoundInput | null = null;
+    let why = 'does not exist';
+    for (const path of new Set([...places, ...elsewhere])) {
+      if (isDirectory && (await isDirectoryAt(path))) return { path };
+      if (isDirectory) continue;
+      let status: BigIntStats | undefined;
+      const onStatus = (seen: BigIntStats): void => void (status = seen);
+      const found = await outages.outlast(
+        () => identifier.verify({ name, origin, path, onStatus }, item, !this.isEmpty),
+        (one) => [one],
+      );
+      if (found.kind === 'content' && found.sha256 === id)
+        return this.opened.add(path, status, {
+          sha256: item.unhashed === true ? null : id,
+          signal: identifier.signal,
+        });
+      // The master is stopping and may have cut the read short, which is no fault of the input.
+      if (found.kind === 'unreadable' && identifier.signal?.aborted === true)
+        return { unseen: `input ${shortened(name)}` };
+      if (!places.includes(path)) continue;
+      if (found.kind === 'content') changed ??= foundInput(name, found, { stored: false, origin });
+      else if (found.kind !== 'absent') why = found.text;
+    }
+    if (changed !== null) return { changed };
+    const where = places.length > 1 ? ` (looked for ${places.map(shortened).join(' and ')})` : '';
+    return { missing: `input ${shortened(name)} ${why}${where}` };
+  }
+
+  /**
+   * Every master may rescan all shares, but each refusal is reported once, by the master that owns
+   * the name.
+   */
+  private shouldReport(refusal: Extract<ScanEntry, { kind: 'refused' }>): boolean {
+    const { rank, size } = this.share;
+    return !this.refused.has(refusal.name) && rankOfRefusal(refusal, size) === rank;
+  }
+
+  private async *scanSources(share: ScanShare): AsyncIterable<ScanEntry> {
+    if (this.options.watch && this.directories.length > 0) {
+      yield* this.watch(share);
+      return;
+    }
+    const seen = new Set<string>();
+    const order = new InputOrder(share);
+    if (this.directories.length > 0) yield* this.scanDirectories(share, { seen, order });
+    const isDivided = share.size > 1 && share.only === undefined;
+    if ((share.rank === 0 && this.share.rank === 0) || (isDivided && share.rank < share.size))
+      yield* this.lists.scan({ share, seen, order, isDivided });
+  }
+
+  private async *scanDirectories(
+    share: ScanShare,
+    { seen, order }: { readonly seen: Set<string>; readonly order: InputOrder },
+  ): AsyncIterable<ScanEntry> {
+    const { directory, output, sources } = this.options;
+    const mayEnter = outsideOwnDirectories(directory, output);
+    const selection = await InputSelection.of(this.options.patterns);
+    const listings: DirectoryListing[] = [];
+    for (const source of this.directories)
+      listings.push(
+        await this.reader.outages.outlast(
+          () =>
+            this.reader.persist(() =>
+              listInputs(source, { mayEnter, selection, roots: this.roots }),
+            ),
+          ({ entries }) => entries,
+        ),
+      );
+    const listed = listings.flatMap(({ entries }) => entries);
+    const inputs = (await this.madeFiles()?.leaveOut(listed)) ?? listed;
+    if (share.rank === 0 && share.only === undefined) {
+      if (selection.leavesNone && sources.length === this.directories.length && !share.known?.count)
+        throw new FlockstepError('E_USAGE', selection.whyNone);
+      this.remark({
+        hidden: listings.reduce((sum, { hidden }) => sum + hidden, 0),
+        jobDirectories: listings.flatMap(({ jobDirectories }) => jobDirectories),
+        unmatched: selection.unmatched,
+        made: listed.length - inputs.length,
+      });
+    }
+    yield* this.readFiles(inputs, share, { seen, order });
+  }
+
+  private madeFiles(): MadeFiles | null {
+    const { directories, roots, rows, isWatched } = this;
+    const { declared } = this.options;
+    return declared ? new MadeFiles(declared, { directories, roots, rows, isWatched }) : null;
+  }
+
+  private async *readFiles(
+    inputs: readonly ListedInput[],
+    share: ScanShare,
+    { seen, order }: { readonly seen: Set<string>; readonly order: InputOrder },
+  ): AsyncIterable<ScanEntry> {
+    const absent: PlacedInput[] = [];
+    const withOrigin = (entry: ScanEntry, { origin }: ListedInput): ScanEntry =>
+      entry.kind === 'refused' && share.only !== undefined ? { ...entry, origin } : entry;
+    const read = async ({ input, place }: PlacedInput): Promise<ScanEntry | null> => {
+      const scanned = await this.reader.read(input, { place });
+      if (scanned === null) absent.push({ input, place });
+      return scanned && withOrigin(scanned, input);
+    };
+    const isLong = async ({ input }: PlacedInput): Promise<boolean> =>
+      share.overlaps === true && this.reader.isLongRead(input.path);
+    const { bytesRead } = this.reader.identifier;
+    yield* overlapping(this.ownAmong(inputs, share, { seen, order }), { read, isLong, bytesRead });
+    if (share.signal?.aborted === true) return;
+    for (const { input } of absent) share.listed?.(listedAs(input));
+    const still = new Set(await stillListed(absent.map(({ input }) => input)));
+    for (const { input, place } of absent)
+      if (still.has(input))
+        yield withOrigin(
+          (await this.reader.read(input, { place })) ??
+            refusedInput(input.name, { kind: 'absent', text: 'does not exist' }),
+          input,
+        );
+  }
+
+  private async *ownAmong(
+    inputs: readonly ListedInput[],
+    share: ScanShare,
+    { seen, order }: { readonly seen: Set<string>; readonly order: InputOrder },
+  ): AsyncIterable<PlacedInput> {
+    const { sources } = this.options;
+    let effort = 0;
+    for (const input of inputs) {
+      if (++effort >= NAMES_PER_TURN) {
+        effort = 0;
+        await yieldToEventLoop();
+        if (share.signal?.aborted === true) return;
+      }
+      if (sources.length > 1) {
+        if (seen.has(input.origin)) continue;
+        seen.add(input.origin);
+      }
+      share.listed?.(listedAs(input));
+      if (!isWanted(input, share)) continue;
+      const place = order.next(input.name, input.origin);
+      if (rankOfOrigin(input.origin, share.size) !== share.rank) continue;
+      effort += NAMES_PER_READ;
+      yield { input, place };
+    }
+  }
+
+  private async *watch(share: ScanShare): AsyncIterable<ScanEntry> {
+    const { directory, output, patterns } = this.options;
+    const watched = new WatchedDirectories(this.directories, {
+      mayEnter: outsideOwnDirectories(directory, output),
+      selection: await InputSelection.of(patterns),
+      roots: this.roots,
+    });
+    const made = this.madeFiles();
+    let hasLists = !this.lists.isEmpty;
+    try {
+      await watched.hints.open();
+      while (share.signal?.aborted !== true) {
+        if (hasLists && share.rank === 0) {
+          hasLists = false;
+          yield* this.lists.scan({ share, seen: new Set(), order: new InputOrder(share) });
+        }
+        const found = await this.reader.persist(() => watched.poll(share));
+        if (share.rank === 0) this.remarkOnWatched(watched);
+        yield* overlapping(found, {
+          bytesRead: this.reader.identifier.bytesRead,
+          read: async (input) => {
+            if (made?.has(input) === true || !isWanted(input, share)) return null;
+            const entry = await this.reader.read(input, { isWatched: true });
+            if (!(await input.isUnchanged())) return null;
+            if (entry?.kind !== 'input') return entry;
+            return { ...entry, input: { ...entry.input, ...input.version } };
+          },
+        });
+        yield { kind: 'pause' };
+        await watched.wait(share.signal);
+      }
+    } finally {
+      await watched.hints.close();
+    }
+  }
+
+  /** The paths at which the input with this name may be on this host. */
+  private pathsOf(name: string): string[] {
+    if (name.startsWith('/') && !this.lists.isEmpty) return [name];
+    const source = this.directories.find(({ prefix = '' }) => name.startsWith(prefix));
+    const own =
+      source === undefined ? [] : [`${source.path}/${name.slice((source.prefix ?? '').length)}`];
+    const places = [...own, ...this.lists.pathsOf(name)];
+    const [first] = this.directories;
+    if (places.length === 0 && first !== undefined) places.push(`${first.path}/${name}`);
+    return [...new Set(places)];
+  }
+
+  private remarkOnWatched({ jobDirectories, unfinished }: WatchedDirectories): void {
+    this.remark({ hidden: 0, jobDirectories, unmatched: [] });
+    if (unfinished === null || this.hasRemarkedUnfinished) return;
+    this.hasRemarkedUnfinished = true;
+    this.options.remark(
+      `--watch skips names like those of temporary files, such as ${shortened(unfinished)}`,
+    );
+  }
+
+  private remark({ hidden, jobDirectories, unmatched, made = 0 }: Remarks): void {
+    if (this.hasRemarked || hidden + made + jobDirectories.length + unmatched.length === 0) return;
+    this.hasRemarked = true;
+    for (const text of unmatched) this.options.remark(text);
+    if (hidden > 0) this.options.remark(`hidden files and directories left out: ${hidden}`);
+    if (made > 0) this.options.remark(`files that fit --makes left out: ${made}`);
+    if (jobDirectories.length === 0) return;
+    const more = jobDirectories.length > DIRECTORIES_SHOWN ? ', …' : '';
+    const names = jobDirectories.slice(0, DIRECTORIES_SHOWN).map(shortened).join(', ');
+    this.options.remark(
+      `directories of other jobs left out: ${jobDirectories.length} (${names}${more})`,
+    );
+  }
+}
+
+/**
+ * The name decides the share and the origin decides the item, so two listings are equal only if
+ * both agree.
+ */
+const listedAs = ({ name, origin }: ListedInput): string => `${name}\0${origin}`;
+
+/** Applies the scan's filter. An input that will be refused bypasses it. */
+const isWanted = ({ name, kind, origin }: ListedInput, { only }: ScanShare): boolean =>
+  only === undefined ||
+  kind === 'closed' ||
+  kind === 'other' ||
+  whyNotName(name) !== '' ||
+  only(name, origin);

@@ -1,0 +1,258 @@
+/**
+ * Finds out which content a file has, and reads the file only if the job does not know that already.
+ *
+ * An item records the size, time and inode number that its file had before it was read. While they are
+ * unchanged, the file has the item's content. A time that a later write could leave unchanged is not recorded
+ * (file-clocks.ts), so such a file is read again.
+ *
+ * A very large file is identified by size and modification time alone. A file that the job has ever
+ * hashed is hashed again, because its finished item would otherwise run again under another key.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileStatus, hashFile, type ContentOptions } from '../../fs/content.ts';
+import { fileStatusOf, type FileStatus } from '../../fs/file-stamp.ts';
+import type { EnteredJob, KnownVersion, OpenedItem } from '../../../base/ports/inputs.ts';
+import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
+import { SerialQueue } from '../../../base/ports/queues.ts';
+import { isUnhashedContent, unhashedContent } from '../../../base/records/items/item-key.ts';
+import { cutToSeconds } from '../../../base/records/items/stamp.ts';
+import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
+import { isOncePerContent, type IdentifiedContent } from './entry.ts';
+import { FileClocks } from './file-clocks.ts';
+import { stalls } from './overlapping-reads.ts';
+import { ReadingProgress } from './reading-progress.ts';
+
+export interface IdentifierOptions {
+  /** Larger files are refused. */
+  readonly bytesMax: number;
+  /** The command uses the digest of its input. */
+  readonly needsDigest?: boolean | undefined;
+  /** Sizes and times prove nothing (--rehash). */
+  readonly rehash?: boolean | undefined;
+  /** Default: HASHED_BYTES_MAX. */
+  readonly hashedBytesMax?: number | undefined;
+  /** See FileClocks. */
+  readonly justWritten?: string | undefined;
+  /** Receives a line now and then while large files are read. */
+  readonly progress?: ((text: string) => void) | undefined;
+}
+
+export interface InputFile {
+  readonly name: string;
+  readonly origin?: string | undefined;
+  readonly path: string | Buffer;
+  readonly onStatus?: ContentOptions['onStatus'];
+}
+
+/** How a file gets into the job's input store. */
+export interface Copying {
+  readonly exists: (id: string) => Promise<boolean>;
+  /** `isNew` means that the store is unlikely to have the content. */
+  readonly add: (
+    options: Pick<ContentOptions, 'signal' | 'onRead'> & { readonly isNew?: boolean },
+  ) => Promise<ContentFacts | ContentRefusal>;
+}
+
+type Identified = IdentifiedContent | ContentRefusal;
+
+type Stamp = Required<Pick<IdentifiedContent, 'modifiedNs' | 'inode'>>;
+
+/** Renaming a directory replaces its files without changing their times. */
+const stampOf = ({ changedNs, inode }: FileStatus): Stamp => ({
+  modifiedNs: String(changedNs),
+  inode: String(inode),
+});
+
+/** A file of one block is always read, which costs no more than recording and comparing its time. */
+const BLOCK_BYTES = 4096;
+/** Files of this size are read one at a time, so that the first of them is known early, unless one stalls. */
+export const SLOW_READ_BYTES = 1024 * 1024;
+/** For a file of this size it pays to avoid that two masters read it. */
+export const LONG_READ_BYTES = 16 * 1024 * 1024;
+/** A modest speed, to compare waiting for a reliable time with reading the file a second time. */
+const READ_BYTES_PER_MS = 40_000;
+
+export class ContentIdentifier {
+  /** Aborted when the master starts no more commands. */
+  signal: AbortSignal | undefined;
+  private readonly options: IdentifierOptions;
+  private readonly entered: { readonly job: EnteredJob };
+  private readonly clocks: FileClocks;
+  private readonly progress: ReadingProgress;
+  private readonly slowReads = new SerialQueue();
+
+  constructor(options: IdentifierOptions, entered: { readonly job: EnteredJob }) {
+    this.options = options;
+    this.entered = entered;
+    this.clocks = new FileClocks(options.justWritten);
+    this.progress = new ReadingProgress(options.progress ?? (() => undefined));
+  }
+
+  /** The content of a file that a scan has found. */
+  async identify(file: InputFile, copying?: Copying): Promise<Identified> {
+    const status = await this.statusOrContent(file, copying);
+    if (status.kind !== 'status') return status;
+    const identify = async (): Promise<Identified> => {
+      const versions = this.versionsOf(file, status);
+      const known = await this.withoutReading(file, status, { versions, copying });
+      if (known !== null) return known;
+      const isNew = versions.length === 0 && status.bytes >= SLOW_READ_BYTES;
+      return this.read(file, status, copying && ((options) => copying.add({ ...options, isNew })));
+    };
+    if (status.bytes < SLOW_READ_BYTES) return identify();
+    return new Promise((resolve) => {
+      void this.slowReads.run(() => {
+        const found = identify();
+        resolve(found);
+        return stalls(found, this.bytesRead);
+      });
+    });
+  }
+
+  /** Grows while any large file is read. */
+  readonly bytesRead = (): number => this.progress.totalBytes;
+
+  /** The content that the file of an item has now. */
+  async verify(file: InputFile, item: OpenedItem, isScanned: boolean): Promise<Identified> {
+    const status = await this.statusOrContent(file);
+    if (status.kind !== 'status') return status;
+    if (item.unhashed === true)
+      return this.mayStayUnread(file, status)
+        ? this.unhashed(file, status)
+        : this.read(file, status);
+    // With --rehash, only a time that a scan of this run has recorded counts.
+    const isUnchanged =
+      (isScanned || this.options.rehash !== true) &&
+      item.bytes === status.bytes &&
+      item.modifiedNs === String(status.changedNs) &&
+      item.inode === String(status.inode);
+    if (!isUnchanged) return this.read(file, status);
+    return { kind: 'content', sha256: item.id, bytes: status.bytes };
+  }
+
+  private async statusOrContent(
+    { path, onStatus }: InputFile,
+    copying?: Copying,
+  ): Promise<FileStatus | Identified> {
+    const maxBytes = this.options.bytesMax;
+    if (copying === undefined) {
+      let opened: FileStatus | undefined;
+      const found = await hashFile(path, {
+        maxBytes: Math.min(maxBytes, BLOCK_BYTES),
+        follow: true,
+        onStatus: (status) => {
+          opened = fileStatusOf(status);
+          onStatus?.(status);
+        },
+      });
+      if (found.kind !== 'too-large') return found;
+      if (opened !== undefined && opened.bytes > BLOCK_BYTES && opened.bytes <= maxBytes)
+        return opened;
+    }
+    const status = await fileStatus(path, { maxBytes, follow: true });
+    const isBlock = status.kind === 'status' && status.bytes <= BLOCK_BYTES;
+    return isBlock && copying !== undefined ? copying.add({}) : status;
+  }
+
+  private identityOf({ name, origin = name }: InputFile): string {
+    return this.entered.job.byName ? name : origin;
+  }
+
+  private versionsOf(file: InputFile, status: FileStatus): KnownVersion[] {
+    const now = { bytes: status.bytes, ...stampOf(status) };
+    return this.entered.job.files?.versionsOf(this.identityOf(file), now) ?? [];
+  }
+
+  /** Null if the file must be read. */
+  private async withoutReading(
+    file: InputFile,
+    status: FileStatus,
+    {
+      versions,
+      copying,
+    }: { readonly versions: KnownVersion[]; readonly copying?: Copying | undefined },
+  ): Promise<IdentifiedContent | null> {
+    if (this.options.rehash === true) return null;
+    const identity = this.identityOf(file);
+    const isHashed = ({ id }: KnownVersion): boolean => !isUnhashedContent(identity, id);
+    const hashed = versions.filter(isHashed);
+    if (hashed.length === 0) {
+      const unhashed = unhashedContent(identity, status);
+      const finished =
+        versions.find(({ id, isFinished }) => isFinished && id === unhashed) ??
+        this.originalOf(file, status);
+      if (finished?.isFinished === true) return recalled(finished, status);
+      if (!copying && this.mayStayUnread(file, status)) return this.unhashed(file, status);
+    }
+    let version = unchangedAmong(hashed);
+    if (version === null && status.bytes >= LONG_READ_BYTES && this.signal?.aborted !== true) {
+      await this.entered.job.files?.refresh?.();
+      version = unchangedAmong(this.versionsOf(file, status).filter(isHashed));
+    }
+    if (version === null) return null;
+    const lacksCopy = !version.isFinished && (await copying?.exists(version.id)) === false;
+    return lacksCopy ? null : recalled(version, status);
+  }
+
+  /** The unhashed version of which the file is a copy that has lost the fraction of its second. */
+  private originalOf(file: InputFile, { bytes, modifiedNs }: FileStatus): KnownVersion | null {
+    if (cutToSeconds(modifiedNs) !== modifiedNs) return null;
+    const now = { bytes, modifiedNs: String(modifiedNs) };
+    return unchangedAmong(this.entered.job.files?.versionsOf(this.identityOf(file), now) ?? []);
+  }
+
+  private mayStayUnread({ name }: InputFile, { bytes }: FileStatus): boolean {
+    const { needsDigest = false, hashedBytesMax = HASHED_BYTES_MAX } = this.options;
+    const isByContent = this.entered.job.isNamed === false || isOncePerContent(name);
+    return bytes > hashedBytesMax && !needsDigest && !isByContent;
+  }
+
+  private async unhashed(file: InputFile, status: FileStatus): Promise<IdentifiedContent> {
+    await this.reliableTime(status);
+    // The key has the exact time, so the item's own stamp is free to recognise a copy.
+    const modifiedNs = String(cutToSeconds(status.modifiedNs));
+    const sha256 = unhashedContent(this.identityOf(file), status);
+    return { kind: 'content', sha256, bytes: status.bytes, unhashed: true, modifiedNs };
+  }
+
+  private async read(
+    file: InputFile,
+    status: FileStatus,
+    copy?: Copying['add'],
+  ): Promise<Identified> {
+    const time = await this.reliableTime(status);
+    const options =
+      status.bytes < SLOW_READ_BYTES
+        ? {}
+        : { signal: this.signal, onRead: this.progress.begin(file.name, status.bytes) };
+    const found = await (copy?.(options) ??
+      hashFile(file.path, { ...options, maxBytes: this.options.bytesMax, follow: true }));
+    return found.kind === 'content' && found.bytes === status.bytes ? { ...found, ...time } : found;
+  }
+
+  /** Call this before the file is read. Waits for the clock's tick if that is cheaper than a read. */
+  private async reliableTime(status: FileStatus): Promise<Partial<Stamp>> {
+    const waitMs = this.clocks.waitMs(status);
+    if (waitMs > status.bytes / READ_BYTES_PER_MS) return {};
+    if (waitMs > 0) await sleep(Math.ceil(waitMs));
+    return stampOf(status);
+  }
+}
+
+/**
+ * Two contents have one size and time only if --rehash has found that. Then the later one counts,
+ * and neither if their order is unknown.
+ */
+export const unchangedAmong = (versions: readonly KnownVersion[]): KnownVersion | null => {
+  const [latest = null, other] = versions
+    .filter(({ isUnchanged }) => isUnchanged)
+    .toSorted((a, b) => b.selection - a.selection);
+  return other?.selection === latest?.selection ? null : latest;
+};
+
+const recalled = ({ id, isFinished }: KnownVersion, status: FileStatus): IdentifiedContent => ({
+  kind: 'content',
+  sha256: id,
+  bytes: status.bytes,
+  ...(isFinished ? { isFinished } : stampOf(status)),
+});

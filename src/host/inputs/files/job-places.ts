@@ -1,0 +1,80 @@
+/**
+ * Recognises the coordination and output directories of jobs, whose files must not become inputs.
+ *
+ * Such a directory is never recognised by its own name, only by what flockstep puts in it: the
+ * marker, the stage directory, a coordination directory or the link to one, or a published result.
+ */
+import { readdirSync } from 'node:fs';
+import { layout } from '../../../base/records/layout.ts';
+import { STAGE_DIRECTORY, outputLayout } from '../../../base/records/output-layout.ts';
+import { pathBelow } from '../../fs/file-names.ts';
+import { JOB_LINKS } from '../../fs/job-links.ts';
+import type { Listed } from '../../fs/listing.ts';
+import { READ_FLAGS } from '../../fs/read.ts';
+import { readHead } from '../../fs/tail.ts';
+
+/** The default coordination directory, inside the output directory. */
+export const COORDINATION_DIRECTORY = '.flockstep';
+
+const MARKS: ReadonlySet<string> = new Set([
+  layout.marker,
+  COORDINATION_DIRECTORY,
+  STAGE_DIRECTORY,
+  outputLayout.results,
+  JOB_LINKS.output,
+]);
+const MARK_BYTES_MAX = Math.max(...[...MARKS].map((mark) => mark.length));
+/** A record begins with its schema, so reading this much is enough to recognise it. */
+const HEAD_BYTES = 4096;
+const FAN = /^[0-9a-f]{2}$/;
+const RESULT = /^[0-9a-f]{64}\.json$/;
+
+const headOf = (path: string | Buffer): string => {
+  try {
+    return readHead(path, HEAD_BYTES, READ_FLAGS).toString('latin1');
+  } catch {
+    return '';
+  }
+};
+
+const namesIn = (path: string | Buffer): string[] => {
+  try {
+    return readdirSync(path);
+  } catch {
+    return [];
+  }
+};
+
+const isCoordination = (path: string | Buffer): boolean =>
+  headOf(pathBelow(path, layout.marker)).includes('"flockstep-directory-');
+
+/** Whether the directory has published results. Only the first result found is checked. */
+const hasResults = (path: string | Buffer): boolean => {
+  const results = pathBelow(path, outputLayout.results);
+  for (const fan of namesIn(results)) {
+    if (!FAN.test(fan)) continue;
+    const folder = pathBelow(results, fan);
+    const name = namesIn(folder).find((each) => RESULT.test(each) && each.startsWith(fan));
+    if (name !== undefined) return headOf(pathBelow(folder, name)).includes('"flockstep-result-');
+  }
+  return false;
+};
+
+/**
+ * Whether a directory with the entries `listed` is the coordination or output directory of a job.
+ */
+export const isJobDirectory = (path: string | Buffer, listed: readonly Listed[]): boolean => {
+  const marks = new Set<string>();
+  for (const { bytes } of listed)
+    if (bytes.length <= MARK_BYTES_MAX && MARKS.has(bytes.toString('latin1')))
+      marks.add(bytes.toString('latin1'));
+  if (marks.size === 0) return false;
+  return (
+    marks.has(STAGE_DIRECTORY) ||
+    marks.has(JOB_LINKS.output) ||
+    (marks.has(layout.marker) && isCoordination(path)) ||
+    (marks.has(COORDINATION_DIRECTORY) &&
+      isCoordination(pathBelow(path, COORDINATION_DIRECTORY))) ||
+    (marks.has(outputLayout.results) && hasResults(path))
+  );
+};

@@ -1,0 +1,113 @@
+/**
+ * Keeps what `--makes` declares from becoming an input, if it lies below an input directory.
+ *
+ * A file is left out if it fits a declaration for any input, so that the output of an input that is
+ * gone stays out too. A declaration such as `{.}` fits every file, and leaves out only the paths of
+ * the inputs that are there.
+ */
+import {
+  declaredPathsOf,
+  sourceOf,
+  type DeclaredPaths,
+} from '../../../base/template/declared-paths.ts';
+import type { CommandValues } from '../../../base/template/expansion.ts';
+import { yieldIfDue } from '../../fs/listing.ts';
+import { refuseUsage } from '../../../base/records/errors.ts';
+import type { Declarations, Parameters } from '../../../base/records/items/item.ts';
+import { FILE, PLACE } from '../../../base/records/items/values.ts';
+import type { DirectorySource, ListedInput } from './directories.ts';
+import type { InputRoots } from './roots.ts';
+
+/** The parts of an input that stands for all. */
+const [FOLDER, STEM, EXTENSION, ID, NUMBER] = ['\u0001', '\u0002', '\u0003', '\u0004', '\u0005'];
+const ANY_NAME = `${FOLDER}/${STEM}.${EXTENSION}`;
+
+const patternOf = (origin: string): string =>
+  origin
+    .replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`)
+    .replaceAll(`${FOLDER}/`, '(?:.+/)?')
+    .replaceAll(`/${FOLDER}`, '(?:/.+)?')
+    .replaceAll(STEM, '[^/]+')
+    .replaceAll(String.raw`\.${EXTENSION}`, String.raw`(?:\.[^/.]*)?`)
+    .replaceAll(ID, '[0-9a-f]{64}')
+    .replaceAll(NUMBER, '[0-9]+');
+
+const atOrBelow = (patterns: Iterable<string>): RegExp =>
+  new RegExp(`^(?:${[...patterns].join('|')})(?:/|$)`, 's');
+
+export interface MadeFilesOptions {
+  readonly directories: readonly DirectorySource[];
+  readonly roots: InputRoots;
+  readonly isWatched: boolean;
+  /** The values with which each file runs. */
+  readonly rows: readonly Parameters[];
+}
+
+export class MadeFiles {
+  private readonly options: MadeFilesOptions;
+  private readonly expand: DeclaredPaths;
+  private readonly pattern: RegExp | null;
+  private readonly fittingAll = new Set<string>();
+
+  /** The roots must be ready. Throws E_USAGE. */
+  constructor(declared: Declarations, options: MadeFilesOptions) {
+    const { directories, roots, isWatched } = options;
+    this.options = options;
+    this.expand = declaredPathsOf(sourceOf(declared));
+    const tops = directories.map(({ path }) => roots.originBelow(path, STEM).slice(0, -1));
+    const patterns = new Set<string>();
+    for (const { path, prefix = '' } of directories) {
+      const any = { name: prefix + ANY_NAME, path: `${path}/${ANY_NAME}` };
+      for (const [template, origin] of this.originsFor(any)) {
+        const top = tops.find((each) => origin.startsWith(each));
+        if (top === undefined) continue;
+        const pattern = patternOf(origin);
+        if (atOrBelow([pattern]).test(top + ANY_NAME)) this.fittingAll.add(template);
+        else patterns.add(pattern);
+      }
+    }
+    const [unclear] = this.fittingAll;
+    if (isWatched && unclear !== undefined)
+      refuseUsage(
+        `--makes ${unclear}: --watch would take such a path for an input; give it a directory or an ending of its own`,
+      );
+    this.pattern = patterns.size === 0 ? null : atOrBelow(patterns);
+  }
+
+  /** Whether the file fits a declaration for any input. */
+  has({ origin }: ListedInput): boolean {
+    return this.pattern?.test(origin) === true;
+  }
+
+  /** `listed` are the files of all input directories. */
+  async leaveOut(listed: readonly ListedInput[]): Promise<ListedInput[]> {
+    const others = listed.filter((input) => !this.has(input));
+    if (this.fittingAll.size === 0) return others;
+    const made = new Set<string>();
+    for (const { name, path, origin } of others) {
+      await yieldIfDue();
+      for (const [template, each] of this.originsFor({ name, path: String(path) }))
+        if (this.fittingAll.has(template) && each !== origin) made.add(each);
+    }
+    const isMade = (origin: string): boolean =>
+      made.has(origin) ||
+      (origin.includes('/') && isMade(origin.slice(0, origin.lastIndexOf('/'))));
+    return others.filter(({ origin }) => !isMade(origin));
+  }
+
+  /** Yields each template with the origin that its path would have as an input. */
+  private *originsFor({ name, path }: { name: string; path: string }): Generator<[string, string]> {
+    const { roots, rows, isWatched } = this.options;
+    // Under --watch, {} is a copy that the job keeps.
+    const input = isWatched ? { stored: true, path: '/dev/null' } : { path };
+    const file = { name: FILE, value: name, origin: name };
+    for (const row of rows.length === 0 ? [null] : rows) {
+      const parameters = [{ name: PLACE, value: NUMBER }, ...(row === null ? [] : [file, ...row])];
+      const values: CommandValues = { ...input, name, id: ID, out: '/dev/null', parameters };
+      for (const { template, path: made } of this.expand(values)) {
+        const origin = roots.originOf(made);
+        if (origin !== null) yield [template, origin];
+      }
+    }
+  }
+}

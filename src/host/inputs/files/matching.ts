@@ -1,0 +1,226 @@
+/**
+ * Matches the directories on a command line to the input roots that the job has recorded. A
+ * directory is the first of these that applies:
+ *
+ *   1. the root at the same path relative to the output directory: the whole job was moved, copied
+ *      or mounted elsewhere
+ *   2. the root at the same absolute path, or the same directory under another mount point
+ *   3. a root that has disappeared, if it has the same last component or the previous run named it:
+ *      the root was moved or copied
+ *   4. a new root
+ */
+import type { BigIntStats } from 'node:fs';
+import { basename, relative, resolve } from 'node:path';
+import { freshStatus, keyAcrossMounts } from '../../fs/file-stamp.ts';
+import type { Sources } from '../../../base/records/record-kinds.ts';
+import { isWithin, Origins } from './origins.ts';
+
+export type Root = Sources['roots'][number];
+
+/** `path` is absolute and has no symbolic links. */
+export type NamedDirectory = Pick<Root, 'kind' | 'path'>;
+
+export interface Match {
+  /** The same array as the known roots if there is nothing new to record. */
+  readonly roots: Root[];
+  readonly origins: Origins;
+  /** The input directories that were matched to roots which have disappeared. */
+  readonly moves: readonly { readonly from: string; readonly to: string }[];
+}
+
+interface Place {
+  /** The output directory, without symbolic links. */
+  readonly output: string;
+  readonly selection: number;
+  /** Rule 3 does not apply: a root that this host does not see may exist on those of the masters. */
+  readonly isAddition?: boolean;
+}
+
+const statusOf = (path: string): BigIntStats | null => {
+  const status = freshStatus(path);
+  return status?.isDirectory() === true ? status : null;
+};
+
+const isSameDirectory = (one: BigIntStats | null, other: BigIntStats | null): boolean =>
+  one !== null && other !== null && keyAcrossMounts(one) === keyAcrossMounts(other);
+
+/**
+ * Input directories come outermost first, so that an inner one derives its origin from an outer
+ * one. The bases of lists come innermost first, so that each gets a short origin of its own.
+ */
+const inOrder = (named: readonly NamedDirectory[]): NamedDirectory[] => {
+  const depth = ({ path }: NamedDirectory): number => (path === '/' ? 0 : path.split('/').length);
+  const directories = named.filter(({ kind }) => kind === 'directory');
+  const bases = named.filter(({ kind }) => kind === 'base');
+  const sorted = [
+    ...directories.toSorted((a, b) => depth(a) - depth(b)),
+    ...bases.toSorted((a, b) => depth(b) - depth(a)),
+  ];
+  const paths = new Set<string>();
+  return sorted.filter(({ path }) => !paths.has(path) && paths.add(path));
+};
+
+class Matching {
+  private readonly known: Root[];
+  private readonly place: Place;
+  private readonly origins = new Origins();
+  /** The paths of the roots on this host. A root that has disappeared has no entry. */
+  private readonly paths = new Map<Root, string>();
+  private readonly named = new Map<Root, NamedDirectory>();
+  private readonly moved = new Set<Root>();
+  private readonly added: Root[] = [];
+  private unmatched: NamedDirectory[];
+
+  constructor(known: Root[], named: readonly NamedDirectory[], place: Place) {
+    this.known = known;
+    this.place = place;
+    this.unmatched = inOrder(named);
+  }
+
+  run(): Match {
+    this.take((root, { path }) => this.besideOutput(root) === path);
+    this.take((root, { path }) => root.path === path);
+    const statuses = new Map<string, BigIntStats | null>();
+    const status = (path: string): BigIntStats | null => {
+      if (!statuses.has(path)) statuses.set(path, statusOf(path));
+      return statuses.get(path) ?? null;
+    };
+    this.take((root, { path }) => isSameDirectory(status(root.path), status(path)));
+    for (const root of this.known.filter((each) => !this.named.has(each))) {
+      const places = [this.besideOutput(root), root.path].filter((each) => status(each) !== null);
+      const path = this.likeliest(root, places);
+      if (path === undefined) continue;
+      this.paths.set(root, path);
+      this.origins.place({ origin: root.origin, path, isOwn: false });
+    }
+    for (const [root, directory] of this.named) this.name(root, directory);
+    for (const directory of this.unmatched) {
+      const gone = this.place.isAddition === true ? undefined : this.goneRootFor(directory);
+      if (gone !== undefined) this.moved.add(gone);
+      this.name(gone ?? this.rootFor(directory), directory);
+    }
+    return this.result();
+  }
+
+  private besideOutput(root: Root): string {
+    return root.origin === '' ? '/' : resolve(this.place.output, root.relative);
+  }
+
+  /**
+   * Chooses among the existing candidate paths of a root that the command line does not name. The
+   * relative candidate alone proves little: for a root above the output directory it always exists,
+   * even if only the output was moved.
+   */
+  private likeliest(root: Root, places: readonly string[]): string | undefined {
+    const named = [...this.named.values(), ...this.unmatched];
+    const innerFirst = places.toSorted((a, b) => b.length - a.length);
+    return (
+      innerFirst.find((place) => named.some(({ path }) => isWithin(path, place))) ??
+      places.find((place) => place === root.path && isWithin(this.place.output, place)) ??
+      places[0]
+    );
+  }
+
+  private take(matches: (root: Root, directory: NamedDirectory) => boolean): void {
+    this.unmatched = this.unmatched.filter((directory) => {
+      const root = this.known.find((each) => !this.named.has(each) && matches(each, directory));
+      if (root !== undefined) this.named.set(root, directory);
+      return root === undefined;
+    });
+  }
+
+  private name(root: Root, directory: NamedDirectory): void {
+    const { path } = directory;
+    const isOwn = this.isUnrecorded(root) || !this.moved.has(root);
+    this.named.set(root, directory);
+    this.paths.set(root, path);
+    this.origins.place({ origin: root.origin, path, isOwn });
+  }
+
+  /** The first master that names a root in a selection records its path. */
+  private isUnrecorded(root: Root): boolean {
+    return root.selection < this.place.selection;
+  }
+
+  private goneRootFor({ kind, path }: NamedDirectory): Root | undefined {
+    // Files in a known input directory already have origins, so an overlapping directory is not a
+    // move.
+    const isKnown = [...this.paths].some(
+      ([root, place]) =>
+        root.kind === 'directory' &&
+        (isWithin(path, place) || (kind === 'directory' && isWithin(place, path))),
+    );
+    if (isKnown || path === '/') return undefined;
+    const gone = this.known.filter((root) => root.kind === kind && !this.paths.has(root));
+    const isCalled = (root: Root, like: string): boolean => basename(root.path) === basename(like);
+    const before = this.known
+      .filter((root) => this.isUnrecorded(root))
+      .reduce((latest, { selection }) => Math.max(latest, selection), 0);
+    const latestFirst = gone.toSorted((a, b) => b.selection - a.selection);
+    return (
+      latestFirst.find((root) => isCalled(root, path)) ??
+      latestFirst.find(
+        (root) =>
+          root.selection >= before && !this.unmatched.some((other) => isCalled(root, other.path)),
+      )
+    );
+  }
+
+  private rootFor({ kind, path }: NamedDirectory): Root {
+    const roots = [...this.known, ...this.added];
+    const origin = this.origins.originOf(path) ?? freeOrigin(basename(path), roots);
+    const known = roots.find((root) => root.origin === origin);
+    if (known !== undefined) return known;
+    const { output, selection } = this.place;
+    const root = {
+      origin,
+      kind,
+      path,
+      relative: relative(output, path) || '.',
+      selection,
+      moves: [],
+    };
+    this.added.push(root);
+    return root;
+  }
+
+  private result(): Match {
+    const { output, selection } = this.place;
+    const moves: { from: string; to: string }[] = [];
+    const updated = this.known.map((root): Root => {
+      const directory = this.named.get(root);
+      if (directory === undefined || !this.isUnrecorded(root)) return root;
+      const { kind, path } = directory;
+      const isMoved = this.moved.has(root);
+      if (isMoved && kind === 'directory') moves.push({ from: root.path, to: path });
+      return {
+        ...root,
+        kind: kind === 'directory' ? kind : root.kind,
+        path,
+        relative: relative(output, path) || '.',
+        selection,
+        moves: isMoved ? [...root.moves, selection] : root.moves,
+      };
+    });
+    const isSame = this.added.length === 0 && updated.every((root, at) => root === this.known[at]);
+    return {
+      roots: isSame ? this.known : [...updated, ...this.added],
+      origins: this.origins,
+      moves,
+    };
+  }
+}
+
+/**
+ * Uses the directory's own name if it is free, because results show origins to distinguish equal
+ * names.
+ */
+const freeOrigin = (name: string, roots: readonly Root[]): string => {
+  const taken = new Set(roots.map(({ origin }) => origin.split('/')[0]));
+  let origin = name;
+  for (let count = 2; name !== '' && taken.has(origin); count++) origin = `${name}~${count}`;
+  return origin;
+};
+
+export const matchRoots = (known: Root[], named: readonly NamedDirectory[], place: Place): Match =>
+  new Matching(known, named, place).run();

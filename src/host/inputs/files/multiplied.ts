@@ -1,0 +1,168 @@
+/**
+ * `--input` with `:::`: makes an item of each file with each combination of values.
+ *
+ * Such an item has a name and an origin of its own, so that a later content of the file supersedes
+ * only the result with the same values. Its first value names the file. Root scans for all masters,
+ * as it does for other values.
+ */
+import { hash } from 'node:crypto';
+import { NAME_CHARACTERS_MAX, type ItemNames } from '../../../base/template/item-names.ts';
+import type {
+  EnteredJob,
+  FoundInput,
+  KnownVersion,
+  OpenedContent,
+  OpenedItem,
+  ScanEntry,
+  ScanShare,
+} from '../../../base/ports/inputs.ts';
+import type { SourceCatalog } from '../../../base/ports/sources.ts';
+import type { SizeAndTime } from '../../../base/records/items/item-input.ts';
+import { FILE, inputFileOf, placeOf, valuesOf } from '../../../base/records/items/values.ts';
+import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
+import { shortened } from '../../../base/strings/error-text.ts';
+import type { Values } from '../values/value-inputs.ts';
+import type { Inputs } from './file-inputs.ts';
+import { unchangedAmong } from './identifier.ts';
+import { InputOrder, placed } from './order.ts';
+import { yieldIfDue } from '../../fs/listing.ts';
+
+type Identity = Required<Pick<FoundInput, 'origin' | 'parameters'>> & { readonly name: string };
+
+const joined = (text: string, row: FoundInput): string =>
+  shortened(`${text} ${row.name}`, NAME_CHARACTERS_MAX, 'beginning');
+
+/** The digest tells "a b" with "c" from "a" with "b c", and equal values of other columns. */
+const originOf = (file: string, row: FoundInput): string =>
+  `${joined(file, row)}~${hash('sha256', JSON.stringify([file, row.id, row.name])).slice(0, 12)}`;
+
+/** Files that run once per content share their keys. */
+const keyOf = (file: FoundInput, { origin, parameters }: Identity, job: EnteredJob): string => {
+  const values = valuesOf(parameters).map(({ name, value }) => JSON.stringify([name, value]));
+  const isByContent = job.isNamed === false || file.oncePerContent === true;
+  const identity = isByContent ? values.slice(1).toSorted() : origin;
+  return hash('sha256', `flockstep-file-values-v1\0${JSON.stringify([file.id, identity])}`);
+};
+
+/** Opens the file of any item. A master that continues a selection has no values of its own. */
+export const openFile = async (inputs: Inputs, item: OpenedItem): Promise<OpenedContent> => {
+  const { name, origin = '', parameters = [] } = item;
+  const file = inputFileOf(parameters);
+  if (file === undefined || name === null) return inputs.open(item);
+  const opened = await inputs.open({ ...item, name: file.value, origin: file.origin });
+  if (!('changed' in opened)) return opened;
+  const key = keyOf(opened.changed, { name, origin, parameters }, inputs.roots.job);
+  return { changed: { ...opened.changed, name, origin, key } };
+};
+
+export class MultipliedFiles {
+  private readonly inputs: Inputs;
+  private readonly values: Values;
+  private readonly names: ItemNames | null;
+  private rows: readonly FoundInput[] = [];
+  private isRoot = false;
+  /** The keys of the items of a file that need not be read, by its origin, until the scan yields them. */
+  private readonly finished = new Map<string, readonly string[]>();
+
+  constructor(inputs: Inputs, values: Values) {
+    this.inputs = inputs;
+    this.values = values;
+    this.names = values.itemNames();
+  }
+
+  /** The job as the files must see it. */
+  enter(job: EnteredJob): EnteredJob {
+    const versionsOf = (origin: string, now: SizeAndTime): KnownVersion[] =>
+      this.versionsOf(job, origin, now);
+    return { ...job, files: { ...job.files, versionsOf } };
+  }
+
+  sources(): string | null {
+    const both = [this.inputs.sources(), this.values.sources()];
+    return both.includes(null) ? null : both.join();
+  }
+
+  async *scan(share: ScanShare, catalog: SourceCatalog): AsyncIterable<ScanEntry> {
+    const { only, known: _, ...common } = share;
+    if (only === undefined) this.isRoot = share.rank === 0;
+    // Only root has a pipe. Any master of a watched job may become root during its scan.
+    const hasValues = this.isRoot || this.values.sources() !== null;
+    await this.values.list(share);
+    if (hasValues && (share.rank === 0 || this.inputs.isWatched))
+      this.rows = await this.values.rows(share, catalog);
+    this.inputs.rows = this.rows.map(({ parameters }) => valuesOf(parameters));
+    const wanted = new Map<string, boolean[]>();
+    const anyWanted = (name: string, origin = name): boolean => {
+      const items = this.rows.map((row) => this.identityOf(name, origin, row));
+      const flags = items.map((item) => only?.(item.name, item.origin) !== false);
+      if (flags.includes(true)) wanted.set(origin, flags);
+      return flags.includes(true);
+    };
+    const whole: ScanShare = {
+      ...common,
+      ...(only && { only: anyWanted }),
+      get rank() {
+        return hasValues && share.rank === 0 ? 0 : 1;
+      },
+      size: 1,
+    };
+    const order = new InputOrder(share);
+    for await (const entry of this.inputs.scan(whole)) {
+      if (entry.kind === 'input')
+        yield* this.itemsOf(entry.input, order, wanted.get(entry.input.origin ?? ''));
+      else yield entry;
+    }
+  }
+
+  private async *itemsOf(
+    file: FoundInput,
+    order: InputOrder,
+    wanted?: readonly boolean[],
+  ): AsyncIterable<ScanEntry> {
+    const { position: _, ...found } = file;
+    const name = file.name ?? file.id;
+    const { origin = name } = file;
+    const keys = file.isFinished === true ? this.finished.get(origin) : undefined;
+    this.finished.delete(origin);
+    // Watched files have no positions.
+    const before = (placeOf(file.parameters) - 1) * this.rows.length;
+    for (const [at, row] of this.rows.entries()) {
+      await yieldIfDue();
+      if (wanted?.[at] === false) continue;
+      const item = this.identityOf(name, origin, row);
+      const place = Number.isFinite(before)
+        ? placed(order.next(item.name, item.origin, before + at + 1), item.parameters)
+        : {};
+      const id = keys?.[at];
+      const key = id === undefined ? { key: keyOf(file, item, this.inputs.roots.job) } : { id };
+      yield { kind: 'input', input: { ...found, ...item, ...place, ...key } };
+    }
+  }
+
+  /** Throws E_USAGE if `--name` gives two items one name. */
+  private identityOf(name: string, file: string, row: FoundInput): Identity {
+    const origin = originOf(file, row);
+    const parameters = [{ name: FILE, value: name, origin: file }, ...valuesOf(row.parameters)];
+    const given = this.names?.take(name, parameters, joined(file, row));
+    return { name: given ?? joined(name, row), origin, parameters };
+  }
+
+  /**
+   * A file need not be read if all its items are done with its present size and time, or if an open
+   * one has its digest. The keys do not show that a large file was never hashed, so it is identified anew.
+   */
+  private versionsOf(job: EnteredJob, origin: string, now: SizeAndTime): KnownVersion[] {
+    if (job.byName || now.bytes > HASHED_BYTES_MAX) return [];
+    const ofRows = this.rows.map((row) => job.files?.versionsOf(originOf(origin, row), now) ?? []);
+    const unchanged = ofRows.flatMap((versions) => unchangedAmong(versions) ?? []);
+    const open = unchanged.filter(({ isFinished }) => !isFinished);
+    if (open.length > 0) return open.every(({ id }) => id === open[0]?.id) ? open.slice(0, 1) : [];
+    if (unchanged.length < ofRows.length)
+      return ofRows.flat().map((version) => ({ ...version, isUnchanged: false }));
+    this.finished.set(
+      origin,
+      unchanged.map(({ id }) => id),
+    );
+    return unchanged.slice(0, 1);
+  }
+}

@@ -1,0 +1,51 @@
+/**
+ * Numbers the inputs from 1. Results are sorted by these positions.
+ *
+ * Masters that list the same inputs assign the same positions. Inputs that are added to a job later
+ * come after those that it already has. If files appear or disappear during a scan, a position may
+ * be assigned twice.
+ */
+import type { FoundInput, ScanShare } from '../../../base/ports/inputs.ts';
+import type { Parameters } from '../../../base/records/items/item.ts';
+import { PLACE } from '../../../base/records/items/values.ts';
+
+export interface Place {
+  /** The value of `{#}`. */
+  readonly number: number;
+  /** The position in this run's list, which decides when the item starts. */
+  readonly position: number;
+}
+
+export class InputOrder {
+  /** A filtered scan skips inputs, so it cannot count positions. */
+  private readonly isFiltered: boolean;
+  private readonly known: NonNullable<ScanShare['known']>;
+  private listed = 0;
+  private later = 0;
+
+  constructor({ known = { count: 0, has: () => false }, only }: Pick<ScanShare, 'known' | 'only'>) {
+    this.isFiltered = only !== undefined;
+    this.known = known;
+  }
+
+  /**
+   * Call this for every input in the order of names or lines, including those of other shares,
+   * unless its position in the list is known.
+   */
+  next(name: string, origin?: string, listed = this.listed + 1): Place {
+    const { count, has } = this.known;
+    this.listed = listed;
+    if (count === 0 || has(name, origin)) return { number: this.listed, position: this.listed };
+    this.later += 1;
+    const number = count + this.later;
+    return { number, position: this.isFiltered ? number : this.listed };
+  }
+}
+
+export const placed = (
+  { number, position }: Place,
+  values: readonly Parameters[number][] = [],
+): Pick<FoundInput, 'parameters' | 'position'> => ({
+  parameters: [{ name: PLACE, value: `${number}` }, ...values],
+  ...(position === number ? {} : { position }),
+});

@@ -1,0 +1,178 @@
+/**
+ * Reads one input, and decides whether to copy it into the job's input store.
+ *
+ * A listed file stays in place, and commands get its own path, if the other masters can be expected
+ * to see it: either all run on this host, or it is on the file system of the coordination
+ * directory. Other listed files are copied, and the copy keeps the input's file name. Watched
+ * files, and files whose names had to be escaped, are always copied.
+ */
+import { constants, statSync } from 'node:fs';
+import { access } from 'node:fs/promises';
+import { cachedInputStatus } from '../../fs/file-stamp.ts';
+import { lstatInput, statInput } from '../../fs/input-calls.ts';
+import type { OpenedItem, ScanEntry, ScanShare } from '../../../base/ports/inputs.ts';
+import { directoryContent } from '../../../base/records/items/item-key.ts';
+import { inputFileOf } from '../../../base/records/items/values.ts';
+import { outsideOwnDirectories, type ListedInput } from './directories.ts';
+import { foundInput, refusedInput, unreadable, whyNotName } from './entry.ts';
+import {
+  ContentIdentifier,
+  LONG_READ_BYTES,
+  type Copying,
+  type IdentifierOptions,
+} from './identifier.ts';
+import { Outages } from './outages.ts';
+import type { Place } from './order.ts';
+import type { InputRoots } from './roots.ts';
+import type { InputStore } from './store.ts';
+import { isJobDirectory } from './job-places.ts';
+import { listEntries } from '../../fs/listing.ts';
+
+export interface ReaderOptions extends IdentifierOptions {
+  /** The coordination directory. */
+  readonly directory: string;
+  readonly output: string;
+  /** All masters of the job run on this host. */
+  readonly isLocal: boolean;
+  /** The files of input directories are copied under the same rule as listed files. */
+  readonly copiesUnshared?: boolean;
+  /** Receives one-line notices about the inputs for the user. */
+  readonly remark: (text: string) => void;
+}
+
+const COPIED =
+  'listed files that other hosts may not see are copied for them: ' +
+  'what a command leaves beside {} is lost, what it leaves in {out} is kept';
+
+interface Reading {
+  /** The input's position among all inputs, if it has one. */
+  readonly place?: Place;
+  /** A list names the input, so it may be anywhere and may be a directory. */
+  readonly isListed?: boolean;
+  /**
+   * Another program may still write the file, so its current content is stored under its digest.
+   */
+  readonly isWatched?: boolean;
+}
+
+export const isDirectoryAt = async (path: string | Buffer): Promise<boolean> =>
+  (await cachedInputStatus(path))?.isDirectory() === true;
+
+/**
+ * Whether an item is a listed directory, identified by its origin or, in an older job, by its name.
+ */
+export const isDirectoryItem = (
+  item: Pick<OpenedItem, 'id' | 'name' | 'origin' | 'parameters'>,
+): boolean => {
+  const file = inputFileOf(item.parameters);
+  const texts = file === undefined ? [item.name, item.origin] : [file.value, file.origin];
+  return texts.some((text) => typeof text === 'string' && item.id === directoryContent(text));
+};
+
+export class InputReader {
+  persist: NonNullable<ScanShare['persist']> = (step) => step();
+  readonly outages = new Outages(this);
+  private readonly options: ReaderOptions;
+  private readonly store: InputStore;
+  readonly roots: InputRoots;
+  readonly identifier: ContentIdentifier;
+  private device: bigint | undefined;
+  private hasRemarked = false;
+
+  constructor(options: ReaderOptions, store: InputStore, roots: InputRoots) {
+    this.roots = roots;
+    this.options = options;
+    this.store = store;
+    this.identifier = new ContentIdentifier(options, roots);
+  }
+
+  remark(text: string): void {
+    this.options.remark(text);
+  }
+
+  /** Returns null if the file does not exist. */
+  async read(
+    { name, path, kind, errno, origin }: ListedInput,
+    { place, isListed = false, isWatched = false }: Reading = {},
+  ): Promise<ScanEntry | null> {
+    const refusal = whyNotName(name);
+    if (refusal !== '') return refusedInput(name, unreadable(refusal));
+    if (kind === 'closed')
+      return refusedInput(name, unreadable(`is a directory that cannot be listed: ${errno}`));
+    if (kind === 'other')
+      return refusedInput(name, { kind: 'not-a-file', text: 'is not a regular file' });
+    const mayBeUnshared = isListed || this.options.copiesUnshared === true;
+    const isStored =
+      isWatched ||
+      typeof path !== 'string' ||
+      (mayBeUnshared && !(await this.isSeenByOthers(path)));
+    const copying = isStored ? this.copying(path, isWatched ? null : name) : undefined;
+    const found = await this.outages.outlast(
+      () => this.identifier.identify({ name, origin, path }, copying),
+      (one) => [one],
+    );
+    if (found.kind === 'absent') return null;
+    const about = { stored: isStored, origin, ...(place === undefined ? {} : { place }) };
+    if (found.kind === 'content') return { kind: 'input', input: foundInput(name, found, about) };
+    if (!isListed || found.kind !== 'not-a-file' || !(await isDirectoryAt(path)))
+      return refusedInput(name, found);
+    if (path === '/') return refusedInput(name, unreadable('is the root of the file system'));
+    if (typeof path !== 'string')
+      return refusedInput(name, unreadable('is a directory whose name is not UTF-8: rename it'));
+    const facts = { sha256: directoryContent(this.roots.job.byName ? name : origin), bytes: 0 };
+    return { kind: 'input', input: foundInput(name, facts, { ...about, stored: false }) };
+  }
+
+  private copying(path: string | Buffer, name: string | null): Copying {
+    return {
+      exists: (id) => this.store.exists(id, name),
+      add: (options) => this.persist(() => this.store.add(path, name, options)),
+    };
+  }
+
+  /** Whether a file takes long to read, and any master could read it in place and accept it. */
+  async isLongRead(path: string | Buffer, isListed = false): Promise<boolean> {
+    try {
+      const size = (await statInput(path))?.size ?? 0n;
+      if (size < LONG_READ_BYTES || size > this.options.bytesMax) return false;
+      await access(path, constants.R_OK);
+    } catch {
+      return false;
+    }
+    if (typeof path !== 'string') return false;
+    return !isListed || this.options.isLocal || this.isOnSharedDevice(path);
+  }
+
+  /**
+   * Whether the directory belongs to this job or another. A shell pattern may list it, but it is no
+   * input.
+   */
+  async isOfJob(path: string): Promise<boolean> {
+    const { directory, output } = this.options;
+    if (!outsideOwnDirectories(directory, output)(path)) return true;
+    try {
+      return isJobDirectory(path, await listEntries(path));
+    } catch {
+      return false; // The item's command will report the error.
+    }
+  }
+
+  private async isSeenByOthers(path: string): Promise<boolean> {
+    if (this.options.isLocal || (await this.isOnSharedDevice(path))) return true;
+    if (!this.hasRemarked) this.options.remark(COPIED);
+    this.hasRemarked = true;
+    return false;
+  }
+
+  private async isOnSharedDevice(path: string): Promise<boolean> {
+    this.device ??= statSync(this.options.directory, { bigint: true }).dev;
+    try {
+      const status = await lstatInput(path);
+      const target = status?.isSymbolicLink() === true ? await statInput(path) : status;
+      if (status === null || target === null) return true;
+      return status.dev === this.device && target.dev === this.device;
+    } catch {
+      return true; // The read that follows reports the error.
+    }
+  }
+}

@@ -1,0 +1,138 @@
+/**
+ * The input roots of one master. Records its directories in the job, and maps between paths and
+ * origins.
+ */
+import { realpathSync } from 'node:fs';
+import { posix, resolve } from 'node:path';
+import { invariant } from '../../../base/records/assert.ts';
+import type { EnteredJob } from '../../../base/ports/inputs.ts';
+import type { SourceCatalog } from '../../../base/ports/sources.ts';
+import { fileName } from '../../fs/file-names.ts';
+import { shortened } from './entry.ts';
+import { matchRoots, type Match, type NamedDirectory } from './matching.ts';
+import { joinPath, resolvePath, type PlacedRoot } from './origins.ts';
+import { SerialQueue } from '../../../base/ports/queues.ts';
+
+export interface RootsOptions {
+  readonly catalog: SourceCatalog;
+  readonly output: string;
+  /** The input directories as the user spelled them. */
+  readonly directories: readonly string[];
+  readonly remark: (text: string) => void;
+  /** The directories come in addition to those of the run, so none replaces one that is gone. */
+  readonly isAddition?: boolean;
+}
+
+/** Bounds the cache of resolved directory paths. */
+const REAL_PATHS_MAX = 65_536;
+
+const textOf = (path: string | Buffer): string =>
+  typeof path === 'string' ? path : fileName(path).text;
+
+/** Also resolves a directory that does not exist yet, such as the output directory of a dry run. */
+const realPathOf = (path: string): string => {
+  try {
+    return realpathSync.native(path);
+  } catch {
+    const { dir, base } = posix.parse(path);
+    return base === '' ? path : posix.join(realPathOf(dir), base);
+  }
+};
+
+export class InputRoots {
+  job: EnteredJob = { selection: 0, byName: false };
+  private readonly options: RootsOptions;
+  private readonly bases = new Set<string>();
+  private readonly realPaths = new Map<string, string>();
+  private readonly updates = new SerialQueue();
+  private match: Match | null = null;
+  private latest: Promise<void> | null = null;
+
+  constructor(options: RootsOptions) {
+    this.options = options;
+  }
+
+  /** Resolves when the input directories are recorded as roots of the job. */
+  ready(): Promise<void> {
+    return this.latest ?? this.update();
+  }
+
+  /** Records as roots the directories that a list's paths are relative to. */
+  nameBases(paths: readonly string[]): Promise<void> {
+    const { size } = this.bases;
+    for (const path of paths) this.bases.add(path);
+    return this.bases.size === size ? this.ready() : this.update();
+  }
+
+  /**
+   * The origin of a file that a walk found below an input directory, and thus not through a linked
+   * directory.
+   */
+  originBelow(directory: string, name: string): string {
+    const origin = this.match?.origins.originOf(joinPath(this.real(directory), name)) ?? null;
+    invariant(origin !== null, 'an input directory is a root before it is listed');
+    return origin;
+  }
+
+  /** Null if the path is below no root. A symbolic link to a file has its own origin. */
+  originOf(path: string | Buffer): string | null {
+    const absolute = resolvePath(textOf(path));
+    const start = absolute.lastIndexOf('/') + 1;
+    const directory = this.real(absolute.slice(0, Math.max(1, start - 1)));
+    return this.match?.origins.originOf(joinPath(directory, absolute.slice(start))) ?? null;
+  }
+
+  /**
+   * 'gone' means that the root is not on this host, and 'unknown' that its record is not visible
+   * here yet.
+   */
+  async locate(origin: string): Promise<PlacedRoot | 'gone' | 'unknown'> {
+    const isRecorded = (): boolean =>
+      this.match?.roots.some((root) => origin.startsWith(`${root.origin}/`)) === true;
+    await this.ready();
+    // Another master may have joined and added a root since the record was read.
+    if (!isRecorded()) await this.update();
+    return this.match?.origins.locate(origin) ?? (isRecorded() ? 'gone' : 'unknown');
+  }
+
+  /** Updates run one at a time, so that the last one sees all named directories. */
+  private update(): Promise<void> {
+    const next = this.updates.run(() => this.record());
+    this.latest = next;
+    next.catch(() => {
+      if (this.latest === next) this.latest = null;
+    });
+    return next;
+  }
+
+  private async record(): Promise<void> {
+    const { catalog, output, directories, remark } = this.options;
+    const named = [
+      ...directories.map((path): NamedDirectory => ({ kind: 'directory', path: this.real(path) })),
+      ...[...this.bases].map((path): NamedDirectory => ({ kind: 'base', path: this.real(path) })),
+    ];
+    const { isAddition = false } = this.options;
+    const place = { output: this.real(output), selection: this.job.selection, isAddition };
+    const tried: Match[] = [];
+    await catalog.update((known) => {
+      const match = matchRoots(known.roots, named, place);
+      tried.push(match);
+      return match.roots === known.roots ? known : { ...known, roots: match.roots };
+    });
+    this.match = tried.at(-1) ?? null;
+    for (const { from, to } of this.job.byName ? [] : (this.match?.moves ?? []))
+      remark(
+        `${shortened(from)} is gone, so ${shortened(to)} counts as that directory moved: ` +
+          'files with the same name and content do not run again',
+      );
+  }
+
+  private real(directory: string): string {
+    const known = this.realPaths.get(directory);
+    if (known !== undefined) return known;
+    if (this.realPaths.size >= REAL_PATHS_MAX) this.realPaths.clear();
+    const path = realPathOf(resolve(directory));
+    this.realPaths.set(directory, path);
+    return path;
+  }
+}

@@ -1,0 +1,124 @@
+/** Classifies the arguments of `--input`: directories, list files, pipes and standard input. */
+import { statSync, type Stats } from 'node:fs';
+import { posix, resolve } from 'node:path';
+import type { Readable } from 'node:stream';
+import { keyAcrossMounts } from '../../fs/file-stamp.ts';
+import { errnoOf, messageOf, refuseUsage } from '../../../base/records/errors.ts';
+import { copyOf, type Copies, type Copy } from '../copies.ts';
+import { shortened } from './entry.ts';
+import { LINE_BYTES_MAX, whyNoList } from '../lists/lines.ts';
+import { readHead } from '../../fs/tail.ts';
+import { renewName } from '../../fs/name-cache.ts';
+
+interface Named {
+  readonly path: string;
+  /** The prefix for the names of its inputs. Empty or omitted if this is the only source. */
+  readonly prefix?: string;
+}
+
+export type InputSource =
+  | ({ readonly kind: 'directory' } & Named)
+  /** One path per line, relative to the list's own directory or to the working directory. */
+  | ({ readonly kind: 'list'; readonly copy?: Copy } & Named)
+  /** One path per line, relative to the working directory. */
+  | { readonly kind: 'stdin'; readonly stream: Readable; readonly copy?: Copy }
+  /** Like standard input, from a named pipe or a process substitution: `<(…)`. */
+  | { readonly kind: 'pipe'; readonly path: string }
+  | { readonly kind: 'none' };
+
+/** The only device that is accepted, as an empty list. Any other device may never end. */
+const NO_LIST = '/dev/null';
+
+const refuse = (typed: string, why: string): never =>
+  refuseUsage(`--input ${shortened(typed)}: ${why}; give a directory, a list file, or -`);
+
+/** Checks the beginning of the file, so that a wrong file is refused before the masters meet. */
+const checkList = (typed: string, path: string, isNull: boolean, copy?: Copy): void => {
+  let head = copy?.read().subarray(0, LINE_BYTES_MAX + 1);
+  try {
+    head ??= readHead(path, LINE_BYTES_MAX + 1);
+  } catch (error) {
+    return refuse(typed, messageOf(error));
+  }
+  const why = whyNoList(head, isNull);
+  if (why !== '') refuse(typed, `this is not a list of paths: ${why}`);
+};
+
+const statusOf = (typed: string, path: string): Stats => {
+  renewName(path);
+  try {
+    return statSync(path);
+  } catch (error) {
+    return refuse(typed, errnoOf(error) === 'ENOENT' ? 'does not exist' : messageOf(error));
+  }
+};
+
+/**
+ * With several sources, an input's name is its path as typed: absolute, or from the working
+ * directory.
+ */
+const prefixOf = (typed: string): string => {
+  const path = posix.normalize(`${typed}/`);
+  return path === './' ? '' : path;
+};
+
+/** What precedes the path below its directory in the name of an input. */
+export const inputPrefixesOf = (typed: readonly string[]): string[] =>
+  new Set(typed.map((path) => resolve(path))).size === 1
+    ? []
+    : typed.map(prefixOf).toSorted((a, b) => Number(a === '') - Number(b === ''));
+
+const sourceOf = (
+  typed: string,
+  { isOnly, isNull }: { readonly isOnly: boolean; readonly isNull: boolean },
+  copy: Copy | undefined,
+): InputSource => {
+  if (typed === '-') return { kind: 'stdin', stream: process.stdin, ...(copy && { copy }) };
+  const path = isOnly ? typed : resolve(typed);
+  const prefixed = (name: string): { path: string; prefix?: string } =>
+    isOnly ? { path } : { path, prefix: prefixOf(name) };
+  if (copy !== undefined) {
+    checkList(typed, path, isNull, copy);
+    return { kind: 'list', ...prefixed(posix.dirname(typed)), copy };
+  }
+  const status = statusOf(typed, path);
+  if (status.isDirectory()) return { kind: 'directory', ...prefixed(typed) };
+  if (status.isFIFO()) return { kind: 'pipe', path };
+  if (!status.isFile() && path !== NO_LIST)
+    return refuse(typed, status.isSocket() ? 'is a socket' : 'is a device');
+  checkList(typed, path, isNull);
+  return { kind: 'list', ...prefixed(posix.dirname(typed)) };
+};
+
+/**
+ * Throws E_USAGE with a one-line message. A repeated path counts once. `isNull` is the --null flag.
+ */
+export const inputSources = (
+  input: string | readonly string[] | null,
+  isNull = false,
+  copies?: Copies,
+): InputSource[] => {
+  const typed = input === null ? [] : typeof input === 'string' ? [input] : input;
+  const sources = new Map<string, string>();
+  for (const each of typed) {
+    const path = each === '-' ? each : resolve(each);
+    if (!sources.has(path)) sources.set(path, each);
+  }
+  return [...sources.values()].map((each) =>
+    sourceOf(each, { isOnly: sources.size === 1, isNull }, copyOf(copies, each)),
+  );
+};
+
+/**
+ * Implements InputPort.sources. All clients of a file system see the same inode and time, under any
+ * path.
+ */
+export const sourcesOf = (paths: readonly string[], options: object): string | null => {
+  try {
+    const found = paths.map((path) => statSync(path, { bigint: true }));
+    if (!found.every((status) => status.isFile() || status.isDirectory())) return null;
+    return JSON.stringify([options, found.map(keyAcrossMounts)]);
+  } catch {
+    return null; // The scan reports the error.
+  }
+};

@@ -1,0 +1,154 @@
+/**
+ * The job's copies of inputs, below the state root, where every master can read them. It holds
+ * listed files that may exist on only one host, and watched files that other programs may still
+ * write.
+ */
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { ContentStore } from '../../../protocol/commit/content-store.ts';
+import { Directories } from '../../../protocol/commit/directories.ts';
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { nameDigest } from '../../../base/records/items/item-key.ts';
+import { layout } from '../../../base/records/layout.ts';
+import type { OpenedContent } from '../../../base/ports/inputs.ts';
+import type { Copying } from './identifier.ts';
+import { copyFileDurable, hashFile, hashKnownFile } from '../../fs/content.ts';
+import { unlinkQuietly } from '../../fs/durable.ts';
+import { callsFor } from '../../fs/file-calls.ts';
+import { RealOutputFiles } from '../../fs/output-files.ts';
+import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
+
+/** A content that another host has just stored is usually visible after this time. */
+const FIRST_WAIT_MS = 100;
+const LEAF_BYTES_MAX = 255;
+const ANY_SIZE = { maxBytes: Number.MAX_SAFE_INTEGER };
+
+export class InputStore {
+  private readonly root: string;
+  private readonly epoch: string;
+  private readonly bytesMax: number;
+  private readonly directories: Directories;
+  private readonly store: ContentStore;
+  /**
+   * Whether an earlier scan may have stored files. If so, hashing a file first is cheaper than
+   * copying it again.
+   */
+  private hasContents: boolean | null = null;
+
+  constructor(options: { root: string; epoch: string; bytesMax: number }) {
+    this.root = options.root;
+    this.epoch = options.epoch;
+    this.bytesMax = options.bytesMax;
+    const files = new RealOutputFiles(options.root);
+    this.directories = new Directories(files);
+    this.store = new ContentStore(files, this.directories);
+  }
+
+  /**
+   * Durably copies a file under the digest of the copied bytes. If `name` is given, the copy keeps
+   * that file name in a directory of its own, because a command may depend on the name or write
+   * beside the file.
+   */
+  async add(
+    source: string | Buffer,
+    name: string | null,
+    { isNew = false, ...reading }: Parameters<Copying['add']>[0] = {},
+  ): Promise<ContentFacts | ContentRefusal> {
+    const inputs = layout.inputs(this.epoch);
+    this.hasContents ??= existsSync(`${this.root}/${inputs}`);
+    const options = { ...reading, maxBytes: this.bytesMax, follow: true };
+    if (this.hasContents && !isNew) {
+      const found = await hashFile(source, options);
+      if (found.kind !== 'content' || (await this.has(found.sha256, name))) return found;
+    }
+    await this.directories.make(inputs);
+    const temporary = `${inputs}/.${randomBytes(16).toString('hex')}`;
+    const copied = await copyFileDurable(source, `${this.root}/${temporary}`, options);
+    if (copied.kind !== 'content') return copied;
+    try {
+      const target = this.pathOf(copied.sha256, name);
+      await this.store.place(temporary, target, copied);
+      await this.directories.sync();
+    } finally {
+      await unlinkQuietly(`${this.root}/${temporary}`);
+    }
+    return copied;
+  }
+
+  /** Whether this content is stored. `open` checks that it is intact. */
+  async exists(id: string, name: string | null): Promise<boolean> {
+    const path = `${this.root}/${this.pathOf(id, name)}`;
+    return (
+      (await callsFor(path)
+        .stat(path)
+        .catch(() => null)) !== null
+    );
+  }
+
+  /** Whether this content is stored and intact. */
+  async has(id: string, name: string | null): Promise<boolean> {
+    const found = await hashFile(`${this.root}/${this.pathOf(id, name)}`, ANY_SIZE);
+    return found.kind === 'content' && found.sha256 === id;
+  }
+
+  /**
+   * Opens the unnamed copy, as watched directories and earlier releases store it, or else the named
+   * copy.
+   */
+  async open(id: string, name: string | null): Promise<OpenedContent> {
+    if (name !== null && (await this.has(id, null)))
+      return { path: `${this.root}/${this.pathOf(id, null)}` };
+    const path = `${this.root}/${this.pathOf(id, name)}`;
+    const opened = await openStored(path, id);
+    if (name !== null && 'unseen' in opened) await refreshNames(dirname(dirname(path)));
+    return opened;
+  }
+
+  private pathOf(id: string, name: string | null): string {
+    if (name === null) return layout.input(this.epoch, id);
+    const digest = nameDigest(name).toString('hex');
+    return layout.namedInput(this.epoch, id, { digest, leaf: leafOf(name) });
+  }
+}
+
+/** A client may cache a directory as absent until it lists the parent. */
+const refreshNames = (path: string): Promise<unknown> =>
+  // The next attempt to open the file reports any error.
+  callsFor(path)
+    .readdir(path)
+    .catch(() => undefined);
+
+/**
+ * The last component of a name. Escaping can make it too long for a file name, and then its end is
+ * used.
+ */
+const leafOf = (name: string): string => {
+  const leaf = basename(name);
+  return Buffer.byteLength(leaf) > LEAF_BYTES_MAX ? leaf.slice(-LEAF_BYTES_MAX / 4) : leaf;
+};
+
+/**
+ * Opens a content that a master of the job has stored. Waits only briefly for an absent file,
+ * because the caller retries later. A file that stays unreadable is an error.
+ */
+export const openStored = async (path: string, id: string): Promise<OpenedContent> => {
+  let found = await hashKnownFile(path, ANY_SIZE, FIRST_WAIT_MS);
+  if (found.kind === 'unreadable') found = await hashKnownFile(path, ANY_SIZE);
+  if (found.kind === 'content' && found.sha256 === id) return { path };
+  if (found.kind === 'absent') return { unseen: `content ${id}` };
+  throw damagedContent(path, found);
+};
+
+/**
+ * A stored content can be restored from a copy, so its damage stops the master instead of failing
+ * the item.
+ */
+const damagedContent = (path: string, found: ContentFacts | ContentRefusal): FlockstepError =>
+  found.kind === 'unreadable'
+    ? new FlockstepError('E_STORE', `${path} ${found.text}`, { details: { path } })
+    : new FlockstepError(
+        'E_RECORD',
+        `${path} is damaged: it is not the content that its name says; put it back from a copy`,
+        { details: { path } },
+      );

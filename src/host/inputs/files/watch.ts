@@ -1,0 +1,91 @@
+/** Polls input directories for new and changed files while the job runs. */
+import type { FoundInput, ScanShare } from '../../../base/ports/inputs.ts';
+import {
+  checkInputDirectory,
+  listedInput,
+  type ListingOptions,
+  type DirectorySource,
+  type ListedInput,
+} from './directories.ts';
+import { InputCursor, changedNsOf, type SettledEntry } from './cursor.ts';
+import { isOncePerContent } from './entry.ts';
+import { InputHints } from './hints.ts';
+import type { InputSelection } from './filters.ts';
+
+const WATCH_POLL_MS = 1_000;
+/**
+ * A new file must stay unchanged for this long. It is less than one poll, because timers may fire
+ * early.
+ */
+const SETTLE_MS = 900;
+
+export interface NewInput extends ListedInput {
+  /**
+   * Call this after reading the file. False means that it has changed and will be reported again.
+   */
+  readonly isUnchanged: () => Promise<boolean>;
+  readonly version: Pick<FoundInput, 'watchedNs' | 'isRewritten'>;
+}
+
+const versionOf = (entry: SettledEntry): NewInput['version'] => {
+  const watchedNs = changedNsOf(entry);
+  if (watchedNs === undefined || isOncePerContent(entry.name)) return {};
+  return { watchedNs, ...(entry.isRewritten === true && { isRewritten: true }) };
+};
+
+export class WatchedDirectories {
+  private readonly cursors: { source: DirectorySource; cursor: InputCursor }[];
+  readonly hints: InputHints;
+  private readonly selection: InputSelection;
+  private readonly roots: ListingOptions['roots'];
+
+  constructor(sources: readonly DirectorySource[], { mayEnter, selection, roots }: ListingOptions) {
+    this.roots = roots;
+    this.selection = selection;
+    this.cursors = sources.map((source) => {
+      checkInputDirectory(source.path);
+      const admit = (name: string): boolean =>
+        selection.admits(name, true) && mayEnter(`${source.path}/${name}`);
+      return { source, cursor: new InputCursor(source.path, admit, SETTLE_MS) };
+    });
+    this.hints = new InputHints(
+      sources.map(({ path }) => path),
+      mayEnter,
+    );
+  }
+
+  /** The directories that were skipped because they belong to other jobs. */
+  get jobDirectories(): string[] {
+    return this.cursors.flatMap(({ source: { prefix = '' }, cursor }) =>
+      [...cursor.jobDirectories].map((name) => prefix + name),
+    );
+  }
+
+  /** A name that was skipped as that of a temporary file. */
+  get unfinished(): string | null {
+    return this.cursors.find(({ cursor }) => cursor.unfinished !== null)?.cursor.unfinished ?? null;
+  }
+
+  /** The files that have settled since the last poll. */
+  async poll(share: ScanShare): Promise<NewInput[]> {
+    const found: NewInput[] = [];
+    for (const { source, cursor } of this.cursors) {
+      const isUnchanged = (entry: SettledEntry) => async (): Promise<boolean> =>
+        entry.kind === 'closed' || cursor.confirm(entry);
+      for (const entry of await cursor.poll(share))
+        if (entry.kind === 'closed' || this.selection.admits(entry.name, false))
+          found.push({
+            ...listedInput(source, entry, this.roots),
+            isUnchanged: isUnchanged(entry),
+            version: versionOf(entry),
+          });
+    }
+    return found;
+  }
+
+  /** Waits until the next poll is due, or a hint brings it forward. */
+  async wait(signal?: AbortSignal): Promise<void> {
+    await this.hints.note(this.cursors.reduce((sum, { cursor }) => sum + cursor.names, 0));
+    await this.hints.wait(WATCH_POLL_MS, signal);
+  }
+}

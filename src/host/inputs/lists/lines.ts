@@ -1,0 +1,136 @@
+/**
+ * Reads a list of paths and splits it into lines. The list may be UTF-8 or UTF-16, with or without
+ * a byte order mark; any other bytes are kept as they are. Lines end with LF, CR LF, CR or NUL.
+ *
+ * A NUL anywhere means that all lines end with NUL, as `find -print0` writes them, so names may
+ * then contain line breaks. Input that is not text is refused before much of it is read.
+ */
+import type { Readable } from 'node:stream';
+import { FlockstepError, storeError } from '../../../base/records/errors.ts';
+import { shortened } from '../files/entry.ts';
+import { markedEncoding, toUtf8 } from '../encoding.ts';
+
+const LIST_BYTES_MAX = 1024 * 1024 * 1024;
+/** Sixteen times the longest path that any file system allows. */
+export const LINE_BYTES_MAX = 64 * 1024;
+const [NUL, LF, CR] = [0, 10, 13];
+const ENDS: readonly number[] = [NUL, LF, CR];
+/** Bytes below BLANK are control characters, of which text contains only TEXT_CONTROLS. */
+const [BLANK, DELETE] = [32, 127];
+const TEXT_CONTROLS: ReadonlySet<number> = new Set([...ENDS, 9, 12, 27]);
+
+/** UTF-16 without a byte order mark is detected from this many bytes. */
+const UNMARKED_BYTES = 4096;
+
+const TOO_LONG = `a line of it is longer than ${LINE_BYTES_MAX} bytes`;
+
+const isUtf16 = (text: Buffer): boolean => markedEncoding(text)?.startsWith('utf-16') === true;
+
+/**
+ * A list of NUL-terminated paths has no empty entries and no control characters, unlike most binary
+ * files.
+ */
+const isBinary = (head: Buffer): boolean =>
+  head.includes(NUL) &&
+  (head.includes('\0\0') ||
+    head.some((byte) => byte === DELETE || (byte < BLANK && !TEXT_CONTROLS.has(byte))));
+
+/** Why these bytes cannot begin a list, or '' if they can. `isNull` is the --null flag. */
+export const whyNoList = (head: Buffer, isNull = false): string => {
+  if (!isNull && !isUtf16(head) && isBinary(head)) return 'it is binary';
+  const hasEnd = ENDS.some((end) => head.includes(end));
+  return head.length > LINE_BYTES_MAX && !hasEnd ? TOO_LONG : '';
+};
+
+const noList = (what: string, why: string): FlockstepError =>
+  new FlockstepError(
+    'E_USAGE',
+    `${shortened(what)}: this is not a list of paths: ${why}; give a directory, a file that lists paths, or -`,
+  );
+
+/** Reads the whole stream, and checks the limits on the way. */
+const readText = async (
+  stream: Readable,
+  { what, isNull }: { readonly what: string; readonly isNull: boolean },
+): Promise<Buffer> => {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  let lineBytes = 0;
+  for await (const piece of stream) {
+    const chunk = Buffer.from(piece as Uint8Array | string);
+    const why = bytes === 0 ? whyNoList(chunk, isNull) : '';
+    if (why !== '') throw noList(what, why);
+    bytes += chunk.length;
+    if (bytes > LIST_BYTES_MAX)
+      throw new FlockstepError('E_BUDGET', `${what}: the list exceeds ${LIST_BYTES_MAX} bytes`);
+    const first = Math.min(
+      ...ENDS.map((end) => chunk.indexOf(end)).map((at) => (at < 0 ? chunk.length : at)),
+    );
+    if (lineBytes + first > LINE_BYTES_MAX) throw noList(what, TOO_LONG);
+    const last = Math.max(...ENDS.map((end) => chunk.lastIndexOf(end)));
+    lineBytes = last < 0 ? lineBytes + chunk.length : chunk.length - last - 1;
+    chunks.push(chunk);
+  }
+  return chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks);
+};
+
+/**
+ * Detects UTF-16 without a mark, in which ASCII characters have a NUL at every even or every odd
+ * offset. NUL-terminated names of one letter look the same, so a line feed is also required.
+ */
+const isUnmarked = (text: Buffer, nulAt: 0 | 1): boolean => {
+  const head = text.subarray(0, UNMARKED_BYTES);
+  let [nuls, hasEnd] = [0, false];
+  for (let at = 0; at + 1 < head.length; at += 2) {
+    if (head[at + 1 - nulAt] === NUL) return false;
+    if (head[at + nulAt] !== NUL) continue;
+    nuls += 1;
+    hasEnd ||= head[at + 1 - nulAt] === LF;
+  }
+  return hasEnd && 4 * nuls > head.length;
+};
+
+/** Converts UTF-16 to UTF-8 and removes the byte order mark. */
+const decoded = (text: Buffer, isNull: boolean): Buffer => {
+  if (isNull) return toUtf8(text);
+  if (isUnmarked(text, 0)) return toUtf8(text, 'utf-16be');
+  return toUtf8(text, isUnmarked(text, 1) ? 'utf-16le' : 'utf-8');
+};
+
+export interface Line {
+  readonly bytes: Buffer;
+  /** Counted from 1. */
+  readonly number: number;
+  /** The line ended with CR LF. In rare cases the CR is part of the name. */
+  readonly hasReturn: boolean;
+}
+
+/** Yields the non-empty lines without their line ends. */
+export function* linesOf(text: Buffer, isNull = false): Generator<Line> {
+  const end = isNull || text.includes(NUL) ? NUL : text.includes(LF) ? LF : CR;
+  for (let start = 0, number = 1; start < text.length; number++) {
+    const found = text.indexOf(end, start);
+    const at = found < 0 ? text.length : found;
+    const hasReturn = end === LF && at > start && text[at - 1] === CR;
+    const bytes = text.subarray(start, hasReturn ? at - 1 : at);
+    if (bytes.length > 0) yield { bytes, number, hasReturn };
+    start = at + 1;
+  }
+}
+
+/** Reads and decodes a list. Returns an empty text if `signal` is aborted. */
+export const readListText = async (
+  stream: Readable,
+  about: {
+    readonly what: string;
+    readonly isNull: boolean;
+    readonly signal: AbortSignal | undefined;
+  },
+): Promise<Buffer> => {
+  try {
+    return decoded(await readText(stream, about), about.isNull);
+  } catch (error) {
+    if (about.signal?.aborted === true) return Buffer.alloc(0);
+    throw storeError('read', about.what, error);
+  }
+};

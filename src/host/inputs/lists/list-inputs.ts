@@ -1,0 +1,225 @@
+/**
+ * Inputs that are named in lists. Root reads the lists for all, but leaves each large file of a list
+ * file to the master whose share holds its name. Root's second scan adds what that master has missed.
+ *
+ * Each file is yielded once, under the first of its names. A line that names no file does not stop
+ * the scan. It is refused with its line number, the paths that were tried and the likely cause.
+ */
+import { isUtf8 } from 'node:buffer';
+import { posix } from 'node:path';
+import type { ScanEntry, ScanShare } from '../../../base/ports/inputs.ts';
+import { causeOf } from './causes.ts';
+import type { ListedInput } from '../files/directories.ts';
+import { refusedInput, shortened, unreadable } from '../files/entry.ts';
+import { linesOf, type Line } from './lines.ts';
+import {
+  basesOf,
+  basesUsed,
+  candidatesOf,
+  fileOf,
+  isBlank,
+  readList,
+  titleOf,
+  type Candidate,
+  type ListSource,
+} from './list.ts';
+import type { InputOrder, Place } from '../files/order.ts';
+import { isDirectoryItem, type InputReader } from '../files/reader.ts';
+import { overlapping } from '../files/overlapping-reads.ts';
+import { rankOfName } from '../../../base/records/items/input-share.ts';
+import { cachedInputStatus } from '../../fs/file-stamp.ts';
+import { yieldToEventLoop } from '../../fs/listing.ts';
+
+/** The scan yields to the event loop after this many lines. A file read counts as LINES_PER_READ lines. */
+const LINES_PER_TURN = 512;
+const LINES_PER_READ = 16;
+const [LEAF_BYTES_MAX, PATH_BYTES_MAX] = [255, 4095];
+
+interface ListScan {
+  readonly share: ScanShare;
+  /** The origins of the files found so far. */
+  readonly seen: Set<string>;
+  readonly order: InputOrder;
+  /** The masters divide the large files among them. */
+  readonly isDivided?: boolean;
+}
+
+interface Entry {
+  readonly line: Line;
+  /** The name as the line spells it. */
+  readonly name: string;
+  readonly place: Place;
+}
+
+type Bases = ReturnType<typeof basesOf>;
+type SourceScan = ListScan & { readonly source: ListSource; readonly bases: Bases };
+
+/** A line that is not a path may exceed the limits of the file system. */
+const isPossible = (path: string): boolean =>
+  path.length <= PATH_BYTES_MAX && path.split('/').every(({ length }) => length <= LEAF_BYTES_MAX);
+
+export class ListedInputs {
+  private readonly sources: readonly ListSource[];
+  private readonly isNull: boolean;
+  private readonly reader: InputReader;
+  /** The pipes and standard input that have been read, and cannot be read again. */
+  private readonly drained = new Set<ListSource>();
+
+  constructor(sources: readonly ListSource[], isNull: boolean, reader: InputReader) {
+    this.sources = sources;
+    this.isNull = isNull;
+    this.reader = reader;
+  }
+
+  get isEmpty(): boolean {
+    return this.sources.length === 0;
+  }
+
+  /** The paths at which the input with this name may be on this host. */
+  pathsOf(name: string): string[] {
+    return this.sources
+      .flatMap(basesOf)
+      .filter(({ prefix }) => name.startsWith(prefix))
+      .map(({ path, prefix }) => posix.resolve(path, name.slice(prefix.length)));
+  }
+
+  async *scan(scan: ListScan): AsyncIterable<ScanEntry> {
+    const { share } = scan;
+    // A master that cannot read a pipe would not know the positions of the inputs after it.
+    const isDivided = scan.isDivided === true && this.sources.every(({ kind }) => kind === 'list');
+    if (share.rank > 0 && !(isDivided && (await this.hasLongRead(share)))) return;
+    for (const source of this.sources) {
+      if (this.drained.has(source)) continue;
+      if (source.kind !== 'list') this.drained.add(source);
+      const bases = basesOf(source);
+      const text = await this.textOf(source, share);
+      await this.reader.persist(() =>
+        this.reader.roots.nameBases(basesUsed(linesOf(text, this.isNull), bases)),
+      );
+      yield* this.scanLines(text, { ...scan, source, bases, isDivided });
+      if (share.signal?.aborted === true) return;
+    }
+  }
+
+  private textOf(source: ListSource, { signal }: ScanShare): Promise<Buffer> {
+    return readList(source, { isNull: this.isNull, signal });
+  }
+
+  private scanLines(text: Buffer, scan: SourceScan): AsyncIterable<ScanEntry> {
+    const { share, bases, isDivided = false } = scan;
+    return overlapping(this.entriesOf(text, scan), {
+      bytesRead: this.reader.identifier.bytesRead,
+      isLong: async ({ line }) => share.overlaps === true && this.isLongRead(line, bases),
+      read: async (entry) =>
+        isDivided && !(await this.takes(entry, scan)) ? null : this.readLine(entry, scan),
+    });
+  }
+
+  private async *entriesOf(text: Buffer, scan: SourceScan): AsyncIterable<Entry> {
+    const { share, seen, order, bases } = scan;
+    let effort = 0;
+    for (const line of linesOf(text, this.isNull)) {
+      if (++effort >= LINES_PER_TURN) {
+        effort = 0;
+        await yieldToEventLoop();
+      }
+      if (share.signal?.aborted === true) return;
+      const [first] = isBlank(line) ? [] : candidatesOf(line, bases);
+      if (first === undefined) continue;
+      const { name, origin } = this.fileOf(first);
+      if (seen.has(origin)) continue;
+      seen.add(origin);
+      if (share.only?.(name, origin) === false) continue;
+      effort += LINES_PER_READ;
+      yield { line, name, place: order.next(name, origin) };
+    }
+  }
+
+  /** Whether this master reads the file of a line, when the large files are divided. */
+  private async takes({ line, name }: Entry, { share, bases }: SourceScan): Promise<boolean> {
+    const isOwn = rankOfName(name, share.size) === share.rank;
+    if (share.rank > 0) return isOwn && this.isLongRead(line, bases);
+    if (isOwn || !(await this.isLongRead(line, bases))) return true;
+    // Root's listing now differs from the others', so its second scan checks every line [P-155].
+    share.listed?.(name);
+    return false;
+  }
+
+  private async isLongRead(line: Line, bases: Bases): Promise<boolean> {
+    const paths = [...candidatesOf(line, bases)].map((candidate) => fileOf(candidate).path);
+    for (const path of paths)
+      if (paths.length === 1 || (await cachedInputStatus(path)) !== null)
+        return this.reader.isLongRead(path, true);
+    return false;
+  }
+
+  /** Whether this master can read the lists, and its share of them has a large file. */
+  private async hasLongRead(share: ScanShare): Promise<boolean> {
+    const lists = await Promise.all(
+      this.sources.map(async (source) => [source, await this.textOf(source, share)] as const),
+    ).catch(() => []); // Root reports what is wrong with a list, which may exist on its host alone.
+    let passed = 0;
+    for (const [source, text] of lists) {
+      const bases = basesOf(source);
+      for (const line of linesOf(text, this.isNull)) {
+        if (++passed % LINES_PER_TURN === 0) await yieldToEventLoop();
+        if (share.signal?.aborted === true) return false;
+        const [first] = isBlank(line) ? [] : candidatesOf(line, bases);
+        const isOwn = first && rankOfName(fileOf(first).name, share.size) === share.rank;
+        if (isOwn === true && (await this.isLongRead(line, bases))) return true;
+      }
+    }
+    return false;
+  }
+
+  private async readLine(
+    { line, name: written, place }: Entry,
+    about: SourceScan,
+  ): Promise<ScanEntry | null> {
+    const { source, bases, seen, share } = about;
+    let isFirst = true;
+    for (const candidate of candidatesOf(line, bases)) {
+      const wasFirst = isFirst;
+      isFirst = false;
+      if (!isPossible(candidate.path)) continue;
+      const file = this.fileOf(candidate);
+      const { name, path, origin } = file;
+      const found = await this.reader.read(file, { place, isListed: true });
+      if (found === null) continue;
+      if (await this.isOfJob(found, path)) return null;
+      if (wasFirst) return found;
+      // Another line may have named the same file with its exact spelling.
+      const isDuplicate =
+        seen.has(origin) || (name !== written && share.only?.(name, origin) === false);
+      seen.add(origin);
+      return isDuplicate ? null : found;
+    }
+    return refusedInput(written, unreadable(missingText(line, { source, bases })));
+  }
+
+  private fileOf(candidate: Candidate): ListedInput {
+    const { name, path } = fileOf(candidate);
+    return { name, path, kind: 'file', origin: this.reader.roots.originOf(path) ?? name };
+  }
+
+  private async isOfJob(found: ScanEntry, path: string | Buffer): Promise<boolean> {
+    if (found.kind !== 'input' || typeof path !== 'string') return false;
+    const { name } = found.input;
+    if (name === null || !isDirectoryItem(found.input)) return false;
+    const isLeftOut = await this.reader.isOfJob(path);
+    if (isLeftOut) this.reader.remark(`directory of a job left out: ${shortened(name)}`);
+    return isLeftOut;
+  }
+}
+
+const missingText = (
+  { bytes, number }: Line,
+  { source, bases }: { readonly source: ListSource; readonly bases: Bases },
+): string => {
+  const line = bytes.toString('utf8');
+  const paths = new Set(bases.map(({ path }) => shortened(posix.resolve(path, line))));
+  const cause = isUtf8(bytes) ? causeOf(line) : 'it is not UTF-8: save the list as UTF-8';
+  const where = `line ${number} of ${shortened(titleOf(source))}`;
+  const hint = cause === '' ? '' : `; ${cause}`;
+  return `does not exist (${where}; looked for ${[...paths].join(' and ')})${hint}`;
+};

@@ -1,0 +1,139 @@
+/**
+ * Opens a list of paths (a file, a pipe or standard input), and resolves its lines to files.
+ *
+ * Waiting for the writer of a pipe blocks nothing else, and ends when `signal` is aborted. A line
+ * means the first candidate that exists: relative to the list file before the working directory,
+ * and as written before trimmed.
+ */
+import { closeSync, constants, createReadStream, existsSync, fstatSync, openSync } from 'node:fs';
+import { isUtf8 } from 'node:buffer';
+import { Socket } from 'node:net';
+import { dirname, posix } from 'node:path';
+import type { Readable } from 'node:stream';
+import { addAbortSignal } from 'node:stream';
+import { FlockstepError, storeError } from '../../../base/records/errors.ts';
+import { fileName } from '../../fs/file-names.ts';
+import { readListText, type Line } from './lines.ts';
+import type { InputSource } from '../files/source.ts';
+import { streamOf } from '../copies.ts';
+import { decodeWindows1252 } from '../encoding.ts';
+import { workingDirectory } from '../../process/raw-bytes.ts';
+import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
+
+/**
+ * Opens a named pipe without waiting for a writer. It is wrapped in a socket, as Node does for
+ * standard input, so that it is read only when data has arrived or the writer has closed it.
+ */
+export const openPipe = (path: string): Readable => {
+  let descriptor: number;
+  try {
+    descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  } catch (error) {
+    throw storeError('open', path, error);
+  }
+  if (fstatSync(descriptor).isFIFO())
+    return new Socket({ fd: descriptor, readable: true, writable: false });
+  closeSync(descriptor);
+  throw new FlockstepError('E_DIRECTORY', `${path} is no longer a pipe`);
+};
+
+export type ListSource = Extract<InputSource, { kind: 'list' | 'pipe' | 'stdin' }>;
+
+export const titleOf = (source: ListSource): string =>
+  source.kind === 'stdin' ? 'standard input' : source.path;
+
+const openList = (source: ListSource): Readable => {
+  if (source.kind === 'pipe') return openPipe(source.path);
+  if (source.copy !== undefined) return streamOf(source.copy);
+  return source.kind === 'stdin' ? source.stream : createReadStream(source.path);
+};
+
+export const readList = (
+  source: ListSource,
+  { isNull, signal }: { readonly isNull: boolean; readonly signal?: AbortSignal | undefined },
+): Promise<Buffer> => {
+  const stream = openList(source);
+  if (signal !== undefined) addAbortSignal(signal, stream);
+  return readListText(stream, { what: titleOf(source), isNull, signal });
+};
+
+/** A directory that relative lines start from, and the prefix for the names of such inputs. */
+interface Base {
+  readonly path: string;
+  readonly prefix: string;
+}
+
+/** The bases of a list, in the order in which they are tried. */
+export const basesOf = (source: ListSource): Base[] => {
+  const here = { path: workingDirectory(), prefix: '' };
+  if (source.kind !== 'list') return [here];
+  const beside = { path: posix.resolve(dirname(source.path)), prefix: source.prefix ?? '' };
+  return beside.path === here.path ? [beside] : [beside, here];
+};
+
+/** A file that a line may name. Both strings are Latin-1, with one character per byte. */
+export interface Candidate {
+  /** Absolute. */
+  readonly path: string;
+  /** The name as listed, after the prefix of its list. */
+  readonly listed: string;
+}
+
+const SLASH = 0x2f;
+const BLANKS = /^[ \t\r\n]+|[ \t\r\n]+$/g;
+const latin1 = (text: string): string => bytesOfText(text).toString('latin1');
+
+/** The possible spellings of a name on disk. Latin-1 lets the path functions work on any bytes. */
+function* spellingsOf({ bytes, hasReturn }: Line): Generator<string> {
+  const text = bytes.toString('latin1');
+  yield text;
+  const trimmed = text.replaceAll(BLANKS, '');
+  if (trimmed !== text && trimmed !== '') yield trimmed;
+  if (hasReturn) yield `${text}\r`;
+  if (trimmed !== '' && !isUtf8(bytes))
+    yield latin1(decodeWindows1252(Buffer.from(trimmed, 'latin1')));
+}
+
+export const isBlank = ({ bytes }: Line): boolean =>
+  bytes.every((byte) => byte === 32 || (byte >= 9 && byte <= 13));
+
+export function* candidatesOf(line: Line, bases: readonly Base[]): Generator<Candidate> {
+  for (const text of spellingsOf(line)) {
+    const isAbsolute = text.startsWith('/');
+    for (const { path, prefix } of isAbsolute ? bases.slice(0, 1) : bases)
+      yield {
+        path: posix.resolve(latin1(path), text),
+        listed: isAbsolute ? text : latin1(prefix) + text,
+      };
+  }
+}
+
+/** This many relative lines are tried to find out which bases a list uses. */
+const LINES_TRIED = 16;
+
+/**
+ * The bases that the first relative lines use. An unused base must not become a root, because it
+ * could be mistaken for a root that has moved. '/' is always included, for lines that lead
+ * elsewhere.
+ */
+export const basesUsed = (lines: Iterable<Line>, bases: readonly Base[]): string[] => {
+  const used = new Set(['/']);
+  let tried = 0;
+  for (const line of lines) {
+    if (isBlank(line) || line.bytes[0] === SLASH) continue;
+    const isThere = (base: Base): boolean =>
+      [...candidatesOf(line, [base])].some(({ path }) => existsSync(Buffer.from(path, 'latin1')));
+    used.add(escapeRawBytes(bases.find(isThere)?.path ?? '/'));
+    if (++tried === LINES_TRIED) break;
+  }
+  return [...used];
+};
+
+/** The input's name and its path. The path is given as bytes if the name had to be escaped. */
+export const fileOf = ({ path, listed }: Candidate): { name: string; path: string | Buffer } => {
+  const whole = posix.normalize(listed);
+  const name = whole.length > 1 && whole.endsWith('/') ? whole.slice(0, -1) : whole;
+  const { text, isExact } = fileName(Buffer.from(name, 'latin1'));
+  const bytes = Buffer.from(path, 'latin1');
+  return { name: text, path: isExact && isUtf8(bytes) ? bytes.toString('utf8') : bytes };
+};

@@ -1,0 +1,209 @@
+/**
+ * Records the paths that a command names, from a look before its start and one after its end.
+ * protocol/ledger/rules/dependencies.ts says what the entries mean.
+ *
+ * Commands share the looks at a path that several of them name. A command's two looks then enclose
+ * more than its own time, so a command that writes a file never seems to have only read it.
+ */
+import type { BigIntStats } from 'node:fs';
+import type { NamedPath } from '../../base/template/file-words.ts';
+import {
+  cachedInputStatus,
+  changeBetween,
+  fileStatusOf,
+  freshInputStatus,
+  keyAcrossMounts,
+  stampOf,
+  statRenewedInput,
+} from '../fs/file-stamp.ts';
+import type { FilesOfCommand } from '../../base/ports/inputs.ts';
+import type { ComparedPath } from '../../base/records/items/item.ts';
+import { bytesOfText } from '../../base/strings/bytes.ts';
+import { isAtOrBelow } from '../../base/strings/paths.ts';
+import { FileFinder } from './file-finder.ts';
+import { FileClocks } from './files/file-clocks.ts';
+import {
+  digestsOf,
+  filesExcept,
+  headOf,
+  remember,
+  stateAt,
+  type Listing,
+  type PathState,
+} from './path-states.ts';
+
+const CREATED_REMEMBERED = 65_536;
+/** Up to this many files in an item's own directory get entries, and more share one digest. */
+const OWN_FILES_MAX = 64;
+/** The entries that one directory may add. */
+const MEMBERS_MAX = 512;
+
+type Look = Promise<PathState | null>;
+type Status = BigIntStats | undefined;
+
+export class PathRecorder {
+  private readonly finder = new FileFinder();
+  private readonly clocks = new FileClocks();
+  /** The last look at each recent path, and the paths for which it is of the present period. */
+  private readonly looks = new Map<string, Look>();
+  private readonly present = new Set<string>();
+  private readonly digests = new WeakMap<Listing, ReturnType<typeof digestsOf>>();
+  /** What failed attempts have created. Only an item's last attempt has a record. */
+  private readonly created = new Set<string>();
+
+  /** Call this at each look at the programs. */
+  expire(): void {
+    this.finder.expire();
+    this.present.clear();
+  }
+
+  /** Await this before the command starts. */
+  async begin(paths: readonly NamedPath[]): Promise<FilesOfCommand> {
+    const watches = await Promise.all(paths.map((path) => this.watch(path)));
+    return {
+      end: () => watches.forEach((watch) => watch.end()),
+      paths: async (hasFailed) => {
+        const all = (await Promise.all(watches.map((watch) => watch.paths(hasFailed)))).flat();
+        if (this.created.size >= CREATED_REMEMBERED) this.created.clear();
+        for (const { name, during } of hasFailed ? all : [])
+          if (during === 'created') this.created.add(name);
+        return all;
+      },
+    };
+  }
+
+  private async watch(path: NamedPath): Promise<FilesOfCommand> {
+    const { name, place, outputs } = path;
+    const isShared = place === undefined || this.looks.has(name);
+    const before = await this.look(path);
+    const ownFiles =
+      place === undefined || !before?.listing ? [] : filesExcept(before.listing, outputs);
+    const files = ownFiles.length > OWN_FILES_MAX ? [] : ownFiles;
+    if (before?.status.isFile() === true) await headOf(name, before.status);
+    await Promise.all(files.map(([below, status]) => headOf(`${name}/${below}`, status)));
+    let atEnd: Look | undefined;
+    return {
+      end: () => {
+        if (isShared || before === null || before.listing === null) return;
+        const enters = (below: string): boolean =>
+          before.listing?.has(below) === true && !outputs.includes(below);
+        atEnd = stateAt(name, cachedInputStatus, enters);
+      },
+      paths: async (hasFailed) => {
+        const entry = { name, ...(place !== undefined && { place }) };
+        if (before === null) {
+          const exists = isShared ? (await this.look(path)) !== null : await this.exists(path);
+          if (exists) return [{ ...entry, during: 'created' }];
+          return path.isLikePath || hasFailed ? [{ name }] : [];
+        }
+        // A path that is gone may come back with another content.
+        const after = (await (atEnd ?? this.look(path))) ?? before;
+        if (before.status.isFile())
+          return [await this.fileEntry(entry, before.status, after.status)];
+        if (before.listing === undefined) return [];
+        const named = files.map(([below]) => below);
+        return this.directoryEntries(entry, [before, after], named, outputs);
+      },
+    };
+  }
+
+  private async exists({ name, isLikePath }: NamedPath): Promise<boolean> {
+    if (!isLikePath) return this.finder.exists(name);
+    return (await statRenewedInput(bytesOfText(name)).catch(() => null)) !== null;
+  }
+
+  private look(path: NamedPath): Look {
+    const { name } = path;
+    const last = this.looks.get(name);
+    // However many commands wait for a file, it occupies one thread.
+    const next = this.present.has(name) ? last : last?.then((state) => this.lookAgain(path, state));
+    const look = next ?? this.lookFirst(path);
+    this.present.add(name);
+    remember(this.looks, name, look);
+    return look;
+  }
+
+  private async lookFirst(path: NamedPath): Look {
+    if (!(await this.exists(path))) return null;
+    return stateAt(path.name, freshInputStatus, (below) => !path.outputs.includes(below));
+  }
+
+  /** A command that has opened a file has refreshed what this host caches of it. */
+  private async lookAgain(path: NamedPath, last: PathState | null): Look {
+    if (last?.listing === null) return last;
+    if (last === null && !(await this.exists(path))) return null;
+    const now = await stateAt(
+      path.name,
+      cachedInputStatus,
+      (below) => !path.outputs.includes(below),
+    );
+    const isSame =
+      last !== null && now !== null && changeBetween(last.status, now.status) === 'none';
+    return isSame && now.listing === undefined ? last : now;
+  }
+
+  private async fileEntry(
+    entry: ComparedPath,
+    before: Status,
+    after: Status,
+  ): Promise<ComparedPath> {
+    const { name } = entry;
+    if (before === undefined) return { ...entry, during: 'created' };
+    const during = this.created.has(name) ? 'created' : 'changed';
+    if (after === undefined) return { ...entry, during };
+    const change = changeBetween(before, after);
+    const head = change === 'written' ? undefined : await headOf(name, before);
+    // A link, a new mode and a recall from tape all leave a file 'touched'.
+    if (change === 'written' || (change === 'touched' && head !== (await headOf(name, after))))
+      return { ...entry, during, file: stampOf(after) };
+    const isSettled = this.clocks.waitMs(fileStatusOf(before)) === 0;
+    const inode = isSettled ? { inode: keyAcrossMounts(after) } : {};
+    return {
+      ...entry,
+      file: { ...stampOf(before), ...inode, ...(head !== undefined && { head }) },
+    };
+  }
+
+  /** The files in `named` get entries even if they are unchanged. */
+  private async directoryEntries(
+    entry: ComparedPath,
+    [before, after]: readonly [PathState, PathState],
+    named: readonly string[],
+    outputs: readonly string[],
+  ): Promise<ComparedPath[]> {
+    const { name, place } = entry;
+    const [old, now] = [before.listing, after.listing];
+    const isWritten = (one: Status, other: Status): boolean =>
+      one === undefined || other === undefined || changeBetween(one, other) === 'written';
+    const all = old && now ? [...new Set([...old.keys(), ...now.keys()])] : [];
+    const changed = all.filter((below) => isWritten(old?.get(below), now?.get(below)));
+    const hasChanged = changed.length > 0 || isWritten(before.status, after.status);
+    if (hasChanged && (old?.size === 0 || this.created.has(name)))
+      return [{ ...entry, during: 'created' }];
+    const own = { ...entry, ...(hasChanged && { during: 'changed' as const }) };
+    if (!old || !now || (place !== undefined && changed.length > MEMBERS_MAX))
+      return [{ ...own, directory: { unlisted: true } }];
+    if (place === undefined && hasChanged) return [{ ...own, directory: {} }];
+    if (place === undefined) {
+      const directory = this.digests.get(old) ?? digestsOf(filesExcept(old, []));
+      this.digests.set(old, directory);
+      return [{ name, directory }];
+    }
+    const members = [...new Set([...named, ...changed])].filter(
+      (below) =>
+        old.get(below)?.isDirectory() !== true && !outputs.some((each) => isAtOrBelow(below, each)),
+    );
+    const memberAt = (below: string): ComparedPath => ({
+      name: `${name}/${below}`,
+      place: `${place}/${below}`,
+    });
+    const entries = members.map((below) =>
+      this.fileEntry(memberAt(below), old.get(below), now.get(below)),
+    );
+    return [
+      { ...own, directory: digestsOf(filesExcept(old, [...members, ...outputs])) },
+      ...outputs.map((below) => ({ ...memberAt(below), during: 'created' as const })),
+      ...(await Promise.all(entries)),
+    ];
+  }
+}

@@ -1,0 +1,260 @@
+/**
+ * Looks at the files and directories that commands name, and compares them with their records.
+ *
+ * Like an input file, a file is read again only if its status differs. Only its beginning is read,
+ * because a reader of the job cannot store what it finds after a copy of the project.
+ */
+import { hash } from 'node:crypto';
+import { constants, type BigIntStats } from 'node:fs';
+import { resolve } from 'node:path';
+import { fileStatusOf, freshInputStatus, keyAcrossMounts, stampOf } from '../fs/file-stamp.ts';
+import { callsForInput } from '../fs/input-calls.ts';
+import { listEntries, yieldIfDue } from '../fs/listing.ts';
+import { closeWith, openWith } from '../fs/read.ts';
+import type { PathsNow } from '../../base/ports/inputs.ts';
+import type { ComparedPath } from '../../base/records/items/item.ts';
+import { matchesStamp } from '../../base/records/items/stamp.ts';
+import { layout } from '../../base/records/layout.ts';
+import { DIRECTORY_NAMES_MAX } from '../../base/records/limits.ts';
+import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
+import { isAtOrBelow } from '../../base/strings/paths.ts';
+
+const HEAD_BYTES = 64 * 1024;
+/** Each may hold a listing. */
+const NAMES_REMEMBERED = 512;
+/** Anybody may put files into a directory with this bit, such as /tmp. */
+const STICKY = 0o1000n;
+const OF_JOB = /^\.flockstep(?:-dir|-stage)?$/;
+
+/** Programs and file systems change these while a directory is only read. */
+export const IGNORED =
+  /^(?:__pycache__|\.(?:git|snapshots?|DS_Store|.+\.swp|(?:nfs|fuse_hidden)[0-9a-f]+))$/;
+
+/** Forgets the key that was used longest ago, so that a directory which all items name stays. */
+export const remember = <T>(known: Map<string, T>, key: string, value: T): void => {
+  known.delete(key);
+  known.set(key, value);
+  for (const oldest of known.keys()) {
+    if (known.size <= NAMES_REMEMBERED) return;
+    known.delete(oldest);
+  }
+};
+
+export type StatusOf = (path: Buffer) => Promise<BigIntStats | null>;
+
+/** The files and directories below a directory, by their paths in it. */
+export type Listing = ReadonlyMap<string, BigIntStats>;
+
+export interface PathState {
+  readonly status: BigIntStats;
+  /** Only for a directory. Null if it has too many names. */
+  readonly listing?: Listing | null;
+}
+
+const listBelow = async (
+  root: string,
+  statusOf: StatusOf,
+  enters: (below: string) => boolean,
+): Promise<Listing | null> => {
+  const listing = new Map<string, BigIntStats>();
+  const folders = [''];
+  for (const folder of folders) {
+    await yieldIfDue();
+    // What the user may not list, no command can.
+    const listed = await listEntries(bytesOfText(`${root}/${folder}`)).catch(() => []);
+    const all = listed.map(({ bytes }) => textOfBytes(bytes));
+    if (all.some((name) => OF_JOB.test(name) || name === layout.marker)) continue;
+    const names = all.filter((name) => !IGNORED.test(name) && !name.startsWith('.flockstep'));
+    if (listing.size + names.length > DIRECTORY_NAMES_MAX) return null;
+    const found = await Promise.all(
+      names.map((name) => statusOf(bytesOfText(`${root}/${folder}${name}`))),
+    );
+    for (const [at, status] of found.entries()) {
+      const below = `${folder}${names[at]}`;
+      if (status?.isFile() === true || status?.isDirectory() === true) listing.set(below, status);
+      if (status?.isDirectory() === true && enters(below)) folders.push(`${below}/`);
+    }
+  }
+  return listing;
+};
+
+/** Null if the path is absent. A pipe or a device has a status alone. */
+export const stateAt = async (
+  path: string,
+  statusOf: StatusOf,
+  enters: (below: string) => boolean = () => true,
+): Promise<PathState | null> => {
+  const status = await statusOf(bytesOfText(path));
+  if (status?.isDirectory() !== true || (status.mode & STICKY) !== 0n) return status && { status };
+  return { status, listing: await listBelow(path, statusOf, enters) };
+};
+
+const readHead = async (path: Buffer, bytes: number): Promise<string | undefined> => {
+  const calls = await callsForInput(path);
+  const head = Buffer.allocUnsafe(Math.min(bytes, HEAD_BYTES));
+  let descriptor: number | null = null;
+  try {
+    descriptor = await openWith(calls, path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const count = await calls.read(descriptor, head, 0);
+    return count === head.length ? hash('sha256', head).slice(0, 32) : undefined;
+  } catch {
+    return undefined;
+  } finally {
+    if (descriptor !== null) await closeWith(calls, descriptor);
+  }
+};
+
+const heads = new WeakMap<BigIntStats, Promise<string | undefined>>();
+
+/** Undefined if the file cannot be read. The read may start a recall, so it is made once for a status. */
+export const headOf = (path: string, status: BigIntStats): Promise<string | undefined> => {
+  const head = heads.get(status) ?? readHead(bytesOfText(path), Number(status.size));
+  heads.set(status, head);
+  return head;
+};
+
+type FileRecord = NonNullable<ComparedPath['file']>;
+
+export const fileDiffers = async (
+  path: string,
+  file: FileRecord,
+  now: BigIntStats,
+): Promise<boolean> => {
+  const hasStamp = matchesStamp(file, stampOf(now));
+  if (hasStamp && file.inode === keyAcrossMounts(now)) return false;
+  const isWhole = file.bytes <= HEAD_BYTES && file.bytes === Number(now.size);
+  const head = file.head !== undefined && (hasStamp || isWhole) && (await headOf(path, now));
+  return typeof head === 'string' ? head !== file.head : !hasStamp;
+};
+
+const modifiedNsOf = (status: BigIntStats): bigint => fileStatusOf(status).modifiedNs;
+
+const digestOf = (files: readonly [string, BigIntStats][], unitNs: bigint): string => {
+  const lines = files.map(
+    ([name, status]) => `${name}\0${status.size} ${modifiedNsOf(status) / unitNs}`,
+  );
+  return hash('sha256', lines.toSorted().join('\0')).slice(0, 32);
+};
+
+const MICROSECOND_NS = 1_000n;
+const SECOND_NS = 1_000_000_000n;
+
+/** A copy keeps times to the microsecond, or only to the second. */
+export const digestsOf = (
+  files: readonly [string, BigIntStats][],
+): NonNullable<ComparedPath['directory']> =>
+  files.length === 0
+    ? {}
+    : { digest: digestOf(files, MICROSECOND_NS), coarse: digestOf(files, SECOND_NS) };
+
+export const hasDigests = (
+  files: readonly [string, BigIntStats][],
+  { digest, coarse }: NonNullable<ComparedPath['directory']>,
+): boolean => {
+  const isCut = files.every(([, status]) => modifiedNsOf(status) % SECOND_NS === 0n);
+  const now = digestsOf(files);
+  return now.digest === digest || (isCut && now.coarse === coarse);
+};
+
+/** The paths in a directory that have entries as its files. A word may name one of the others. */
+const membersOf = ({ name, place }: ComparedPath, all: readonly ComparedPath[]): string[] =>
+  all
+    .filter((each) => place !== undefined && each.place?.startsWith(`${place}/`) === true)
+    .filter((each) => each.name.startsWith(`${name}/`))
+    .map((each) => each.name.slice(name.length + 1));
+
+/** Compares recorded paths with the files that are there now. Use each for one reading of a job. */
+export class PathComparison {
+  /** The first files and directories that were compared. */
+  readonly names = new Set<string>();
+  private readonly pathOf: (name: string) => string;
+  /** Many items name the same reference. */
+  private readonly states = new Map<string, Promise<PathState | null>>();
+  private readonly digests = new WeakMap<Listing, Map<string, boolean>>();
+  private readonly gone = new WeakSet<ComparedPath>();
+
+  constructor(pathOf: (name: string) => string = (name) => name) {
+    this.pathOf = pathOf;
+  }
+
+  get port(): PathsNow {
+    return {
+      differing: this.differing,
+      isGone: (path) => this.gone.has(path),
+      absolute: (name) => resolve(this.pathOf(name)),
+    };
+  }
+
+  /** The entries that differ, and one like that of an absent path for each file that was added. */
+  readonly differing = async (paths: readonly ComparedPath[]): Promise<ComparedPath[]> => {
+    const found: ComparedPath[] = [];
+    const listed = new Map<string, BigIntStats | null>();
+    for (const path of paths) {
+      const { name, during, place, file, directory, isOfEarlierRelease } = path;
+      if (during === 'created' || directory?.unlisted === true) continue;
+      if (directory !== undefined && during === 'changed' && place === undefined) continue;
+      const isListed = directory === undefined && listed.has(name);
+      const state = isListed ? null : await this.stateOf(path, directory ? paths : []);
+      if (state !== null && this.names.size < NAMES_REMEMBERED)
+        this.names.add(directory === undefined ? name : `${name}/`);
+      const now = listed.get(name) ?? state?.status;
+      if (directory !== undefined && state?.listing !== undefined)
+        found.push(...this.inDirectory(path, state.listing, paths, listed));
+      else if (now === undefined) {
+        // Without a path that it names an item could only fail, but its directory may lack a file.
+        if (during !== undefined || (file ?? directory) === undefined) continue;
+        if (isListed) found.push(path);
+        else if (isOfEarlierRelease !== true) this.gone.add(path);
+      } else if (file !== undefined) {
+        const differs = now.isFile() && (await fileDiffers(this.pathOf(name), file, now));
+        if (differs || now.isDirectory()) found.push(path);
+      } else if (now.isFile() || (now.isDirectory() && isOfEarlierRelease !== true))
+        found.push(path);
+    }
+    return found;
+  };
+
+  private stateOf(path: ComparedPath, all: readonly ComparedPath[]): Promise<PathState | null> {
+    const { name, directory } = path;
+    const outputs = membersOf(
+      path,
+      all.filter(({ during }) => during === 'created'),
+    );
+    const key = directory === undefined ? name : [name, '', ...outputs].join('\0');
+    const state =
+      this.states.get(key) ??
+      (directory === undefined
+        ? freshInputStatus(bytesOfText(this.pathOf(name))).then((status) => status && { status })
+        : stateAt(this.pathOf(name), freshInputStatus, (below) => !outputs.includes(below)));
+    remember(this.states, key, state);
+    return state;
+  }
+
+  /** Adds the files that have entries of their own to `listed`. */
+  private inDirectory(
+    path: ComparedPath,
+    listing: Listing | null,
+    all: readonly ComparedPath[],
+    listed: Map<string, BigIntStats | null>,
+  ): ComparedPath[] {
+    if (listing === null) return [path];
+    const { name, directory = {} } = path;
+    const { digest } = directory;
+    const belows = membersOf(path, all);
+    for (const below of belows) listed.set(`${name}/${below}`, listing.get(below) ?? null);
+    const known = this.digests.get(listing) ?? new Map<string, boolean>();
+    const key = `${digest} ${belows.join('\0')}`;
+    if (known.has(key)) return known.get(key) === true ? [] : [path];
+    const rest = filesExcept(listing, belows);
+    if (digest === undefined) return rest.map(([below]) => ({ name: `${name}/${below}` }));
+    const isSame = hasDigests(rest, directory);
+    this.digests.set(listing, known.set(key, isSame));
+    return isSame ? [] : [path];
+  }
+}
+
+/** The regular files that are not at or below one of `others`. */
+export const filesExcept = (listing: Listing, others: readonly string[]): [string, BigIntStats][] =>
+  [...listing].filter(
+    ([below, status]) => status.isFile() && !others.some((other) => isAtOrBelow(below, other)),
+  );

@@ -1,0 +1,50 @@
+/** Compares the columns of a table with those of the job's earlier tables. */
+import type { SourceCatalog } from '../../../base/ports/sources.ts';
+
+export interface KnownColumns {
+  /**
+   * The indexes of the table's columns, in the order in which the job first saw this set of
+   * columns.
+   */
+  readonly order: readonly number[];
+  /**
+   * A notice that columns were added or removed, which makes every row a new item. Otherwise null.
+   */
+  readonly remark: string | null;
+}
+
+const lacking = (columns: readonly string[], others: readonly string[]): string[] =>
+  columns.filter((name) => !others.includes(name));
+
+const remarkOn = (columns: readonly string[], before: readonly string[]): string | null => {
+  const [added, removed] = [lacking(columns, before), lacking(before, columns)];
+  // A table without a common column is a different table, not an edited one.
+  if (added.length === columns.length) return null;
+  const changes = [
+    ...(added.length === 0 ? [] : [`added: ${added.join(', ')}`]),
+    ...(removed.length === 0 ? [] : [`removed: ${removed.join(', ')}`]),
+  ];
+  return (
+    `the columns of the table have changed (${changes.join('; ')}): ` +
+    'every row is a new item and runs; the earlier results stay listed'
+  );
+};
+
+export const recordColumns = async (
+  catalog: SourceCatalog,
+  columns: readonly string[],
+): Promise<KnownColumns> => {
+  let first = columns;
+  let remark: string | null = null;
+  await catalog.update((known) => {
+    const same = known.tables.find(
+      (table) => table.length === columns.length && lacking(table, columns).length === 0,
+    );
+    const last = known.tables.at(-1);
+    first = same ?? columns;
+    remark = same === undefined && last !== undefined ? remarkOn(columns, last) : null;
+    if (same !== undefined && same === last) return known;
+    return { ...known, tables: [...known.tables.filter((table) => table !== same), [...first]] };
+  });
+  return { order: first.map((name) => columns.indexOf(name)), remark };
+};

@@ -1,0 +1,71 @@
+/** Names the groups of values after `:::`, and combines them with the rows of a table. */
+import { refuseUsage } from '../../../base/records/errors.ts';
+import { NUMBER } from './header.ts';
+import type { Line, Loaded } from './loaded.ts';
+import { quoted } from './rows.ts';
+
+export interface Group {
+  /** The file, or the group's number, for messages. */
+  readonly name: string;
+  readonly lines: readonly Line[];
+}
+
+export interface Column {
+  /** Null for a column that is called by its position. */
+  readonly name: string | null;
+  readonly values: readonly string[];
+}
+
+const NAME = /^[^{}#,\t\0]{1,256}$/;
+
+const checkName = (name: string, group: Group): void => {
+  if (NAME.test(name) && !NUMBER.test(name)) return;
+  const remedy = name.includes(',') ? 'read a CSV file with --table' : 'write ::: NAME VALUE …';
+  refuseUsage(`--header: ${quoted(name)} of ${group.name} cannot be a column’s name: ${remedy}`);
+};
+
+/** `--header :`. As in GNU parallel, the first line of a file may name several columns, with tabs. */
+export const headedColumns = (group: Group, isFile: boolean): Column[] => {
+  const [head = { text: '' }, ...lines] = group.lines;
+  const names = (isFile ? head.text.split('\t') : [head.text]).map((name) => name.trim());
+  for (const name of names) checkName(name, group);
+  if (!isFile && lines.length === 0)
+    refuseUsage(`--header: ${quoted(head.text)} is the name of a group that has no values`);
+  const rows = lines.map(({ line, text }) => {
+    const cells = names.length === 1 ? [text] : text.split('\t');
+    if (cells.length > names.length)
+      refuseUsage(
+        `${group.name}: line ${line} has ${cells.length} values for ${names.length} names`,
+      );
+    return cells;
+  });
+  return names.map((name, at) => ({ name, values: rows.map((cells) => cells[at] ?? '') }));
+};
+
+/** The names of columns that follow those `before` them, whose numbers they continue. */
+export const namesAfter = (before: readonly string[], columns: readonly Column[]): string[] => {
+  let number = 0;
+  while (before.includes(`${number + 1}`)) number += 1;
+  const names = columns.map(({ name }) => name ?? `${(number += 1)}`);
+  const twice = [...before, ...names].find((name, at, all) => all.indexOf(name) !== at);
+  if (twice !== undefined) refuseUsage(`two columns are called ${quoted(twice)}: rename one`);
+  return names;
+};
+
+/** Each row with each combination. A refused row is refused once. */
+export function* productOf(
+  table: Loaded,
+  groups: Loaded,
+  whyNotItem: (values: readonly string[]) => string,
+): ReturnType<Loaded['entries']> {
+  for (const row of table.entries()) {
+    if ('why' in row) yield row;
+    else
+      for (const group of groups.entries()) {
+        const { line = 0 } = row;
+        const values = [...row.values, ...('values' in group ? group.values : [])];
+        const why = whyNotItem(values);
+        yield why === '' ? { values, line } : { line, why };
+      }
+  }
+}

@@ -1,0 +1,396 @@
+/** Loads and validates the lines, table rows or combinations that become items. */
+import { FlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import { Combinations, type ValueSource } from '../../../base/records/items/combinations.ts';
+import { suspectPlaceholders } from '../../../base/template/expansion.ts';
+import { positionBeyond } from '../../../base/template/foreign-placeholders.ts';
+import { FILE, VALUES_BYTES_MAX } from '../../../base/records/items/values.ts';
+import { headedColumns, namesAfter, productOf, type Column, type Group } from './groups.ts';
+import type { ItemNeeds } from '../../../base/records/items/needs.ts';
+import type { Entry, Line, Loaded } from './loaded.ts';
+import { BINARY_TABLE, readTable, type TableOptions, type TableRow } from './table.ts';
+import { ITEMS_MAX, decode, readBytes, shownAs, withNewlines, type Access } from './text.ts';
+import { isWorkbook } from './workbook.ts';
+
+type TableSpec = { readonly kind: 'table'; readonly file: string } & TableOptions;
+
+export type ValuesSpec =
+  /** One item per line. With `endsWithNul`, lines end with a NUL character. */
+  | { readonly kind: 'lines'; readonly file: string; readonly endsWithNul: boolean }
+  | TableSpec
+  | {
+      readonly kind: 'combinations';
+      readonly sources: readonly ValueSource[];
+      readonly endsWithNul: boolean;
+      /** The first value of each source is its name. */
+      readonly hasHeader?: true;
+      /** Each of its rows is combined with the sources. */
+      readonly table?: TableSpec;
+      /** The sources are combined with the files of `--input`, or the first one is `--each-line`. */
+      readonly multiplies?: 'files' | 'lines';
+    };
+
+type CombinationsSpec = Extract<ValuesSpec, { kind: 'combinations' }>;
+
+/** The files that a spec names. '-' is standard input. */
+export const filesOf = (spec: ValuesSpec): string[] =>
+  spec.kind === 'combinations'
+    ? [
+        ...(spec.table ? [spec.table.file] : []),
+        ...spec.sources.flatMap(({ from }) => ('file' in from ? [from.file] : [])),
+      ]
+    : [spec.file];
+
+/** The command whose placeholders are checked against the columns. */
+export interface Placeholders {
+  readonly command: readonly string[];
+  /** The names of `--with`. */
+  readonly shared?: readonly string[];
+  /** The items get further columns from an earlier job. */
+  readonly hasOtherColumns?: boolean;
+}
+
+export const NOTHING: Loaded = {
+  columns: [],
+  entries: () => [],
+  isDistinct: true,
+  remarks: [],
+};
+
+const VALUES_MAX = 255;
+const BINARY_LINES = 'it is binary, or its lines end with a NUL character (--null)';
+
+/**
+ * The non-empty lines with their numbers. Trailing whitespace is dropped unless lines end with NUL.
+ */
+function* linesOf(whole: string, endsWithNul: boolean): Generator<Line> {
+  for (let start = 0, line = 1; start < whole.length; line++) {
+    const found = whole.indexOf(endsWithNul ? '\0' : '\n', start);
+    const end = found < 0 ? whole.length : found;
+    const text = endsWithNul ? whole.slice(start, end) : whole.slice(start, end).trimEnd();
+    if (text !== '') yield { line, text };
+    start = end + 1;
+  }
+}
+
+/** Keeps only the text, because objects for its lines would take many times its memory. */
+const readLines = async (
+  file: string,
+  endsWithNul: boolean,
+  access: Access,
+): Promise<{ lines: () => Iterable<Line>; isGuessed: boolean }> => {
+  const bytes = await readBytes(file, { endsWithNul, whyNoNul: BINARY_LINES, ...access });
+  const { text, isGuessed } = decode(bytes, shownAs(file));
+  if (!endsWithNul && text.includes('\0')) refuseUsage(`${shownAs(file)}: ${BINARY_LINES}`);
+  const whole = endsWithNul ? text : withNewlines(text);
+  return { lines: () => linesOf(whole, endsWithNul), isGuessed };
+};
+
+const whyNotItem = (values: readonly string[]): string => {
+  const bytes = values.reduce((sum, value) => sum + Buffer.byteLength(value) + 1, -1);
+  return bytes > VALUES_BYTES_MAX
+    ? `has ${bytes} bytes, and a command takes ${VALUES_BYTES_MAX}`
+    : '';
+};
+
+const whyNotRow = (columns: readonly string[], cells: readonly string[]): string => {
+  const at = cells.findIndex((cell) => cell.includes('\0'));
+  return at < 0 ? whyNotItem(cells) : `its value of ${columns[at]} has a NUL character`;
+};
+
+const guessed = (file: string): string =>
+  `${shownAs(file)} is not UTF-8: it was read as Windows-1252`;
+
+/** Spares the scan a table of all names, which it would hold while the ledger is at its largest. */
+const areDistinct = (lines: Iterable<Line>): boolean => {
+  const seen = new Set<string>();
+  for (const { text } of lines) if (seen.size === seen.add(text).size) return false;
+  return true;
+};
+
+const loadLines = async (
+  { file, endsWithNul }: Extract<ValuesSpec, { kind: 'lines' }>,
+  placeholders: Placeholders,
+  access: Access,
+): Promise<Loaded> => {
+  const { lines, isGuessed } = await readLines(file, endsWithNul, access);
+  return {
+    columns: ['1'],
+    *entries() {
+      for (const { line, text } of lines()) {
+        const why = whyNotItem([text]);
+        yield why === '' ? { values: [text], line } : { line, why };
+      }
+    },
+    isDistinct: areDistinct(lines()),
+    remarks: [...(isGuessed ? [guessed(file)] : []), ...checkNames(placeholders, ['1'])],
+  };
+};
+
+const keyOf = (name: string): string => name.toLowerCase().replaceAll(/[\s_-]/g, '');
+
+/**
+ * The placeholders of the command that name no column. Throws E_USAGE if a placeholder is ambiguous,
+ * or is a misspelled column name.
+ */
+const unknownAmong = (
+  { command, shared = [], hasOtherColumns }: Placeholders,
+  columns: readonly string[],
+): string[] => {
+  const { unknown, hidden } = suspectPlaceholders(command, [...columns, ...shared]);
+  for (const placeholder of hidden)
+    refuseUsage(`{${placeholder}} is a directory and also the name of a column: rename the column`);
+  if (hasOtherColumns === true) return [];
+  for (const placeholder of unknown) {
+    const meant = columns.find((name) => keyOf(name) === keyOf(placeholder));
+    if (meant !== undefined)
+      refuseUsage(`the command says {${placeholder}}, and the column is called ${meant}`);
+  }
+  return unknown;
+};
+
+const staysText = (word: string): string => `no column is called ${word}: {${word}} stays as it is`;
+
+/** Returns a notice for each placeholder of the command that names no column. */
+const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[]): string[] => {
+  return unknownAmong(placeholders, columns).map((placeholder) => {
+    const notice = staysText(placeholder);
+    // A position would mean another value once the columns are reordered, though the item is the same.
+    const name = columns[Number.parseInt(placeholder, 10) - 1];
+    return name === undefined
+      ? notice
+      : `${notice}; write {${name}}, or give --no-header if the first line has values`;
+  });
+};
+
+/** For columns that are numbered. The positions are checked with the command line. */
+const checkNames = (placeholders: Placeholders, columns: readonly string[]): string[] =>
+  unknownAmong(placeholders, columns)
+    .filter((word) => !/^\d/.test(word))
+    .map((word) => `${staysText(word)}; with --header : the first value names its column`);
+
+const ROWS_PER_TEXT = 1024;
+
+/** Keeps the entries as JSON outside the heap, which would grow to several times their size. */
+const entriesOf = (columns: readonly string[], rows: readonly TableRow[]): Loaded['entries'] => {
+  const texts: Buffer[] = [];
+  for (let first = 0; first < rows.length; first += ROWS_PER_TEXT) {
+    const entries = rows.slice(first, first + ROWS_PER_TEXT).map(({ line, cells }): Entry => {
+      const why = typeof cells === 'string' ? cells : whyNotRow(columns, cells);
+      return typeof cells === 'string' || why !== '' ? { line, why } : { values: cells, line };
+    });
+    texts.push(Buffer.from(JSON.stringify(entries)));
+  }
+  return function* () {
+    for (const text of texts) yield* JSON.parse(text.toString()) as Entry[];
+  };
+};
+
+const loadTable = async (
+  { file, ...options }: TableSpec,
+  placeholders: Placeholders,
+  access: Access,
+  isMultiplied = false,
+): Promise<Loaded> => {
+  const reading = { endsWithNul: false, whyNoNul: BINARY_TABLE, isBinaryFormat: isWorkbook };
+  const bytes = await readBytes(file, { ...reading, ...access });
+  if (access.signal?.aborted === true) return NOTHING;
+  const decoded = isWorkbook(bytes) ? null : decode(bytes, shownAs(file));
+  try {
+    const { columns, rows, remarks } = await readTable(
+      decoded?.text ?? bytes,
+      { ...options, isMultiplied },
+      placeholders.command,
+    );
+    return {
+      columns,
+      entries: entriesOf(columns, rows),
+      isDistinct: false,
+      remarks: [
+        ...(decoded?.isGuessed === true ? [guessed(file)] : []),
+        `columns of ${shownAs(file)}: ${columns.join(', ')}`,
+        ...remarks.map((text) => `${shownAs(file)}: ${text}`),
+        ...(isMultiplied ? [] : checkPlaceholders(placeholders, columns)),
+      ],
+    };
+  } catch (error) {
+    if (!(error instanceof FlockstepError)) throw error;
+    return refuseUsage(`${shownAs(file)}: ${error.message}`);
+  }
+};
+
+/**
+ * Empty lines are no values, so an empty line in only one of two linked sources would shift all later
+ * pairs. Throws E_USAGE for that. Returns a notice if some values have no partner.
+ */
+const checkLinked = (one: Group, other: Group, headers: number): string[] => {
+  for (const [at, { line }] of one.lines.entries()) {
+    const otherLine = other.lines[at]?.line ?? line;
+    if (otherLine === line) continue;
+    const [empty, full] = line > otherLine ? [one, other] : [other, one];
+    refuseUsage(
+      `${empty.name}: line ${Math.min(line, otherLine)} is empty, and the linked ${full.name} ` +
+        'has a value there: fill in the line or remove it',
+    );
+  }
+  if (one.lines.length === other.lines.length) return [];
+  return [
+    `${one.name} has ${one.lines.length - headers} values and the linked ${other.name} has ` +
+      `${other.lines.length - headers}: the values without a partner do not run`,
+  ];
+};
+
+type LinkedColumn = Column & { readonly isLinked: boolean };
+
+const readGroups = async (
+  { sources, endsWithNul, hasHeader }: CombinationsSpec,
+  access: Access,
+): Promise<{ groups: LinkedColumn[][]; remarks: string[] }> => {
+  const remarks: string[] = [];
+  const groups: LinkedColumn[][] = [];
+  let previous: Group | null = null;
+  for (const { isLinked, from } of sources) {
+    let group: Group;
+    if ('file' in from) {
+      const { lines, isGuessed } = await readLines(from.file, endsWithNul, access);
+      if (isGuessed) remarks.push(guessed(from.file));
+      group = { name: shownAs(from.file), lines: [...lines()] };
+    } else {
+      const lines = from.words.map((text, at) => ({ line: at + 1, text }));
+      group = { name: `source ${groups.length + 1}`, lines };
+    }
+    if (access.signal?.aborted === true && group.lines.length === 0) return { groups: [], remarks };
+    if (isLinked && previous !== null)
+      remarks.push(...checkLinked(previous, group, hasHeader ? 1 : 0));
+    previous = group;
+    const columns = hasHeader
+      ? headedColumns(group, 'file' in from)
+      : [{ name: null, values: group.lines.map(({ text }) => text) }];
+    groups.push(columns.map((column, at) => ({ ...column, isLinked: isLinked || at > 0 })));
+  }
+  return { groups, remarks };
+};
+
+/** `factor` is the number of rows with which each combination goes. */
+const combine = (
+  loaded: readonly LinkedColumn[],
+  factor: number,
+): Pick<Loaded, 'entries' | 'isDistinct'> => {
+  const longest = loaded.map(({ values }) =>
+    values.reduce(
+      (most, value) => (Buffer.byteLength(value) > Buffer.byteLength(most) ? value : most),
+      '',
+    ),
+  );
+  const why = whyNotItem(longest);
+  if (why !== '') refuseUsage(`a combination ${why}`);
+  const combinations = new Combinations(loaded);
+  const { size } = combinations;
+  if (size * factor > ITEMS_MAX)
+    refuseUsage(`${size * factor} combinations, more than ${ITEMS_MAX}`);
+  return {
+    *entries() {
+      for (let at = 0; at < size; at += 1) yield { values: combinations.at(at) };
+    },
+    // If no value is empty or has a space, different combinations join to different texts.
+    isDistinct: loaded.every(
+      ({ values }) =>
+        new Set(values).size === values.length && !values.some((value) => /^$| /.test(value)),
+    ),
+  };
+};
+
+const checkCombined = (
+  { hasHeader, table }: CombinationsSpec,
+  placeholders: Placeholders,
+  columns: readonly string[],
+): string[] => {
+  if (columns.length > VALUES_MAX)
+    refuseUsage(`${columns.length} columns, more than ${VALUES_MAX}`);
+  if ((hasHeader ?? table) === undefined) return checkNames(placeholders, columns);
+  const numbered = columns.filter((name, at) => name === `${at + 1}`).length;
+  const position = hasHeader && positionBeyond(placeholders.command, numbered);
+  if (position !== undefined && placeholders.hasOtherColumns !== true)
+    refuseUsage(`the command says ${position}, and the columns are called ${columns.join(', ')}`);
+  return unknownAmong(placeholders, columns).map(staysText);
+};
+
+/** Throws E_USAGE for `{seed} ::: seed 1 2`, whose commands would all run with a wrong word. */
+const refuseUnreadName = (unknown: readonly string[], loaded: readonly Column[]): void => {
+  const name = unknown.find((word) => loaded.some(({ values }) => values[0] === word));
+  if (name !== undefined && !/^\d/.test(name))
+    refuseUsage(`the command says {${name}}: give --header : to make the value ${name} a name`);
+};
+
+const loadCombinations = async (
+  spec: CombinationsSpec,
+  placeholders: Placeholders,
+  access: Access,
+): Promise<Loaded> => {
+  const { groups, remarks } = await readGroups(spec, access);
+  const loaded = groups.flat();
+  const table = spec.table && (await loadTable(spec.table, placeholders, access, true));
+  if (groups.length === 0 || table === NOTHING) return NOTHING;
+  const before = table?.columns ?? (spec.multiplies === 'files' ? [FILE] : []);
+  const names = namesAfter(before, loaded);
+  const rows = table === undefined ? 1 : Array.from(table.entries(), () => null).length;
+  const combined = { ...combine(loaded, rows), columns: names, remarks };
+  // A file has `{rel}` too.
+  const shared = [...(placeholders.shared ?? []), ...(spec.multiplies === 'files' ? ['rel'] : [])];
+  const columns = [...before, ...names];
+  const notices = checkCombined(spec, { ...placeholders, shared }, columns);
+  // With values alone, existing scripts rely on the exit status, so they get only a notice.
+  if (spec.hasHeader === undefined && (table ?? spec.multiplies) !== undefined)
+    refuseUnreadName(unknownAmong({ ...placeholders, shared }, columns), loaded);
+  const added = spec.multiplies === 'lines' ? names.slice(groups[0]?.length) : names;
+  const isAlone = (table ?? spec.multiplies) === undefined && placeholders.hasOtherColumns !== true;
+  return {
+    ...combined,
+    ...(!isAlone && { added }),
+    ...(table && {
+      columns,
+      entries: () => productOf(table, combined, whyNotItem),
+      isDistinct: false,
+    }),
+    remarks: [...(table?.remarks ?? []), ...remarks, ...notices],
+  };
+};
+
+export const load = (
+  spec: ValuesSpec,
+  placeholders: Placeholders,
+  access: Access,
+): Promise<Loaded> => {
+  if (spec.kind === 'lines') return loadLines(spec, placeholders, access);
+  return spec.kind === 'table'
+    ? loadTable(spec, placeholders, access)
+    : loadCombinations(spec, placeholders, access);
+};
+
+/**
+ * Throws E_USAGE for the first item whose needs cannot be read from its values. Returns the first
+ * notice about them, if there is one.
+ */
+export const checkNeeds = (
+  spec: ValuesSpec,
+  { columns, entries }: Loaded,
+  needs: ItemNeeds,
+): string[] => {
+  const path = spec.kind === 'combinations' ? spec.table?.file : spec.file;
+  const file = path === undefined ? '' : `${shownAs(path)}: `;
+  const cellsOf = (values: readonly string[]): Parameters<ItemNeeds['of']>[0] =>
+    columns.map((name, at) => ({ name, value: values[at] ?? '' }));
+  const blank = needs.of(cellsOf([]));
+  if ('refusal' in blank && columns.length > 0)
+    refuseUsage(`${file}${blank.refusal} among ${columns.join(', ')}`);
+  const notices: string[] = [];
+  for (const entry of entries()) {
+    if (!('values' in entry)) continue;
+    const cells = cellsOf(entry.values);
+    const found = needs.of(cells);
+    const line = entry.line === undefined ? '' : `line ${entry.line}: `;
+    if ('refusal' in found) refuseUsage(`${file}${line}${found.refusal}`);
+    const notice = notices.length === 0 ? needs.noticeOf?.(cells) : null;
+    if (typeof notice === 'string') notices.push(`${file}${line}${notice}`);
+  }
+  return notices;
+};

@@ -1,0 +1,34 @@
+/**
+ * Recognises a table whose columns are separated by spaces. Only the command can tell it from one
+ * column of texts, and `add` has no command, so such a table is refused instead of read.
+ */
+import { parseCommand, slotsIn } from '../../../base/template/template.ts';
+import { positionBeyond } from '../../../base/template/foreign-placeholders.ts';
+import { refuseUsage } from '../../../base/records/errors.ts';
+import { BUILT_IN } from './header.ts';
+
+const REMEDY =
+  'spaces do not separate columns: use commas or tabs, as in ' +
+  String.raw`awk -v OFS='\t' '{$1=$1; print}' FILE`;
+
+/** Throws E_USAGE for a placeholder. A variable gets only a notice, because the script may set it. */
+export const checkSpaces = (
+  columns: readonly string[],
+  rows: readonly { readonly cells: readonly string[] | string }[],
+  command: readonly string[],
+): string[] => {
+  const isSpaced = columns.length === 1 && rows.some(({ cells }) => /\S\s+\S/.test(cells[0] ?? ''));
+  if (!isSpaced) return [];
+  const names = columns
+    .flatMap((name) => name.match(/[^\s#]+/g) ?? [])
+    .filter((name) => !columns.includes(name) && !BUILT_IN.test(name));
+  const slot = slotsIn(parseCommand({ command })).find(({ word }) =>
+    names.includes(word.replace(/[/.]+$/, '')),
+  );
+  const placeholder = slot?.text ?? positionBeyond(command, 1);
+  if (placeholder !== undefined) refuseUsage(`the command says ${placeholder}, but ${REMEDY}`);
+  const variable = [...command.join(' ').matchAll(/\$\{?(\w+)/g)].find(([, name = '']) =>
+    names.includes(name),
+  );
+  return variable === undefined ? [] : [`no column sets $${variable[1]}, because ${REMEDY}`];
+};

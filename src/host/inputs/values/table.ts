@@ -1,0 +1,329 @@
+/**
+ * Reads tables as spreadsheets and programs save them: separated values, JSON Lines or .xlsx files.
+ * Text cells keep their exact text and are never converted to numbers.
+ *
+ * Ambiguous input is refused with a one-line message that names the line. Skipping lines above the
+ * header causes a notice.
+ */
+import { randomUUID } from 'node:crypto';
+import { refuseUsage } from '../../../base/records/errors.ts';
+import { PLACE } from '../../../base/records/items/values.ts';
+import { findHeader, isComment } from './header.ts';
+import { countOf, isEmpty, quoted, refuseLine as refuse, widthOf, type Row } from './rows.ts';
+import { findSection, isTitle, roughRows } from './sections.ts';
+import { splitRows, type Range } from './separated.ts';
+import { wellFormed, withNewlines } from './text.ts';
+import { readSheet } from './workbook.ts';
+import { parseJson } from '../../../base/strings/json.ts';
+import { checkSpaces } from './spaces.ts';
+
+export interface TableOptions {
+  /** The line that has the names of the columns, or 'none'. It is detected if this is left out. */
+  readonly header?: number | 'none';
+  readonly sheet?: string;
+  readonly skipsHiddenRows?: boolean;
+  /** `:::` multiplies the rows, so `{1}` is one of its values. */
+  readonly isMultiplied?: boolean;
+}
+
+export interface TableRow {
+  /** The line of the file on which the row begins, from 1. */
+  readonly line: number;
+  /** One cell per column, or the reason why the row is refused. */
+  readonly cells: readonly string[] | string;
+}
+
+export interface Table {
+  readonly columns: readonly string[];
+  readonly rows: readonly TableRow[];
+  /** Notices for the user about how the table was read. */
+  readonly remarks: readonly string[];
+}
+
+export const BINARY_TABLE = 'it is binary: save the table as CSV or .xlsx';
+
+const COLUMNS_MAX = 255;
+const COLUMN_CHARACTERS_MAX = 256;
+/** JSON.stringify takes a frame of the stack for each level. */
+const JSON_DEPTH_MAX = 2048;
+
+const RENUMBERED =
+  'row numbers are part of each item, so a finished row runs again if its number changes; ' +
+  'write the table with row.names = FALSE or index=False';
+
+interface Columns {
+  /** The index and name of each column that is used. */
+  readonly columns: readonly { readonly at: number; readonly name: string }[];
+  readonly remarks: readonly string[];
+}
+
+/** R and pandas write row numbers or row names in a first column without a name. */
+const unnamedColumn = (rows: readonly Row[], isMultiplied: boolean): Columns => {
+  const areNumbers = rows.every(({ cells: [first = ''] }) => /^\s*\d+\s*$/.test(first));
+  if (isMultiplied && areNumbers)
+    return { columns: [], remarks: ['the row numbers in the unnamed first column are left out'] };
+  const name = isMultiplied ? 'row' : '1';
+  const remark = `the first column has no name: {${name}} is its value`;
+  return { columns: [{ at: 0, name }], remarks: [remark, ...(areNumbers ? [RENUMBERED] : [])] };
+};
+
+const namedColumns = (header: Row, rows: readonly Row[], isMultiplied: boolean): Columns => {
+  const { line, cells } = header;
+  const remarks: string[] = [];
+  const columns: { at: number; name: string }[] = [];
+  const width = Math.max(widthOf(header), widthOf(rows[0] ?? header));
+  for (let at = 0; at < width; at += 1) {
+    const name = (cells[at] ?? '').trim();
+    if (name !== '') {
+      columns.push({ at, name });
+      continue;
+    }
+    const user = rows.find((row) => !isEmpty(row.cells[at] ?? ''));
+    if (user === undefined) continue;
+    const mayBeShifted = at === cells.length && at === width - 1;
+    if (at > 0 || countOf(header) !== width - 1)
+      refuse(
+        line,
+        `column ${at + 1} has no name, and a value on line ${user.line}: ` +
+          (mayBeShifted ? 'name it (or the first column, if that has row names), ' : 'name it, ') +
+          'or give --header-line N if another line has the names',
+      );
+    const first = unnamedColumn(rows, isMultiplied);
+    columns.push(...first.columns);
+    remarks.push(...first.remarks);
+  }
+  return { columns, remarks };
+};
+
+const numberedColumns = (rows: readonly Row[]): Columns => {
+  const length = rows.reduce((width, row) => Math.max(width, widthOf(row)), 0);
+  return { columns: Array.from({ length }, (_, at) => ({ at, name: `${at + 1}` })), remarks: [] };
+};
+
+const checkNames = (names: readonly string[], line: number): void => {
+  if (names.length > COLUMNS_MAX) refuse(line, `${names.length} columns, more than ${COLUMNS_MAX}`);
+  for (const [at, name] of names.entries()) {
+    if (names.indexOf(name) !== at) refuse(line, `two columns are called ${quoted(name)}`);
+    if (name === '') refuse(line, 'a column has no name');
+    if (name === PLACE)
+      refuse(line, `no column may be called ${quoted(PLACE)}: {${PLACE}} is the number of the row`);
+    if (name.length > COLUMN_CHARACTERS_MAX || name.includes('\0'))
+      refuse(line, `${quoted(name)} cannot be the name of a column`);
+  }
+};
+
+/** Notices about rows that run, but may not be meant as rows. */
+const oddRowsOf = (header: Row | undefined, rows: readonly Row[]): string[] => {
+  const comment = rows.find((row) => isComment(row) && /^\s*#+\s/.test(row.cells[0] ?? ''));
+  const names = header?.cells.join();
+  const repeated = rows.find(
+    ({ cells }) => cells[0] === header?.cells[0] && cells.join() === names,
+  );
+  const title = (header?.cells.length ?? 0) > 1 ? rows.find(isTitle) : undefined;
+  const broken = rows.find(({ cells }) => cells.some((cell) => /[\r\n]/.test(cell)));
+  return [
+    ...(comment ? [`line ${comment.line} begins with #, and runs like any other row`] : []),
+    ...(repeated ? [`line ${repeated.line} repeats the header, and runs like any other row`] : []),
+    ...(title ? [`line ${title.line} may begin a section, and runs like any other row`] : []),
+    ...(broken ? [`line ${broken.line} has a value with a line break`] : []),
+  ];
+};
+
+const hiddenRowsOf = (rows: readonly Row[], areSkipped: boolean): string[] => {
+  const [first, ...more] = rows.filter(({ isHidden }) => isHidden === true);
+  if (first === undefined) return [];
+  const isOne = more.length === 0;
+  const which = `line ${first.line} ${isOne ? 'is' : `and ${more.length} more are`} hidden`;
+  if (areSkipped) return [`${which}, and ${isOne ? 'was' : 'were'} skipped`];
+  return [`${which}, and ${isOne ? 'runs' : 'run'} unless you give --skip-hidden-rows`];
+};
+
+/**
+ * The number of rows into which a heading is merged, such as a line of units. A cell that is merged
+ * down to the last row is a label beside the table.
+ */
+const headingRowsOf = (header: Row, below: readonly Row[]): number =>
+  Math.max(
+    0,
+    below.findIndex(({ mergedFrom = Infinity }) => mergedFrom > header.line),
+  );
+
+/** `all` has no empty rows, and begins at the header's line if the user gave one. */
+const tableOf = (
+  all: readonly Row[],
+  { header: given, skipsHiddenRows = false, isMultiplied = false }: TableOptions,
+  command: readonly string[],
+): Table => {
+  const [first] = all;
+  if (typeof given === 'number' && first?.line !== given)
+    refuse(given, 'it is empty, and --header-line says that it has the names of the columns');
+  if (first === undefined) return refuse(1, 'the table is empty');
+  const at = given === undefined ? findHeader(all, command) : 0;
+  const header = given === 'none' ? undefined : all[at];
+  const merged = header === undefined ? 0 : headingRowsOf(header, all.slice(at + 1));
+  const below = header === undefined ? all : all.slice(at + 1 + merged);
+  const rest = skipsHiddenRows ? below.filter(({ isHidden }) => isHidden !== true) : below;
+  const { columns, remarks } = header
+    ? namedColumns(header, rest, isMultiplied)
+    : numberedColumns(rest);
+  const names = columns.map(({ name }) => name);
+  const top = header ?? first;
+  checkNames(names, top.line);
+  // Spaces around the cells of the first row indicate a hand-typed table, whose values are trimmed.
+  const isHandTyped =
+    top.typedQuotes !== undefined ||
+    (header === undefined
+      ? top.cells.some((cell) => cell !== cell.trim())
+      : columns.some((column) => header.cells[column.at] !== column.name));
+  const width = (columns.at(-1)?.at ?? 0) + 1;
+  const rows = rest.map((row): TableRow => {
+    const { line, cells, typedQuotes } = row;
+    const own = widthOf(row);
+    if (own > width)
+      return { line, cells: `has ${own} values, and line ${top.line} names ${width} columns` };
+    if (!isHandTyped && cells.length === width && columns.length === width) return { line, cells };
+    const valueAt = (index: number): string => {
+      const cell = cells[index] ?? '';
+      return isHandTyped && typedQuotes?.includes(index) !== true ? cell.trim() : cell;
+    };
+    return { line, cells: columns.map((column) => valueAt(column.at)) };
+  });
+  const skipped =
+    at > 0 ? [`the column names are on line ${top.line}; the lines above were skipped`] : [];
+  if (merged > 0)
+    skipped.push(
+      `a heading is merged down to line ${all[at + merged]?.line}; the rows begin below it`,
+    );
+  const odd = [...hiddenRowsOf(below, skipsHiddenRows), ...oddRowsOf(header, rest)];
+  return { columns: names, rows, remarks: [...remarks, ...skipped, ...odd] };
+};
+
+const separatedTableOf: typeof tableOf = (rows, options, command) => {
+  try {
+    return tableOf(rows, options, command);
+  } catch (error) {
+    // Advice about the header would not help a table whose columns are separated by spaces.
+    if (rows.every(({ cells }) => cells.length === 1))
+      checkSpaces(rows[0]?.cells ?? [], rows.slice(1), command);
+    throw error;
+  }
+};
+
+/** Marks numbers as strings, because JSON.parse would lose their spelling. No value has this text. */
+const MARK = randomUUID();
+const STRING_OR_NUMBER =
+  /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|-?Infinity|NaN/g;
+
+const objectOf = (line: string): Record<string, unknown> | null => {
+  const marked = line.replaceAll(STRING_OR_NUMBER, (found) =>
+    found.startsWith('"') ? found : `"${MARK}${found}"`,
+  );
+  const value = parseJson(marked);
+  const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
+  return isObject ? (value as Record<string, unknown>) : null;
+};
+
+const isTooDeep = (line: string): boolean => {
+  if (line.length <= 2 * JSON_DEPTH_MAX) return false;
+  let depth = 0;
+  for (const [bracket] of line.replaceAll(STRING_OR_NUMBER, '').matchAll(/[[\]{}]/g))
+    if ((depth += '[{'.includes(bracket) ? 1 : -1) > JSON_DEPTH_MAX) return true;
+  return false;
+};
+
+const cellOf = (value: unknown): string => {
+  if (value === null || value === undefined) return '';
+  if (typeof value === 'string')
+    return wellFormed(value.startsWith(MARK) ? value.slice(MARK.length) : value);
+  return JSON.stringify(value).replaceAll(new RegExp(`"${MARK}([^"]*)"`, 'g'), '$1');
+};
+
+const readJsonLines = (text: string): Table => {
+  const lines = text
+    .split('\n')
+    .map((line, at) => ({ line: at + 1, text: line }))
+    .filter((line) => !isEmpty(line.text))
+    .map(({ line, text: own }) => ({ line, object: objectOf(own), isDeep: isTooDeep(own) }));
+  const [first] = lines;
+  if (first === undefined || first.object === null)
+    return refuse(first?.line ?? 1, 'is not a JSON object: each line must be one');
+  const columns = [...new Set(lines.flatMap(({ object }) => Object.keys(object ?? {})))];
+  checkNames(columns, first.line);
+  const rows = lines.map(({ line, object, isDeep }): TableRow => {
+    if (object === null) return { line, cells: 'is not a JSON object' };
+    if (isDeep) return { line, cells: `is nested more than ${JSON_DEPTH_MAX} levels deep` };
+    return {
+      line,
+      cells: columns.map((name) => (Object.hasOwn(object, name) ? cellOf(object[name]) : '')),
+    };
+  });
+  return { columns, rows, remarks: [] };
+};
+
+/**
+ * Returns a notice about rows that lack values which most rows have, such as a row of totals or of
+ * units.
+ */
+const gapsOf = ({ columns, rows }: Table): string[] => {
+  const full = rows.filter((row): row is Row => typeof row.cells !== 'string');
+  const isUsual = columns.map(
+    (_, at) => 2 * full.filter(({ cells }) => !isEmpty(cells[at] ?? '')).length > full.length,
+  );
+  const isGap = (cell: string, at: number): boolean => isUsual[at] === true && isEmpty(cell);
+  const lacking = full.filter(({ cells }) => cells.some(isGap));
+  const [first] = lacking;
+  if (first === undefined) return [];
+  const names = columns.filter((_, at) => isGap(first.cells[at] ?? '', at));
+  const more = lacking.length > 1 ? `; ${lacking.length - 1} more lines also lack values` : '';
+  return [`line ${first.line} has no value for ${names.join(', ')}${more}`];
+};
+
+const parseTable = async (
+  content: string | Buffer,
+  options: TableOptions,
+  command: readonly string[],
+): Promise<Table> => {
+  const { header, sheet, skipsHiddenRows = false } = options;
+  const firstLine = typeof header === 'number' ? header : 1;
+  const inSection = (rows: readonly Row[], read: (range: Range) => Table): Table => {
+    const section = header === 'none' ? null : findSection(rows, header, command);
+    const table = read(section ?? { firstLine, endLine: Infinity });
+    return { ...table, remarks: [...(section?.remarks ?? []), ...table.remarks] };
+  };
+  if (typeof content !== 'string') {
+    const rows = await readSheet(content, { sheet, firstLine, skipsHiddenRows });
+    return inSection(rows, (range) =>
+      tableOf(
+        rows.filter(({ line }) => line >= range.firstLine && line < range.endLine),
+        options,
+        command,
+      ),
+    );
+  }
+  if (sheet !== undefined) refuseUsage('it is no .xlsx file, so --sheet does not apply');
+  if (skipsHiddenRows) refuseUsage('it is no .xlsx file, so --skip-hidden-rows does not apply');
+  const begin = content.trimStart();
+  if (begin.includes('\0')) refuse(1, BINARY_TABLE);
+  if (/^\[\s*[[{\]]/.test(begin)) refuse(1, 'a JSON array: write each of its objects on a line');
+  // An object on the second line also means JSON Lines, so that the first line is reported as the
+  // error.
+  const isJson = begin.startsWith('{') || /^.*(?:\r\n?|\n)\{ *"/.test(begin);
+  if (!isJson)
+    return inSection(roughRows(content), (range) =>
+      separatedTableOf(splitRows(content, range, header !== 'none'), options, command),
+    );
+  if (header !== undefined)
+    refuseUsage('JSON Lines have no header, so --no-header and --header-line do not apply');
+  return readJsonLines(withNewlines(content));
+};
+
+/** `content` is a text, or the bytes of a workbook. Throws E_USAGE with a one-line message. */
+export const readTable = async (
+  content: string | Buffer,
+  options: TableOptions,
+  command: readonly string[],
+): Promise<Table> => {
+  const table = await parseTable(content, options, command);
+  const spaces = typeof content === 'string' ? checkSpaces(table.columns, table.rows, command) : [];
+  return { ...table, remarks: [...table.remarks, ...spaces, ...gapsOf(table)] };
+};

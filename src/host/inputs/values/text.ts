@@ -1,0 +1,173 @@
+/**
+ * Reads the text of a table or a file of values: UTF-8, UTF-16 with a byte order mark, or
+ * Windows-1252, with any line ends. Limits are checked while reading, because a pipe may never end.
+ */
+import { constants, isAscii, isUtf8 } from 'node:buffer';
+import { createReadStream, statSync } from 'node:fs';
+import { addAbortSignal, type Readable } from 'node:stream';
+import {
+  FlockstepError,
+  errnoOf,
+  messageOf,
+  storeError,
+  refuseUsage,
+} from '../../../base/records/errors.ts';
+import { shortened } from '../files/entry.ts';
+import { openPipe } from '../lists/list.ts';
+import { copyOf, streamOf, type Copies } from '../copies.ts';
+import { decodeWindows1252, markedEncoding, toUtf8 } from '../encoding.ts';
+import { renewName } from '../../fs/name-cache.ts';
+
+const TEXT_BYTES_MAX = Math.min(512 * 1024 * 1024, constants.MAX_STRING_LENGTH - 1);
+/** Far above the limit of an item, so that one overlong row is refused alone and the others run. */
+const LINE_BYTES_MAX = 16 * 1024 * 1024;
+/** A ledger cannot hold more items than this. */
+export const ITEMS_MAX = 10_000_000;
+/** The kind of a file is recognised from this many bytes. */
+const HEAD_BYTES = 512;
+
+/** The only device that is accepted, as an empty text. Any other device may never end. */
+const NULL_DEVICE = '/dev/null';
+
+const [NUL, NEWLINE, RETURN] = [0, 10, 13];
+
+/** Replaces lone surrogates, which cannot be written into a record. */
+export const wellFormed = (text: string): string => text.replaceAll(/\p{Surrogate}/gu, '\uFFFD');
+
+export interface Decoded {
+  readonly text: string;
+  /** The text is neither UTF-8 nor marked as UTF-16, and was read as Windows-1252. */
+  readonly isGuessed: boolean;
+}
+
+const refuse = (what: string, why: string): never => refuseUsage(`${shortened(what)}: ${why}`);
+
+/** The first line that is not UTF-8, if another line has valid non-ASCII UTF-8. Otherwise 0. */
+const firstMixedLine = (bytes: Buffer): number => {
+  let firstInvalid = 0;
+  let hasOtherUtf8 = false;
+  for (let start = 0, line = 1; start < bytes.length; line += 1) {
+    const found = bytes.indexOf(NEWLINE, start);
+    const end = found < 0 ? bytes.length : found;
+    const text = bytes.subarray(start, end);
+    if (!isUtf8(text)) firstInvalid ||= line;
+    else hasOtherUtf8 ||= !isAscii(text);
+    start = end + 1;
+  }
+  return hasOtherUtf8 ? firstInvalid : 0;
+};
+
+/** Throws E_USAGE if the text mixes two encodings. `what` names the text in that message. */
+export const decode = (bytes: Buffer, what = 'the text'): Decoded => {
+  const utf8 = toUtf8(bytes);
+  if (isUtf8(utf8)) return { text: utf8.toString(), isGuessed: false };
+  const firstInvalid = firstMixedLine(bytes);
+  if (firstInvalid > 0) refuse(what, `line ${firstInvalid} is not UTF-8, and other lines are`);
+  return { text: decodeWindows1252(bytes), isGuessed: true };
+};
+
+/** Whether the path can be read more than once, unlike a pipe or standard input. */
+export const isRegular = (path: string): boolean => {
+  if (path === '-') return false;
+  renewName(path);
+  try {
+    const status = statSync(path);
+    if (status.isDirectory()) return refuse(path, 'is a directory, not a file');
+    return status.isFile() || path === NULL_DEVICE;
+  } catch (error) {
+    if (error instanceof FlockstepError) throw error;
+    return refuse(path, errnoOf(error) === 'ENOENT' ? 'does not exist' : messageOf(error));
+  }
+};
+
+/** Follows the lines of a text as its chunks arrive. */
+class LineLimits {
+  /** How often each kind of line end has occurred. CR LF counts once for each kind. */
+  private readonly counts: Map<number, number>;
+  private lineBytes = 0;
+
+  constructor(endsWithNul: boolean) {
+    this.counts = new Map((endsWithNul ? [NUL] : [NEWLINE, RETURN]).map((end) => [end, 0]));
+  }
+
+  /** Returns which limit the text exceeds with this chunk, or ''. */
+  add(chunk: Buffer): string {
+    const line = Math.max(...this.counts.values()) + 1;
+    let [first, last] = [chunk.length, -1];
+    for (const [end, before] of this.counts) {
+      let count = before;
+      for (let at = chunk.indexOf(end); at >= 0; at = chunk.indexOf(end, at + 1)) {
+        count += 1;
+        first = Math.min(first, at);
+        last = Math.max(last, at);
+      }
+      if (count > ITEMS_MAX) return `has more than ${ITEMS_MAX} lines`;
+      this.counts.set(end, count);
+    }
+    if (this.lineBytes + first > LINE_BYTES_MAX)
+      return `line ${line} is longer than ${LINE_BYTES_MAX} bytes`;
+    this.lineBytes = last < 0 ? this.lineBytes + chunk.length : chunk.length - last - 1;
+    return '';
+  }
+}
+
+export interface Access {
+  readonly signal?: AbortSignal | undefined;
+  readonly copies?: Copies | undefined;
+}
+
+export interface Reading extends Access {
+  readonly endsWithNul: boolean;
+  /** The message for a text that has a NUL character, unless its lines end with one. */
+  readonly whyNoNul: string;
+  /** Recognises a binary format that the caller can read. Only the size of such a file is limited. */
+  readonly isBinaryFormat?: (head: Buffer) => boolean;
+}
+
+const readChunks = async (stream: Readable, what: string, reading: Reading): Promise<Buffer> => {
+  const { endsWithNul, whyNoNul, isBinaryFormat } = reading;
+  const chunks: Buffer[] = [];
+  const limits = new LineLimits(endsWithNul);
+  let head = Buffer.alloc(0);
+  let bytes = 0;
+  for await (const piece of stream) {
+    const chunk = Buffer.from(piece as Uint8Array | string);
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes > TEXT_BYTES_MAX) refuse(what, `exceeds ${TEXT_BYTES_MAX} bytes`);
+    if (head.length < HEAD_BYTES) head = Buffer.concat(chunks);
+    if (isBinaryFormat?.(head) === true) continue;
+    const mayHaveNul = endsWithNul || markedEncoding(head)?.startsWith('utf-16') === true;
+    const why = !mayHaveNul && chunk.includes(NUL) ? whyNoNul : limits.add(chunk);
+    if (why !== '') refuse(what, why);
+  }
+  return Buffer.concat(chunks);
+};
+
+export const shownAs = (file: string): string => (file === '-' ? 'standard input' : file);
+
+/** Reads a file, a pipe, or standard input ('-'). */
+export const readBytes = async (path: string, reading: Reading): Promise<Buffer> => {
+  const { signal } = reading;
+  const what = shownAs(path);
+  const copy = copyOf(reading.copies, path);
+  if (copy !== undefined) return readChunks(streamOf(copy), what, reading);
+  const isFile = isRegular(path);
+  if (isFile && statSync(path).size > TEXT_BYTES_MAX)
+    refuse(what, `exceeds ${TEXT_BYTES_MAX} bytes`);
+  const stream = isFile ? createReadStream(path) : path === '-' ? process.stdin : openPipe(path);
+  // What was read from a file is kept for later scans, so it must be complete.
+  if (signal !== undefined && !isFile) addAbortSignal(signal, stream);
+  try {
+    return await readChunks(stream, what, reading);
+  } catch (error) {
+    // The caller has aborted and ignores the result.
+    if (signal?.aborted === true && !isFile) return Buffer.alloc(0);
+    if (error instanceof FlockstepError) throw error;
+    if (isFile) return refuse(what, messageOf(error));
+    throw storeError('read', what, error);
+  }
+};
+
+/** Converts CR LF and CR to LF. */
+export const withNewlines = (text: string): string => text.replaceAll(/\r\n?/g, '\n');

@@ -1,0 +1,255 @@
+/**
+ * Inputs that are values instead of files: lines, table rows and combinations. The root master adds
+ * them, and the ledger holds the values themselves.
+ *
+ * Equal values are the same item in every run, whatever their position and the order of the table's
+ * columns. Each item has a unique name.
+ */
+import type { FoundInput, ScanEntry, ScanShare } from '../../../base/ports/inputs.ts';
+import { catalogInMemory, type SourceCatalog } from '../../../base/ports/sources.ts';
+import type { Parameters } from '../../../base/records/items/item.ts';
+import {
+  FILE,
+  digestOfValues,
+  isLongValue,
+  isTakenVariable,
+} from '../../../base/records/items/values.ts';
+import type { ItemNeeds } from '../../../base/records/items/needs.ts';
+import { copyOf, type Copies } from '../copies.ts';
+import { refusedInput, unreadable } from '../files/entry.ts';
+import { InputOrder, placed } from '../files/order.ts';
+import { sourcesOf } from '../files/source.ts';
+import { yieldToEventLoop } from '../../fs/listing.ts';
+import { recordColumns } from './columns.ts';
+import { NOTHING, checkNeeds, filesOf, load, type Placeholders, type ValuesSpec } from './load.ts';
+import type { Loaded } from './loaded.ts';
+import { isRegular, shownAs, wellFormed } from './text.ts';
+import { escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { checkSharedNames } from '../../../base/template/expansion.ts';
+import { ItemNames, NAME_CHARACTERS_MAX } from '../../../base/template/item-names.ts';
+
+const ENTRIES_PER_TURN = 4096;
+
+/** Makes a unique, non-empty name of bounded length from each text. */
+class Names {
+  private readonly times = new Map<string, number>();
+
+  next(text: string): string {
+    const whole = text === '' ? '""' : text;
+    const base =
+      whole.length > NAME_CHARACTERS_MAX
+        ? `${wellFormed(whole.slice(0, NAME_CHARACTERS_MAX))}…`
+        : whole;
+    let count = (this.times.get(base) ?? 0) + 1;
+    let name = count === 1 ? base : `${base} (${count})`;
+    while (count > 1 && this.times.has(name)) name = `${base} (${(count += 1)})`;
+    this.times.set(base, count);
+    if (count > 1) this.times.set(name, 1);
+    return name;
+  }
+}
+
+/** Long values may differ only at their ends, and a name must not depend on the order of the rows. */
+const cutWithDigest = (text: string, id: string): string =>
+  `${wellFormed(text.slice(0, NAME_CHARACTERS_MAX - 16))}…${id.slice(0, 12)}`;
+
+/** Returns the names that a template gives to the entries, in their order. Throws E_USAGE. */
+const namesByTemplate = (
+  template: string,
+  { columns, entries, added }: Loaded,
+): (string | null)[] => {
+  const names = new ItemNames(template);
+  return Array.from(entries(), (entry, at) => {
+    if ('why' in entry) return null;
+    const cells = entry.values.map((value, column) => ({ name: columns[column] as string, value }));
+    const text = escapeRawBytes(entry.values.join(' '));
+    const line = `line ${entry.line}${added === undefined ? '' : `, combination ${at + 1}`}`;
+    const row = entry.line === undefined ? `combination ${at + 1} (${text})` : line;
+    return names.take(text, cells, row);
+  });
+};
+
+interface ValuesOptions extends Placeholders {
+  readonly nameTemplate?: string | undefined;
+  readonly remark: (text: string) => void;
+  /** Sees the values of each item while the root master scans them. */
+  readonly onValues?: (values: Parameters) => void;
+  /** Sees the columns once, before the root master scans the values. */
+  readonly onColumns?: (loaded: Pick<Loaded, 'columns' | 'added'>) => void;
+  readonly needs?: ItemNeeds | undefined;
+  readonly copies?: Copies | undefined;
+}
+
+export class Values {
+  private readonly spec: ValuesSpec;
+  private readonly options: ValuesOptions;
+  private loaded: Promise<Loaded> | null = null;
+  private givenNames: readonly (string | null)[] = [];
+  private allRows: readonly FoundInput[] | null = null;
+  private hasRemarked = false;
+  /** The lines whose refusal has been reported. */
+  private readonly refused = new Set<number>();
+
+  /** The placeholders of `command` are checked against the table's columns. */
+  constructor(spec: ValuesSpec, options: ValuesOptions) {
+    this.spec = spec;
+    this.options = options;
+  }
+
+  get multipliesFiles(): boolean {
+    return this.spec.kind === 'combinations' && this.spec.multiplies === 'files';
+  }
+
+  /** Null without `--name`. */
+  itemNames(): ItemNames | null {
+    const { nameTemplate } = this.options;
+    return nameTemplate === undefined ? null : new ItemNames(nameTemplate);
+  }
+
+  /** The items that the values alone would make. They are kept, because a pipe is read only once. */
+  async rows(
+    { signal, persist }: ScanShare,
+    catalog: SourceCatalog,
+  ): Promise<readonly FoundInput[]> {
+    if (this.allRows !== null) return this.allRows;
+    const rows: FoundInput[] = [];
+    const share = { rank: 0, size: 1, ...(signal && { signal }), ...(persist && { persist }) };
+    for await (const entry of this.scan(share, catalog))
+      if (entry.kind === 'input') rows.push(entry.input);
+    if (signal?.aborted !== true) this.allRows = rows;
+    return rows;
+  }
+
+  /**
+   * Loads the values now if all sources are regular files, so that errors are reported before the
+   * job starts. Resolves to whether they are. Throws E_USAGE with a one-line message.
+   */
+  async check(): Promise<boolean> {
+    const areRegular = this.originals.every(isRegular);
+    if (areRegular) await this.load();
+    return areRegular;
+  }
+
+  async *scan(share: ScanShare, catalog = catalogInMemory()): AsyncIterable<ScanEntry> {
+    await this.list(share);
+    if (share.rank !== 0) return;
+    const loaded = await this.load(share.signal);
+    const { columns, entries, isDistinct } = loaded;
+    this.remarkOn(loaded);
+    const columnOrder = await this.columnOrder(columns, share, catalog);
+    const names = new Names();
+    const order = new InputOrder(share);
+    let visited = 0;
+    for (const entry of entries()) {
+      visited += 1;
+      if (visited % ENTRIES_PER_TURN === 0) await yieldToEventLoop();
+      if (share.signal?.aborted === true) return;
+      if ('why' in entry) {
+        const name = `line ${entry.line} of ${shownAs(filesOf(this.spec)[0] ?? '')}`;
+        const isUnreported = !this.refused.has(entry.line);
+        this.refused.add(entry.line);
+        if (isUnreported) yield refusedInput(name, unreadable(entry.why));
+        continue;
+      }
+      const values = columnOrder.map((at) => ({
+        name: columns[at] as string,
+        value: entry.values[at] as string,
+      }));
+      this.options.onValues?.(values);
+      const text = escapeRawBytes(values.map(({ value }) => value).join(' '));
+      // An escaped value can equal a value that was typed with a backslash.
+      const isUnique = isDistinct && !text.includes('\\x') && text.length <= NAME_CHARACTERS_MAX;
+      const given = this.givenNames[visited - 1] ?? null;
+      const isLong = values.some(isLongValue);
+      const name =
+        given ??
+        (isUnique ? text : names.next(isLong ? cutWithDigest(text, digestOfValues(values)) : text));
+      const place = order.next(name);
+      if (share.only?.(name) === false) continue;
+      const cells = entry.values.map((value, at) => ({ name: columns[at] as string, value }));
+      const bytes = Buffer.byteLength(text);
+      // By its origin, a corrected row supersedes the result of that name.
+      const origin = given === null ? {} : { origin: given };
+      yield {
+        kind: 'input',
+        input: { name, ...origin, id: digestOfValues(values), bytes, ...placed(place, cells) },
+      };
+    }
+    // A single master has now added all items and never rescans, so free the memory.
+    if (share.size !== 1 || this.multipliesFiles) return;
+    this.loaded = Promise.resolve(NOTHING);
+    this.givenNames = [];
+  }
+
+  sources(): string | null {
+    const files = this.originals;
+    const copies = [...(this.options.copies?.values() ?? [])].map(({ sha256 }) => sha256);
+    const options = { ...this.spec, ...(copies.length > 0 && { copies }) };
+    return files.includes('-') ? null : sourcesOf(files, options);
+  }
+
+  private remarkOn(loaded: Loaded): void {
+    if (this.hasRemarked) return;
+    this.hasRemarked = true;
+    for (const text of [...loaded.remarks, ...this.taken(loaded.columns)])
+      this.options.remark(text);
+    this.options.onColumns?.(loaded);
+  }
+
+  /** The files that have no copy. */
+  private get originals(): string[] {
+    return filesOf(this.spec).filter((file) => copyOf(this.options.copies, file) === undefined);
+  }
+
+  /** The order in which the values of an entry form its name and its digest. */
+  private async columnOrder(
+    columns: readonly string[],
+    { persist = (step) => step() }: ScanShare,
+    catalog: SourceCatalog,
+  ): Promise<readonly number[]> {
+    const { spec } = this;
+    const isRecorded =
+      spec.kind === 'combinations'
+        ? (spec.table ?? spec.hasHeader ?? spec.multiplies) !== undefined
+        : spec.kind === 'table';
+    if (!isRecorded || columns.length === 0) return [...columns.keys()];
+    const { order, remark } = await persist(() => recordColumns(catalog, columns));
+    if (remark !== null) this.options.remark(remark);
+    return order;
+  }
+
+  /** Gives the values to `listed`. */
+  async list({ listed, signal }: ScanShare): Promise<void> {
+    // Only the root master can read a pipe.
+    if (listed === undefined || this.sources() === null) return;
+    let visited = 0;
+    for (const entry of (await this.load(signal)).entries()) {
+      if (++visited % ENTRIES_PER_TURN === 0) await yieldToEventLoop();
+      if (signal?.aborted === true) return;
+      listed(JSON.stringify('values' in entry ? entry.values : entry));
+    }
+  }
+
+  private load(signal?: AbortSignal): Promise<Loaded> {
+    const { copies, needs, shared = [], nameTemplate } = this.options;
+    this.loaded ??= load(this.spec, this.options, { signal, copies }).then((loaded) => {
+      checkSharedNames(shared, [...loaded.columns, ...(this.multipliesFiles ? [FILE] : [])]);
+      if (nameTemplate !== undefined && !this.multipliesFiles)
+        this.givenNames = namesByTemplate(nameTemplate, loaded);
+      const notices = needs === undefined ? [] : checkNeeds(this.spec, loaded, needs);
+      return { ...loaded, remarks: [...loaded.remarks, ...notices] };
+    });
+    return this.loaded;
+  }
+
+  /**
+   * A notice about the columns that do not become environment variables, because their names are in
+   * use.
+   */
+  private taken(columns: readonly string[]): string[] {
+    const inherited = new Set(Object.keys(process.env));
+    const taken = columns.filter((name) => isTakenVariable(name, inherited));
+    if (taken.length === 0) return [];
+    return [`no variables are set for ${taken.join(', ')}: these names are already in use`];
+  }
+}

@@ -1,0 +1,150 @@
+/**
+ * The parts of an .xlsx file, which are XML files in a ZIP archive. A part is unpacked only when it
+ * is read, and no tree is built of it. The libraries are loaded only when a workbook is opened.
+ */
+import { isUtf8 } from 'node:buffer';
+import { posix } from 'node:path';
+import { messageOf, refuseUsage } from '../../../base/records/errors.ts';
+import { toUtf8 } from '../encoding.ts';
+import { shortened } from '../files/entry.ts';
+
+const UNPACKED_BYTES_MAX = 256 * 1024 * 1024;
+const CODE_POINT_MAX = 0x10ffff;
+const ENTITIES = new Map(Object.entries({ amp: '&', apos: "'", gt: '>', lt: '<', quot: '"' }));
+
+export const SAVE_AGAIN = 'save the table as .xlsx or CSV';
+
+/** Gives the value of an attribute of the element that has just begun. */
+export type Attribute = (name: string) => string | undefined;
+
+/** Names come without their namespace prefix. */
+export interface Visitor {
+  readonly open?: (name: string, attribute: Attribute) => void;
+  readonly text?: (text: string) => void;
+  readonly close?: (name: string) => void;
+  /** Asked after each element. The rest of the part is skipped once it is true. */
+  readonly isDone?: () => boolean;
+}
+
+export interface Relation {
+  readonly id: string;
+  /** The last word of the type, which the transitional and the strict format share. */
+  readonly type: string;
+  readonly part: string;
+}
+
+export const refuseDamaged = (cause: string): never =>
+  refuseUsage(`it cannot be read as a workbook (${cause.replaceAll(/\s+/g, ' ')}): ${SAVE_AGAIN}`);
+
+export const isTrue = (value: string | undefined): boolean => value === '1' || value === 'true';
+
+/** The decoder of saxen drops the bits above U+FFFF. */
+const decoded = (text: string): string =>
+  text.includes('&')
+    ? text.replaceAll(/&(?:#(\d+|x[\da-f]+)|(\w+));/gi, (all, digits?: string, name?: string) => {
+        if (name !== undefined) return ENTITIES.get(name.toLowerCase()) ?? all;
+        const code = Number(`0${digits}`);
+        return code > CODE_POINT_MAX ? '\uFFFD' : String.fromCodePoint(code);
+      })
+    : text;
+
+const localName = (name: string): string => name.slice(name.indexOf(':') + 1);
+
+/** The names of parts ignore case, and some programs write them with backslashes. */
+const keyOf = (name: string): string => name.replaceAll('\\', '/').replace(/^\//, '').toLowerCase();
+
+type Libraries = Pick<typeof import('fflate'), 'unzipSync'> & typeof import('saxen');
+
+export class Archive {
+  private readonly bytes: Buffer;
+  private readonly libraries: Libraries;
+  private readonly sizes = new Map<string, number>();
+  private readonly unpacked = new Set<string>();
+  private unpackedBytes = 0;
+
+  private constructor(bytes: Buffer, libraries: Libraries) {
+    this.bytes = bytes;
+    this.libraries = libraries;
+    this.unzip(({ name, size, originalSize, compression }) => {
+      this.sizes.set(keyOf(name), compression === 0 ? Math.max(size, originalSize) : originalSize);
+      return false;
+    });
+  }
+
+  static async open(bytes: Buffer): Promise<Archive> {
+    const [{ unzipSync }, { Parser }] = await Promise.all([import('fflate'), import('saxen')]);
+    return new Archive(bytes, { unzipSync, Parser });
+  }
+
+  has(part: string): boolean {
+    return this.sizes.has(keyOf(part));
+  }
+
+  /** Throws E_USAGE if the part is missing, too large or not well-formed. */
+  read(part: string, { open, text, close, isDone }: Visitor): void {
+    const parser = new this.libraries.Parser();
+    const refuse = ({ message }: Error): never =>
+      refuseDamaged(shortened(`${part} is not XML: ${message}`));
+    parser.on('error', refuse);
+    // Any other warning means that an attribute is lost.
+    parser.on('warn', (warning) => warning.message.includes('outside of root') || refuse(warning));
+    parser.on('openTag', (name, attributes) =>
+      open?.(localName(name), (wanted) => {
+        const all = attributes();
+        // Only the id of a relation has a prefix, which the writer chooses.
+        const key = wanted === 'id' ? Object.keys(all).find((it) => it.endsWith(':id')) : wanted;
+        const value = all[key ?? wanted];
+        return value === undefined ? undefined : decoded(value);
+      }),
+    );
+    if (text !== undefined) parser.on('text', (raw) => text(decoded(raw))).on('cdata', text);
+    parser.on('closeTag', (name) => {
+      close?.(localName(name));
+      if (isDone?.() === true) parser.stop();
+    });
+    parser.parse(this.textOf(part));
+  }
+
+  /** The parts that `part` refers to. '' stands for the archive itself. */
+  relationsOf(part: string): Relation[] {
+    const folder = posix.dirname(part);
+    const list = posix.join(folder, '_rels', `${posix.basename(part)}.rels`);
+    const relations: Relation[] = [];
+    const open: Visitor['open'] = (name, attribute) => {
+      if (name !== 'Relationship') return;
+      const target = (attribute('Target') ?? '').replaceAll('\\', '/');
+      relations.push({
+        id: attribute('Id') ?? '',
+        type: posix.basename(attribute('Type') ?? ''),
+        part: posix.resolve('/', folder, target).slice(1),
+      });
+    };
+    if (this.has(list)) this.read(list, { open });
+    return relations;
+  }
+
+  private textOf(part: string): string {
+    const key = keyOf(part);
+    const size = this.sizes.get(key) ?? refuseDamaged(`${shortened(part)} is missing`);
+    if (!this.unpacked.has(key)) this.unpackedBytes += size;
+    this.unpacked.add(key);
+    if (this.unpackedBytes > UNPACKED_BYTES_MAX)
+      refuseUsage(`it unpacks to more than ${UNPACKED_BYTES_MAX} bytes: save the table as CSV`);
+    const [content = new Uint8Array(), twin] = this.unzip(
+      ({ name, originalSize }) => keyOf(name) === key && originalSize <= size,
+    );
+    if (twin !== undefined) refuseDamaged(`it has ${shortened(part)} twice`);
+    const utf8 = toUtf8(Buffer.from(content.buffer, content.byteOffset, content.length));
+    if (!isUtf8(utf8)) refuseDamaged(`${shortened(part)} is neither UTF-8 nor UTF-16`);
+    // XML 1.0, section 2.11, reads every line end as LF. saxen leaves that to its caller.
+    return utf8.toString().replaceAll(/\r\n?/g, '\n');
+  }
+
+  private unzip(filter: import('fflate').UnzipFileFilter): Uint8Array[] {
+    try {
+      return Object.values(this.libraries.unzipSync(this.bytes, { filter }));
+    } catch (error) {
+      return refuseDamaged(shortened(messageOf(error)));
+    }
+  }
+}

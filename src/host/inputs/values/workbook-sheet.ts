@@ -1,0 +1,175 @@
+/** Reads the rows of one sheet. Only a row that has a value takes memory. */
+import { refuseUsage } from '../../../base/records/errors.ts';
+import { countOf, isEmpty, quoted, type Row } from './rows.ts';
+import {
+  isTrue,
+  refuseDamaged,
+  type Archive,
+  type Attribute,
+  type Visitor,
+} from './workbook-archive.ts';
+import { RichText, type CellReader, type StoredCell } from './workbook-cells.ts';
+
+/** The limit for all rows together, each up to its last value. */
+const CELLS_MAX = 50_000_000;
+
+interface Place {
+  readonly line: number;
+  /** From 0. */
+  readonly column: number;
+}
+
+interface SheetRow extends Row {
+  readonly cells: string[];
+  mergedFrom?: number;
+}
+
+interface Layout {
+  readonly hidden: ReadonlySet<number>;
+  /** The ranges of merged cells, such as B2:C3. */
+  readonly merged: readonly string[];
+}
+
+const placeOf = (address: string): Place => {
+  const [, letters = '', digits] =
+    /^\$?([A-Z]{1,3})\$?(\d{1,9})$/.exec(address.toUpperCase()) ?? [];
+  if (digits === undefined) refuseDamaged(`${quoted(address)} is not the address of a cell`);
+  let column = 0;
+  for (let at = 0; at < letters.length; at += 1) column = 26 * column + letters.charCodeAt(at) - 64;
+  return { line: Number(digits), column: column - 1 };
+};
+
+const shown = ({ line, column }: Place): string => `column ${column + 1} of line ${line}`;
+
+/** Calls `found` for each cell that is not empty. A row or cell without an address follows the last. */
+const cellVisitor = (
+  textOf: CellReader,
+  found: (place: Place, text: string) => void,
+): Visitor & Layout => {
+  const [hidden, merged, rich] = [new Set<number>(), [] as string[], new RichText()];
+  let place: Place = { line: 0, column: -1 };
+  let cell: StoredCell | null = null;
+  let [isInData, isInValue, isRowHidden] = [false, false, false];
+  const beginRow = (attribute: Attribute): void => {
+    place = { line: placeOf(`A${attribute('r') ?? place.line + 1}`).line, column: -1 };
+    isRowHidden = isTrue(attribute('hidden')) || Number(attribute('ht') || 1) === 0;
+  };
+  const beginCell = (attribute: Attribute): void => {
+    const address = attribute('r');
+    place = address === undefined ? { ...place, column: place.column + 1 } : placeOf(address);
+    cell = { type: attribute('t') || 'n', style: Number(attribute('s') ?? 0), hasFormula: false };
+  };
+  const endCell = (stored: StoredCell): void => {
+    const text = textOf(stored) ?? refuseDamaged(`the text in ${shown(place)} is missing`);
+    cell = null;
+    if (text === '') return;
+    if (isRowHidden) hidden.add(place.line);
+    found(place, text);
+  };
+  return {
+    hidden,
+    merged,
+    open: (name, attribute) => {
+      if (cell !== null) {
+        isInValue = name === 'v';
+        if (isInValue) cell.value = '';
+        else if (name === 'f') cell.hasFormula = true;
+        else rich.enter(name, true);
+      } else if (name === 'sheetData') isInData = true;
+      else if (name === 'mergeCell') merged.push(attribute('ref') ?? '');
+      else if (isInData && name === 'row') beginRow(attribute);
+      else if (isInData && name === 'c') beginCell(attribute);
+    },
+    text: (text) => {
+      if (cell === null) return;
+      if (isInValue) cell.value += text;
+      else rich.add(text);
+    },
+    close: (name) => {
+      isInValue = false;
+      if (name === 'sheetData') isInData = false;
+      if (cell === null) return;
+      if (name === 'c') endCell(cell);
+      else if (name === 'is') cell.inline = rich.take();
+      else rich.enter(name, false);
+    },
+  };
+};
+
+/** Parses the sheet only up to its first value. */
+export const hasValue = (archive: Archive, part: string, textOf: CellReader): boolean => {
+  let isFound = false;
+  const visitor = cellVisitor(textOf, (_, text) => (isFound ||= !isEmpty(text)));
+  archive.read(part, { ...visitor, isDone: () => isFound });
+  return isFound;
+};
+
+/** The index of the first row at or below `line`. */
+const indexFrom = (rows: readonly Row[], line: number): number => {
+  let [low, high] = [0, rows.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if ((rows[middle] as Row).line < line) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+};
+
+class Grid {
+  private readonly byLine = new Map<number, SheetRow>();
+  private cellCount = 0;
+
+  add(place: Place, text: string): void {
+    const { line, column } = place;
+    // The second cell lets findHeader see a title as padded, as it is in a CSV file of the sheet.
+    const row = this.byLine.get(line) ?? { line, cells: ['', ''] };
+    this.byLine.set(line, row);
+    if ((row.cells[column] ?? '') !== '') refuseDamaged(`${shown(place)} has two values`);
+    this.set(row, column, text);
+  }
+
+  /**
+   * The value of a merged cell goes to the first of its columns in each of its rows, so that a title
+   * over several columns stays one value. It also replaces the values that it covers, which nobody
+   * sees. It makes no row of a line that has no other value.
+   */
+  rows(merged: readonly string[]): SheetRow[] {
+    const rows = [...this.byLine.values()]
+      .filter((row) => countOf(row) > 0)
+      .sort((a, b) => a.line - b.line);
+    let covered = 0;
+    for (const range of merged) {
+      const [first, last = first] = range.split(':').map(placeOf) as [Place, Place?];
+      const text = this.byLine.get(first.line)?.cells[first.column] ?? '';
+      for (const row of rows.slice(indexFrom(rows, first.line), indexFrom(rows, last.line + 1))) {
+        this.set(row, first.column, text);
+        if (row.line > first.line && !isEmpty(text))
+          row.mergedFrom = Math.min(row.mergedFrom ?? first.line, first.line);
+        const end = Math.min(last.column + 1, row.cells.length);
+        for (let at = first.column + 1; at < end; at += 1)
+          if (row.cells[at] !== '') row.cells[at] = text;
+        covered += Math.max(1, end - first.column);
+        if (covered > CELLS_MAX) refuseDamaged('its merged cells overlap');
+      }
+    }
+    return rows.filter((row) => countOf(row) > 0);
+  }
+
+  private set({ line, cells }: SheetRow, column: number, text: string): void {
+    this.cellCount += Math.max(0, column + 1 - cells.length);
+    if (this.cellCount > CELLS_MAX)
+      refuseUsage(`the rows of the sheet span more than ${CELLS_MAX} cells by line ${line}`);
+    while (cells.length < column) cells.push('');
+    cells[column] = text;
+  }
+}
+
+/** The rows that have a value, in order. */
+export const readRows = (archive: Archive, part: string, textOf: CellReader): Row[] => {
+  const grid = new Grid();
+  const visitor = cellVisitor(textOf, (place, text) => grid.add(place, text));
+  archive.read(part, visitor);
+  return grid
+    .rows(visitor.merged)
+    .map((row) => (visitor.hidden.has(row.line) ? { ...row, isHidden: true } : row));
+};

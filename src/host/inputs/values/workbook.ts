@@ -1,0 +1,109 @@
+/** Finds the chosen sheet of an .xlsx file, and gives its rows as text. */
+import { refuseUsage } from '../../../base/records/errors.ts';
+import { shortened } from '../files/entry.ts';
+import { quoted, refuseLine, type Row } from './rows.ts';
+import { Archive, SAVE_AGAIN, isTrue, refuseDamaged } from './workbook-archive.ts';
+import { NO_RESULT, cellReader, unescaped, type CellReader } from './workbook-cells.ts';
+import { hasValue, readRows } from './workbook-sheet.ts';
+
+const ZIP = Buffer.from('PK\u0003\u0004');
+/** The container of .xls files, and of .xlsx files that have a password. */
+const COMPOUND_FILE = Buffer.from([0xd0, 0xcf, 0x11, 0xe0]);
+
+interface Sheet {
+  readonly name: string;
+  /** The kind of sheet, such as 'worksheet' or 'chartsheet'. */
+  readonly type: string;
+  readonly part: string;
+}
+
+interface Workbook {
+  readonly archive: Archive;
+  readonly sheets: readonly Sheet[];
+  readonly textOf: CellReader;
+}
+
+const beginsWith = (bytes: Buffer, mark: Buffer): boolean =>
+  bytes.subarray(0, mark.length).equals(mark);
+
+/** Also true for the older and other formats that `readSheet` refuses by name. */
+export const isWorkbook = (head: Buffer): boolean =>
+  beginsWith(head, ZIP) || beginsWith(head, COMPOUND_FILE);
+
+const mainPartOf = (archive: Archive): string => {
+  if (archive.has('xl/workbook.xml')) return 'xl/workbook.xml';
+  if (archive.has('content.xml')) refuseUsage(`.ods files cannot be read: ${SAVE_AGAIN}`);
+  if (archive.has('xl/workbook.bin')) refuseUsage(`.xlsb files cannot be read: ${SAVE_AGAIN}`);
+  const main = archive.relationsOf('').find(({ type }) => type === 'officeDocument');
+  return main?.part ?? refuseUsage(`it is a ZIP archive, but no .xlsx file: ${SAVE_AGAIN}`);
+};
+
+const openWorkbook = async (bytes: Buffer): Promise<Workbook> => {
+  if (!beginsWith(bytes, ZIP))
+    refuseUsage(`.xls files and workbooks with a password cannot be read: ${SAVE_AGAIN}`);
+  const archive = await Archive.open(bytes);
+  const main = mainPartOf(archive);
+  const relations = archive.relationsOf(main);
+  const byId = new Map(relations.map((relation) => [relation.id, relation]));
+  const sheets: Sheet[] = [];
+  let isFrom1904 = false;
+  archive.read(main, {
+    open: (element, attribute) => {
+      if (element === 'workbookPr') isFrom1904 ||= isTrue(attribute('date1904'));
+      if (element !== 'sheet') return;
+      const { type = '', part = '' } = byId.get(attribute('id') ?? '') ?? {};
+      sheets.push({ name: unescaped(attribute('name') ?? ''), type, part });
+    },
+  });
+  if (sheets.length === 0) refuseUsage(`it is a ZIP archive without sheets: ${SAVE_AGAIN}`);
+  const partOf = (type: string): string | undefined =>
+    [relations.find((each) => each.type === type)?.part, `xl/${type}.xml`].find(
+      (part) => part !== undefined && archive.has(part),
+    );
+  const shared = { strings: partOf('sharedStrings'), styles: partOf('styles'), isFrom1904 };
+  return { archive, sheets, textOf: cellReader(archive, shared) };
+};
+
+const namesOf = (sheets: readonly Sheet[]): string =>
+  shortened(sheets.map(({ name }) => quoted(name)).join(', '));
+
+const namedSheet = (sheets: readonly Sheet[], wanted: string): Sheet =>
+  sheets.find(({ name }) => name === wanted) ??
+  sheets.find((_, at) => String(at + 1) === wanted) ??
+  refuseUsage(`no sheet is called ${quoted(wanted)}; its sheets are ${namesOf(sheets)}`);
+
+const onlySheet = ({ archive, sheets, textOf }: Workbook): Sheet | undefined => {
+  const tables = sheets.filter(({ type }) => type === 'worksheet');
+  if (tables.length <= 1) return tables[0] ?? sheets[0];
+  const used = tables.filter(({ part }) => hasValue(archive, part, textOf));
+  if (used.length > 1) refuseUsage(`choose one of its sheets with --sheet: ${namesOf(used)}`);
+  return used[0];
+};
+
+interface Choice {
+  /** A name or a number. It is optional if only one sheet has values. */
+  readonly sheet: string | undefined;
+  readonly firstLine: number;
+  /** The caller drops hidden rows, so their formulas need no result. */
+  readonly skipsHiddenRows: boolean;
+}
+
+/** The rows that have a value. */
+export const readSheet = async (bytes: Buffer, choice: Choice): Promise<Row[]> => {
+  const workbook = await openWorkbook(bytes);
+  const { archive, sheets, textOf } = workbook;
+  const sheet = choice.sheet === undefined ? onlySheet(workbook) : namedSheet(sheets, choice.sheet);
+  if (sheet === undefined) return [];
+  if (sheet.type === '') refuseDamaged(`its list of parts lacks the sheet ${quoted(sheet.name)}`);
+  if (sheet.type !== 'worksheet')
+    refuseUsage(`the sheet ${quoted(sheet.name)} is a chart, a dialog or a macro, and no table`);
+  const rows = readRows(archive, sheet.part, textOf).filter(({ line }) => line >= choice.firstLine);
+  for (const { line, cells, isHidden = false } of rows)
+    if (cells.includes(NO_RESULT) && !(isHidden && choice.skipsHiddenRows))
+      refuseLine(
+        line,
+        `the formula in column ${cells.indexOf(NO_RESULT) + 1} has no stored result: ` +
+          'open the file in a spreadsheet and save it',
+      );
+  return rows;
+};

@@ -1,0 +1,151 @@
+/**
+ * Supervises one child process: starts it, reports its end once, and enforces a deadline.
+ *
+ * Guarantee: after `abandon()` or an expired deadline, `ended` resolves and the child no longer
+ * keeps the event loop alive. Not guaranteed: that the child is gone by then, because SIGKILL does
+ * not end a process in uninterruptible sleep, as on a dead mount.
+ */
+import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
+import type { Socket } from 'node:net';
+import { NO_DEBUGGER } from './no-debugger.ts';
+import { forEachLine } from '../../base/strings/lines.ts';
+import { exactEnvironment, spawnable } from './raw-bytes.ts';
+
+export interface ChildOptions extends Pick<SpawnOptions, 'cwd' | 'detached' | 'env' | 'stdio'> {
+  /** How many characters of standard error `stderrTail` keeps. Default: the stream is not read. */
+  readonly stderrCharactersMax?: number;
+  /**
+   * How long to wait for the pipes to close after an exit with this status. A process that the
+   * child left behind can hold them open for ever. Default: no limit.
+   */
+  readonly pipeWaitMs?: (status: number | null) => number;
+  /** Sends signals to the child's whole process group. Requires `detached`. */
+  readonly signalsGroup?: boolean;
+}
+
+export interface ChildEnd {
+  /** Null if the child was ended by a signal, never started, or was abandoned while it ran. */
+  readonly status: number | null;
+  readonly signal: NodeJS.Signals | null;
+  readonly startError: Error | null;
+  readonly timedOut: boolean;
+}
+
+export class Child {
+  readonly process: ChildProcess;
+  /** Resolves when the process no longer exists, which can be before or long after `ended`. */
+  readonly exited: Promise<void>;
+  /** Resolves after the last byte of output, a failed start or `abandon()`. Never rejects. */
+  readonly ended: Promise<ChildEnd>;
+  stderrTail = '';
+  readonly #signalsGroup: boolean;
+  #resolveEnded: ((end: ChildEnd) => void) | null = null;
+  #startError: Error | null = null;
+  #timedOut = false;
+  #deadline: NodeJS.Timeout | undefined;
+  #pipeWait: NodeJS.Timeout | undefined;
+
+  constructor(file: string, args: readonly string[], options: ChildOptions) {
+    const { stderrCharactersMax, pipeWaitMs, signalsGroup = false, ...spawnOptions } = options;
+    const { argv, environment } = spawnable({
+      argv: [file, ...args],
+      environment: options.env ?? exactEnvironment(),
+    });
+    const child = spawn(argv[0] as string, argv.slice(1), { ...spawnOptions, env: environment });
+    this.process = child;
+    this.#signalsGroup = signalsGroup;
+    this.ended = new Promise((resolve) => (this.#resolveEnded = resolve));
+    this.exited = new Promise((resolve) => {
+      child.on('error', (error) => {
+        // Node also reports a failed kill(2) by this event.
+        if (child.pid !== undefined) return;
+        this.#startError = error;
+        resolve();
+        this.#end();
+      });
+      child.once('exit', (status) => {
+        resolve();
+        if (pipeWaitMs !== undefined && this.#resolveEnded !== null)
+          this.#pipeWait = setTimeout(() => this.#end(), pipeWaitMs(status));
+      });
+    });
+    child.once('close', () => this.#end());
+    // A write fails if the child has exited or closed its input; `ended` reports the outcome.
+    child.stdin?.on('error', () => {});
+    if (stderrCharactersMax !== undefined)
+      child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+        this.stderrTail = (this.stderrTail + text).slice(-stderrCharactersMax);
+      });
+  }
+
+  /** Starts the Node that runs this process. `args` are its options, a script and its arguments. */
+  static node(args: readonly string[], options: ChildOptions): Child {
+    return new Child(process.execPath, [NO_DEBUGGER, ...args], options);
+  }
+
+  get isRunning(): boolean {
+    const { pid, exitCode, signalCode } = this.process;
+    return pid !== undefined && exitCode === null && signalCode === null;
+  }
+
+  /** Calls `onLine` for each complete line of standard output. */
+  readLines(onLine: (line: string) => void): void {
+    this.process.stdout?.on('data', forEachLine(onLine));
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    const { pid } = this.process;
+    if (pid === undefined) return;
+    if (!this.#signalsGroup) return void this.process.kill(signal);
+    try {
+      process.kill(-pid, signal);
+    } catch {
+      // The group is already empty.
+    }
+  }
+
+  /**
+   * Kills the child unless it ends within `timeoutMs`, and abandons it if it has not ended
+   * `killWaitMs` after that. Each call replaces the previous deadline.
+   */
+  setDeadline(timeoutMs: number, killWaitMs = 0): void {
+    if (this.#resolveEnded === null || this.#timedOut) return;
+    clearTimeout(this.#deadline);
+    this.#deadline = setTimeout(() => {
+      this.#timedOut = true;
+      if (killWaitMs === 0) return this.abandon();
+      this.signal('SIGKILL');
+      this.#deadline = setTimeout(() => this.abandon(), killWaitMs);
+    }, timeoutMs);
+  }
+
+  /** Kills the child and closes its pipes, without waiting for it to exit. */
+  abandon(): void {
+    this.signal('SIGKILL');
+    this.process.unref();
+    for (const pipe of this.#pipes) pipe.destroy();
+    this.#end();
+  }
+
+  /** Sets whether the child and its pipes keep the event loop alive, as they do at first. */
+  keepAlive(isKept: boolean): void {
+    for (const handle of [this.process, ...this.#pipes]) handle[isKept ? 'ref' : 'unref']();
+  }
+
+  /** Node leaves `stdio` undefined if it had no descriptors left for the pipes. */
+  get #pipes(): Socket[] {
+    return (this.process.stdio ?? []).filter((pipe) => pipe?.destroyed === false) as Socket[];
+  }
+
+  #end(): void {
+    clearTimeout(this.#deadline);
+    clearTimeout(this.#pipeWait);
+    this.#resolveEnded?.({
+      status: this.#startError === null ? this.process.exitCode : null,
+      signal: this.process.signalCode,
+      startError: this.#startError,
+      timedOut: this.#timedOut,
+    });
+    this.#resolveEnded = null;
+  }
+}

@@ -1,0 +1,40 @@
+/** Implements base/ports/clock.ts with real time. */
+import { setMaxListeners } from 'node:events';
+import { performance } from 'node:perf_hooks';
+import type { Clock } from '../../base/ports/clock.ts';
+
+/** A longer delay would overflow the timer and fire at once. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
+
+const sleepOnce = (ms: number, signal?: AbortSignal): Promise<void> =>
+  new Promise((resolve) => {
+    if (signal?.aborted) return resolve();
+    const finish = (): void => {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', finish);
+      resolve();
+    };
+    const timer = setTimeout(finish, ms);
+    // Any number of sleeps may listen to one signal.
+    if (signal !== undefined) setMaxListeners(0, signal);
+    signal?.addEventListener('abort', finish, { once: true });
+  });
+
+export class RealClock implements Clock {
+  now(): number {
+    return performance.now();
+  }
+
+  wall(): number {
+    return Date.now();
+  }
+
+  async sleep(ms: number, signal?: AbortSignal): Promise<void> {
+    let restMs = ms;
+    while (restMs > 0) {
+      if (signal?.aborted) return;
+      await sleepOnce(Math.min(restMs, TIMER_MS_MAX), signal);
+      restMs -= TIMER_MS_MAX;
+    }
+  }
+}

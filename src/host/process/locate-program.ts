@@ -1,0 +1,47 @@
+import { accessSync, constants, statSync } from 'node:fs';
+import { delimiter } from 'node:path';
+import { errnoOf } from '../../base/records/errors.ts';
+import { bytesOfText } from '../../base/strings/bytes.ts';
+import { exactEnvironment } from './raw-bytes.ts';
+
+/** Returns null if `path` is an executable regular file, otherwise the reason. */
+const whyNotExecutable = (path: string): string | null => {
+  try {
+    if (!statSync(bytesOfText(path)).isFile()) return 'is not a regular file';
+    accessSync(bytesOfText(path), constants.X_OK);
+    return null;
+  } catch (error) {
+    const errno = errnoOf(error);
+    if (errno === 'ENOENT' || errno === 'ENOTDIR') return 'does not exist';
+    return errno === 'EACCES' ? 'is not executable' : `cannot be looked at (${errno})`;
+  }
+};
+
+/** The search path of execvp if PATH is unset. */
+export const PATH_DEFAULT = '/bin:/usr/bin';
+
+type Located =
+  | { readonly file: string; readonly refusal: null }
+  | { readonly file: null; readonly refusal: string };
+
+/** Finds `program` as execvp does: as a path if it contains a slash, otherwise in PATH. */
+export const locateProgram = (program: string, path = PATH_DEFAULT): Located => {
+  if (program.includes('/')) {
+    const why = whyNotExecutable(program);
+    return why === null
+      ? { file: program, refusal: null }
+      : { file: null, refusal: `${program} ${why}` };
+  }
+  let refusal = `${program} is not found in PATH`;
+  for (const directory of path.split(delimiter)) {
+    const file = directory === '' ? program : `${directory}/${program}`;
+    const why = whyNotExecutable(file);
+    if (why === null) return { file, refusal: null };
+    if (why !== 'does not exist') refusal = `${program} in ${directory} ${why}`;
+  }
+  return { file: null, refusal };
+};
+
+/** Finds `program` in the PATH of this process. */
+export const locateHere = (program: string): Located =>
+  locateProgram(program, exactEnvironment()['PATH']);

@@ -1,0 +1,50 @@
+/** The files of this package that are read or started at run time, from a bundle or a single module. */
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { refuseUsage } from '../../base/records/errors.ts';
+
+/** Batch scripts and the running masters of an earlier release use these paths, so they stay. */
+export const PACKAGE_FILES = {
+  manifest: 'package.json',
+  main: 'dist/src/cli/main.js',
+  guardThread: 'dist/src/cli/guard-thread.js',
+  lockProcess: 'dist/src/fs/lock-process-child.js',
+  doctorChild: 'dist/src/fs/doctor/child.js',
+  workerHost: 'dist/src/workers/host.js',
+  watchdog: 'dist/src/workers/afl/watchdog-child.js',
+  pythonStarter: 'dist/src/workers/command/starter.py',
+  reportPage: 'dist/src/report/page.html',
+} as const;
+
+const findRoot = (): string | null => {
+  // In a CommonJS bundle of another program, `import.meta` is empty.
+  const here = (import.meta as Partial<ImportMeta>).url ?? __filename;
+  try {
+    return dirname(createRequire(here).resolve('flockstep/package.json'));
+  } catch {
+    return null;
+  }
+};
+
+/** Found at once, because an upgrade may take the package away for a moment while a job runs. */
+const root = findRoot();
+
+/**
+ * Throws E_USAGE in a program that has bundled the library and runs where the package is not
+ * installed. Such a program must still load, so no module of the library calls this at import.
+ */
+export const packageRoot = (): string =>
+  root ??
+  refuseUsage(
+    'flockstep was bundled into this program, and cannot find the files of its package: mark ' +
+      'flockstep as external (esbuild: --external:flockstep), and install it where the program runs',
+  );
+
+export const packageFile = (name: keyof typeof PACKAGE_FILES): string =>
+  join(packageRoot(), PACKAGE_FILES[name]);
+
+let requireInPackage: NodeJS.Require | undefined;
+
+/** Loads a dependency that a bundler cannot inline, from the installed package. */
+export const requireDependency = (name: 'commander' | 'fs-ext'): unknown =>
+  (requireInPackage ??= createRequire(packageFile('manifest')))(name);

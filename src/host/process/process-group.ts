@@ -1,0 +1,146 @@
+/**
+ * Signals process groups, and finds processes that have left their group.
+ *
+ * A group's id is its leader's pid. The id stays reserved while any member lives, so a signal just
+ * after the leader was reaped reaches only that group.
+ *
+ * Not guaranteed: finding a process that has left its group (setsid) and cleared its environment.
+ */
+import { closeSync, readFileSync, readdirSync } from 'node:fs';
+import { constants } from 'node:os';
+import { errnoOf } from '../../base/records/errors.ts';
+import { textOfBytes } from '../../base/strings/bytes.ts';
+import { listPids, processState, readProcessTable } from './process-table.ts';
+
+/** The environment variable that marks every process started by a worker host. */
+const MARK_VARIABLE = 'FLOCKSTEP_HOST';
+
+/**
+ * Appends a mark to those in the environment, because a command may itself be a run with a worker
+ * host.
+ */
+export const markVariable = (
+  environment: NodeJS.ProcessEnv,
+  mark: string,
+): Record<string, string> => {
+  const outer = environment[MARK_VARIABLE];
+  return { [MARK_VARIABLE]: outer === undefined ? mark : `${outer}:${mark}` };
+};
+
+export const markedEnvironment = (
+  environment: NodeJS.ProcessEnv,
+  mark: string,
+): Record<string, string> => ({
+  ...(environment as Record<string, string>),
+  ...markVariable(environment, mark),
+});
+
+/** Returns false if the group is empty. Signal 0 only tests for that. */
+export const signalGroup = (leader: number, signal: NodeJS.Signals | 0): boolean => {
+  try {
+    process.kill(-leader, signal);
+    return true;
+  } catch (error) {
+    // EPERM: a member exists, but runs as another user (setuid).
+    return errnoOf(error) === 'EPERM';
+  }
+};
+
+/** Whether the leader has no child process. False if that cannot be told. */
+export const isChildless = (leader: number): boolean => {
+  try {
+    const threads = readdirSync(`/proc/${leader}/task`);
+    return threads.every(
+      (thread) => readFileSync(`/proc/${leader}/task/${thread}/children`, 'latin1') === '',
+    );
+  } catch {
+    return false;
+  }
+};
+
+/**
+ * True if the group has a live member. Zombies do not count, because they stay for ever where no
+ * init process reaps them, as in many containers.
+ */
+export const groupLives = (leader: number): boolean => {
+  if (!signalGroup(leader, 0)) return false;
+  const isLiveMember = (pid: number): boolean => {
+    const state = processState(pid);
+    return state?.group === leader && state.isAlive;
+  };
+  if (isLiveMember(leader)) return true;
+  return listPids().some(isLiveMember);
+};
+
+export const signalBit = (signal: NodeJS.Signals): number => 1 << (constants.signals[signal] - 1);
+
+/** The process groups in which some member has a handler for the signal. */
+export const groupsCatching = (signal: NodeJS.Signals): Set<number> => {
+  const bit = signalBit(signal);
+  const states = readProcessTable();
+  return new Set(states.flatMap((state) => (state.caughtSignals & bit ? [state.group] : [])));
+};
+
+/**
+ * Kills every process whose environment has the mark and all variables of `more`. Returns their
+ * number.
+ */
+export const killMarked = (mark: string, more: Readonly<Record<string, string>> = {}): number => {
+  let found = 0;
+  for (const pid of listPids()) {
+    if (pid === process.pid || !hasMark(pid, mark, more)) continue;
+    try {
+      process.kill(pid, 'SIGKILL');
+      found++;
+    } catch {
+      // The process has ended in the meantime.
+    }
+  }
+  return found;
+};
+
+export const variablesOf = (pid: number): string[] => {
+  try {
+    return textOfBytes(readFileSync(`/proc/${pid}/environ`)).split('\0');
+  } catch {
+    // The process is gone, or belongs to another user.
+    return [];
+  }
+};
+
+const marksIn = (variables: readonly string[]): string[] =>
+  variables
+    .find((text) => text.startsWith(`${MARK_VARIABLE}=`))
+    ?.slice(MARK_VARIABLE.length + 1)
+    .split(':') ?? [];
+
+export const marksOf = (pid: number): string[] => marksIn(variablesOf(pid));
+
+const hasMark = (pid: number, mark: string, more: Readonly<Record<string, string>>): boolean => {
+  const variables = variablesOf(pid);
+  return (
+    marksIn(variables).includes(mark) &&
+    Object.entries(more).every(([name, value]) => variables.includes(`${name}=${value}`))
+  );
+};
+
+/**
+ * Closes all inherited descriptors except the first `kept`. Node sets close-on-exec on its own
+ * descriptors, but on inherited ones only up to the first gap. A launcher's descriptor with a high
+ * number (a shell's `exec {lock}>file`) would therefore reach every command.
+ */
+export const closeInherited = (kept: number): void => {
+  const closeOnExec = 0o2000000;
+  for (const entry of readdirSync('/proc/self/fdinfo')) {
+    const descriptor = Number(entry);
+    if (descriptor < kept) continue;
+    try {
+      const flags = /^flags:\s+([0-7]+)/m.exec(
+        readFileSync(`/proc/self/fdinfo/${entry}`, 'latin1'),
+      )?.[1];
+      if (flags !== undefined && (parseInt(flags, 8) & closeOnExec) === 0) closeSync(descriptor);
+    } catch {
+      // This was the descriptor of the directory listing, which is closed by now.
+    }
+  }
+};

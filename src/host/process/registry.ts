@@ -1,0 +1,39 @@
+/** The local directory in which the processes of one user on one host find each other. */
+import { accessSync, constants, lstatSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+
+/**
+ * The candidates for the registry's parent. TMPDIR comes last, because it may differ between
+ * masters.
+ */
+const parentsHere = ({ TMPDIR = '' } = process.env): string[] =>
+  ['/tmp', '/var/tmp', '/dev/shm', TMPDIR].filter((path) => path.startsWith('/'));
+
+/**
+ * The directory must be private, because another user who could write to it could list paths for
+ * removal.
+ */
+const isPrivate = (path: string): boolean => {
+  const { uid, mode } = lstatSync(path);
+  return uid === process.getuid?.() && (mode & 0o170_077) === 0o040_000;
+};
+
+export const openRegistry = (parents: readonly string[] = parentsHere()): string => {
+  let cause = 'no temporary directory';
+  for (const place of parents) {
+    const path = join(place, `flockstep-${process.getuid?.()}`);
+    try {
+      mkdirSync(path, { recursive: true, mode: 0o700 });
+      accessSync(path, constants.W_OK);
+      if (isPrivate(path)) return path;
+      cause = `${path} is not a private directory of this user`;
+    } catch (error) {
+      cause = messageOf(error);
+    }
+  }
+  throw new FlockstepError(
+    'E_STORE',
+    `cannot create the registry of this host's masters: ${cause}; set TMPDIR to a writable directory`,
+  );
+};

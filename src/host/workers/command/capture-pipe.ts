@@ -1,0 +1,231 @@
+/**
+ * A pipe for one output stream of one worker, reused by successive commands.
+ *
+ * Node's own pipes are sockets, on which a command that opens /dev/stdout or /dev/stderr
+ * (`afl-showmap -o /dev/stdout`, `tee /dev/stderr`) gets ENXIO. A FIFO that is unlinked once it is
+ * open behaves like a shell's pipe, and costs less per command.
+ *
+ * An idle pipe has only its read end open and is not polled: the output of a quick command stays in
+ * it until finish() reads it. listen() hands the pipe to the event loop, and keeps a write end open
+ * so that the loop never sees end-of-file. A wake-up costs more than the bytes of a line, so the
+ * reads of a stream that comes line by line are spaced out, unless that could block its writer. A
+ * worker's commands are alike, so the next one begins with the gap that the last one had reached.
+ *
+ * Guarantee: when finish() returns 'clean', no process holds the pipe and all bytes were delivered.
+ * It returns 'held' while a process holds the pipe. The caller may then listen again, but must
+ * replace the pipe before the next command, whose output that process could otherwise corrupt.
+ * While the receiver is behind, nothing is read, so a fast writer blocks as on any full pipe.
+ */
+import { execFileSync } from 'node:child_process';
+import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
+import { Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { errnoOf } from '../../../base/records/errors.ts';
+import { NO_BYTES } from './output-limit.ts';
+
+const READ_BYTES = 64 * 1024;
+/**
+ * The largest pipe that an unprivileged process can create. More data than this shows a live
+ * writer.
+ */
+const PIPE_BYTES_MAX = 1024 * 1024;
+/** All pipes share this buffer, because each read is copied at once. */
+const READ_BUFFER = Buffer.allocUnsafe(READ_BYTES);
+/**
+ * A read of this part of a pipe's capacity may have emptied a full pipe: a write that does not fit
+ * into the rest of a page begins a new one.
+ */
+const LONG_READ_PART = 3 / 8;
+/** After this many reads, none of them long, each further read is followed by a gap. */
+const UNSPACED_READS = 16;
+/** The gap doubles for as long as the read after it stays far from long. */
+const GAP_MS = { first: 10, most: 80 };
+
+export class CapturePipe {
+  /** The path by which another process of this user can open the pipe for writing. */
+  readonly path: string;
+  /** Receives every chunk. If it returns a promise, reading pauses until that resolves. */
+  onData: (chunk: Buffer) => Promise<void> | null = () => null;
+  private readonly reader: number;
+  private writer: number | null = null;
+  private readonly socket: Socket;
+  /** Set while reading is paused. */
+  private pause: Promise<void> | null = null;
+  private unspacedReadsLeft = UNSPACED_READS;
+  /** Set during the gap between two spaced reads. */
+  private gap: NodeJS.Timeout | null = null;
+  private gapMs = GAP_MS.first;
+  private readonly longReadBytes: number;
+
+  constructor(path: string) {
+    this.reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    this.path = `/proc/${process.pid}/fd/${this.reader}`;
+    this.longReadBytes = LONG_READ_PART * this.capacity();
+    // With `onread` the stream has no buffer of its own, which would hide data from drain() after a
+    // pause.
+    const onread: OnReadOpts = {
+      buffer: READ_BUFFER,
+      callback: (count, buffer) => this.receive(Buffer.from(buffer.subarray(0, count))),
+    };
+    const options: SocketConstructorOpts & { readonly onread: OnReadOpts } = {
+      fd: this.reader,
+      readable: true,
+      writable: false,
+      onread,
+    };
+    this.socket = new Socket(options);
+    this.socket.pause();
+    this.socket.on('error', () => this.socket.destroy());
+  }
+
+  /** A pipe holds 64 KiB, but only a page or two once its user has many pipes. Node cannot ask. */
+  private capacity(): number {
+    const writer = openSync(this.path, constants.O_WRONLY | constants.O_NONBLOCK);
+    try {
+      writeSync(writer, READ_BUFFER);
+      return readSync(this.reader, READ_BUFFER);
+    } finally {
+      closeSync(writer);
+    }
+  }
+
+  /** Returns a write end for a child to inherit. It stays open until finish(). */
+  hold(): number {
+    this.writer ??= openSync(this.path, constants.O_WRONLY);
+    return this.writer;
+  }
+
+  /** Delivers chunks as they are written, until finish(). */
+  listen(): void {
+    this.hold();
+    if (this.unspacedReadsLeft >= 0) {
+      this.unspacedReadsLeft = UNSPACED_READS;
+      this.gapMs = GAP_MS.first;
+    }
+    // Deferred, because this event-loop turn may still hold the last command's hang-up, which would
+    // close the socket.
+    setImmediate(() => {
+      if (this.writer !== null && this.pause === null) this.socket.resume();
+    });
+  }
+
+  /** Delivers what was written during a gap, and leaves no further gap until the next listen(). */
+  stopSpacing(): void {
+    this.unspacedReadsLeft = Infinity;
+    if (this.gap === null) return;
+    this.resume();
+    this.drain();
+  }
+
+  /** True while the receiver is behind. */
+  get isPaused(): boolean {
+    return this.pause !== null;
+  }
+
+  finish(): 'clean' | 'held' {
+    this.stopListening();
+    return this.drain() ? 'clean' : 'held';
+  }
+
+  /** Closes this process's ends. A process that still writes gets SIGPIPE. */
+  close(): void {
+    this.onData = () => null;
+    this.stopListening();
+    this.socket.destroy();
+  }
+
+  private stopListening(): void {
+    this.pause = null;
+    this.clearGap();
+    if (this.writer === null) return;
+    this.socket.pause();
+    closeSync(this.writer);
+    this.writer = null;
+  }
+
+  /** Returns false to pause the socket. */
+  private receive(chunk: Buffer): boolean {
+    if (chunk.length >= this.longReadBytes) this.unspacedReadsLeft = Infinity;
+    const pause = this.onData(chunk);
+    if (pause === null) {
+      if (--this.unspacedReadsLeft >= 0 || this.writer === null) return true;
+      this.gap = setTimeout(() => this.endGap(), this.gapMs);
+      if (8 * chunk.length < this.longReadBytes) this.gapMs = Math.min(2 * this.gapMs, GAP_MS.most);
+      return false;
+    }
+    this.pause = pause;
+    void pause.then(() => {
+      if (this.pause === pause) this.resume();
+    });
+    return false;
+  }
+
+  /** Reads at once, because resuming and pausing the socket would take two more wake-ups. */
+  private endGap(): void {
+    this.gap = null;
+    const chunk = this.read();
+    if (chunk === null || chunk.length === 0 || this.receive(chunk)) this.resume();
+  }
+
+  private resume(): void {
+    this.pause = null;
+    this.clearGap();
+    this.socket.resume();
+  }
+
+  private clearGap(): void {
+    if (this.gap !== null) clearTimeout(this.gap);
+    this.gap = null;
+  }
+
+  /** Returns null if the pipe is empty but still held, and no bytes at its end. */
+  private read(): Buffer | null {
+    try {
+      const count = readSync(this.reader, READ_BUFFER, 0, READ_BYTES, null);
+      return count === 0 ? NO_BYTES : Buffer.from(READ_BUFFER.subarray(0, count));
+    } catch (error) {
+      if (errnoOf(error) === 'EAGAIN') return null;
+      throw error;
+    }
+  }
+
+  private drain(): boolean {
+    for (let total = 0; total <= PIPE_BYTES_MAX;) {
+      const chunk = this.read();
+      if (chunk === null) return false;
+      if (chunk.length === 0) return true;
+      total += chunk.length;
+      void this.onData(chunk);
+    }
+    return false;
+  }
+}
+
+/** The names of the pipes exist only during this call. */
+export const createCapturePipes = (count: number): CapturePipe[] => {
+  const directory = makePrivateDirectory();
+  try {
+    const paths = Array.from({ length: count }, (_, index) => join(directory, String(index)));
+    execFileSync('mkfifo', ['-m', '600', ...paths], { stdio: ['ignore', 'ignore', 'pipe'] });
+    return paths.map((path) => new CapturePipe(path));
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+};
+
+/**
+ * Any local directory will do, because the names are removed at once and a pipe stores nothing on
+ * disk.
+ */
+const makePrivateDirectory = (): string => {
+  let cause: unknown;
+  for (const parent of [tmpdir(), '/dev/shm', '/tmp', '/var/tmp']) {
+    try {
+      return mkdtempSync(join(parent, 'flockstep-pipes-'));
+    } catch (error) {
+      cause ??= error;
+    }
+  }
+  throw cause;
+};

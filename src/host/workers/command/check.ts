@@ -1,0 +1,129 @@
+/**
+ * Checks that the command exists and is short enough for execve. Every master does so before it
+ * takes work, so that a typing mistake costs one clear message instead of a failed attempt per
+ * item.
+ *
+ * Not guaranteed: that the command can still be started later, that its interpreter exists, or that
+ * it is short enough with the paths of each item. Each start reports its own errno.
+ */
+import { readFileSync } from 'node:fs';
+import { delimiter } from 'node:path';
+import { join } from 'node:path';
+import { FlockstepError } from '../../../base/records/errors.ts';
+import type { Assignment } from '../../../base/ports/workers.ts';
+import {
+  commandEnvironment,
+  commandExpander,
+  programVaries,
+  whyNotCommand,
+  whyTooLong,
+  type StartLimits,
+} from '../../../base/template/expansion.ts';
+import { markedEnvironment } from '../../process/process-group.ts';
+import { exactEnvironment, requireUtf8, workingDirectory } from '../../process/raw-bytes.ts';
+import type { CommandSource } from '../../../base/template/template.ts';
+import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { locateProgram, PATH_DEFAULT } from '../../process/locate-program.ts';
+import { renewName } from '../../fs/name-cache.ts';
+
+const PAGE_SIZE_KEY = 6n;
+const PAGE_BYTES_USUAL = 4096;
+
+/** Reads the page size from the auxiliary vector, which consists of key-value pairs. */
+const pageBytes = (): number => {
+  try {
+    const vector = new BigUint64Array(new Uint8Array(readFileSync('/proc/self/auxv')).buffer);
+    const at = vector.findIndex((word, index) => index % 2 === 0 && word === PAGE_SIZE_KEY);
+    return Number(vector[at + 1] ?? PAGE_BYTES_USUAL);
+  } catch {
+    return PAGE_BYTES_USUAL;
+  }
+};
+
+/**
+ * The limits of execve(2): 32 pages per string, and in total a quarter of the stack, from 128 KiB
+ * to 6 MiB.
+ */
+export const startLimits = (): StartLimits => {
+  const stack = /^Max stack size +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1];
+  const quarter = stack === undefined ? Infinity : Math.floor(Number(stack) / 4);
+  return {
+    textBytesMax: 32 * pageBytes(),
+    totalBytesMax: Math.max(128 * 1024, Math.min(6 * 1024 * 1024, quarter)),
+  };
+};
+
+/** Reserved for what is added to the command: a master's options, or the `#!` line of a script. */
+const HEADROOM_BYTES = 4096;
+
+/** Returns why even the shortest expansion of the command is too long, or ''. */
+const whyAlwaysTooLong = (source: CommandSource): string => {
+  const shortest = { path: '/', id: '0'.repeat(64), out: '/', scratch: '/' };
+  const environment = { ...process.env, ...commandEnvironment(shortest, 1) };
+  const { textBytesMax, totalBytesMax } = startLimits();
+  const expansion = commandExpander(source)(shortest);
+  if ('refusal' in expansion) return '';
+  return whyTooLong(expansion.argv, environment as Record<string, string>, {
+    textBytesMax,
+    totalBytesMax: totalBytesMax - HEADROOM_BYTES,
+  });
+};
+
+/**
+ * Throws E_COMMAND with a one-line reason if the command cannot run. If `path` is null, the program
+ * is not looked for, because `--setup` may still provide it.
+ */
+export const checkCommand = (source: CommandSource, path?: string | null): void => {
+  const { command, placeholder } = source;
+  if (placeholder === '') throw new FlockstepError('E_USAGE', 'the placeholder is empty');
+  // Node replaces other bytes in the directory with which paths are made absolute.
+  if (source.workdir !== undefined)
+    requireUtf8('with --workdir, the directory', workingDirectory());
+  const [program = ''] = command;
+  const isLine = command.length === 1 && programVaries(source) && /\S\s+\S/.test(program);
+  const shell = program.includes('|') ? 'bash -o pipefail -c' : 'sh -c';
+  const refusal = isLine
+    ? `${JSON.stringify(program)} is one word: leave out the quotes, or write ${shell} before it`
+    : whyNotCommand(command);
+  const isSought = path !== null && !programVaries(source);
+  const directories = (exactEnvironment()['PATH'] ?? PATH_DEFAULT).split(delimiter);
+  // Any word of the command may be looked for there.
+  for (const directory of directories) renewName(bytesOfText(`${directory || '.'}/.`));
+  renewName(bytesOfText(program));
+  const missing = isSought
+    ? locateProgram(program, path ?? exactEnvironment()['PATH']).refusal
+    : null;
+  const isOfWorkdir = source.workdir !== undefined && /^[^/]+\//.test(program);
+  const hint = isOfWorkdir ? `; for one in --workdir, write ${join(source.workdir, program)}` : '';
+  const why = refusal || (missing && missing + hint) || whyAlwaysTooLong(source);
+  if (why !== '') throw new FlockstepError('E_COMMAND', `command: ${escapeRawBytes(why)}`);
+};
+
+/**
+ * An upper bound: each string has a NUL and a pointer, and a UTF-16 unit takes at most three bytes.
+ */
+const bytesAtMost = (texts: readonly string[]): number =>
+  texts.reduce((bytes, text) => bytes + 3 * text.length + 9, 0);
+
+/**
+ * Returns a check that gives '' if a host with this mark can start an assignment, otherwise the
+ * reason.
+ */
+export const startChecker = (
+  mark: string,
+  common = process.env,
+): ((assignment: Assignment) => string) => {
+  // The second mark stands for the longest that a command can get.
+  const inherited = markedEnvironment(common, `${mark}:${mark}-${Number.MAX_SAFE_INTEGER}`);
+  const limits = startLimits();
+  const inheritedBytes = bytesAtMost(Object.entries(inherited).flat());
+  const isSurelyFine = (bytes: number): boolean =>
+    bytes <= Math.min(limits.textBytesMax, limits.totalBytesMax);
+  return ({ argv, environment }) => {
+    // The strings are measured exactly only if the cheap upper bound exceeds a limit.
+    const added = bytesAtMost(argv.concat(Object.keys(environment), Object.values(environment)));
+    if (isSurelyFine(inheritedBytes + added)) return '';
+    const why = whyTooLong(argv, { ...inherited, ...environment }, limits);
+    return why === '' ? '' : `E2BIG (the command has grown too long for this item: ${why})`;
+  };
+};

@@ -1,0 +1,46 @@
+/** Names the commands of one master that take more memory than was reserved for them. */
+import type { Assignment } from '../../../base/ports/workers.ts';
+import { sizeText } from '../../../base/strings/words.ts';
+import type { RunEnd, RunOptions } from './run.ts';
+
+type Command = Pick<Assignment, 'item' | 'name' | 'reservedBytes'>;
+
+/** If the reservation is too small for every item, more warnings would say nothing new. */
+const NAMED_MAX = 10;
+/** Leaves room for the rest of the text in a notice. */
+const NAME_CHARACTERS_MAX = 200;
+
+export class MemoryWarnings {
+  private readonly warn: (text: string) => void;
+  private readonly named = new Set<string>();
+
+  constructor(warn: (text: string) => void) {
+    this.warn = warn;
+  }
+
+  /** The options with which a run reports its memory; none if no warning can follow. */
+  watchOf(command: Command): Pick<RunOptions, 'reserved'> {
+    const { reservedBytes } = command;
+    if (reservedBytes === undefined || this.isSilent) return {};
+    return { reserved: { bytes: reservedBytes, onAbove: (bytes) => this.note(command, bytes) } };
+  }
+
+  /** The measured peak shows what the samples have missed. */
+  noteEnd(command: Command, { usage, exceededMemory }: RunEnd): void {
+    if (!exceededMemory) this.note(command, usage?.peakMemoryBytes ?? 0);
+  }
+
+  private get isSilent(): boolean {
+    return this.named.size >= NAMED_MAX;
+  }
+
+  private note({ item, name, reservedBytes = Infinity }: Command, bytes: number): void {
+    if (bytes <= reservedBytes || this.isSilent || this.named.has(item)) return;
+    this.named.add(item);
+    this.warn(
+      `${(name ?? item).slice(0, NAME_CHARACTERS_MAX)} took ${sizeText(bytes)} of memory, more than its ` +
+        `${sizeText(reservedBytes)} (--memory-per-item)` +
+        (this.isSilent ? '; this master names no further items' : ''),
+    );
+  }
+}

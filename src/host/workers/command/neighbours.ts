@@ -1,0 +1,34 @@
+/** Lists the files beside a command's scripts, which are the most likely to be read without being named. */
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { cachedInputStatus, cachedStatus, isSameFile } from '../../fs/file-stamp.ts';
+import { listEntries } from '../../fs/listing.ts';
+import type { Neighbour } from '../../../base/ports/inputs.ts';
+import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
+import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+import { SCRIPT_EXTENSION } from './programs.ts';
+
+/** Leaves out the `programs` themselves, the `named` paths, and the files to which this process prints. */
+export const besideScripts = async (
+  programs: ReadonlyMap<string, string>,
+  named: readonly string[],
+): Promise<Neighbour[]> => {
+  const scripts = [...programs]
+    .filter(([word, file]) => word === file && (!isAbsolute(word) || SCRIPT_EXTENSION.test(word)))
+    .map(([word]) => [dirname(word), word] as const);
+  const known = new Set([...programs.values(), ...named].map((path) => resolve(path)));
+  const streams = ['/dev/stdout', '/dev/stderr'].map((path) => cachedStatus(path));
+  const found: Neighbour[] = [];
+  for (const [directory, script] of new Map(scripts)) {
+    const listed = await listEntries(bytesOfText(directory)).catch(() => []);
+    const look = async (base: string): Promise<void> => {
+      const [name, isSource] = [join(directory, base), SCRIPT_EXTENSION.test(base)];
+      const isWanted = isSource || listed.length <= DIRECTORY_NAMES_MAX;
+      if (!isWanted || /^[.#]|~$/.test(base) || known.has(resolve(name))) return;
+      const status = await cachedInputStatus(bytesOfText(name));
+      if (status?.isFile() === true && !streams.some((each) => isSameFile(each, status)))
+        found.push({ name, script, isSource, modifiedMs: Number(status.mtimeMs) });
+    };
+    await Promise.all(listed.map(({ bytes }) => look(textOfBytes(bytes))));
+  }
+  return found;
+};

@@ -1,0 +1,230 @@
+/**
+ * Collects the output of one command. It digests and counts all bytes, and sends what --max-output
+ * keeps (output-limit.ts) to the log and the result, or to spool files if the result is too small.
+ * The log only refers to what a spool file holds beyond that size (jobs/reader/logs/long-output.ts).
+ *
+ * A log record holds text if its bytes are UTF-8 without NUL. Chunks are split between characters,
+ * so that a character divided by a pipe read does not force its neighbours into base64. Consecutive
+ * small writes to one stream become one record. The two streams are interleaved in the order in
+ * which they were read.
+ */
+import { createHash, type Hash } from 'node:crypto';
+import { isUtf8 } from 'node:buffer';
+import { join } from 'node:path';
+import { errnoOf, NO_SPACE_ERRNOS } from '../../../base/records/errors.ts';
+import { isMomentary } from '../../../base/records/file-failure.ts';
+import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../../base/records/limits.ts';
+import { wholeCharacters } from '../../../base/records/result.ts';
+import type { LogRecord } from '../../../base/records/generated/log-record.ts';
+import type { CommandResult, OutputSpool, StreamDigest } from '../../../base/ports/workers.ts';
+import { NO_BYTES, OutputLimit, TailBuffer } from './output-limit.ts';
+import { SpoolFile } from './spool-file.ts';
+
+export type StreamName = 'stdout' | 'stderr';
+type OutputRecord = Extract<LogRecord, { kind: 'output' }>;
+
+/**
+ * The output bytes in one log record. This is below the schema's limits for text and for base64.
+ */
+const RECORD_DATA_BYTES = 48 * 1024;
+export const EMPTY_SHA256 = createHash('sha256').digest('hex');
+
+/** Like `Buffer.concat`, without a copy for the single chunk of most commands. */
+const joined = (chunks: readonly Buffer[]): Buffer =>
+  chunks.length > 1 ? Buffer.concat(chunks) : (chunks[0] ?? NO_BYTES);
+
+class StreamState {
+  bytes = 0;
+  hash: Hash | null = null;
+  kept: Buffer[] = [];
+  keptBytes = 0;
+  /** The end of the stream, kept once the result cannot hold all of it. */
+  tail: TailBuffer | null = null;
+  /** The first bytes of an incomplete character. */
+  carry: Buffer = NO_BYTES;
+  spool: SpoolFile | null = null;
+  loggedBytes = 0;
+  /** A long stream gets a spool file with the same bytes as the log. */
+  isSpoolLikeLog: boolean;
+  readonly logLimit: OutputLimit;
+  readonly resultLimit: OutputLimit;
+
+  constructor({ bytesMax, spool }: OutputOptions) {
+    this.isSpoolLikeLog = spool?.bytesMax === bytesMax;
+    this.logLimit = new OutputLimit(bytesMax);
+    this.resultLimit = new OutputLimit(spool?.bytesMax ?? bytesMax);
+  }
+}
+
+export interface OutputOptions {
+  /**
+   * How much of the beginning of each stream the log keeps. Also the limit of the result, unless
+   * `spool` is set.
+   */
+  readonly bytesMax: number;
+  readonly item: string;
+  readonly token: number;
+  readonly worker: number;
+  readonly log: (record: OutputRecord) => void;
+  readonly spool?: OutputSpool | undefined;
+  readonly onSpoolFailure: (stream: StreamName, error: Error) => void;
+}
+
+type OutputEnd = Required<Pick<CommandResult, 'stdoutBase64' | 'stderrBase64'>> &
+  Pick<
+    CommandResult,
+    'stdout' | 'stderr' | 'spooled' | 'spoolErrno' | 'stdoutTailBase64' | 'stderrTailBase64'
+  >;
+
+export class CommandOutput {
+  private readonly options: OutputOptions;
+  private readonly streams: Record<StreamName, StreamState>;
+  private pending: { stream: StreamName; at: number; chunks: Buffer[]; bytes: number } | null =
+    null;
+  private spoolErrno: string | null = null;
+
+  constructor(options: OutputOptions) {
+    this.options = options;
+    this.streams = { stdout: new StreamState(options), stderr: new StreamState(options) };
+  }
+
+  /** Returns null, or a promise that the caller should await because a spool file is behind. */
+  push(stream: StreamName, chunk: Buffer, at: number): Promise<void> | null {
+    const state = this.streams[stream];
+    state.bytes += chunk.length;
+    state.hash ??= createHash('sha256');
+    state.hash.update(chunk);
+    if (state.tail === null && state.bytes > this.wholeBytesMax) {
+      state.tail = new TailBuffer(RESULT_TAIL_BYTES);
+      for (const earlier of state.kept) state.tail.push(earlier);
+    }
+    state.tail?.push(chunk);
+    this.queueForLog(stream, state.logLimit.push(chunk), at);
+    return this.keep(stream, state.resultLimit.push(chunk));
+  }
+
+  /** The longest stream that the result is certain to hold completely. */
+  private get wholeBytesMax(): number {
+    const { spool, bytesMax } = this.options;
+    // The last bytes before the limit may be withheld as part of an incomplete character.
+    return Math.min(STDOUT_KEPT_BYTES, (spool?.bytesMax ?? bytesMax) - 1);
+  }
+
+  private keep(stream: StreamName, chunk: Buffer): Promise<void> | null {
+    if (chunk.length === 0) return null;
+    const state = this.streams[stream];
+    const part = chunk.subarray(0, STDOUT_KEPT_BYTES - state.keptBytes);
+    if (part.length > 0) state.kept.push(part);
+    state.keptBytes += part.length;
+    return part.length === chunk.length ? null : this.spool(stream, chunk.subarray(part.length));
+  }
+
+  private spool(stream: StreamName, rest: Buffer): Promise<void> | null {
+    const state = this.streams[stream];
+    const { spool } = this.options;
+    if (spool === undefined) return null;
+    if (state.spool === null) {
+      const path = join(spool.directory, stream);
+      state.spool = new SpoolFile(path, (error) => this.noteSpoolFailure(stream, error));
+      void state.spool.write(Buffer.concat(state.kept));
+    }
+    return state.spool.write(rest);
+  }
+
+  /** A write is not retried, because its error may stand for earlier data that the kernel has dropped. */
+  private noteSpoolFailure(stream: StreamName, error: Error): void {
+    const errno = errnoOf(error) ?? '';
+    this.streams[stream].isSpoolLikeLog = false;
+    if (isMomentary(errno) || NO_SPACE_ERRNOS.has(errno)) this.spoolErrno ??= errno;
+    this.options.onSpoolFailure(stream, error);
+  }
+
+  /** Logs the pending output. The host calls this periodically for long-running commands. */
+  flush(): void {
+    if (this.pending === null) return;
+    const { stream, at, chunks } = this.pending;
+    this.pending = null;
+    const state = this.streams[stream];
+    const bytes = joined(state.carry.length === 0 ? chunks : [state.carry, ...chunks]);
+    const whole = wholeCharacters(bytes);
+    state.carry = bytes.subarray(whole);
+    this.logBytes(stream, bytes.subarray(0, whole), at);
+  }
+
+  isLogTruncated(stream: StreamName): boolean {
+    return this.streams[stream].logLimit.isCut;
+  }
+
+  /** Resolves when the spool files are written. */
+  async end(at: number): Promise<OutputEnd> {
+    for (const stream of ['stdout', 'stderr'] as const) {
+      const { logLimit, resultLimit } = this.streams[stream];
+      this.queueForLog(stream, logLimit.end(), at);
+      void this.keep(stream, resultLimit.end());
+    }
+    this.flush();
+    for (const stream of ['stdout', 'stderr'] as const)
+      this.logBytes(stream, this.streams[stream].carry, at);
+    const { stdout, stderr } = this.streams;
+    const spooled = {
+      stdout: stdout.spool && (await stdout.spool.close()),
+      stderr: stderr.spool && (await stderr.spool.close()),
+    };
+    return {
+      stdout: digestOf(stdout),
+      stderr: digestOf(stderr),
+      stdoutBase64: joined(stdout.kept).toString('base64'),
+      stderrBase64: joined(stderr.kept).toString('base64'),
+      ...(stdout.tail === null ? {} : { stdoutTailBase64: stdout.tail.bytes.toString('base64') }),
+      ...(stderr.tail === null ? {} : { stderrTailBase64: stderr.tail.bytes.toString('base64') }),
+      ...(this.options.spool === undefined ? {} : { spooled }),
+      ...(this.spoolErrno === null ? {} : { spoolErrno: this.spoolErrno }),
+    };
+  }
+
+  private queueForLog(stream: StreamName, chunk: Buffer, at: number): void {
+    if (chunk.length === 0) return;
+    if (this.pending !== null && this.pending.stream !== stream) this.flush();
+    this.pending ??= { stream, at, chunks: [], bytes: 0 };
+    this.pending.chunks.push(chunk);
+    this.pending.bytes += chunk.length;
+    if (this.pending.bytes >= RECORD_DATA_BYTES) this.flush();
+  }
+
+  private logBytes(stream: StreamName, bytes: Buffer, at: number): void {
+    for (let start = 0; start < bytes.length;) {
+      const limit = bytes.subarray(start, start + RECORD_DATA_BYTES);
+      const last = start + limit.length === bytes.length;
+      const data = last ? limit : limit.subarray(0, wholeCharacters(limit) || limit.length);
+      start += data.length;
+      const { item, token, worker, log } = this.options;
+      const state = this.streams[stream];
+      const offset = state.loggedBytes;
+      state.loggedBytes += data.length;
+      const isSpooled = state.isSpoolLikeLog && offset >= STDOUT_KEPT_BYTES;
+      const content = isSpooled ? { offset, length: data.length } : logContentOf(data);
+      log({
+        schema: 'flockstep-log-v1',
+        kind: 'output',
+        item,
+        token,
+        worker,
+        stream,
+        at,
+        ...content,
+      });
+    }
+  }
+}
+
+const logContentOf = (data: Buffer): { text: string } | { base64: string } => {
+  // A NUL takes six characters in JSON, and a sparse file has many.
+  const isText = isUtf8(data) && !data.includes(0);
+  return isText ? { text: data.toString('utf8') } : { base64: data.toString('base64') };
+};
+
+const digestOf = (state: StreamState): StreamDigest => ({
+  bytes: state.bytes,
+  sha256: state.hash?.digest('hex') ?? EMPTY_SHA256,
+  truncated: state.bytes > state.keptBytes,
+});

@@ -1,0 +1,162 @@
+/**
+ * Finds the scripts and binaries that a command names, so that editing one counts as a change of
+ * the command.
+ *
+ * Every word is tried, also inside an argument such as the script of `sh -c`. Data files do not
+ * count, because a command may write to them. Not guaranteed: finding what the programs load or
+ * start themselves.
+ */
+import { hash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { ABSENT_PROGRAM, SETUP_PROGRAM } from '../../../base/records/items/item.ts';
+import { hashFile } from '../../fs/content.ts';
+import { pooledInputCalls } from '../../fs/input-calls.ts';
+import type { Program } from '../../../base/records/record-kinds.ts';
+import { locateProgram } from '../../process/locate-program.ts';
+import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { exactEnvironment } from '../../process/raw-bytes.ts';
+import {
+  INTERPRETER,
+  scriptCommands,
+  type Environment,
+} from '../../../base/template/shell/script-commands.ts';
+import { freshInputStatus } from '../../fs/file-stamp.ts';
+import { renewName } from '../../fs/name-cache.ts';
+
+const PROGRAMS_MAX = 64;
+const WORDS_MAX = 1024;
+const WORD_BYTES_MAX = 4095;
+const SEPARATORS = /[\s;&|()<>'"`=]+/;
+const PROGRAM_NAME = /^\w[\w.+-]*$/;
+const OF_SHELL: ReadonlySet<string> = new Set([
+  ...'cd exit export set unset shift read eval exec for case esac trap wait source'.split(' '),
+  ...'return local break continue command umask ulimit pushd popd module'.split(' '),
+]);
+export const SCRIPT_EXTENSION =
+  /\.(?:sh|bash|zsh|py|r|pl|rb|[cm]?[jt]s|jl|lua|awk|tcl|php|jar|m)$/i;
+
+const isRegularFile = (path: string): boolean => {
+  try {
+    return statSync(bytesOfText(path)).isFile();
+  } catch {
+    return false;
+  }
+};
+
+/** The read may start the recall of a data file. */
+const beginsAsProgram = async (path: string): Promise<boolean> => {
+  const head = Buffer.alloc(4);
+  try {
+    const descriptor = await pooledInputCalls.open(bytesOfText(path), 'r');
+    try {
+      await pooledInputCalls.read(descriptor, head, 0);
+    } finally {
+      await pooledInputCalls.close(descriptor);
+    }
+  } catch {
+    return false;
+  }
+  const text = head.toString('latin1');
+  return text.startsWith('#!') || text === '\x7fELF';
+};
+
+/** Returns the file of the program that `word` names, or null. */
+const programAt = async (
+  word: string,
+  path: string | undefined,
+  { isRun, isScript, isElsewhere }: Record<'isRun' | 'isScript' | 'isElsewhere', boolean>,
+): Promise<string | null> => {
+  renewName(bytesOfText(word));
+  if (isElsewhere && word.includes('/')) return null;
+  const { file } = locateProgram(word, path);
+  if (file !== null && (isRun || !word.includes('/'))) return file;
+  if (isElsewhere || !isRegularFile(word)) return null;
+  return isScript || SCRIPT_EXTENSION.test(word) || (await beginsAsProgram(word)) ? word : null;
+};
+
+const filesIn = async (
+  command: readonly string[],
+  environment: Environment,
+  workdir: string | undefined,
+): Promise<Map<string, string>> => {
+  const files = new Map<string, string>();
+  const split = command.flatMap((argument) => [
+    ...new Set([argument, ...argument.split(SEPARATORS)]),
+  ]);
+  const add = async (words: readonly string[], isSplit: boolean): Promise<void> => {
+    let awaitsScript = false;
+    for (const [index, word] of words.slice(0, WORDS_MAX).entries()) {
+      if (word === '' || word.startsWith('-') || Buffer.byteLength(word) > WORD_BYTES_MAX) continue;
+      // In another directory, such a word is compared like any file of the item.
+      const isElsewhere = workdir !== undefined && word !== command[0] && !word.startsWith('/');
+      const how = {
+        isElsewhere,
+        isRun: index === 0 || (isSplit && word.startsWith('./')),
+        isScript: awaitsScript,
+      };
+      const file = files.get(word) ?? (await programAt(word, environment['PATH'], how));
+      if (file !== null && files.size < PROGRAMS_MAX && !files.has(word)) {
+        // Later looks are mere stats, which show an edit on another host only after an open.
+        await freshInputStatus(bytesOfText(file));
+        files.set(word, file);
+      }
+      awaitsScript = INTERPRETER.test(basename(word));
+    }
+  };
+  await add(split, true);
+  const commands = [...scriptCommands(command, environment)].slice(0, WORDS_MAX);
+  for (const { words } of commands) await add(words, false);
+  // A pipe hides that its first program is missing.
+  for (const [word = ''] of commands.map(({ words }) => words))
+    if (
+      PROGRAM_NAME.test(word) &&
+      !OF_SHELL.has(word) &&
+      !files.has(word) &&
+      files.size < PROGRAMS_MAX
+    )
+      files.set(word, '');
+  return files;
+};
+
+/**
+ * Maps each word that names a program to its file, or to '' if PATH lacks it. A word that means
+ * another file in the environment `afterSetup` gets a name of its own, so that nobody compares it
+ * with the file in the master's PATH.
+ */
+export const programFiles = async (
+  command: readonly string[],
+  afterSetup?: Environment,
+  workdir?: string,
+): Promise<Map<string, string>> => {
+  const own = await filesIn(command, exactEnvironment(), workdir);
+  if (afterSetup === undefined) return own;
+  return new Map(
+    [...(await filesIn(command, afterSetup, workdir))].map(([word, file]) => [
+      file === word || file === own.get(word) ? word : `${word} (from --setup)`,
+      file,
+    ]),
+  );
+};
+
+/** Only a digest, because the text may hold secrets. */
+export const setupAsProgram = (setup: string | undefined): Program[] =>
+  setup === undefined ? [] : [{ name: SETUP_PROGRAM, sha256: hash('sha256', setup) }];
+
+/** Omits programs that cannot be read. */
+export const programsOf = async (
+  command: readonly string[],
+  workdir?: string,
+): Promise<Program[]> => {
+  const programs: Program[] = [];
+  for (const [name, file] of await programFiles(command, undefined, workdir)) {
+    if (file === '') programs.push({ name, sha256: ABSENT_PROGRAM });
+    const found = await hashFile(bytesOfText(file), {
+      maxBytes: Number.MAX_SAFE_INTEGER,
+      follow: true,
+    });
+    if (found.kind === 'content')
+      programs.push({ name: escapeRawBytes(name), sha256: found.sha256 });
+  }
+  return programs;
+};

@@ -1,0 +1,170 @@
+/**
+ * Runs the commands of one worker in a process that stays alive between them, as the calls of a
+ * Python executor need. The words up to RESIDENT_MARK start the process. It reads the other words
+ * and the item's variables from descriptor 3, as a line of JSON, and answers there:
+ *
+ *   preparing, prepared          the time in between does not count towards the timeout
+ *   returned STATUS CPU_MS LINE  the command has ended; LINE becomes the last of its output
+ *   outdated                     the command has not begun, and needs a new process
+ *
+ * Guarantee: only `returned` can make a command succeed. A timeout, a stop or a crash ends the
+ * process as it ends any command, and the next command gets a new one.
+ */
+import type { Socket } from 'node:net';
+import { RESIDENT_EXITED, RESIDENT_MARK } from '../../../base/template/resident.ts';
+import { Child } from '../../process/child.ts';
+import { forEachLine } from '../../../base/strings/lines.ts';
+import type { CapturePipe } from './capture-pipe.ts';
+import { signalGroup } from '../../process/process-group.ts';
+import { forSpawn, type Starter, type StartEvents, type StartRequest } from './starter.ts';
+
+/** A start is reported after this delay, so that a quick command needs no polling of its pipes. */
+const REPORT_DELAY_MS = 5;
+/** These variables change with each command. A change of any other needs a new process. */
+const PER_COMMAND = /^FLOCKSTEP_(?:ITEM|TOKEN|INPUT|NAME|ATTEMPT|HOST)$/;
+const NEWLINE = 10;
+
+type Variables = Readonly<Record<string, string>>;
+
+interface Resident {
+  readonly child: Child;
+  readonly channel: Socket;
+  readonly pid: number;
+  /** Its words, directory and lasting variables. */
+  readonly setting: string;
+}
+
+interface Command {
+  readonly request: StartRequest;
+  readonly events: StartEvents;
+  /** Null once the start is reported. */
+  unreported: NodeJS.Timeout | null;
+  isInLine: boolean;
+}
+
+const append = (pipe: CapturePipe, text: () => string): void => {
+  pipe.finish();
+  void pipe.onData(Buffer.from(`${text()}\n`));
+};
+
+export class ResidentStarter implements Starter {
+  private common: Variables;
+  private resident: Resident | null = null;
+  private command: Command | null = null;
+
+  constructor(common: Variables) {
+    this.common = common;
+  }
+
+  share(environment: Variables): void {
+    this.common = environment;
+    void this.end();
+  }
+
+  start(request: StartRequest, events: StartEvents): void {
+    const command: Command = { request, events, unreported: null, isInLine: false };
+    const { onData } = request.stdout;
+    request.stdout.onData = (chunk) => {
+      command.isInLine = chunk.at(-1) !== NEWLINE;
+      return onData(chunk);
+    };
+    this.send(command);
+  }
+
+  /** Resolves when the process is reaped, so that its processor time counts as the job's. */
+  async end(): Promise<void> {
+    const { resident } = this;
+    if (resident === null) return;
+    this.resident = null;
+    signalGroup(resident.pid, 'SIGKILL');
+    await resident.child.exited;
+  }
+
+  private send(command: Command): void {
+    const { argv, directory, environment } = command.request;
+    const words = argv.slice(0, argv.indexOf(RESIDENT_MARK) + 1);
+    const variables = Object.entries(environment);
+    const lasting = variables.filter(([name]) => !PER_COMMAND.test(name));
+    const setting = JSON.stringify([words, directory, lasting]);
+    if (this.resident?.setting !== setting) void this.end();
+    this.resident ??= this.launch(command, words, setting);
+    if (this.resident === null) return;
+    const { channel, pid } = this.resident;
+    const own = variables.filter(([name]) => PER_COMMAND.test(name));
+    channel.write(`${JSON.stringify([argv.slice(words.length), own])}\n`);
+    command.unreported = setTimeout(() => this.reportStart(command, pid), REPORT_DELAY_MS);
+    this.command = command;
+  }
+
+  private launch({ request, events }: Command, words: string[], setting: string): Resident | null {
+    let child: Child;
+    try {
+      const { argv, cwd } = forSpawn({ argv: words, directory: request.directory });
+      child = new Child(argv[0] as string, argv.slice(1), {
+        cwd,
+        env: { ...this.common, ...request.environment },
+        detached: true,
+        stdio: ['ignore', request.stdout.hold(), request.stderr.hold(), 'pipe'],
+      });
+    } catch (error) {
+      queueMicrotask(() => events.failed(error));
+      return null;
+    }
+    const { pid } = child.process;
+    if (pid === undefined) {
+      void child.ended.then(({ startError }) => events.failed(startError));
+      return null;
+    }
+    const resident = { child, pid, setting, channel: child.process.stdio[3] as Socket };
+    const receive = forEachLine((line) => this.receive(resident, line));
+    // The exit reports a broken channel.
+    resident.channel.on('data', receive).on('error', () => {});
+    void child.exited.then(() => this.exited(resident));
+    return resident;
+  }
+
+  private reportStart(command: Command, pid: number): void {
+    if (command.unreported === null) return;
+    clearTimeout(command.unreported);
+    command.unreported = null;
+    command.events.started(pid);
+  }
+
+  private receive(resident: Resident, line: string): void {
+    const { command } = this;
+    if (resident !== this.resident || command === null) return;
+    const { request, events } = command;
+    this.reportStart(command, resident.pid);
+    if (line === 'preparing' || line === 'prepared') return events.setTimed?.(line === 'prepared');
+    const [head, status, cpuMs] = /^returned (\d+) (\d+) /.exec(line) ?? [];
+    if (events.isBeingEnded?.() === true || (head === undefined && line !== 'outdated'))
+      return void signalGroup(resident.pid, 'SIGKILL');
+    this.command = null;
+    if (head === undefined) {
+      void this.end();
+      this.send(command);
+      if (this.resident !== null) this.reportStart(command, this.resident.pid);
+      return;
+    }
+    request.stderr.finish();
+    append(request.stdout, () => (command.isInLine ? '\n' : '') + line.slice(head.length));
+    events.returned?.(Number(status), { cpuMs: Number(cpuMs) });
+  }
+
+  private exited(resident: Resident): void {
+    const { command } = this;
+    resident.channel.destroy();
+    if (resident !== this.resident) return;
+    this.resident = null;
+    this.command = null;
+    const isBeingEnded = command?.events.isBeingEnded?.() === true;
+    // Its children would hold the pipes. During a stop they keep their grace.
+    if (!isBeingEnded) signalGroup(resident.pid, 'SIGKILL');
+    if (command === null) return;
+    const { exitCode, signalCode } = resident.child.process;
+    this.reportStart(command, resident.pid);
+    const how = exitCode === null ? 'died' : `exited with status ${exitCode}`;
+    if (!isBeingEnded) append(command.request.stderr, () => `the worker process has ${how}`);
+    command.events.ended(exitCode === null ? null : RESIDENT_EXITED, signalCode, true);
+  }
+}

@@ -1,0 +1,387 @@
+/**
+ * One execution of a command, from its start until its process group is empty.
+ *
+ * The command leads its own process group (starter.ts). If the leader ends by itself, its leftover
+ * processes get a bounded time to finish and are then killed. On a timeout or a stop all its
+ * descendants get TERM, and KILL after the grace, whether or not the leader has ended by then.
+ *
+ * Guarantee: `timedOut` or `isStopped` is set exactly if that TERM reached a command that was still
+ * running, whatever its exit status. A process that has left the group (setsid) of a command that
+ * ends by itself lives until the worker host ends.
+ */
+import { performance } from 'node:perf_hooks';
+import { boundedText, messageOf } from '../../../base/records/errors.ts';
+import type { Usage } from '../../../base/records/items/item.ts';
+import {
+  STARTING_RUN,
+  stepRun,
+  verdictOf,
+  type RunEvent,
+  type RunState,
+  type StopCause,
+} from '../rules/run.ts';
+import { Descendants } from '../../process/descendants.ts';
+import { watchMemory, watchReserved } from './memory-watch.ts';
+import { groupLives, isChildless, signalBit, signalGroup } from '../../process/process-group.ts';
+import { processState } from '../../process/process-table.ts';
+import { signalEach, treeOf } from '../../process/process-tree.ts';
+import { RunClock, type RunTimer } from './run-clock.ts';
+import { makeWorkingDirectory, whyNotStarted } from './start-errors.ts';
+import type { Starter, StartRequest } from './starter.ts';
+
+/**
+ * How long to wait for a killed group. Only a member in uninterruptible sleep takes noticeable
+ * time.
+ */
+const GROUP_GONE_MS_MAX = 1000;
+const POLL_MS = 2;
+const POLL_MS_MAX = 50;
+/**
+ * The wait for leftovers that hold neither output stream. It is short, because most are daemons,
+ * but covers a filter that has closed its streams and is about to exit.
+ */
+const DETACHED_WAIT_MS = 250;
+/**
+ * The result of an interrupted command is delayed by this, so that the master first learns that the
+ * job is stopping.
+ */
+const SIGNAL_SPREAD_MS = 1000;
+
+/** The signals with which batch systems announce a limit (frontends/terminal/stop-requests.ts). */
+export const WARNINGS = ['SIGUSR1', 'SIGUSR2', 'SIGXCPU'] as const;
+/** How often `sampleIgnoredSignals` looks at a command, which then has set up its signals. */
+const SAMPLES_MAX = 8;
+const WARNING_BITS = WARNINGS.reduce((bits, signal) => bits | signalBit(signal), 0);
+
+export interface RunOptions {
+  readonly starter: Starter;
+  readonly request: StartRequest;
+  /** The PATH of all commands, for the message about one that fails to start. */
+  readonly searchPath?: string | undefined;
+  /** Only this command has the mark in its environment. */
+  readonly mark: string;
+  /** 0 means no timeout. */
+  readonly timeoutMs: number;
+  /** Above this resident memory, the command and its descendants are killed. */
+  readonly memoryBytes?: number | undefined;
+  /** Without `memoryBytes`: `onAbove` is called once if the resident memory exceeds `bytes`. */
+  readonly reserved?: { readonly bytes: number; readonly onAbove: (bytes: number) => void };
+  readonly killGraceMs: number;
+  /** The wait for leftovers that hold an output stream of the command. */
+  readonly leftoverWaitMs: number;
+  readonly onStart: (pid: number) => void;
+  readonly onEnd: (end: RunEnd) => void;
+}
+
+export interface RunEnd {
+  readonly exitStatus: number | null;
+  readonly signal: string | null;
+  readonly timedOut: boolean;
+  readonly exceededMemory: boolean;
+  readonly isStopped: boolean;
+  /** A signal that a launcher or user sent to the processes of the job while the command ran. */
+  readonly interruptedBy: string | null;
+  /** Leftovers outlasted the wait, and were killed or lost their output streams. */
+  readonly leftoversKilled: boolean;
+  /** Both pipes were read to their end. */
+  readonly isOutputClosed: boolean;
+  readonly startError: string | null;
+  /** The running time of the leader. */
+  readonly durationMs: number;
+  /** Null if it is unknown, or would lack processes that the leader did not wait for. */
+  readonly usage: Usage | null;
+}
+
+export class CommandRun {
+  /** The id of the process group, or null until the command has started. */
+  private pid: number | null = null;
+  private readonly clock = new RunClock();
+  private readonly startedAt = this.clock.now();
+  private readonly descendants: Descendants;
+  private readonly options: RunOptions;
+  private state: RunState = STARTING_RUN;
+  private leader: { exitStatus: number | null; signal: string | null } | null = null;
+  private startError: string | null = null;
+  private durationMs = 0;
+  private usage: Usage | null = null;
+  /** A signal has reached other processes too, which the leader may not have waited for. */
+  private isUsagePartial = false;
+  private timeoutTimer: RunTimer | undefined;
+  private stopMemoryWatch: (() => void) | undefined;
+  private interruption: { readonly signal: string; readonly at: number } | null = null;
+  /** The latest warning. It becomes the interruption if the command ends soon after it. */
+  private warning: {
+    readonly signal: string;
+    readonly at: number;
+    readonly lastsMs: number;
+  } | null = null;
+  /** The masks of the signals that the leader ignored, oldest first. */
+  private readonly ignoredSamples: number[] = [];
+  private killTimer: RunTimer | undefined;
+  /** An empty group gets no further signal, because its id may be reused. */
+  private isGroupEmpty = false;
+  private isOutputClosed = false;
+
+  constructor(options: RunOptions) {
+    this.options = options;
+    this.descendants = new Descendants(options.mark, () => {
+      this.signal(0);
+      return this.isGroupEmpty ? null : this.pid;
+    });
+    const { directory } = options.request;
+    if (directory === undefined) this.start();
+    else
+      makeWorkingDirectory(directory).then(
+        () => this.start(),
+        (error: unknown) => this.failToStart(messageOf(error)),
+      );
+  }
+
+  private start(): void {
+    const { starter, request, searchPath } = this.options;
+    starter.start(request, {
+      started: (pid) => this.started(pid),
+      failed: (error) => this.failToStart(whyNotStarted(request.argv[0] ?? '', searchPath, error)),
+      ended: (exitStatus, signal, mayBeLeft, usage) => {
+        this.usage = mayBeLeft ? null : (usage ?? null);
+        this.leaderEnded(exitStatus, signal, mayBeLeft);
+        this.awaitLeftovers({ outputMs: 0, detachedMs: 0 }, POLL_MS);
+      },
+      returned: (exitStatus, usage) => {
+        this.usage = usage;
+        this.isOutputClosed = true;
+        this.leaderEnded(exitStatus, null, false);
+        this.end();
+      },
+      isBeingEnded: () => this.state.termination !== null,
+      setTimed: (isTimed) => this.setTimed(isTimed),
+    });
+  }
+
+  private step(event: RunEvent): void {
+    this.state = stepRun(this.state, event);
+  }
+
+  private get hasEnded(): boolean {
+    return this.state.phase === 'ended';
+  }
+
+  private setTimed(isTimed: boolean): void {
+    const { timeoutMs, killGraceMs } = this.options;
+    this.clock.cancel(this.timeoutTimer);
+    if (isTimed && timeoutMs > 0)
+      this.timeoutTimer = this.clock.after(timeoutMs, () => this.terminate(killGraceMs, 'timeout'));
+  }
+
+  private started(pid: number): void {
+    const { memoryBytes, onStart } = this.options;
+    const isTakenOver = this.pid !== null;
+    this.pid = pid;
+    if (!isTakenOver) this.step({ kind: 'started' });
+    onStart(pid);
+    if (this.clock.isPaused) this.descendants.suspend();
+    const { termination } = this.state;
+    // `terminate` was called before the command had started.
+    if (termination !== null) this.interrupt(termination.signal);
+    if (isTakenOver) return;
+    this.setTimed(true);
+    const sets = (): number[][] => [this.descendants.sample()];
+    const { reserved } = this.options;
+    if (memoryBytes === undefined) {
+      if (reserved !== undefined) this.stopMemoryWatch = watchReserved({ ...reserved, sets });
+      return;
+    }
+    this.stopMemoryWatch = watchMemory({
+      limitBytes: memoryBytes,
+      sets,
+      onAbove: (pids) => this.killAboveMemory(pids),
+    });
+  }
+
+  /** There is no grace, because the command would go on growing in it. */
+  private killAboveMemory(pids: readonly number[]): void {
+    // A process may have started another since the sample, and cannot once it is stopped.
+    signalEach(pids, 'SIGSTOP');
+    const all = treeOf(...pids);
+    this.terminate(0, 'memory');
+    signalEach(all, 'SIGKILL');
+  }
+
+  /** Sends TERM now and KILL after the grace. A later call can only bring the KILL forward. */
+  terminate(graceMs: number, cause: StopCause = 'stop'): void {
+    const before = this.state.termination;
+    this.step({ kind: 'terminate', cause, killAtMs: this.clock.now() + graceMs });
+    if (this.state.termination === before) return;
+    if (before === null) this.interrupt(cause === 'memory' ? 'SIGKILL' : 'SIGTERM');
+    this.clock.cancel(this.killTimer);
+    this.killTimer = this.clock.after(graceMs, () => this.kill());
+  }
+
+  /** Until `resume`, the command does not run, and no time counts towards its limits. */
+  suspend(): void {
+    if (this.clock.isPaused) return;
+    this.clock.pause();
+    if (this.pid !== null) this.descendants.suspend();
+  }
+
+  resume(): void {
+    this.descendants.resume();
+    this.clock.resume();
+  }
+
+  /**
+   * Records that a launcher has signalled the processes of the job, and so probably this command
+   * too.
+   */
+  noteSignal(signal: string): void {
+    if (!this.hasEnded) this.interruption ??= { signal, at: performance.now() };
+  }
+
+  /**
+   * Like `noteSignal`, for a warning. A command that outlives it without a handler has ignored it or
+   * not received it, so its result counts. One with a handler may exit early with any status,
+   * for as long as the warning lasts.
+   */
+  noteWarning(signal: string, catchingGroups: ReadonlySet<number>, lastsMs = Infinity): void {
+    if (this.pid === null || this.state.phase !== 'running') return this.noteSignal(signal);
+    // A handler may already have replaced itself by "ignore", even before the newest sample.
+    const isNewlyIgnored = (this.ignoredSignals() & ~(this.ignoredSamples.at(-2) ?? 0)) !== 0;
+    const isHandled = isNewlyIgnored || catchingGroups.has(this.pid);
+    if (isHandled && lastsMs === Infinity) this.noteSignal(signal);
+    else
+      this.warning = {
+        signal,
+        at: performance.now(),
+        lastsMs: SIGNAL_SPREAD_MS + (isHandled ? lastsMs : 0),
+      };
+  }
+
+  /** Call this at intervals, so that `noteWarning` knows what the command ignored beforehand. */
+  sampleIgnoredSignals(): void {
+    if (this.ignoredSamples.length < SAMPLES_MAX) this.ignoredSamples.push(this.ignoredSignals());
+  }
+
+  private ignoredSignals(): number {
+    return this.pid === null ? 0 : (processState(this.pid)?.ignoredSignals ?? 0) & WARNING_BITS;
+  }
+
+  private interrupt(signal: NodeJS.Signals): void {
+    if (this.pid === null) return;
+    // The command may have ended by itself, with its end not yet reported.
+    const hasMembers = this.hasMembers();
+    this.step({ kind: 'signalled', hasMembers });
+    this.isUsagePartial = hasMembers && !isChildless(this.pid);
+    // The search comes first, because a process may be known only by a parent that the signal ends.
+    if (this.descendants.signalOutsideGroup(signal)) this.isUsagePartial = true;
+    this.signal(signal);
+  }
+
+  /** Whether flockstep ends the command, and not only its leftovers. */
+  private get endsDescendants(): boolean {
+    const { termination } = this.state;
+    return this.pid !== null && termination !== null && termination.cause !== 'leftovers';
+  }
+
+  private kill(): void {
+    this.step({ kind: 'grace-over' });
+    if (this.hasEnded) return;
+    if (this.endsDescendants) this.descendants.signalOutsideGroup('SIGKILL');
+    this.signal('SIGKILL');
+  }
+
+  private signal(signal: NodeJS.Signals | 0): void {
+    if (this.pid !== null && !this.isGroupEmpty) this.isGroupEmpty = !signalGroup(this.pid, signal);
+  }
+
+  private hasMembers(): boolean {
+    this.signal(0);
+    return this.pid !== null && !this.isGroupEmpty && groupLives(this.pid);
+  }
+
+  private failToStart(reason: string): void {
+    this.startError = boundedText(reason);
+    this.step({ kind: 'leader-ended' });
+    this.awaitLeftovers({ outputMs: 0, detachedMs: 0 }, POLL_MS);
+  }
+
+  private leaderEnded(exitStatus: number | null, signal: string | null, mayBeLeft: boolean): void {
+    this.leader = { exitStatus, signal };
+    this.durationMs = this.clock.now() - this.startedAt;
+    if (this.warning !== null && performance.now() < this.warning.at + this.warning.lastsMs)
+      this.interruption ??= this.warning;
+    this.clock.cancel(this.timeoutTimer);
+    if (!mayBeLeft) this.isGroupEmpty = true;
+    this.step({ kind: 'leader-ended' });
+  }
+
+  private awaitLeftovers(waited: { outputMs: number; detachedMs: number }, pauseMs: number): void {
+    const { request, leftoverWaitMs } = this.options;
+    const pipes = [request.stdout, request.stderr];
+    // While the receiver of the output is behind, the leftovers are blocked, so that time does not
+    // count.
+    const isBlocked = waited.outputMs > 0 && pipes.some((pipe) => pipe.isPaused);
+    const held = isBlocked ? pipes : pipes.filter((pipe) => pipe.finish() === 'held');
+    this.isOutputClosed = held.length === 0;
+    if (this.state.termination !== null) {
+      if (!this.isOutputClosed) this.step({ kind: 'output-held' });
+      for (const pipe of held) pipe.listen();
+      return this.awaitGroup(POLL_MS);
+    }
+    if (this.isOutputClosed && !this.hasMembers()) return this.awaitGroup(POLL_MS);
+    const isOver = this.isOutputClosed
+      ? waited.detachedMs >= DETACHED_WAIT_MS
+      : waited.outputMs >= leftoverWaitMs;
+    if (isOver) return this.killLeftovers();
+    this.signal(0);
+    if (!isBlocked) {
+      waited[this.isOutputClosed ? 'detachedMs' : 'outputMs'] += pauseMs;
+      for (const pipe of held) pipe.listen();
+    }
+    const nextMs = Math.min(2 * pauseMs, POLL_MS_MAX);
+    this.clock.after(pauseMs, () => this.awaitLeftovers(waited, nextMs));
+  }
+
+  private killLeftovers(): void {
+    this.step({ kind: 'leftovers-overdue', nowMs: this.clock.now() });
+    this.kill();
+    this.awaitGroup(POLL_MS);
+  }
+
+  private awaitGroup(pauseMs: number): void {
+    const { termination } = this.state;
+    const mayWait =
+      termination !== null && this.clock.now() < termination.killAtMs + GROUP_GONE_MS_MAX;
+    if (mayWait && (this.hasMembers() || (this.endsDescendants && this.descendants.isAnyAlive))) {
+      // A process outside the group may have started another just before the KILL.
+      if (termination.signal === 'SIGKILL') this.kill();
+      const nextMs = Math.min(2 * pauseMs, POLL_MS_MAX);
+      return void this.clock.after(pauseMs, () => this.awaitGroup(nextMs));
+    }
+    // Kills any member that the scan of /proc has missed.
+    this.kill();
+    this.end();
+  }
+
+  private end(): void {
+    if (this.hasEnded) return;
+    this.step({ kind: 'ended' });
+    this.clock.cancel(this.timeoutTimer);
+    this.clock.cancel(this.killTimer);
+    // No later `resume` reaches a process that outlives this run.
+    this.descendants.resume();
+    this.stopMemoryWatch?.();
+    const end: RunEnd = {
+      exitStatus: this.leader?.exitStatus ?? null,
+      signal: this.leader?.signal ?? null,
+      ...verdictOf(this.state),
+      interruptedBy: this.interruption?.signal ?? null,
+      isOutputClosed: this.isOutputClosed,
+      startError: this.startError,
+      durationMs: this.durationMs,
+      usage: this.isUsagePartial || this.interruption !== null ? null : this.usage,
+    };
+    if (this.interruption === null || end.isStopped) return this.options.onEnd(end);
+    const delayMs = this.interruption.at + SIGNAL_SPREAD_MS - performance.now();
+    setTimeout(() => this.options.onEnd(end), Math.max(0, delayMs));
+  }
+}

@@ -1,0 +1,61 @@
+/** Says why a command has not started, where the errno alone would mislead. */
+import { closeSync, openSync, readSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { locateProgram } from '../../process/locate-program.ts';
+import { errnoOf, messageOf } from '../../../base/records/errors.ts';
+import { bytesOfText, escapeRawBytes, textOfBytes } from '../../../base/strings/bytes.ts';
+
+/** Rejects with a message for the user. */
+export const makeWorkingDirectory = async (directory: string): Promise<void> => {
+  try {
+    await mkdir(bytesOfText(directory), { recursive: true });
+  } catch (error) {
+    const errno = errnoOf(error);
+    if (errno === undefined) throw error;
+    const why =
+      errno === 'EEXIST'
+        ? 'is a file; {//} is the directory of a file'
+        : `cannot be made (${errno})`;
+    throw new Error(`--workdir ${escapeRawBytes(directory)} ${why}`, { cause: error });
+  }
+};
+
+/** The kernel reads no more of a script's first line. */
+const FIRST_LINE_BYTES = 256;
+
+const beginningOf = (file: string): string => {
+  const bytes = Buffer.alloc(FIRST_LINE_BYTES);
+  const descriptor = openSync(bytesOfText(file), 'r');
+  try {
+    return textOfBytes(bytes.subarray(0, readSync(descriptor, bytes)));
+  } finally {
+    closeSync(descriptor);
+  }
+};
+
+/** For a program that exists, ENOENT is about what the kernel starts in its place. */
+const whatIsMissing = (file: string): string | null => {
+  let text: string;
+  try {
+    text = beginningOf(file);
+  } catch (error) {
+    if (errnoOf(error) === undefined) throw error;
+    return null;
+  }
+  if (text.startsWith('\x7fELF')) return 'it was built for another system, whose loader is missing';
+  const interpreter = /^#![ \t]*([^ \t\n]+)/.exec(text)?.[1];
+  if (interpreter === undefined) return null;
+  return interpreter.endsWith('\r')
+    ? 'it has Windows line ends, which dos2unix removes'
+    : `its first line names the interpreter ${escapeRawBytes(interpreter)}, which is missing`;
+};
+
+export const whyNotStarted = (
+  program: string,
+  path: string | undefined,
+  error: unknown,
+): string => {
+  const errno = errnoOf(error);
+  const file = errno === 'ENOENT' ? locateProgram(program, path).file : null;
+  return `${program}: ${errno ?? 'unknown'} (${(file && whatIsMissing(file)) ?? messageOf(error)})`;
+};

@@ -1,0 +1,518 @@
+/**
+ * The worker host: the child process of a master that starts all of its commands.
+ *
+ * It keeps process creation off the master's event loop, and owns the log of command output. When
+ * the pipe to the master closes, the host sends TERM to all groups, sends KILL after the grace, and
+ * exits. TSTP suspends all commands, and CONT continues them.
+ *
+ * Guarantee: while the host lives, no process group outlives its command, and no command outlives
+ * the master by more than the grace and about a second. If the host is killed, the master's pool
+ * kills the groups that the host has reported. Not guaranteed: any cleanup if both are killed at
+ * once. The commands then run to their end, and their results are not published.
+ *
+ * Usage: node host.js, with the pipe to the master as descriptor 3. The first line is the
+ * configuration.
+ */
+import { Socket } from 'node:net';
+import { hostname } from 'node:os';
+import { performance } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { boundedText, messageOf } from '../../base/records/errors.ts';
+import { assertNever } from '../../base/records/assert.ts';
+import { shortened } from '../../base/strings/error-text.ts';
+import { createCapturePipes, type CapturePipe } from './command/capture-pipe.ts';
+import { MemoryWarnings } from './command/memory-warnings.ts';
+import { CommandOutput, type StreamName } from './command/output.ts';
+import { usr1LastsMs } from './command/grid-engine-signal.ts';
+import { CommandRun, WARNINGS, type RunEnd } from './command/run.ts';
+import { withoutLauncher } from './launcher-variables.ts';
+import { LogWriter } from './log-writer.ts';
+import {
+  Outbox,
+  answerToRefused,
+  monotonicMs,
+  parseToHost,
+  refusedResult,
+  type FromHost,
+  type ToHost,
+  type WorkerAssign,
+  type WorkerStarted,
+} from './messages.ts';
+import {
+  closeInherited,
+  groupsCatching,
+  killMarked,
+  markedEnvironment,
+  markVariable,
+} from '../process/process-group.ts';
+import { PythonStarter } from './command/python-starter.ts';
+import { ResidentStarter } from './command/resident-starter.ts';
+import { isResident } from '../../base/template/resident.ts';
+import { ThreadStarter } from './command/thread-starter.ts';
+import { withChanges } from './setup-shell.ts';
+import { LineSplitter } from '../../base/strings/lines.ts';
+import { mapUncaughtErrors } from '../process/stack-traces.ts';
+
+mapUncaughtErrors();
+
+export interface HostConfiguration {
+  readonly workers: number;
+  /** The path of the master's log on this host. */
+  readonly logPath: string;
+  /** Identifies the processes that this host starts, through their environment. */
+  readonly mark: string;
+  /** Variables that the commands get, although the host was started without them or their bytes. */
+  readonly withheld?: Readonly<Record<string, string>>;
+  readonly killGraceMs: number;
+  /** How long the leftover processes of a command may hold its output after it has ended. */
+  readonly leftoverWaitMs: number;
+  /** How much of each output stream of one execution is kept. */
+  readonly outputBytesMax: number;
+}
+
+/** How often the output of a long-running command reaches the log. */
+const LOG_FLUSH_MS = 250;
+const SAMPLE_MS = 250;
+const DESCRIPTOR = 3;
+/**
+ * Queued assignments are returned once the command before them has run this long, so that another
+ * worker can take them.
+ */
+const QUEUE_WAIT_MS_MAX = 50;
+/**
+ * A worker with this many queued assignments delays its messages, because it needs no reply soon.
+ */
+const DELAY_FROM_QUEUED = 3;
+const MESSAGE_DELAY_MS = 50;
+/** An interpreter on a slow file system delays the first command by at most this time. */
+const STARTER_WAIT_MS_MAX = 1_000;
+/** How long the host waits for its commands to end after the final KILL. */
+const ENDED_MS_MAX = 2_000;
+/** Limits an item's name in a notice. */
+const NAME_BYTES_MAX = 200;
+
+type NoticeKind =
+  | 'log-failed'
+  | 'escaped-process'
+  | 'leftovers-killed'
+  | 'quarantined'
+  | 'output-cut'
+  | 'above-memory';
+
+const leftoversWarning = (name: string, { isOutputClosed }: RunEnd): string => {
+  const effect = isOutputClosed ? '' : '; its output may be incomplete';
+  return `${shortened(name, NAME_BYTES_MAX, 'end')}: the command left processes running, which were killed${effect}`;
+};
+
+class Worker {
+  phase: 'idle' | 'running' | 'stopped' = 'idle';
+  /** The item and token of the assignment whose result is outstanding. */
+  lease = '';
+  run: CommandRun | null = null;
+  output: CommandOutput | null = null;
+  resident: ResidentStarter | undefined;
+  /** The assignments that wait for the running command (`WorkerPool.queuesAssignments`). */
+  readonly queue: WorkerAssign[] = [];
+  /** Returns the queued assignments. It restarts with each command. */
+  queueTimer: NodeJS.Timeout | undefined;
+  readonly number: number;
+  stdout: CapturePipe;
+  stderr: CapturePipe;
+  constructor(number: number, stdout: CapturePipe, stderr: CapturePipe) {
+    this.number = number;
+    this.stdout = stdout;
+    this.stderr = stderr;
+  }
+}
+
+class Host {
+  private readonly configuration: HostConfiguration;
+  private readonly outbox: Outbox;
+  private readonly log: LogWriter;
+  private readonly workers: Worker[] = [];
+  private readonly starter: PythonStarter;
+  private readonly memoryWarnings = new MemoryWarnings((text) => this.notice('above-memory', text));
+  private readonly hostname = hostname();
+  /** The environment that all commands share. */
+  private environment: Readonly<Record<string, string>>;
+  private runCount = 0;
+  private isSuspended = false;
+  private isMasterGone = false;
+
+  constructor(configuration: HostConfiguration, socket: Socket) {
+    this.configuration = configuration;
+    // Read once: enumerating process.env costs more than a quick command's bookkeeping.
+    const environment = markedEnvironment(
+      withoutLauncher({ ...process.env, ...configuration.withheld }),
+      configuration.mark,
+    );
+    this.environment = environment;
+    this.starter = new PythonStarter(
+      environment,
+      configuration.mark,
+      new ThreadStarter(environment),
+    );
+    this.starter.onSignal = (signal) => this.noteSignal(signal);
+    this.outbox = new Outbox(socket);
+    this.log = new LogWriter(configuration.logPath, (text) => this.notice('log-failed', text));
+    const pipes = createCapturePipes(2 * configuration.workers);
+    // Opens both ends of all pipes once, so that a lack of descriptors shows before any work is
+    // taken.
+    for (const pipe of pipes) pipe.hold();
+    for (const pipe of pipes) pipe.finish();
+    for (let index = 0; index < configuration.workers; index++) {
+      const [stdout, stderr] = pipes.slice(2 * index) as [CapturePipe, CapturePipe];
+      this.workers.push(new Worker(index + 1, stdout, stderr));
+    }
+    // If the launch fails or is slow, the fallback starts the commands.
+    const launched = this.starter.launch(pipes[0] as CapturePipe).catch(() => undefined);
+    void Promise.race([launched, sleep(STARTER_WAIT_MS_MAX)]).then(() => {
+      for (const worker of this.workers) this.ready(worker);
+    });
+  }
+
+  /**
+   * A launcher that signals the parent of the commands has signalled the commands too. The Python
+   * starter is the better evidence for that, because a kill of every `node` or `flockstep` process
+   * misses it. So the host's own signals count only without the starter.
+   */
+  receiveSignal(signal: string): void {
+    if (!this.starter.isReady) this.noteSignal(signal);
+  }
+
+  private noteSignal(signal: string): void {
+    const lastsMs = signal === 'SIGUSR1' ? usr1LastsMs() : Infinity;
+    if (lastsMs === null) return;
+    const warning = WARNINGS.find((name) => name === signal);
+    const catching = warning === undefined ? null : groupsCatching(warning);
+    for (const { run } of this.workers) {
+      if (catching === null) run?.noteSignal(signal);
+      else run?.noteWarning(signal, catching, lastsMs);
+    }
+  }
+
+  setSuspended(isSuspended: boolean): void {
+    this.isSuspended = isSuspended && !this.isMasterGone;
+    for (const { run } of this.workers) {
+      if (this.isSuspended) run?.suspend();
+      else run?.resume();
+    }
+  }
+
+  receive(line: string | null): void {
+    if (line === null) return this.notice('quarantined', 'a message above the size limit');
+    const parsed = parseToHost(line);
+    if (parsed.ok) return this.handle(parsed.message);
+    this.notice('quarantined', `${parsed.schema ?? 'message'}: ${parsed.reason}`);
+    const answer = answerToRefused(line, parsed.reason);
+    if (answer === null) return;
+    this.outbox.send(answer);
+    const worker = this.workers[answer.worker - 1];
+    if (worker !== undefined) this.ready(worker);
+  }
+
+  private handle(message: ToHost): void {
+    switch (message.schema) {
+      case 'flockstep-worker-assign-v1':
+        return this.assignUnlessExpired(message);
+      case 'flockstep-worker-stop-v1':
+        return this.stop(message.worker, message.token);
+      case 'flockstep-worker-release-v1':
+        for (const worker of this.workers) this.releaseQueue(worker);
+        return;
+      case 'flockstep-worker-kill-v1':
+        for (const worker of this.workers) {
+          this.releaseQueue(worker);
+          if ((message.lease ?? worker.lease) === worker.lease)
+            worker.run?.terminate(message.graceMs);
+        }
+        return;
+      case 'flockstep-worker-environment-v1':
+        this.environment = withChanges(this.environment, message.changes);
+        for (const { resident } of this.workers) resident?.share(this.environment);
+        return this.starter.share(this.environment);
+      default:
+        assertNever(message, 'message');
+    }
+  }
+
+  private stop(number: number, token: string): void {
+    const worker = this.workers[number - 1];
+    if (worker === undefined || worker.phase !== 'idle')
+      return this.notice('quarantined', `STOP for worker ${number}, which is not idle`);
+    worker.phase = 'stopped';
+    worker.stdout.close();
+    worker.stderr.close();
+    this.outbox.send({ schema: 'flockstep-worker-stop-ack-v1', worker: number, token });
+  }
+
+  private assignUnlessExpired(message: WorkerAssign): void {
+    const worker = this.workers[message.worker - 1];
+    const isExpired = monotonicMs() > (message.expiresAtMs ?? Infinity);
+    if (worker === undefined || !isExpired) return this.assign(message);
+    this.release(message);
+    this.ready(worker);
+  }
+
+  private assign(message: WorkerAssign): void {
+    const worker = this.workers[message.worker - 1];
+    const { item, token } = message;
+    const lease = `${item} ${token}`;
+    if (message.isAhead === true && worker?.phase === 'running') {
+      worker.queue.push(message);
+      worker.queueTimer ??= setTimeout(() => this.releaseQueue(worker), QUEUE_WAIT_MS_MAX);
+      return;
+    }
+    if (worker === undefined || worker.phase !== 'idle' || this.isMasterGone) {
+      const reason = `ASSIGN for worker ${message.worker}, which is not idle`;
+      // A duplicate of the running assignment is answered by that assignment's result.
+      if (worker?.lease !== lease)
+        this.outbox.send(refusedResult({ worker: message.worker, item, token }, reason));
+      return this.notice('quarantined', reason);
+    }
+    worker.phase = 'running';
+    worker.lease = lease;
+    worker.queueTimer?.refresh();
+    const log = this.log.append.bind(this.log);
+    const output = new CommandOutput({
+      bytesMax: this.configuration.outputBytesMax,
+      item,
+      token,
+      worker: worker.number,
+      log,
+      spool: message.spool,
+      onSpoolFailure: (stream, error) =>
+        this.notice(
+          'output-cut',
+          `${stream} of item ${item} is not kept whole: ${messageOf(error)}`,
+        ),
+    });
+    worker.output = output;
+    const startedAtUnixMs = Date.now();
+    log({
+      schema: 'flockstep-log-v1',
+      kind: 'start',
+      item,
+      token,
+      worker: worker.number,
+      name: message.name,
+      startedAt: startedAtUnixMs,
+      host: this.hostname,
+    });
+    const startedAt = performance.now();
+    const elapsed = (): number => Math.round(performance.now() - startedAt);
+    for (const stream of ['stdout', 'stderr'] as const)
+      worker[stream].onData = (chunk) => {
+        // Spaced reads would change the order in which the log interleaves the two streams.
+        worker[stream === 'stdout' ? 'stderr' : 'stdout'].stopSpacing();
+        return output.push(stream, chunk, elapsed()) ?? this.log.caughtUp();
+      };
+    this.start(worker, message, (end) =>
+      this.finish(worker, message, output, startedAtUnixMs, end),
+    );
+  }
+
+  private start(worker: Worker, message: WorkerAssign, finish: (end: RunEnd) => unknown): void {
+    const { item, token } = message;
+    const mark = `${this.configuration.mark}-${++this.runCount}`;
+    worker.run = new CommandRun({
+      starter: isResident(message.argv)
+        ? (worker.resident ??= new ResidentStarter(this.environment))
+        : this.starter,
+      mark,
+      request: {
+        argv: message.argv,
+        directory: message.directory,
+        environment: Object.assign(message.environment, markVariable(this.environment, mark)),
+        stdout: worker.stdout,
+        stderr: worker.stderr,
+      },
+      searchPath: this.environment['PATH'],
+      timeoutMs: message.timeoutMs,
+      memoryBytes: message.memoryBytes,
+      killGraceMs: this.configuration.killGraceMs,
+      leftoverWaitMs: this.configuration.leftoverWaitMs,
+      onStart: (pid) => queueMicrotask(() => this.follow(worker, { item, token, pid })),
+      onEnd: finish,
+      ...this.memoryWarnings.watchOf(message),
+    });
+    if (this.isSuspended) worker.run.suspend();
+  }
+
+  private releaseQueue(worker: Worker): void {
+    clearTimeout(worker.queueTimer);
+    worker.queueTimer = undefined;
+    for (const message of worker.queue.splice(0)) this.release(message);
+  }
+
+  private release({ worker, item, token }: WorkerAssign): void {
+    const nothing = refusedResult({ worker, item, token }, 'not begun');
+    this.outbox.send({ ...nothing, released: true, startError: null });
+  }
+
+  /** A possible failure is not delayed, because it may be the one that stops the job. */
+  private report(worker: Worker, message: FromHost): void {
+    const mayHaveFailed = 'exitStatus' in message && message.exitStatus !== 0;
+    if (worker.queue.length >= DELAY_FROM_QUEUED && !mayHaveFailed)
+      this.outbox.sendLater(message, MESSAGE_DELAY_MS);
+    else this.outbox.send(message);
+  }
+
+  /** Reports the start and streams the output, unless the command has already ended. */
+  private follow(worker: Worker, started: Pick<WorkerStarted, 'item' | 'token' | 'pid'>): void {
+    if (worker.run === null) return;
+    worker.stdout.listen();
+    worker.stderr.listen();
+    this.report(worker, {
+      schema: 'flockstep-worker-started-v1',
+      worker: worker.number,
+      ...started,
+    });
+  }
+
+  private async finish(
+    worker: Worker,
+    message: WorkerAssign,
+    output: CommandOutput,
+    startedAt: number,
+    end: RunEnd,
+  ): Promise<void> {
+    const { item, token, name } = message;
+    this.memoryWarnings.noteEnd(message, end);
+    if (!end.isOutputClosed) this.drainPipes(worker, item);
+    if (end.leftoversKilled) this.notice('leftovers-killed', leftoversWarning(name ?? item, end));
+    worker.run = null;
+    const { exitStatus, signal, timedOut, startError } = end;
+    const at = Math.round(end.durationMs);
+    const written = await output.end(at);
+    const logged = (stream: StreamName) => ({
+      bytes: written[stream].bytes,
+      sha256: written[stream].sha256,
+      truncated: output.isLogTruncated(stream),
+    });
+    // These literals name their keys, because V8 adds each key after a spread by a slow call.
+    this.log.append(
+      {
+        schema: 'flockstep-log-v1',
+        kind: 'end',
+        item,
+        token,
+        worker: worker.number,
+        at,
+        exitStatus,
+        signal,
+        timedOut,
+        startError,
+        stdout: logged('stdout'),
+        stderr: logged('stderr'),
+      },
+      end.leftoversKilled,
+    );
+    this.report(worker, {
+      schema: 'flockstep-worker-result-v1',
+      item,
+      token,
+      worker: worker.number,
+      exitStatus,
+      signal,
+      timedOut,
+      startError,
+      durationMs: end.durationMs,
+      startedAt,
+      ...written,
+      ...(end.usage === null ? {} : { usage: end.usage }),
+      ...(end.exceededMemory ? { exceededMemory: true } : {}),
+      ...(end.isStopped ? { isStopped: true } : {}),
+      ...(end.interruptedBy === null ? {} : { interruptedBy: end.interruptedBy }),
+      ...(end.leftoversKilled ? { leftoversKilled: true } : {}),
+    });
+    worker.output = null;
+    worker.lease = '';
+    await this.log.caughtUp();
+    worker.phase = 'idle';
+    const next = worker.queue.shift();
+    if (next === undefined) this.ready(worker);
+    else this.assign(next);
+  }
+
+  /**
+   * Reads the remaining output, and replaces each pipe that a process outside the group still
+   * holds.
+   */
+  private drainPipes(worker: Worker, item: string): void {
+    const held = (['stdout', 'stderr'] as const).filter(
+      (stream) => worker[stream].finish() === 'held',
+    );
+    for (const stream of held) {
+      worker[stream].close();
+      worker[stream] = createCapturePipes(1)[0] as CapturePipe;
+    }
+    if (held.length > 0)
+      this.notice(
+        'escaped-process',
+        `item ${item}: a process left its group and holds ${held.join(' and ')}`,
+      );
+  }
+
+  private ready(worker: Worker): void {
+    if (worker.phase === 'idle')
+      this.outbox.send({ schema: 'flockstep-worker-ready-v1', worker: worker.number });
+  }
+
+  private notice(kind: NoticeKind, text: string): void {
+    this.outbox.send({ schema: 'flockstep-worker-notice-v1', kind, text: boundedText(text) });
+  }
+
+  flushOutput(): void {
+    for (const worker of this.workers) worker.output?.flush();
+  }
+
+  sampleCommands(): void {
+    for (const worker of this.workers) worker.run?.sampleIgnoredSignals();
+  }
+
+  onMasterGone(): void {
+    if (this.isMasterGone) return;
+    this.isMasterGone = true;
+    this.setSuspended(false);
+    void this.endEverything().finally(() => process.exit(0));
+  }
+
+  private async endEverything(): Promise<void> {
+    for (const worker of this.workers) {
+      worker.queue.length = 0;
+      worker.run?.terminate(this.configuration.killGraceMs);
+    }
+    const untilMs = performance.now() + this.configuration.killGraceMs + ENDED_MS_MAX;
+    // killMarked ends whatever still runs after this wait.
+    while (this.workers.some(({ run }) => run !== null) && performance.now() < untilMs)
+      await new Promise((resolve) => setTimeout(resolve, 10));
+    const reaped = Promise.all(this.workers.map(async ({ resident }) => resident?.end()));
+    killMarked(this.configuration.mark);
+    await Promise.race([reaped, sleep(ENDED_MS_MAX)]);
+    await Promise.all([this.log.close(), this.starter.reaped()]);
+  }
+}
+
+const main = (): void => {
+  closeInherited(DESCRIPTOR + 1);
+  let host: Host | null = null;
+  // A launcher signals every process of a job, but only the master decides when the host ends.
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', ...WARNINGS] as const)
+    process.on(signal, () => host?.receiveSignal(signal));
+  process.on('SIGTSTP', () => host?.setSuspended(true));
+  process.on('SIGCONT', () => host?.setSuspended(false));
+  process.on('SIGPIPE', () => {});
+  const socket = new Socket({ fd: DESCRIPTOR, readable: true, writable: true });
+  const splitter = new LineSplitter((line) => {
+    if (host !== null) return host.receive(line);
+    host = new Host(JSON.parse(line ?? 'null') as HostConfiguration, socket);
+    setInterval(() => host?.flushOutput(), LOG_FLUSH_MS).unref();
+    setInterval(() => host?.sampleCommands(), SAMPLE_MS).unref();
+  });
+  socket.on('data', (chunk: Buffer) => splitter.push(chunk));
+  for (const event of ['end', 'error', 'close'])
+    socket.on(event, () => (host === null ? process.exit(0) : host.onMasterGone()));
+};
+
+main();

@@ -1,0 +1,49 @@
+/**
+ * Starts the worker host process. The host reads its configuration from its pipe, so it can be
+ * started early and boot while the master looks for its view.
+ */
+import { helperEnvironment } from '../../base/records/helper-environment.ts';
+import { Child } from '../process/child.ts';
+import { packageFile } from '../process/package-files.ts';
+
+const hosts = new Set<Child>();
+
+/**
+ * The host gets its own session, because it must survive a signal to the master's process group in
+ * order to kill the master's commands.
+ */
+export const startHostProcess = (program = packageFile('workerHost')): Child => {
+  const host = Child.node([program], {
+    detached: true,
+    env: helperEnvironment(process.env).given,
+    stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
+    stderrCharactersMax: 2000,
+  });
+  hosts.add(host);
+  void host.exited.then(() => hosts.delete(host));
+  return host;
+};
+
+/** Suspends or continues all commands of this process. */
+export const signalHosts = (signal: 'SIGTSTP' | 'SIGCONT'): void => {
+  for (const host of hosts) host.process.kill(signal);
+};
+
+/** Holds a host that was started early, until a pool takes it. */
+export class SpareHost {
+  private child: Child | null = null;
+
+  launch(): void {
+    this.child ??= startHostProcess();
+  }
+
+  take(): Child | null {
+    const { child } = this;
+    this.child = null;
+    return child?.isRunning === true ? child : null;
+  }
+
+  close(): void {
+    this.take()?.signal('SIGKILL');
+  }
+}

@@ -1,0 +1,461 @@
+/**
+ * The resources of this machine that a pool gives to its commands: worker numbers, devices,
+ * processors, scratch directories and the result of `--setup`. neighbours.ts shares them with other
+ * local masters.
+ *
+ * Guarantee: a worker is admitted only when it has its devices and processors, and `--setup` has
+ * succeeded on this machine. A scratch directory is created only for a command that uses one.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { delimiter, isAbsolute, join } from 'node:path';
+import { isFraction, loadOf, takeDevices } from '../../base/records/items/device-shares.ts';
+import { FlockstepError, boundedText, messageOf, storeError } from '../../base/records/errors.ts';
+import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
+import { usesScratch } from '../../base/template/expansion.ts';
+import { below } from '../../base/template/working-directory.ts';
+import { removeGradually } from '../fs/remove-gradually.ts';
+import { exactEnvironment } from '../process/raw-bytes.ts';
+import { checkCommand } from './command/check.ts';
+import { PATH_DEFAULT } from '../process/locate-program.ts';
+import type { Devices } from './devices.ts';
+import { Neighbours, newScratch, processMark, type Holding, type Setup } from './neighbours.ts';
+import { Pinning, type PinOptions } from './pinning.ts';
+import {
+  readChanges,
+  setupArguments,
+  withChanges,
+  type EnvironmentChanges,
+} from './setup-shell.ts';
+import { threadVariables } from './thread-variables.ts';
+import type { CommandSource } from '../../base/template/template.ts';
+import { merged } from '../../base/records/merged.ts';
+
+/** Interval of the checks whether another master has freed devices or finished `--setup`. */
+const POLL_MS = 250;
+/** The name and item under which the log records the `--setup` command. */
+const SETUP_NAME = 'setup';
+const SETUP_ITEM = createHash('sha256').update('--setup').digest('hex');
+/** How many output lines of a failed `--setup` its error quotes. */
+const QUOTED_LINES = 3;
+const ENVIRONMENT_LOST =
+  'the variables of --setup could not be read when it ended, so the commands do not get them';
+
+export interface Equipment extends CommandSource {
+  readonly job: string;
+  /** A shell command that runs once on each machine. */
+  readonly setup?: string;
+  /** With `pooled`, the master takes that many, and each assignment says how many it gets. */
+  readonly devices?: { readonly perItem: number; readonly pooled?: number; readonly all: Devices };
+  /** The processors of each command, unless its assignment says so. */
+  readonly cpus?: number;
+  readonly pin?: PinOptions;
+  /** The least time between two starts of the job's commands on this machine. */
+  readonly delayMs?: number;
+  /** Lets tests use a registry of their own. */
+  readonly neighbours?: () => Neighbours;
+}
+
+const lowestFree = (taken: ReadonlySet<number>, count: number): number[] => {
+  const numbers: number[] = [];
+  for (let number = 1; numbers.length < count; number += 1)
+    if (!taken.has(number)) numbers.push(number);
+  return numbers;
+};
+
+export const scratchParent = (
+  { TMPDIR, SLURM_TMPDIR }: Readonly<NodeJS.ProcessEnv> = process.env,
+): string =>
+  [TMPDIR, SLURM_TMPDIR].find((path) => path?.startsWith('/') && existsSync(`${path}/`)) ?? '/tmp';
+
+export const makePrivateDirectory = (path: string): void => {
+  try {
+    mkdirSync(path, { recursive: true, mode: 0o700 });
+  } catch (error) {
+    const failure = storeError('make', path, error);
+    failure.message += '; set TMPDIR to a writable local directory';
+    throw failure;
+  }
+};
+
+const lastLines = (result: CommandResult): string => {
+  const textOf = (base64: string): string => Buffer.from(base64, 'base64').toString('utf8').trim();
+  const text =
+    textOf(result.stderrTailBase64 ?? result.stderrBase64 ?? '') ||
+    textOf(result.stdoutTailBase64 ?? result.stdoutBase64);
+  return text
+    .split(/[\r\n]+/)
+    .slice(-QUOTED_LINES)
+    .join(' / ');
+};
+
+const endingOf = ({ startError, signal, exitStatus, interruptedBy }: CommandResult): string => {
+  if (startError !== null) return startError;
+  if (interruptedBy !== undefined) return `interrupted by signal ${interruptedBy}`;
+  return signal === null ? `exit status ${exitStatus}` : `ended by signal ${signal}`;
+};
+
+/** A relative entry of PATH would mean another directory after the change to `--workdir`. */
+const absoluteSearchPath = ({ PATH }: Readonly<NodeJS.ProcessEnv>): Record<string, string> => {
+  const entries = PATH?.split(delimiter) ?? [];
+  return entries.every(isAbsolute)
+    ? {}
+    : { PATH: entries.map((entry) => below(process.cwd(), entry)).join(delimiter) };
+};
+
+const leaseKey = ({ item, token }: Pick<Assignment, 'item' | 'token'>): string =>
+  `${item} ${token}`;
+
+/** What the resources need from their pool. */
+interface ResourceUser {
+  readonly workers: number;
+  readonly onNotice: (kind: string, text: string) => void;
+  /** Runs the `--setup` command on a worker that is not yet admitted. */
+  readonly runSetup: (assignment: Assignment) => Promise<CommandResult>;
+  /** Applies what `--setup` has changed to all later commands. */
+  readonly changeEnvironment: (changes: EnvironmentChanges) => void;
+  readonly isIdle: (worker: number) => boolean;
+  /** Takes back an idle worker until `onAdmitted`. False if the master is about to use it. */
+  readonly recall: (worker: number) => boolean;
+  /** Called when `admits` may have become true for some worker. */
+  readonly onAdmitted: () => void;
+}
+
+export class HostResources {
+  private readonly equipment: Equipment;
+  private readonly pool: ResourceUser;
+  private readonly usesScratch: boolean;
+  private neighbours: Neighbours | null = null;
+  private hostPid: number | null = null;
+  /** FLOCKSTEP_WORKER of each worker, at index worker - 1. */
+  private numbers: readonly number[] = [];
+  /** The indexes of each worker's devices in `equipment.devices.all`. */
+  private readonly devices = new Map<number, readonly number[]>();
+  /** The indexes of the pooled devices. */
+  private pooled: readonly number[] = [];
+  /** With a fraction of a device for each command: the worker of each assignment, by lease. */
+  private readonly sharers = new Map<string, number>();
+  private readonly environments = new Map<number, Record<string, string>>();
+  private readonly pinning: Pinning | null;
+  /** The workers that have been idle with their processors since the last poll. */
+  private idle = new Set<number>();
+  /** The environment that all commands share. */
+  private common: Readonly<NodeJS.ProcessEnv> = { ...process.env };
+  private isSetUp = false;
+  private isCancelled = false;
+  private devicePoll: NodeJS.Timeout | undefined;
+  private scratchRoot: string | null = null;
+  private scratchCount = 0;
+  /** The scratch directories of running commands, by lease. */
+  private readonly scratches = new Map<string, string>();
+
+  constructor(equipment: Equipment, pool: ResourceUser) {
+    this.equipment = equipment;
+    this.pool = pool;
+    this.usesScratch = usesScratch(equipment);
+    const { pin, cpus = 1 } = equipment;
+    this.pinning = pin === undefined ? null : new Pinning(pin, cpus);
+  }
+
+  /**
+   * Reserves worker numbers and devices. If the registry cannot be opened and no option needs
+   * it, the numbers are unique within this master only.
+   */
+  open(hostPid: number | null): void {
+    this.hostPid = hostPid;
+    try {
+      this.neighbours = this.equipment.neighbours?.() ?? new Neighbours();
+      this.reserve();
+    } catch (error) {
+      const { devices, setup, pin } = this.equipment;
+      if ((devices ?? setup ?? pin) !== undefined) throw error;
+      this.pool.onNotice('neighbours-unknown', messageOf(error));
+      this.numbers = lowestFree(new Set(), this.pool.workers);
+    }
+  }
+
+  /** Runs or awaits `--setup`, then admits each worker as soon as it has its devices. */
+  async prepare(): Promise<void> {
+    const { setup } = this.equipment;
+    if (setup !== undefined && !(await this.awaitSetup(setup))) return;
+    this.isSetUp = true;
+    this.pool.onAdmitted();
+    if ((this.admitsAll && this.pinning === null) || this.isCancelled) return;
+    if (this.pinning?.admits(1) === false)
+      this.pool.onNotice(
+        'processors-taken',
+        '--pin: waiting for resources that other masters on this host hold',
+      );
+    this.devicePoll = setInterval(() => this.poll(), POLL_MS).unref();
+  }
+
+  private poll(): void {
+    if (!this.admitsAll || this.idle.size > 0) this.tolerateLostRegistry(() => this.reserve());
+    this.pool.onAdmitted();
+    this.idle = new Set(this.workers.filter((each) => this.admits(each) && this.pool.isIdle(each)));
+    if (this.admitsAll && this.pinning === null) clearInterval(this.devicePoll);
+  }
+
+  private get workers(): number[] {
+    return Array.from({ length: this.pool.workers }, (_, index) => index + 1);
+  }
+
+  admits(worker: number): boolean {
+    const hasDevices = this.equipment.devices === undefined || this.devices.has(worker);
+    return this.isSetUp && hasDevices && this.pinning?.admits(worker) !== false;
+  }
+
+  private reserve(): void {
+    this.neighbours?.change((others, own) => {
+      const taken = new Set(others.flatMap(({ numbers }) => numbers));
+      this.numbers = own.numbers.length > 0 ? own.numbers : lowestFree(taken, this.pool.workers);
+      return {
+        ...own,
+        numbers: this.numbers,
+        ...this.reserveDevices(others, own),
+        ...this.reserveProcessors(others),
+        host: this.hostPid === null ? null : processMark(this.hostPid),
+      };
+    });
+  }
+
+  private reserveDevices(
+    others: readonly Holding[],
+    own: Holding,
+  ): Pick<Holding, 'devices' | 'deviceFraction'> {
+    const { devices } = this.equipment;
+    if (devices === undefined) return { devices: [] };
+    const { all, perItem, pooled = 0 } = devices;
+    const held = [...others, own].flatMap(({ devices: ids, deviceFraction = 1 }) =>
+      ids.map((id) => ({ id, load: loadOf(deviceFraction) })),
+    );
+    const loads = all.ids.map((id) =>
+      held.reduce((sum, each) => sum + (each.id === id ? each.load : 0), 0),
+    );
+    // Taken all at once, so that two masters never wait for each other's part.
+    if (this.pooled.length < pooled) this.pooled = takeDevices(loads, pooled) ?? [];
+    if (this.pooled.length < pooled) return { devices: [] };
+    for (const worker of this.workers) {
+      const indexes = this.devices.get(worker) ?? takeDevices(loads, perItem);
+      if (indexes !== null) this.devices.set(worker, indexes);
+    }
+    return {
+      devices: [this.pooled, ...this.devices.values()].flat().map((index) => all.ids[index] ?? ''),
+      ...(isFraction(perItem) && { deviceFraction: perItem }),
+    };
+  }
+
+  /** Only for workers that have their devices, so that two masters never wait for each other. */
+  private reserveProcessors(
+    others: readonly Holding[],
+  ): Pick<Holding, 'processors' | 'lacksProcessors'> {
+    const { pinning, idle } = this;
+    if (pinning === null) return { processors: [] };
+    if (others.some(({ lacksProcessors }) => lacksProcessors === true))
+      pinning.giveUp(this.workers, idle, this.pool.recall);
+    const equipped = this.equipment.devices === undefined ? this.pool.workers : this.devices.size;
+    // A master with an idle worker has no use for more processors.
+    const wanted = this.workers.slice(0, idle.size > 0 ? 0 : equipped);
+    const taken = others.flatMap(({ processors }) => processors);
+    const processors = pinning.reserve(wanted.length, taken);
+    return { processors, lacksProcessors: wanted.some((worker) => !pinning.admits(worker)) };
+  }
+
+  /** A cleaner of /tmp may remove the registry, which must not end the master. */
+  private tolerateLostRegistry(update: () => void): void {
+    try {
+      update();
+    } catch (error) {
+      if (this.admitsAll) clearInterval(this.devicePoll);
+      this.pool.onNotice('neighbours-unknown', messageOf(error));
+    }
+  }
+
+  private get admitsAll(): boolean {
+    return this.workers.every((worker) => this.admits(worker));
+  }
+
+  /** Returns false if cancelled. Throws E_SETUP if the command has failed on this machine. */
+  private async awaitSetup(command: string): Promise<boolean> {
+    const key = createHash('sha256').update(`${this.equipment.job} ${command}`).digest('hex');
+    while (!this.isCancelled) {
+      const setup = this.joinSetup(key);
+      if (setup?.state === 'done') {
+        this.adopt(setup.changes ?? {});
+        return true;
+      }
+      if (setup?.state === 'failed') throw new FlockstepError('E_SETUP', setup.said);
+      if (setup !== null) await this.runSetup(command, setup);
+      else await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+    }
+    return false;
+  }
+
+  /** Throws E_COMMAND if the program is missing even after the setup. */
+  private adopt(changes: EnvironmentChanges): void {
+    this.common = withChanges(exactEnvironment(), changes);
+    checkCommand(this.equipment, this.common['PATH'] ?? PATH_DEFAULT);
+    this.pool.changeEnvironment(changes);
+  }
+
+  /** Returns null while another master runs the setup, and state `runs` if this master must. */
+  private joinSetup(key: string): Setup | null {
+    const { setup } = (this.neighbours as Neighbours).change((others, own) => {
+      if (own.setup !== null) return own;
+      const known = others.flatMap((other) => (other.setup?.key === key ? [other.setup] : []));
+      const ended = known.find(({ state }) => state !== 'runs');
+      if (known.length > 0 && ended === undefined) return own;
+      const directory = newScratch(scratchParent());
+      const joined: Setup = ended ?? { key, state: 'runs', directory, said: '' };
+      return { ...own, setup: joined, directories: [...own.directories, joined.directory] };
+    });
+    return setup;
+  }
+
+  private async runSetup(command: string, setup: Setup): Promise<void> {
+    const neighbours = this.neighbours as Neighbours;
+    if (/FLOCKSTEP_(HOST_)?SCRATCH/.test(command))
+      this.warnOfUnusedTmpdir('the scratch directory of --setup');
+    // Not in TMPDIR, which may be on a shared file system.
+    const files = newScratch(neighbours.directory);
+    neighbours.change((_, own) => ({ ...own, directories: [...own.directories, files] }));
+    for (const directory of [setup.directory, files]) makePrivateDirectory(directory);
+    const result = await this.pool.runSetup({
+      item: SETUP_ITEM,
+      token: 1,
+      name: SETUP_NAME,
+      timeoutMs: 0,
+      argv: setupArguments(command, files, this.common['PATH']),
+      environment: { FLOCKSTEP_SCRATCH: setup.directory, FLOCKSTEP_HOST_SCRATCH: setup.directory },
+    });
+    if (this.isCancelled) return;
+    const isDone = result.exitStatus === 0 && result.interruptedBy === undefined;
+    const changes = isDone ? readChanges(files) : {};
+    rmSync(files, { recursive: true, force: true });
+    if (changes === null) this.pool.onNotice('setup-environment', ENVIRONMENT_LOST);
+    const said = isDone
+      ? ''
+      : boundedText(`--setup failed on ${hostname()} (${endingOf(result)}): ${lastLines(result)}`);
+    neighbours.change((_, own) => ({
+      ...own,
+      setup: { ...setup, state: isDone ? 'done' : 'failed', said, changes: changes ?? {} },
+    }));
+  }
+
+  /** Adds the worker's variables to an assignment, and tracks its scratch directory until `release`. */
+  equip(worker: number, assignment: Assignment): Assignment {
+    this.idle.delete(worker);
+    if (isFraction(this.equipment.devices?.perItem ?? 0))
+      this.spreadOverDevices(worker, leaseKey(assignment));
+    const scratch = assignment.environment['FLOCKSTEP_SCRATCH'];
+    if (this.usesScratch && scratch !== undefined)
+      this.scratches.set(leaseKey(assignment), scratch);
+    const environment = {
+      ...assignment.environment,
+      ...this.environmentOf(worker),
+      ...this.pooledDevices(assignment),
+      ...(assignment.directory !== undefined && absoluteSearchPath(this.common)),
+    };
+    return this.withProcessors(worker, merged(assignment, { environment }));
+  }
+
+  private withProcessors(worker: number, assignment: Assignment): Assignment {
+    const { pinning, common } = this;
+    const needed = assignment.cpus || this.equipment.cpus;
+    if (needed === undefined) return assignment;
+    const own = pinning?.lend(worker, leaseKey(assignment), needed) ?? [];
+    const threads = threadVariables(own.length || needed, common, assignment.environment);
+    return {
+      ...assignment,
+      argv: pinning?.pinned(assignment.argv, own, common['PATH']) ?? assignment.argv,
+      environment: { ...assignment.environment, ...threads },
+    };
+  }
+
+  private pooledDevices({ devices: positions = [] }: Assignment): Record<string, string> {
+    const { devices } = this.equipment;
+    if (devices?.pooled === undefined) return {};
+    return devices.all.environment(this.pooled.filter((_, at) => positions.includes(at)));
+  }
+
+  /** Swaps the worker's share for that of an idle worker whose device runs fewer commands. */
+  private spreadOverDevices(worker: number, lease: string): void {
+    const busy = new Set(this.sharers.values());
+    this.sharers.set(lease, worker);
+    if (busy.has(worker)) return;
+    const deviceOf = (each: number): number | undefined => this.devices.get(each)?.[0];
+    const running = new Map<number | undefined, number>();
+    const countOf = (each: number): number => running.get(deviceOf(each)) ?? 0;
+    for (const each of busy) running.set(deviceOf(each), countOf(each) + 1);
+    const idle = [...this.devices.keys()].filter((each) => !busy.has(each));
+    const best = idle.reduce((a, b) => (countOf(b) < countOf(a) ? b : a), worker);
+    if (best === worker) return;
+    const [own = [], other = []] = [worker, best].map((each) => this.devices.get(each));
+    this.devices.set(worker, other).set(best, own);
+    for (const each of [worker, best]) this.environments.delete(each);
+  }
+
+  private environmentOf(worker: number): Record<string, string> {
+    const known = this.environments.get(worker);
+    if (known !== undefined) return known;
+    const directory = this.neighbours?.holding.setup?.directory;
+    const devices = this.equipment.devices?.all.environment(this.devices.get(worker) ?? []);
+    const environment = {
+      FLOCKSTEP_WORKER: `${this.numbers[worker - 1]}`,
+      ...(directory === undefined ? {} : { FLOCKSTEP_HOST_SCRATCH: directory }),
+      ...devices,
+    };
+    this.environments.set(worker, environment);
+    return environment;
+  }
+
+  release(result: CommandResult): void {
+    this.sharers.delete(leaseKey(result));
+    this.pinning?.release(leaseKey(result));
+    const scratch = this.scratches.get(leaseKey(result));
+    if (scratch === undefined) return;
+    this.scratches.delete(leaseKey(result));
+    // If this fails, `close` removes the directory together with its parent.
+    removeGradually(scratch).catch(() => undefined);
+  }
+
+  private warnOfUnusedTmpdir(what: string): void {
+    const { TMPDIR } = this.common;
+    const parent = scratchParent(this.common);
+    if (!TMPDIR || TMPDIR === parent) return;
+    const fault = TMPDIR.startsWith('/') ? `no directory on ${hostname()}` : 'not an absolute path';
+    this.pool.onNotice(
+      'tmpdir-unused',
+      boundedText(`TMPDIR (${TMPDIR}) is ${fault}, so ${what} is in ${parent}`),
+    );
+  }
+
+  scratch(): string | null {
+    if (!this.usesScratch) return null;
+    if (this.scratchRoot === null) {
+      this.warnOfUnusedTmpdir('{scratch}');
+      const root = newScratch(scratchParent(this.common));
+      // Registered before it is created, so that the next master removes it after a crash.
+      this.tolerateLostRegistry(() =>
+        this.neighbours?.change((_, own) => ({ ...own, directories: [...own.directories, root] })),
+      );
+      this.scratchRoot = root;
+    }
+    this.scratchCount += 1;
+    const path = join(this.scratchRoot, `${this.scratchCount}`);
+    makePrivateDirectory(path);
+    return path;
+  }
+
+  /** Stops waiting for `--setup` and devices. A setup that is killed now is not recorded as failed. */
+  cancel(): void {
+    this.isCancelled = true;
+    clearInterval(this.devicePoll);
+  }
+
+  /** Releases all resources. Call it after the last command has ended. */
+  async close(): Promise<void> {
+    await this.neighbours?.close();
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * Appends to the log of one master: NDJSON from a single writer, in the order of events.
+ *
+ * Guarantee: lines are complete unless the process or the file system dies during an append, and
+ * the record after a failed append starts on a new line. A failure never stops a command. It is
+ * reported once per errno, and the lost records are counted. Not guaranteed: durability, because no
+ * result depends on the log. A killed process loses up to WRITE_INTERVAL_MS of records.
+ *
+ * The file is closed after each batch. Until then, an NFS client keeps the bytes to itself, and a
+ * MooseFS client holds a lock for which readers on other hosts wait.
+ */
+import { constants, fstatSync, mkdirSync, write } from 'node:fs';
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { closeAfter, openAsync } from '../fs/descriptors.ts';
+import { errnoOf, messageOf } from '../../base/records/errors.ts';
+import { retryBriefly } from '../../base/ports/retry-policy.ts';
+import { isMomentary } from '../../base/records/file-failure.ts';
+import type { LogIndex } from '../../base/records/generated/log-index.ts';
+import type { LogRecord } from '../../base/records/generated/log-record.ts';
+import type { Note } from '../../base/records/generated/note.ts';
+import { indexOf, indexPathOf, type IndexedLine } from '../../base/records/log-index.ts';
+
+const writeFile = promisify(write);
+
+/** Above this backlog, no output is read and no command starts until the log has caught up. */
+export const LOG_BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Limits one write, whose data is in memory three times. */
+const BATCH_BYTES = 1024 * 1024;
+
+/**
+ * The batching delay. A write for each record would cost more than all other work for a quick
+ * command.
+ */
+const BATCH_DELAY_MS = 100;
+/** The least time between two writes, each of which may be several requests to a file server. */
+const WRITE_INTERVAL_MS = 1_000;
+
+export class LogWriter {
+  lostRecords = 0;
+  private readonly path: string;
+  private readonly onFailure: (text: string) => void;
+  private readonly reportedErrnos = new Set<string>();
+  private readonly lines: string[] = [];
+  /** One for each of `lines`, in a log of command output. Other logs have no index. */
+  private readonly indexed: IndexedLine[] = [];
+  private index: LogWriter | null = null;
+  private fileBytes = 0;
+  private backlogBytes = 0;
+  private hasDirectory = false;
+  private writtenAtMs = Number.NEGATIVE_INFINITY;
+  private torn = false;
+  private writing: Promise<void> | null = null;
+  private waiting: (() => void)[] = [];
+  private endDelay: () => void = () => {};
+
+  constructor(path: string, onFailure: (text: string) => void) {
+    this.path = path;
+    this.onFailure = onFailure;
+  }
+
+  /** `leftoversKilled` goes to the index, because the log's format has no key for it. */
+  append(record: LogRecord | Note | LogIndex, leftoversKilled = false): void {
+    const line = JSON.stringify(record);
+    this.lines.push(line);
+    if (record.schema === 'flockstep-log-v1') {
+      const { item, token } = record;
+      const name = record.kind === 'start' ? record.name : null;
+      this.indexed.push({ item, token, name, leftoversKilled, bytes: Buffer.byteLength(line) + 1 });
+    }
+    this.backlogBytes += line.length;
+    this.writing ??= this.writeAll();
+    if (this.backlogBytes >= BATCH_BYTES) this.endDelay();
+  }
+
+  private get behind(): boolean {
+    return this.backlogBytes > LOG_BACKLOG_BYTES_MAX;
+  }
+
+  /** Returns null, or a promise that the caller should await before it appends more. */
+  caughtUp(): Promise<void> | null {
+    return this.behind ? new Promise((resolve) => this.waiting.push(resolve)) : null;
+  }
+
+  /** Resolves when every record appended so far has been written or dropped. */
+  async flush(): Promise<void> {
+    while (this.writing !== null) {
+      this.endDelay();
+      await this.writing;
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.flush();
+    await this.index?.close();
+  }
+
+  private async writeAll(): Promise<void> {
+    await new Promise<void>((resolve) => {
+      const timer = setTimeout(
+        resolve,
+        Math.max(BATCH_DELAY_MS, this.writtenAtMs + WRITE_INTERVAL_MS - performance.now()),
+      );
+      this.endDelay = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+    while (this.lines.length > 0) {
+      let count = 0;
+      let batchBytes = 0;
+      for (; count < this.lines.length && batchBytes < BATCH_BYTES; count++)
+        batchBytes += this.lines[count]?.length ?? 0;
+      const batch = this.lines.splice(0, count);
+      const indexed = this.indexed.splice(0, count);
+      try {
+        await this.writeBatch(`${batch.join('\n')}\n`);
+        if (indexed.length > 0) this.appendToIndex(indexed);
+      } catch (error) {
+        this.lostRecords += batch.length;
+        this.reportFailure(error);
+      }
+      this.backlogBytes -= batchBytes;
+      if (!this.behind) for (const resume of this.waiting.splice(0)) resume();
+    }
+    this.writtenAtMs = performance.now();
+    this.writing = null;
+  }
+
+  /** Call this directly after the lines were written. */
+  private appendToIndex(lines: readonly IndexedLine[]): void {
+    const from = lines.reduce((offset, { bytes }) => offset - bytes, this.fileBytes);
+    const record = indexOf(from, lines);
+    if (record === null) return;
+    // A failure is not reported, because readers search what the index lacks.
+    this.index ??= new LogWriter(indexPathOf(this.path), () => undefined);
+    this.index.append(record);
+  }
+
+  private async writeBatch(text: string): Promise<void> {
+    // A write is not retried, because a failed append may have written part of its bytes.
+    const descriptor = await retryBriefly(
+      () => this.open(),
+      sleep,
+      (error) => isMomentary(errnoOf(error) ?? ''),
+    );
+    const bytes = Buffer.from(this.torn ? `\n${text}` : text, 'utf8');
+    await closeAfter(descriptor, async () => {
+      // A worker host that replaces another continues its log.
+      this.fileBytes = fstatSync(descriptor).size;
+      for (let offset = 0; offset < bytes.length;) {
+        const { bytesWritten } = await writeFile(descriptor, bytes, offset);
+        offset += bytesWritten;
+        this.fileBytes += bytesWritten;
+        this.torn = offset < bytes.length;
+      }
+    });
+  }
+
+  private async open(): Promise<number> {
+    // A job that was removed meanwhile must not get its directories back.
+    if (!this.hasDirectory) mkdirSync(dirname(this.path), { recursive: true });
+    this.hasDirectory = true;
+    const flags = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT;
+    return openAsync(this.path, flags | constants.O_NOFOLLOW, 0o644);
+  }
+
+  private reportFailure(error: unknown): void {
+    const errno = errnoOf(error) ?? 'unknown';
+    if (this.reportedErrnos.has(errno)) return;
+    this.reportedErrnos.add(errno);
+    this.onFailure(`log of command output: ${errno} (${messageOf(error)})`);
+  }
+}

@@ -1,0 +1,167 @@
+/**
+ * The protocol between a master and its worker host: one JSON object per line, in both directions.
+ *
+ * Guarantee: a parser accepts only canonical JSON of a known schema (schemas/worker-*.json), and
+ * returns a reason for anything else.
+ */
+import type { Writable } from 'node:stream';
+import { boundedText } from '../../base/records/errors.ts';
+import { EMPTY_SHA256 } from './command/output.ts';
+import { isWorkerAssign, whyWorkerAssign } from '../../base/records/generated/worker-assign.ts';
+import type { WorkerAssign } from '../../base/records/generated/worker-assign.ts';
+import {
+  isWorkerEnvironment,
+  whyWorkerEnvironment,
+  type WorkerEnvironment,
+} from '../../base/records/generated/worker-environment.ts';
+import { isWorkerKill, whyWorkerKill } from '../../base/records/generated/worker-kill.ts';
+import type { WorkerKill } from '../../base/records/generated/worker-kill.ts';
+import { isWorkerNotice, whyWorkerNotice } from '../../base/records/generated/worker-notice.ts';
+import type { WorkerNotice } from '../../base/records/generated/worker-notice.ts';
+import { isWorkerReady, whyWorkerReady } from '../../base/records/generated/worker-ready.ts';
+import type { WorkerReady } from '../../base/records/generated/worker-ready.ts';
+import {
+  isWorkerRelease,
+  whyWorkerRelease,
+  type WorkerRelease,
+} from '../../base/records/generated/worker-release.ts';
+import { isWorkerResult, whyWorkerResult } from '../../base/records/generated/worker-result.ts';
+import type { WorkerResult } from '../../base/records/generated/worker-result.ts';
+import { isWorkerStarted, whyWorkerStarted } from '../../base/records/generated/worker-started.ts';
+import type { WorkerStarted } from '../../base/records/generated/worker-started.ts';
+import { isWorkerStop, whyWorkerStop } from '../../base/records/generated/worker-stop.ts';
+import type { WorkerStop } from '../../base/records/generated/worker-stop.ts';
+import { isWorkerStopAck, whyWorkerStopAck } from '../../base/records/generated/worker-stop-ack.ts';
+import type { WorkerStopAck } from '../../base/records/generated/worker-stop-ack.ts';
+
+export type ToHost = WorkerAssign | WorkerStop | WorkerRelease | WorkerKill | WorkerEnvironment;
+export type FromHost = WorkerReady | WorkerStarted | WorkerResult | WorkerStopAck | WorkerNotice;
+export type { WorkerAssign, WorkerResult, WorkerStarted };
+
+export type Parsed<T> =
+  | { readonly ok: true; readonly message: T }
+  /** `schema` and `worker` identify the lost message, if they could be read. */
+  | {
+      readonly ok: false;
+      readonly reason: string;
+      readonly schema: string | null;
+      readonly worker: number | null;
+    };
+
+interface Kind {
+  readonly is: (value: unknown) => boolean;
+  readonly why: () => string;
+}
+
+const TO_HOST: Readonly<Record<string, Kind>> = {
+  'flockstep-worker-assign-v1': { is: isWorkerAssign, why: whyWorkerAssign },
+  'flockstep-worker-stop-v1': { is: isWorkerStop, why: whyWorkerStop },
+  'flockstep-worker-release-v1': { is: isWorkerRelease, why: whyWorkerRelease },
+  'flockstep-worker-kill-v1': { is: isWorkerKill, why: whyWorkerKill },
+  'flockstep-worker-environment-v1': { is: isWorkerEnvironment, why: whyWorkerEnvironment },
+};
+
+const FROM_HOST: Readonly<Record<string, Kind>> = {
+  'flockstep-worker-ready-v1': { is: isWorkerReady, why: whyWorkerReady },
+  'flockstep-worker-started-v1': { is: isWorkerStarted, why: whyWorkerStarted },
+  'flockstep-worker-result-v1': { is: isWorkerResult, why: whyWorkerResult },
+  'flockstep-worker-stop-ack-v1': { is: isWorkerStopAck, why: whyWorkerStopAck },
+  'flockstep-worker-notice-v1': { is: isWorkerNotice, why: whyWorkerNotice },
+};
+
+const parse = <T>(line: string, kinds: Readonly<Record<string, Kind>>): Parsed<T> => {
+  let value: unknown;
+  try {
+    value = JSON.parse(line);
+  } catch {
+    return { ok: false, reason: 'not JSON', schema: null, worker: null };
+  }
+  const fields = (typeof value === 'object' && value !== null ? value : {}) as {
+    schema?: unknown;
+    worker?: unknown;
+  };
+  const schema = typeof fields.schema === 'string' ? fields.schema : null;
+  const worker = Number.isSafeInteger(fields.worker) ? (fields.worker as number) : null;
+  const kind = schema !== null && Object.hasOwn(kinds, schema) ? kinds[schema] : undefined;
+  if (kind === undefined) return { ok: false, reason: 'unknown schema', schema, worker };
+  if (!kind.is(value)) return { ok: false, reason: kind.why(), schema, worker };
+  if (JSON.stringify(value) !== line) return { ok: false, reason: 'not canonical', schema, worker };
+  return { ok: true, message: value as T };
+};
+
+export const parseToHost = (line: string): Parsed<ToHost> => parse<ToHost>(line, TO_HOST);
+export const parseFromHost = (line: string): Parsed<FromHost> => parse<FromHost>(line, FROM_HOST);
+
+/** The clock of `expiresAtMs`. On Linux this is CLOCK_MONOTONIC, which a master and its host share. */
+export const monotonicMs = (): number => Number(process.hrtime.bigint() / 1_000_000n);
+
+/** The result of an assignment whose command was never attempted. */
+export const refusedResult = (
+  lease: { readonly worker: number; readonly item: string; readonly token: number },
+  reason: string,
+): WorkerResult => {
+  const nothing = { bytes: 0, sha256: EMPTY_SHA256, truncated: false };
+  return {
+    schema: 'flockstep-worker-result-v1',
+    ...lease,
+    exitStatus: null,
+    signal: null,
+    timedOut: false,
+    startError: boundedText(reason),
+    durationMs: 0,
+    stdout: nothing,
+    stderr: nothing,
+    stdoutBase64: '',
+  };
+};
+
+/** The result for a malformed assignment. Null if the line is no assignment or names no lease. */
+export const answerToRefused = (line: string, reason: string): WorkerResult | null => {
+  let fields: unknown;
+  try {
+    fields = JSON.parse(line);
+  } catch {
+    return null;
+  }
+  const { schema, worker, item, token } = (fields ?? {}) as Record<string, unknown>;
+  if (schema !== 'flockstep-worker-assign-v1') return null;
+  const lease = { worker, item, token } as { worker: number; item: string; token: number };
+  const answer = refusedResult(lease, `refused by the worker host: ${reason}`);
+  return isWorkerResult(answer) ? answer : null;
+};
+
+/** Sends the messages of one event-loop turn in one write. */
+export class Outbox {
+  private lines: string[] = [];
+  private isDue = false;
+  private timer: NodeJS.Timeout | undefined;
+  private readonly stream: Writable;
+
+  constructor(stream: Writable) {
+    this.stream = stream;
+  }
+
+  send(message: ToHost | FromHost): void {
+    this.lines.push(JSON.stringify(message));
+    if (this.isDue) return;
+    this.isDue = true;
+    setImmediate(() => this.flush());
+  }
+
+  /** Sends the message together with the next one, or after `waitMs`. */
+  sendLater(message: FromHost, waitMs: number): void {
+    this.lines.push(JSON.stringify(message));
+    this.timer ??= setTimeout(() => this.flush(), waitMs);
+  }
+
+  flush(): void {
+    this.isDue = false;
+    clearTimeout(this.timer);
+    this.timer = undefined;
+    if (this.lines.length === 0) return;
+    const text = `${this.lines.join('\n')}\n`;
+    this.lines = [];
+    // The reading side detects a broken pipe, so the lines can be dropped here.
+    if (!this.stream.destroyed && this.stream.writable) this.stream.write(text);
+  }
+}

@@ -1,0 +1,226 @@
+/**
+ * A registry of the resources that the masters of one user hold on one machine: worker numbers,
+ * devices, processors and directories.
+ *
+ * Each master has a file in a shared local directory, and holds that file's lock while it lives.
+ * Every change is made under a common lock, which is held for about a millisecond.
+ *
+ * Guarantee: no resource is given to two masters, even while the commands of a killed master are
+ * still being ended. The next master removes the directories of dead ones. Not guaranteed: anything
+ * between masters that do not share /tmp, such as batch jobs with a private one.
+ */
+import { randomBytes } from 'node:crypto';
+import {
+  closeSync,
+  ftruncateSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  unlinkSync,
+  writeSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { FlockstepError, errnoOf } from '../../base/records/errors.ts';
+import { removeGradually } from '../fs/remove-gradually.ts';
+import { releaseFlock, tryFlock } from '../fs/locks/flock.ts';
+import { returnAllMovedFiles } from './target-directory.ts';
+import type { EnvironmentChanges } from './setup-shell.ts';
+import { processState } from '../process/process-table.ts';
+import { openRegistry } from '../process/registry.ts';
+
+const GUARD = 'guard';
+const GUARD_MS_MAX = 5_000;
+const PAUSE_MS = 2;
+
+export interface Setup {
+  /** The digest of the job and the command. */
+  readonly key: string;
+  readonly state: 'runs' | 'done' | 'failed';
+  readonly directory: string;
+  /** Why the setup failed, or ''. */
+  readonly said: string;
+  /** They may hold secrets. Only this user can read the registry, and it is local. */
+  readonly changes?: EnvironmentChanges;
+}
+
+export interface Holding {
+  readonly numbers: readonly number[];
+  /** With `deviceFraction`, a device is listed once for each worker that holds that part of it. */
+  readonly devices: readonly string[];
+  readonly deviceFraction?: number;
+  readonly processors: readonly number[];
+  /** Asks the other masters to give up their idle processors. */
+  readonly lacksProcessors?: boolean;
+  /** A directory is removed when no master lists it any more. */
+  readonly directories: readonly string[];
+  readonly setup: Setup | null;
+  /** The `processMark` of the worker host, which outlives a killed master. */
+  readonly host: string | null;
+}
+
+const NOTHING: Holding = {
+  numbers: [],
+  devices: [],
+  processors: [],
+  directories: [],
+  setup: null,
+  host: null,
+};
+
+/** Identifies a live process by its pid and start time, because pids are reused. */
+export const processMark = (pid: number): string | null => {
+  const state = processState(pid);
+  return state?.isAlive === true ? `${pid} ${state.startTicks}` : null;
+};
+
+const isAlive = (mark: string | null): boolean =>
+  mark !== null && processMark(Number(mark.split(' ')[0])) === mark;
+
+/** Only paths of this form are ever removed, whatever a registry file lists. */
+const isScratch = (path: string): boolean => /^\/.*\/flockstep-scratch-[0-9a-f]{12}$/.test(path);
+
+/** Returns a new path without creating it. */
+export const newScratch = (parent: string): string =>
+  join(parent, `flockstep-scratch-${randomBytes(6).toString('hex')}`);
+
+const read = (path: string): Holding => {
+  try {
+    const holding = { ...NOTHING, ...(JSON.parse(readFileSync(path, 'utf8')) as Partial<Holding>) };
+    return { ...holding, directories: holding.directories.filter(isScratch) };
+  } catch {
+    return NOTHING; // A crash left the file incomplete, so it lists nothing.
+  }
+};
+
+const write = (descriptor: number, holding: Holding): void => {
+  const text = JSON.stringify(holding);
+  writeSync(descriptor, text, 0);
+  ftruncateSync(descriptor, Buffer.byteLength(text));
+};
+
+const sleep = (ms: number): void => {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+};
+
+/** Runs `part` under the common lock of the registry in `directory`. */
+export const withGuard = <T>(directory: string, part: () => T): T => {
+  const descriptor = openSync(join(directory, GUARD), 'a', 0o600);
+  try {
+    const untilMs = performance.now() + GUARD_MS_MAX;
+    while (tryFlock(descriptor).kind !== 'acquired') {
+      if (performance.now() > untilMs)
+        throw new FlockstepError('E_STORE', `${directory}/${GUARD} stays locked`);
+      sleep(PAUSE_MS);
+    }
+    return part();
+  } finally {
+    releaseFlock(descriptor);
+    closeSync(descriptor);
+  }
+};
+
+interface Dead {
+  readonly path: string;
+  readonly descriptor: number;
+  readonly directories: readonly string[];
+}
+
+export class Neighbours {
+  readonly directory: string;
+  private readonly path: string;
+  private readonly descriptor: number;
+  private own = NOTHING;
+  /** The removal of dead masters' directories that is in progress. */
+  private removal: Promise<void> = Promise.resolve();
+
+  constructor(parents?: readonly string[]) {
+    this.directory = openRegistry(parents);
+    this.path = join(this.directory, `${randomBytes(8).toString('hex')}.json`);
+    this.descriptor = withGuard(this.directory, () => {
+      const descriptor = openSync(this.path, 'wx+', 0o600);
+      tryFlock(descriptor);
+      return descriptor;
+    });
+  }
+
+  get holding(): Holding {
+    return this.own;
+  }
+
+  /** Atomically updates this master's holding, given the holdings of the other live masters. */
+  change(decide: (others: readonly Holding[], own: Holding) => Holding): Holding {
+    const dead: Dead[] = [];
+    withGuard(this.directory, () => {
+      const others = this.others(dead);
+      this.own = decide(others, this.own);
+      write(this.descriptor, this.own);
+      const named = new Set([...others, this.own].flatMap(({ directories }) => directories));
+      for (const one of dead) {
+        const left = one.directories.filter((directory) => !named.has(directory));
+        // Frees the dead master's resources, but lists its directories until they are removed.
+        write(one.descriptor, { ...NOTHING, directories: left });
+        this.removal = this.removal.then(() => removeDead({ ...one, directories: left }));
+      }
+    });
+    return this.own;
+  }
+
+  /** Releases all resources of this master. */
+  async close(): Promise<void> {
+    let left = this.own.directories;
+    try {
+      this.change((others, { directories }) => {
+        const named = new Set(others.flatMap((other) => other.directories));
+        left = directories.filter((directory) => !named.has(directory));
+        return { ...NOTHING, directories: left };
+      });
+    } catch {
+      // A cleaner of /tmp has removed the registry, so no other master knows these directories.
+    }
+    await this.removal;
+    await removeDead({ path: this.path, descriptor: this.descriptor, directories: left });
+  }
+
+  private others(dead: Dead[]): Holding[] {
+    const living: Holding[] = [];
+    for (const name of readdirSync(this.directory)) {
+      const path = join(this.directory, name);
+      if (!name.endsWith('.json') || path === this.path) continue;
+      const holding = read(path);
+      const descriptor = openIfThere(path);
+      if (descriptor === null) continue;
+      if (tryFlock(descriptor).kind === 'acquired' && !isAlive(holding.host))
+        dead.push({ path, descriptor, directories: holding.directories });
+      else {
+        closeSync(descriptor);
+        living.push(holding);
+      }
+    }
+    return living;
+  }
+}
+
+const openIfThere = (path: string): number | null => {
+  try {
+    return openSync(path, 'r+');
+  } catch (error) {
+    if (errnoOf(error) === 'ENOENT') return null;
+    throw error;
+  }
+};
+
+/**
+ * Removes the file last, so that after a crash the next master still finds the list of directories.
+ */
+const removeDead = async ({ path, descriptor, directories }: Dead): Promise<void> => {
+  try {
+    for (const directory of directories) {
+      returnAllMovedFiles(directory);
+      await removeGradually(directory);
+    }
+    unlinkSync(path);
+  } catch {
+    // A process still writes there, or the file is gone. The next master retries.
+  }
+  closeSync(descriptor);
+};

@@ -1,0 +1,105 @@
+/**
+ * Gives each command of a master processors of its own (`--pin`). The command starts through
+ * taskset(1), which works with every starter and binds it before its first instruction.
+ *
+ * Not guaranteed: that a command stays there. A program may change its own affinity.
+ */
+import { invariant } from '../../base/records/assert.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { affinityOf, numbersIn } from '../process/affinity.ts';
+import { locateProgram } from '../process/locate-program.ts';
+import { textOrEmpty } from '../process/small-file.ts';
+
+export interface PinOptions {
+  /** The path of taskset. */
+  readonly program: string;
+  /** The processors that the master may use, in the order in which they are given out. */
+  readonly all: readonly number[];
+  /** The master takes that many, and each command gets what its item needs. */
+  readonly pooled?: number;
+}
+
+/**
+ * The online processors in the affinity of this process. Commands with one processor get different
+ * cores for as long as possible. Larger ones get the hardware threads of a core together.
+ */
+export const allowedProcessors = (isOneEach: boolean, read = textOrEmpty): number[] => {
+  const system = '/sys/devices/system/cpu';
+  return affinityOf('self', read)
+    .map((number) => {
+      const threads = numbersIn(read(`${system}/cpu${number}/topology/thread_siblings_list`));
+      return { number, rank: isOneEach ? threads.indexOf(number) : (threads[0] ?? number) };
+    })
+    .toSorted((a, b) => a.rank - b.rank)
+    .map(({ number }) => number);
+};
+
+/** Throws E_RESOURCES if this host has no taskset. */
+export const tasksetHere = (path: string | undefined): string => {
+  const file = locateProgram('taskset', path).file ?? locateProgram('taskset').file;
+  if (file !== null) return file;
+  throw new FlockstepError('E_RESOURCES', '--pin needs taskset (util-linux), which is not in PATH');
+};
+
+export class Pinning {
+  private readonly options: PinOptions;
+  private readonly perItem: number;
+  /** The processors by worker. With `pooled`, the set of worker 1 is for all. */
+  private readonly sets = new Map<number, readonly number[]>();
+  /** The pooled processors that running commands have, by lease. */
+  private readonly lent = new Map<string, readonly number[]>();
+
+  constructor(options: PinOptions, perItem: number) {
+    this.options = options;
+    this.perItem = perItem;
+  }
+
+  /** Takes sets for so many workers from what other masters have left. Returns all that it has. */
+  reserve(workers: number, ofOthers: readonly number[]): number[] {
+    const { all, pooled } = this.options;
+    const taken = new Set([ofOthers, ...this.sets.values()].flat());
+    const free = all.filter((number) => !taken.has(number));
+    const size = pooled ?? this.perItem;
+    for (let worker = 1; worker <= workers && free.length >= size; worker += 1)
+      if (!this.admits(worker)) this.sets.set(worker, free.splice(0, size));
+    return [...this.sets.values()].flat();
+  }
+
+  admits(worker: number): boolean {
+    return this.sets.has(this.options.pooled === undefined ? worker : 1);
+  }
+
+  /** Gives up each set whose workers are all idle, and can be recalled from the master. */
+  giveUp(
+    workers: readonly number[],
+    idle: ReadonlySet<number>,
+    recall: (worker: number) => boolean,
+  ): void {
+    for (const first of this.sets.keys()) {
+      const users = this.options.pooled === undefined ? [first] : workers;
+      if (users.every((worker) => idle.has(worker)) && users.every(recall)) this.sets.delete(first);
+    }
+  }
+
+  /** An item that needs more than the pooled processors runs alone, and gets all of them. */
+  lend(worker: number, lease: string, cpus: number): readonly number[] {
+    const { pooled } = this.options;
+    if (pooled === undefined) return this.sets.get(worker) ?? [];
+    const taken = new Set([...this.lent.values()].flat());
+    const count = Math.min(cpus, pooled);
+    const lent = (this.sets.get(1) ?? []).filter((number) => !taken.has(number)).slice(0, count);
+    invariant(lent.length === count, 'an item is assigned only when its processors are free');
+    this.lent.set(lease, lent);
+    return lent;
+  }
+
+  release(lease: string): void {
+    this.lent.delete(lease);
+  }
+
+  /** A missing program stays as it is, so that its start fails with the usual error. */
+  pinned(argv: readonly string[], processors: readonly number[], path?: string): readonly string[] {
+    if (locateProgram(argv[0] ?? '', path).file === null) return argv;
+    return [this.options.program, '-c', processors.join(','), ...argv];
+  }
+}

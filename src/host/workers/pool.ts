@@ -1,0 +1,494 @@
+/**
+ * The master's side of the worker host: sends assignments, delivers results, and shuts down within
+ * a bound. Workers are numbered 1..size.
+ *
+ * Guarantees:
+ * - A result is delivered before the `ready` that follows it.
+ * - An assignment is sent before `assign` returns, or else expires after ASSIGNMENT_LIFE_MS. So a
+ *   master that hangs in a file call, possibly for longer than its leases live, starts nothing later.
+ * - If the host dies, every process group that it reported and every process with its mark is
+ *   killed before `died` is called.
+ * - A message that does not match its schema is quarantined and counted. Unless it was an
+ *   acknowledgement, a result may be lost with it, so the pool dies rather than let an item hang.
+ * - The pool dies if the host has not ended its commands KILL_ANSWER_MS_MAX after the kill grace.
+ */
+import { randomBytes } from 'node:crypto';
+import { performance } from 'node:perf_hooks';
+import type { Socket } from 'node:net';
+import { FlockstepError, isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import { assertNever, invariant } from '../../base/records/assert.ts';
+import {
+  beginShutdown,
+  shutdownOutcome,
+  stepShutdown,
+  type ShutdownEvent,
+  type ShutdownState,
+  type ShutdownStep,
+} from './rules/shutdown.ts';
+import { helperEnvironment } from '../../base/records/helper-environment.ts';
+import { STREAM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
+import type {
+  Assignment,
+  CommandResult,
+  ShutdownOutcome,
+  WorkerEvents,
+  WorkerPool,
+} from '../../base/ports/workers.ts';
+import type { Child } from '../process/child.ts';
+import type { HostConfiguration } from './host-main.ts';
+import { startHostProcess, type SpareHost } from './host-process.ts';
+import { startChecker } from './command/check.ts';
+import {
+  Outbox,
+  monotonicMs,
+  parseFromHost,
+  refusedResult,
+  type FromHost,
+  type WorkerAssign,
+} from './messages.ts';
+import { HostResources, type Equipment } from './host-resources.ts';
+import { MemoryKills } from './command/memory-kills.ts';
+import { killMarked, signalGroup } from '../process/process-group.ts';
+import { exactEnvironment } from '../process/raw-bytes.ts';
+import { withChanges, type EnvironmentChanges } from './setup-shell.ts';
+import { HostTurns } from './start-turns.ts';
+import { LineSplitter } from '../../base/strings/lines.ts';
+import { rawVariables } from '../process/raw-bytes.ts';
+
+export const KILL_GRACE_MS = 2000;
+const LEFTOVER_WAIT_MS = 5000;
+const START_MS_MAX = 30_000;
+/** How long the host may take to exit after a shutdown, in addition to the kill grace. */
+const EXIT_MS_MAX = 5000;
+/** How long to wait for a killed host, which may be stuck in a call to a dead file system. */
+const KILLED_MS_MAX = 1000;
+/** How long after the kill grace the host must have sent a result for every command. */
+const KILL_ANSWER_MS_MAX = 10_000;
+/** The longest interval between two checks of the shutdown deadline. */
+const POLL_MS_MAX = 50;
+/** Longer than a busy turn of the event loop, and shorter than a full queue may wait at its worker. */
+const ASSIGNMENT_LIFE_MS = 250;
+const TIMEOUT_MS_MAX = 2_147_483_647;
+
+export interface PoolOptions {
+  readonly size: number;
+  /** This master's log. The file and its directory are created with the first record. */
+  readonly logPath: string;
+  /** The time between TERM and KILL. */
+  readonly killGraceMs?: number;
+  /** How long the leftover processes of a command may hold its output after it has ended. */
+  readonly leftoverWaitMs?: number;
+  /** How much of each output stream of one execution the log and the result keep at most. */
+  readonly outputBytesMax?: number;
+  /** Without it, commands get no worker number, devices, scratch directory or setup. */
+  readonly equipment?: Equipment;
+  readonly spare?: SpareHost;
+  /** See `WorkerPool`. */
+  readonly startsOnDemand?: boolean;
+  /** Gets the commands' environment once `--setup` has succeeded, before any of them starts. */
+  readonly onSetUp?: (environment: Readonly<NodeJS.ProcessEnv>) => void;
+  /** Lets tests substitute a faulty worker host. */
+  readonly hostProgram?: string;
+  /** Receives warnings, such as a failed log write or a process that escaped its group. */
+  readonly onNotice?: (kind: string, text: string) => void;
+}
+
+const DEFAULTS = {
+  killGraceMs: KILL_GRACE_MS,
+  leftoverWaitMs: LEFTOVER_WAIT_MS,
+  outputBytesMax: STREAM_BYTES_MAX_DEFAULT,
+  onNotice: (_kind: string, _text: string): void => {},
+};
+
+const assignMessage = (worker: number, assignment: Assignment): WorkerAssign => ({
+  schema: 'flockstep-worker-assign-v1',
+  worker,
+  item: assignment.item,
+  token: assignment.token,
+  name: assignment.name ?? null,
+  argv: [...assignment.argv],
+  ...(assignment.directory !== undefined && { directory: assignment.directory }),
+  environment: assignment.environment,
+  timeoutMs: Math.min(Math.ceil(assignment.timeoutMs), TIMEOUT_MS_MAX),
+  ...(assignment.memoryBytes !== undefined && { memoryBytes: assignment.memoryBytes }),
+  ...(assignment.reservedBytes && { reservedBytes: assignment.reservedBytes }),
+  ...(assignment.spool && { spool: assignment.spool }),
+});
+
+export class HostedWorkerPool implements WorkerPool {
+  readonly size: number;
+  readonly queuesAssignments = true;
+  readonly startsOnDemand: boolean;
+  readonly turns: HostTurns | undefined;
+  /** Messages of the host that did not match their schema. */
+  quarantinedMessages = 0;
+  private readonly options: PoolOptions & typeof DEFAULTS;
+  private readonly mark = randomBytes(16).toString('hex');
+  private readonly resources: HostResources | null;
+  private readonly memoryKills = new MemoryKills();
+  /** Workers that the host has reported ready, and that have had no assignment since. */
+  private readonly idle = new Set<number>();
+  /** Workers that have never been ready. */
+  private readonly unstarted: Set<number>;
+  /** Idle workers whose `ready` event waits for devices or `--setup`. */
+  private readonly unadmitted = new Set<number>();
+  /** The assignments without a result, at index worker - 1. */
+  private readonly assigned: Assignment[][];
+  private checkStart = startChecker(this.mark);
+  /** The process group of each running command, by lease. */
+  private readonly groups = new Map<string, number>();
+  private host: Child | null = null;
+  private outbox: Outbox | null = null;
+  private events: WorkerEvents | null = null;
+  /** Settles `start`. Null once every worker has been ready. */
+  private starting: { resolve(): void; reject(error: Error): void } | null = null;
+  /** Set while the `--setup` command runs. */
+  private onSetupResult: ((result: CommandResult) => void) | null = null;
+  private shutdownState: ShutdownState | null = null;
+  private shutdownEnded: (() => void) | null = null;
+  private shutdownResult: Promise<ShutdownOutcome> | null = null;
+  /** Deadlines for replies of the host, cleared when it is gone. */
+  private readonly hostTimers: NodeJS.Timeout[] = [];
+  private dead = false;
+
+  constructor(options: PoolOptions) {
+    invariant(Number.isSafeInteger(options.size) && options.size >= 1, 'a pool has a worker');
+    this.options = { ...DEFAULTS, ...options };
+    this.size = options.size;
+    this.startsOnDemand = options.startsOnDemand ?? false;
+    const { job = '', delayMs = 0 } = options.equipment ?? {};
+    this.turns = delayMs > 0 ? new HostTurns(job, delayMs) : undefined;
+    this.assigned = Array.from({ length: options.size }, () => []);
+    this.unstarted = new Set(this.assigned.map((_, index) => index + 1));
+    this.resources =
+      options.equipment === undefined
+        ? null
+        : new HostResources(options.equipment, {
+            workers: options.size,
+            onNotice: this.options.onNotice,
+            runSetup: (assignment) => this.runSetup(assignment),
+            changeEnvironment: (changes) => this.changeEnvironment(changes),
+            isIdle: (worker) => this.idle.has(worker),
+            recall: (worker) => this.recall(worker),
+            onAdmitted: () => this.unadmitted.forEach((worker) => this.announce(worker)),
+          });
+  }
+
+  get hostPid(): number | null {
+    return this.host?.process.pid ?? null;
+  }
+
+  async start(events: WorkerEvents): Promise<void> {
+    invariant(this.host === null, 'a pool starts once');
+    this.events = events;
+    const started = new Promise<void>((resolve, reject) => (this.starting = { resolve, reject }));
+    // `open` may throw before this promise is awaited.
+    started.catch(() => undefined);
+    const timer = setTimeout(() => {
+      if (this.starting !== null) this.fail(`worker host was not ready within ${START_MS_MAX} ms`);
+    }, START_MS_MAX);
+    this.hostTimers.push(timer.unref());
+    this.spawnHost();
+    this.resources?.open(this.hostPid);
+    await started;
+    this.resources?.prepare().catch((error: unknown) => {
+      const reason = messageOf(error);
+      events.died(
+        reason,
+        isFlockstepError(error) ? error : new FlockstepError('E_WORKERS', reason),
+      );
+    });
+  }
+
+  scratch(): string | null {
+    return this.resources?.scratch() ?? null;
+  }
+
+  assign(worker: number, assignment: Assignment): void {
+    invariant(this.resources?.admits(worker) !== false, `worker ${worker} has its resources`);
+    this.send(worker, this.resources?.equip(worker, assignment) ?? assignment);
+  }
+
+  private runSetup(assignment: Assignment): Promise<CommandResult> {
+    return new Promise((resolve) => {
+      this.onSetupResult = resolve;
+      this.unadmitted.delete(1);
+      this.send(1, assignment);
+    });
+  }
+
+  private changeEnvironment(changes: EnvironmentChanges): void {
+    this.checkStart = startChecker(this.mark, withChanges(process.env, changes));
+    this.outbox?.send({ schema: 'flockstep-worker-environment-v1', changes });
+    this.options.onSetUp?.(withChanges(exactEnvironment(), changes));
+  }
+
+  private send(worker: number, assignment: Assignment): void {
+    // `died` has reported the cause already. An error from here would only hide it.
+    if (this.dead) return;
+    const assigned = this.assigned[worker - 1];
+    invariant(assigned !== undefined, `the pool has a worker ${worker}`);
+    invariant(this.shutdownState === null, 'no work is given after the shutdown began');
+    const refusal = this.checkStart(assignment);
+    // Deferred, because the caller may record the assignment only after this call.
+    if (refusal !== '') return void setImmediate(() => this.refuse(worker, assignment, refusal));
+    assigned.push(assignment);
+    const message = assignMessage(worker, assignment);
+    if (!this.idle.delete(worker)) message.isAhead = true;
+    // A worker that has a command can wait, so its assignments of one turn share a write.
+    const isBatched = assigned.length > 1;
+    if (isBatched) message.expiresAtMs = monotonicMs() + ASSIGNMENT_LIFE_MS;
+    this.outbox?.send(message);
+    if (!isBatched) this.outbox?.flush();
+  }
+
+  /** Fails an assignment that the host never sees, so the worker's state does not change. */
+  private refuse(worker: number, { item, token }: Assignment, reason: string): void {
+    if (this.dead) return;
+    this.deliver(refusedResult({ worker, item, token }, reason));
+    if (this.idle.has(worker)) this.noteReady(worker);
+  }
+
+  kill({ item, token }: Pick<Assignment, 'item' | 'token'>): void {
+    if (this.dead) return;
+    const { killGraceMs: graceMs } = this.options;
+    this.outbox?.send({ schema: 'flockstep-worker-kill-v1', lease: `${item} ${token}`, graceMs });
+  }
+
+  releaseQueued(): void {
+    if (this.dead || this.assigned.every(({ length }) => length <= 1)) return;
+    this.outbox?.send({ schema: 'flockstep-worker-release-v1' });
+    this.outbox?.flush();
+  }
+
+  killAll(): void {
+    this.resources?.cancel();
+    if (this.dead) return;
+    this.outbox?.send({
+      schema: 'flockstep-worker-kill-v1',
+      graceMs: this.options.killGraceMs,
+    });
+    const asked = new Set(this.assigned.flat());
+    const boundMs = this.options.killGraceMs + KILL_ANSWER_MS_MAX;
+    const timer = setTimeout(() => {
+      const workers = this.assigned
+        .flatMap((assigned, index) => (assigned.some((each) => asked.has(each)) ? [index + 1] : []))
+        .join(', ');
+      if (workers === '') return;
+      this.fail(`the commands of worker ${workers} were not ended within ${boundMs / 1000} s`);
+    }, boundMs);
+    this.hostTimers.push(timer.unref());
+  }
+
+  /** Afterwards the host and all process groups of this pool are gone, whatever the outcome. */
+  shutdown(options: { seed: string; graceMs: number }): Promise<ShutdownOutcome> {
+    this.shutdownResult ??= this.runShutdown(options);
+    return this.shutdownResult;
+  }
+
+  private async runShutdown({
+    seed,
+    graceMs,
+  }: {
+    seed: string;
+    graceMs: number;
+  }): Promise<ShutdownOutcome> {
+    this.resources?.cancel();
+    if (this.onSetupResult !== null) this.killAll();
+    const startedAt = performance.now();
+    const ended = new Promise<void>((resolve) => {
+      this.shutdownEnded = resolve;
+    });
+    // Until a worker has been ready, none has a command, and none needs to be stopped.
+    const workers = this.startsOnDemand && this.unstarted.size === this.size ? 0 : this.size;
+    const options = { seed, graceMs, workers, ready: new Set(this.idle) };
+    this.perform(beginShutdown(options, startedAt));
+    if (this.dead || this.host === null) this.feed({ kind: 'gone' });
+    this.outbox?.flush();
+    // Reads the messages that have already arrived. With a grace of 0 this is the only poll.
+    await new Promise((resolve) => setImmediate(resolve));
+    const timer = this.pollFrom(startedAt + graceMs);
+    await ended;
+    clearInterval(timer);
+    const outcome = shutdownOutcome(this.shutdownState as ShutdownState, performance.now());
+    await this.endHost(outcome.clean);
+    await this.resources?.close();
+    return outcome;
+  }
+
+  /** Polls at the deadline, and again if the timer fired early. */
+  private pollFrom(deadlineMs: number): NodeJS.Timeout {
+    const poll = (): void => {
+      if (performance.now() >= deadlineMs) this.feed({ kind: 'poll' });
+    };
+    poll();
+    return setInterval(poll, Math.min(POLL_MS_MAX, Math.max(1, deadlineMs - performance.now())));
+  }
+
+  private spawnHost(): void {
+    const configuration: HostConfiguration = {
+      workers: this.size,
+      logPath: this.options.logPath,
+      mark: this.mark,
+      withheld: { ...helperEnvironment(process.env).withheld, ...rawVariables() },
+      killGraceMs: this.options.killGraceMs,
+      leftoverWaitMs: this.options.leftoverWaitMs,
+      outputBytesMax: this.options.outputBytesMax,
+    };
+    const { spare, hostProgram } = this.options;
+    const host = spare?.take() ?? startHostProcess(hostProgram);
+    this.host = host;
+    const pipe = host.process.stdio[3] as Socket;
+    pipe.write(`${JSON.stringify(configuration)}\n`);
+    this.outbox = new Outbox(pipe);
+    const splitter = new LineSplitter((line) => this.receive(line));
+    pipe.on('data', (chunk: Buffer) => splitter.push(chunk));
+    pipe.on('error', () => this.feed({ kind: 'communication-error' }));
+    // `ended` follows the last byte of the pipe, so results sent before a crash are delivered.
+    void host.ended.then(({ status, signal, startError }) => {
+      if (startError !== null) return this.fail(`worker host: ${messageOf(startError)}`);
+      const errors = host.stderrTail === '' ? '' : `: ${host.stderrTail}`;
+      this.fail(`worker host ended (${signal ?? `status ${status}`})${errors}`);
+    });
+    // A process that the host left behind could hold its standard error open.
+    void host.exited.then(() => host.process.stderr?.destroy());
+  }
+
+  private receive(line: string | null): void {
+    const parsed = line === null ? null : parseFromHost(line);
+    if (parsed?.ok === true) return this.handle(parsed.message);
+    this.quarantinedMessages++;
+    const reason = parsed === null ? 'above the size limit' : parsed.reason;
+    this.options.onNotice('quarantined', `message of the worker host: ${reason}`);
+    if (parsed?.schema === 'flockstep-worker-stop-ack-v1')
+      this.feed({ kind: 'ack', source: parsed.worker ?? 0, ack: null });
+    else this.fail(`worker host sent a malformed message (${reason})`);
+  }
+
+  private handle(message: FromHost): void {
+    switch (message.schema) {
+      case 'flockstep-worker-ready-v1':
+        if (message.worker > this.size) return this.fail('worker host named an unknown worker');
+        // An assignment has crossed this message, and the worker starts it at once.
+        if (this.assigned[message.worker - 1]?.length !== 0) return;
+        return this.noteReady(message.worker);
+      case 'flockstep-worker-started-v1':
+        this.groups.set(`${message.item} ${message.token}`, message.pid);
+        return this.turns?.end(message);
+      case 'flockstep-worker-result-v1':
+        return this.deliver(message);
+      case 'flockstep-worker-stop-ack-v1':
+        this.feed({ kind: 'ack', source: message.worker, ack: message });
+        return;
+      case 'flockstep-worker-notice-v1':
+        return this.options.onNotice(message.kind, message.text);
+      default:
+        assertNever(message, 'message');
+    }
+  }
+
+  private noteReady(worker: number): void {
+    this.idle.add(worker);
+    this.feed({ kind: 'ready', worker });
+    if (this.shutdownState !== null) return;
+    this.announce(worker);
+    if (!this.unstarted.delete(worker) || this.unstarted.size > 0) return;
+    this.starting?.resolve();
+    this.starting = null;
+  }
+
+  private announce(worker: number): void {
+    if (this.dead || this.shutdownState !== null) return;
+    if (this.resources?.admits(worker) === false) return void this.unadmitted.add(worker);
+    this.unadmitted.delete(worker);
+    this.events?.ready(worker);
+  }
+
+  private recall(worker: number): boolean {
+    if (this.events?.recall?.(worker) !== true) return false;
+    this.unadmitted.add(worker);
+    return true;
+  }
+
+  private deliver(result: CommandResult): void {
+    const { worker, item, token } = result;
+    this.groups.delete(`${item} ${token}`);
+    this.turns?.end(result);
+    const assigned = this.assigned[worker - 1] ?? [];
+    const index = assigned.findIndex((each) => each.item === item && each.token === token);
+    if (index >= 0) assigned.splice(index, 1);
+    const draining = this.shutdownState !== null;
+    // The outcome of the shutdown has been reported, so the caller expects no more results.
+    if (this.shutdownState?.ended === true) return;
+    let accepted = true;
+    try {
+      this.report(result);
+    } catch (error) {
+      if (!draining || (isFlockstepError(error) && error.code === 'E_INVARIANT')) throw error;
+      accepted = false;
+      this.options.onNotice('result-refused', messageOf(error));
+    }
+    this.feed({ kind: 'result', worker, accepted });
+  }
+
+  private report(result: CommandResult): void {
+    const { onSetupResult } = this;
+    this.onSetupResult = null;
+    if (onSetupResult !== null) return onSetupResult(result);
+    this.resources?.release(result);
+    const isKilled = (result.signal === 'SIGKILL' || result.exitStatus === 137) && !result.timedOut;
+    const lackedMemory = isKilled && this.memoryKills.isRecent;
+    this.events?.result(lackedMemory ? { ...result, lackedMemory } : result);
+  }
+
+  private feed(event: ShutdownEvent): void {
+    if (this.shutdownState === null) return;
+    this.perform(stepShutdown(this.shutdownState, event, performance.now()));
+  }
+
+  private perform(step: ShutdownStep): void {
+    this.shutdownState = step.state;
+    for (const effect of step.effects) {
+      if (effect.kind === 'end') this.shutdownEnded?.();
+      else {
+        const { worker, token } = effect;
+        this.outbox?.send({ schema: 'flockstep-worker-stop-v1', worker, token });
+      }
+    }
+  }
+
+  private async endHost(clean: boolean): Promise<void> {
+    const host = this.host;
+    if (host === null || this.dead) return;
+    // Closing the pipe makes the host end its commands and exit. After a clean shutdown it has none.
+    (host.process.stdio[3] as Socket).end();
+    host.setDeadline(EXIT_MS_MAX + (clean ? 0 : this.options.killGraceMs), KILLED_MS_MAX);
+    await host.ended;
+  }
+
+  /** Kills the host, if it still runs, and every process that it started. */
+  private fail(reason: string): void {
+    if (this.dead) return;
+    this.dead = true;
+    for (const timer of this.hostTimers) clearTimeout(timer);
+    this.host?.signal('SIGKILL');
+    for (const group of this.groups.values()) signalGroup(group, 'SIGKILL');
+    // Finds commands whose start was never reported. None exists once every worker has acknowledged.
+    if (!this.isStopped()) this.sweep();
+    this.groups.clear();
+    this.idle.clear();
+    if (this.shutdownState !== null) this.feed({ kind: 'gone' });
+    else if (this.starting !== null) this.starting.reject(new FlockstepError('E_CONTROL', reason));
+    else this.events?.died(reason);
+  }
+
+  private isStopped(): boolean {
+    return this.shutdownState?.phases.every((phase) => phase === 'stopped') ?? false;
+  }
+
+  private sweep(): void {
+    killMarked(this.mark);
+    // A child caught between fork and exec carries the mark only a moment later.
+    setTimeout(() => killMarked(this.mark), 100);
+  }
+}

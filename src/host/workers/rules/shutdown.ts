@@ -1,0 +1,188 @@
+/**
+ * The bounded shutdown of workers: READY -> STOP(token) -> ACK(token).
+ *
+ * Guarantee: STOP is sent once, and only to an idle worker. A worker counts as stopped only when it
+ * returns its own token of this shutdown. Workers that are silent at the deadline are reported as
+ * pending and not waited for. A grace of 0 allows one poll. An outcome is clean only if no worker
+ * is pending and no error occurred, even if every ACK arrived.
+ *
+ * Not guaranteed: that a pending worker has ended. The pool kills its process groups.
+ */
+import { check } from '../../../base/records/assert.ts';
+import { shutdownToken } from '../../../base/records/digest.ts';
+
+export type WorkerPhase = 'busy' | 'ready' | 'stopping' | 'stopped';
+
+/** Only a `current` ACK counts. All others are quarantined. */
+export type AckClass =
+  /** The sender is not a worker of this pool. */
+  | 'unowned'
+  /** The message is not an ACK, or names another worker than its sender. */
+  | 'malformed'
+  /** No ACK is expected, because the worker was sent no STOP or has acknowledged already. */
+  | 'missing'
+  /** The token belongs to an earlier shutdown or to another worker. */
+  | 'stale'
+  | 'current';
+
+export interface Ack {
+  readonly worker: number;
+  readonly token: string;
+}
+
+export interface ShutdownState {
+  readonly seed: string;
+  readonly startedAtMs: number;
+  readonly graceMs: number;
+  /** Indexed by worker - 1. */
+  readonly phases: readonly WorkerPhase[];
+  readonly drainedResults: number;
+  readonly resultErrors: number;
+  readonly quarantinedAcks: number;
+  readonly communicationErrors: number;
+  readonly ended: boolean;
+}
+
+export type ShutdownEvent =
+  | { readonly kind: 'result'; readonly worker: number; readonly accepted: boolean }
+  | { readonly kind: 'ready'; readonly worker: number }
+  /** `ack` is null if the message was malformed. */
+  | { readonly kind: 'ack'; readonly source: number; readonly ack: Ack | null }
+  | { readonly kind: 'communication-error' }
+  /** The host is gone. This counts as an error, and ends the shutdown before its deadline. */
+  | { readonly kind: 'gone' }
+  /** Checks the deadline. */
+  | { readonly kind: 'poll' };
+
+export type ShutdownEffect =
+  | { readonly kind: 'send-stop'; readonly worker: number; readonly token: string }
+  | { readonly kind: 'end' };
+
+export interface ShutdownStep {
+  readonly state: ShutdownState;
+  readonly effects: readonly ShutdownEffect[];
+}
+
+export const classifyAck = (state: ShutdownState, source: number, ack: Ack | null): AckClass => {
+  const phase = state.phases[source - 1];
+  if (phase === undefined) return 'unowned';
+  if (ack === null || ack.worker !== source) return 'malformed';
+  if (phase !== 'stopping') return 'missing';
+  return ack.token === shutdownToken(state.seed, source) ? 'current' : 'stale';
+};
+
+/** Sends STOP to the workers that are already idle. */
+export const beginShutdown = (
+  options: { seed: string; graceMs: number; workers: number; ready: ReadonlySet<number> },
+  nowMs: number,
+): ShutdownStep => {
+  check(options.graceMs >= 0, 'a shutdown grace is not negative');
+  const phases = Array.from({ length: options.workers }, (): WorkerPhase => 'busy');
+  let step: ShutdownStep = {
+    state: {
+      seed: options.seed,
+      startedAtMs: nowMs,
+      graceMs: options.graceMs,
+      phases,
+      drainedResults: 0,
+      resultErrors: 0,
+      quarantinedAcks: 0,
+      communicationErrors: 0,
+      ended: false,
+    },
+    effects: [],
+  };
+  for (const worker of options.ready) {
+    const next = onReady(step.state, worker);
+    step = { state: next.state, effects: [...step.effects, ...next.effects] };
+  }
+  return options.workers === 0 ? endWhenDone(step, nowMs) : step;
+};
+
+/** An ended shutdown ignores all events, so that late messages cannot change its outcome. */
+export const stepShutdown = (
+  state: ShutdownState,
+  event: ShutdownEvent,
+  nowMs: number,
+): ShutdownStep => {
+  if (state.ended) return { state, effects: [] };
+  switch (event.kind) {
+    case 'result':
+      return endWhenDone(onResult(state, event.accepted), nowMs);
+    case 'ready':
+      return endWhenDone(onReady(state, event.worker), nowMs);
+    case 'ack':
+      return endWhenDone(onAck(state, event.source, event.ack), nowMs);
+    case 'communication-error':
+      return endWhenDone(
+        { state: { ...state, communicationErrors: state.communicationErrors + 1 }, effects: [] },
+        nowMs,
+      );
+    case 'gone':
+      return onGone(state);
+    case 'poll':
+      return onPoll(state, nowMs);
+  }
+};
+
+const onResult = (state: ShutdownState, accepted: boolean): ShutdownStep => ({
+  state: {
+    ...state,
+    drainedResults: state.drainedResults + 1,
+    resultErrors: state.resultErrors + (accepted ? 0 : 1),
+  },
+  effects: [],
+});
+
+const onReady = (state: ShutdownState, worker: number): ShutdownStep => {
+  // A READY from an unknown worker, or from one that was sent STOP, must not cause another STOP.
+  if (state.phases[worker - 1] !== 'busy') return { state, effects: [] };
+  const token = shutdownToken(state.seed, worker);
+  return {
+    state: withPhase(state, worker, 'stopping'),
+    effects: [{ kind: 'send-stop', worker, token }],
+  };
+};
+
+const onAck = (state: ShutdownState, source: number, ack: Ack | null): ShutdownStep => {
+  if (classifyAck(state, source, ack) !== 'current')
+    return { state: { ...state, quarantinedAcks: state.quarantinedAcks + 1 }, effects: [] };
+  return { state: withPhase(state, source, 'stopped'), effects: [] };
+};
+
+const onGone = (state: ShutdownState): ShutdownStep => ({
+  state: { ...state, communicationErrors: state.communicationErrors + 1, ended: true },
+  effects: [{ kind: 'end' }],
+});
+
+const onPoll = (state: ShutdownState, nowMs: number): ShutdownStep => {
+  if (nowMs < state.startedAtMs + state.graceMs) return endWhenDone({ state, effects: [] }, nowMs);
+  return { state: { ...state, ended: true }, effects: [{ kind: 'end' }] };
+};
+
+const endWhenDone = (step: ShutdownStep, nowMs: number): ShutdownStep => {
+  check(nowMs >= step.state.startedAtMs, 'the shutdown clock is monotonic');
+  if (step.state.phases.some((phase) => phase !== 'stopped')) return step;
+  return { state: { ...step.state, ended: true }, effects: [...step.effects, { kind: 'end' }] };
+};
+
+const withPhase = (state: ShutdownState, worker: number, phase: WorkerPhase): ShutdownState => ({
+  ...state,
+  phases: state.phases.map((current, index) => (index === worker - 1 ? phase : current)),
+});
+
+const workersIn = (state: ShutdownState, stopped: boolean): number[] =>
+  state.phases.flatMap((phase, index) => ((phase === 'stopped') === stopped ? [index + 1] : []));
+
+/** Has the fields of ShutdownOutcome in base/ports/workers.ts. */
+export const shutdownOutcome = (state: ShutdownState, nowMs: number) => {
+  const pending = workersIn(state, false);
+  return {
+    clean: pending.length === 0 && state.communicationErrors === 0 && state.resultErrors === 0,
+    acknowledged: workersIn(state, true),
+    pending,
+    quarantinedAcks: state.quarantinedAcks,
+    communicationErrors: state.communicationErrors,
+    elapsedMs: nowMs - state.startedAtMs,
+  };
+};

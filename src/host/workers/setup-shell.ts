@@ -1,0 +1,135 @@
+/**
+ * The shell that runs `--setup`, and the changes that the setup makes to its environment.
+ *
+ * The shell writes its environment to a file before and after the setup. A pipe would not do,
+ * because the setup may redirect any descriptor or leave it open in a daemon.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { textOfBytes } from '../../base/strings/bytes.ts';
+import { locateProgram } from '../process/locate-program.ts';
+
+/** Null removes a variable. */
+export type EnvironmentChanges = Readonly<Record<string, string | null>>;
+
+/** Comes last in a file that is complete. */
+const END = '__flockstep_end=1';
+/** These describe the setup's own shell. FLOCKSTEP_HOST marks its processes. */
+const NOT_PASSED: ReadonlySet<string> = new Set([
+  ...['_', 'PWD', 'OLDPWD', 'SHLVL', 'SHELLOPTS', 'BASHOPTS'],
+  'FLOCKSTEP_HOST',
+]);
+
+/** The redirection of standard error keeps these commands out of the trace of `set -x`. */
+const SAVING = `__flockstep_files=$2
+__flockstep_save() { /usr/bin/env -0 ${END} >|"$__flockstep_files/$1" || :; }
+trap '{ __flockstep_save after; } 2>/dev/null' EXIT`;
+
+const LIST_NAMED =
+  'case $BASH_SUBSHELL$BASH_COMMAND in ' +
+  '"0export "*|"0unset "*|"0declare -"*) __flockstep_list "$BASH_COMMAND" "$_";; esac';
+const SAVE_BEFORE_END =
+  'case $BASH_SUBSHELL$BASH_COMMAND in 0*exec*|0*exit*) __flockstep_save after "$_";; esac';
+
+/**
+ * `exec` runs no EXIT trap, and the setup may replace that trap, so bash saves before each command
+ * that may end it. `echo` treats backslashes as /bin/sh does, for setups that were written for that.
+ * It also lists each `export` and `unset`: one that changes nothing here may do so for another master.
+ * `module`, `conda` and `mamba` are functions that only an interactive shell has for certain.
+ */
+const OF_BASH = String.raw`set -T
+__flockstep_list() { printf '%s\0' "$1" >>"$__flockstep_files/named" || :; }
+trap '{ ${LIST_NAMED}; ${SAVE_BEFORE_END}; } 2>/dev/null' DEBUG
+[ "$(/bin/sh -c 'echo "\0101"')" = A ] && shopt -s xpg_echo
+if ! type module && [ -r "$MODULESHOME/init/bash" ]; then
+  module() { unset -f module; . "$MODULESHOME/init/bash"; module "$@"; }
+fi >/dev/null 2>&1
+if [ "$(type -t conda)" != function ] && __flockstep_conda=$(type -P conda || type -P "$CONDA_EXE"); then
+  conda() {
+    local program
+    program=$(type -P conda) || program=$__flockstep_conda
+    case " $* " in
+      ' activate '*|' deactivate '*) . "$("$program" info --base)/etc/profile.d/conda.sh" && conda "$@";;
+      *) "$program" "$@";;
+    esac
+  }
+fi >/dev/null 2>&1
+__flockstep_mamba() {
+  local program code
+  program=$(type -P "$1") || program=$MAMBA_EXE
+  shift
+  case " $* " in
+    ' activate '*|' deactivate '*) code=$("$program" shell "$@" --shell bash) && eval "$code";;
+    *) "$program" "$@";;
+  esac
+}
+for __flockstep_name in micromamba mamba; do
+  [ "$(type -t $__flockstep_name)" != function ] &&
+    { type -P $__flockstep_name || [[ $MAMBA_EXE = */$__flockstep_name ]]; } &&
+    eval "$__flockstep_name() { __flockstep_mamba $__flockstep_name \"\$@\"; }"
+done >/dev/null 2>&1`;
+
+/** One line, so that the shell's messages count the lines of the setup from 1. */
+const RUNNING =
+  'eval "$3"; __flockstep_save before; eval "set --; $1"; ' +
+  '{ set -- "$?"; __flockstep_save after; exit "$1"; } 2>/dev/null';
+
+/** `directory` must be private, because the variables may hold secrets. */
+export const setupArguments = (command: string, directory: string, path?: string): string[] => {
+  const bash = locateProgram('bash', path).file ?? locateProgram('bash').file;
+  return bash === null
+    ? ['/bin/sh', '-c', RUNNING, 'sh', command, directory, SAVING]
+    : [bash, '--norc', '-c', RUNNING, 'bash', command, directory, `${SAVING}\n${OF_BASH}`];
+};
+
+const readTexts = (file: string): string[] => {
+  try {
+    return textOfBytes(readFileSync(file)).split('\0').slice(0, -1);
+  } catch {
+    return [];
+  }
+};
+
+const SHELL_WORD = /(?:"(?:\\.|[^"\\])*"|'[^']*'|\$\([^)]*\)|\\.|\S)+/gs;
+
+/** The variables that the commands which start like this name literally. */
+const namesIn = (commands: readonly string[], start: RegExp): string[] =>
+  commands
+    .filter((command) => start.test(command))
+    .flatMap((command) => command.match(SHELL_WORD)?.slice(1) ?? [])
+    .flatMap((word) => /^["']?([A-Za-z_]\w*)(?:\+?=|["']?$)/.exec(word)?.[1] ?? [])
+    .filter((name) => !NOT_PASSED.has(name));
+
+const readVariables = (file: string): Map<string, string> | null => {
+  const texts = readTexts(file);
+  if (texts.pop() !== END) return null;
+  const pairs = texts.map((text): [string, string] => {
+    const at = text.indexOf('=');
+    return [text.slice(0, at), text.slice(at + 1)];
+  });
+  return new Map(pairs.filter(([name]) => !NOT_PASSED.has(name)));
+};
+
+/** Null if the shell has not saved its environment completely. */
+export const readChanges = (directory: string): EnvironmentChanges | null => {
+  const before = readVariables(join(directory, 'before'));
+  const after = readVariables(join(directory, 'after'));
+  if (before === null || after === null) return null;
+  const commands = readTexts(join(directory, 'named'));
+  const names = [
+    ...[...before.keys(), ...after.keys()].filter((name) => before.get(name) !== after.get(name)),
+    ...namesIn(commands, /^(?:export (?!-f)|declare -g?x)/).filter((name) => after.has(name)),
+    ...namesIn(commands, /^unset (?!-f)/).filter((name) => !after.has(name)),
+  ];
+  return Object.fromEntries(names.map((name) => [name, after.get(name) ?? null]));
+};
+
+export const withChanges = (
+  environment: Readonly<NodeJS.ProcessEnv>,
+  changes: EnvironmentChanges,
+): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries({ ...environment, ...changes }).filter(
+      (variable): variable is [string, string] => typeof variable[1] === 'string',
+    ),
+  );

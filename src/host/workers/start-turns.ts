@@ -1,0 +1,103 @@
+/**
+ * Keeps the starts of a job's commands on this machine apart (`--delay`). The masters share a file
+ * in the registry of neighbours.ts, which has the latest start of each job.
+ *
+ * Guarantee: the delay counts from when a command is known to have started, unless its start takes
+ * longer than START_MS_MAX. Not guaranteed: anything between masters that do not share /tmp.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Assignment, StartTurns } from '../../base/ports/workers.ts';
+import { openRegistry } from '../process/registry.ts';
+import { errnoOf } from '../../base/records/errors.ts';
+import { monotonicMs } from './messages.ts';
+import { withGuard } from './neighbours.ts';
+
+/** A master that is killed during a start holds up the others for this long. */
+const START_MS_MAX = 30_000;
+/** How often a master asks whether a command that is starting has started. */
+const STARTING_POLL_MS = 10;
+
+interface Turn {
+  /** By the monotonic clock, which begins again after a reboot. */
+  readonly sinceMs: number;
+  readonly forMs: number;
+  readonly isStarting: boolean;
+}
+
+type Lease = Pick<Assignment, 'item' | 'token'>;
+type Turns = Record<string, Turn>;
+
+const leftMs = (turn: Turn | undefined): number => {
+  if (turn === undefined) return 0;
+  const passedMs = monotonicMs() - turn.sinceMs;
+  // The clock is rounded down, so one more millisecond must pass.
+  return passedMs < 0 ? 0 : Math.max(0, turn.forMs + 1 - passedMs);
+};
+
+const readTurns = (file: string): Turns => {
+  try {
+    return JSON.parse(readFileSync(file, 'utf8')) as Turns;
+  } catch (error) {
+    if (error instanceof SyntaxError || errnoOf(error) === 'ENOENT') return {};
+    throw error;
+  }
+};
+
+export class HostTurns implements StartTurns {
+  private readonly job: string;
+  private readonly delayMs: number;
+  private readonly parents: readonly string[] | undefined;
+  /** The lease that has the turn. */
+  private starting: string | null = null;
+
+  constructor(job: string, delayMs: number, parents?: readonly string[]) {
+    this.job = job;
+    this.delayMs = delayMs;
+    this.parents = parents;
+  }
+
+  waitMs(): number {
+    return this.locked((turn) =>
+      Math.min(this.leftOf(turn), turn?.isStarting === true ? STARTING_POLL_MS : Infinity),
+    );
+  }
+
+  take({ item, token }: Lease): boolean {
+    return this.locked((turn, write) => {
+      if (this.leftOf(turn) > 0) return false;
+      write(true);
+      this.starting = `${item} ${token}`;
+      return true;
+    });
+  }
+
+  end({ item, token }: Lease): void {
+    if (this.starting !== `${item} ${token}`) return;
+    this.starting = null;
+    this.locked((_, write) => write(false));
+  }
+
+  /** A run that was stopped because its delay was too long must not hold up the next one. */
+  private leftOf(turn: Turn | undefined): number {
+    return leftMs(turn && { ...turn, forMs: this.lengthMs(turn.isStarting) });
+  }
+
+  private lengthMs(isStarting: boolean): number {
+    return this.delayMs + (isStarting ? START_MS_MAX : 0);
+  }
+
+  /** Opens the registry each time, because a cleaner of /tmp may have removed it. */
+  private locked<T>(part: (turn: Turn | undefined, write: (isStarting: boolean) => void) => T): T {
+    const directory = openRegistry(this.parents);
+    const file = join(directory, 'turns');
+    return withGuard(directory, () => {
+      const turns = readTurns(file);
+      return part(turns[this.job], (isStarting) => {
+        const own: Turn = { sinceMs: monotonicMs(), forMs: this.lengthMs(isStarting), isStarting };
+        const open = Object.entries(turns).filter(([, turn]) => leftMs(turn) > 0);
+        writeFileSync(file, JSON.stringify({ ...Object.fromEntries(open), [this.job]: own }));
+      });
+    });
+  }
+}

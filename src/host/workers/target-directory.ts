@@ -1,0 +1,200 @@
+/**
+ * A working directory for the target in which relative paths lead where they do in the user's, and
+ * new files stay out of the user's. It has a link for each entry there, and so have its parents.
+ */
+import { randomBytes } from 'node:crypto';
+import { cpSync, existsSync, lstatSync, mkdirSync, opendirSync, readdirSync } from 'node:fs';
+import {
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+import { workingDirectory } from '../process/raw-bytes.ts';
+import { removeGradually } from '../fs/remove-gradually.ts';
+import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
+
+/** Each worker makes the links, at about 20 µs each. */
+const ENTRIES_MAX = 10_000;
+const LEVEL = '.flockstep-target';
+
+/** The names as Latin-1, which keeps their bytes. Null if they are too many or cannot be listed. */
+const namesIn = (directory: string): string[] | null => {
+  const names: string[] = [];
+  try {
+    const listing = opendirSync(bytesOfText(directory), { encoding: 'latin1', bufferSize: 256 });
+    try {
+      for (let entry = listing.readSync(); entry !== null; entry = listing.readSync())
+        if (names.push(entry.name) > ENTRIES_MAX) return null;
+    } finally {
+      listing.closeSync();
+    }
+  } catch {
+    return null;
+  }
+  return names;
+};
+
+const below = (parent: string | Buffer, name: string): Buffer =>
+  Buffer.concat([
+    typeof parent === 'string' ? bytesOfText(parent === '/' ? '' : parent) : parent,
+    Buffer.from(`/${name}`, 'latin1'),
+  ]);
+
+const linkEntries = (source: string, names: readonly string[], directory: string): void => {
+  try {
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+  } catch (error) {
+    throw storeError('make', directory, error);
+  }
+  for (const name of names.filter((each) => each !== LEVEL))
+    try {
+      symlinkSync(below(source, name), below(directory, name));
+    } catch (error) {
+      if (errnoOf(error) !== 'EEXIST') throw storeError('make a link in', directory, error);
+    }
+  // Any change of the entries replaces this time.
+  utimesSync(directory, 0, 0);
+};
+
+const withParents = (path: string): string[] =>
+  path === '/' ? [path] : [...withParents(dirname(path)), path];
+
+const copyOf = (path: string, scratch: string): string =>
+  scratch + `/${LEVEL}`.repeat(withParents(path).length);
+
+/** Holds the path of the user's directory, and is older than any file that the target has made. */
+const stampOf = (scratch: string): string => `${scratch}/${LEVEL}-made`;
+
+/** Remembered, because a large directory would otherwise be listed for each batch. */
+const unlinkable = new Set<string>();
+
+/**
+ * Returns such a directory below `scratch`, and makes it unless it exists. If the user's directory
+ * or a parent cannot be linked, the target runs in the user's directory itself. Call
+ * `returnMovedFiles` before `scratch` is removed.
+ */
+export const targetDirectory = (scratch: string, source = workingDirectory()): string => {
+  const directory = copyOf(source, scratch);
+  if (existsSync(directory)) return directory;
+  const paths = withParents(source).toReversed();
+  const listings = unlinkable.has(source) ? [null] : paths.map(namesIn);
+  if (listings.includes(null)) {
+    unlinkable.add(source);
+    return source !== workingDirectory() && existsSync(source) ? source : '.';
+  }
+  for (const [at, path] of paths.entries())
+    linkEntries(path, listings[at] ?? [], copyOf(path, scratch));
+  writeFileSync(stampOf(scratch), bytesOfText(source));
+  return directory;
+};
+
+/** The user's directories in whose copies the target has added, removed or renamed an entry. */
+const changedLevels = (scratch: string, source: string): string[] =>
+  withParents(source).filter(
+    (path) => (statSync(copyOf(path, scratch), { throwIfNoEntry: false })?.mtimeMs ?? 0) !== 0,
+  );
+
+const entriesOf = (directory: string | Buffer): string[] =>
+  readdirSync(directory, 'latin1').filter((name) => name !== LEVEL);
+
+/** A move keeps the time of birth, or between file systems that of the last change. */
+const holdsOlder = (path: Buffer, thanMs: number): boolean => {
+  const found = lstatSync(path);
+  if (found.isSymbolicLink()) return false;
+  if (Math.min(found.birthtimeMs || Infinity, found.mtimeMs) < thanMs) return true;
+  return (
+    found.isDirectory() && entriesOf(path).some((name) => holdsOlder(below(path, name), thanMs))
+  );
+};
+
+/** Returns the new path. */
+const moveWithoutReplacing = (from: Buffer, wanted: Buffer): Buffer => {
+  const isFree = lstatSync(wanted, { throwIfNoEntry: false }) === undefined;
+  const suffix = isFree ? '' : `.moved-${randomBytes(4).toString('hex')}`;
+  const to = Buffer.concat([wanted, Buffer.from(suffix)]);
+  try {
+    renameSync(from, to);
+  } catch {
+    const options = { recursive: true, preserveTimestamps: true, verbatimSymlinks: true };
+    cpSync(from.toString(), to.toString(), options);
+    rmSync(from, { recursive: true });
+  }
+  return to;
+};
+
+/** Where a file stays that the user's directory cannot take: beside the directory that is removed. */
+const refugeOf = (scratch: string, name: string): Buffer =>
+  below(
+    dirname(scratch.replace(/(?<=\/flockstep-scratch-\w+)\/.*/s, '')),
+    `flockstep-moved-${name}`,
+  );
+
+const giveBack = (scratch: string, level: string, name: string): void => {
+  const entry = below(copyOf(level, scratch), name);
+  let to: Buffer;
+  try {
+    to = moveWithoutReplacing(entry, below(level, name));
+  } catch {
+    to = moveWithoutReplacing(entry, refugeOf(scratch, name));
+  }
+  // A later run of the target may look for the file where it has put it.
+  symlinkSync(to, entry);
+};
+
+const ignoringErrors = (step: () => void): void => {
+  try {
+    step();
+  } catch {
+    // The target has made this entry unreadable, or has removed it meanwhile.
+  }
+};
+
+/**
+ * Through a link, the target can move a file of the user's into its own directory. This puts each
+ * such file where the target would have put it in the user's directory.
+ */
+export const returnMovedFiles = (scratch: string, source = workingDirectory()): void => {
+  ignoringErrors(() => {
+    for (const path of changedLevels(scratch, source)) {
+      const { mtimeMs } = statSync(stampOf(scratch));
+      for (const name of entriesOf(copyOf(path, scratch)))
+        ignoringErrors(() => {
+          if (holdsOlder(below(copyOf(path, scratch), name), mtimeMs))
+            giveBack(scratch, path, name);
+        });
+    }
+  });
+};
+
+/** The deepest scratch directory of a target is workspace-N/crashes/target-N. */
+const SCRATCH_DEPTH_MAX = 3;
+
+/** The same for all targets below the directory of a process that was killed. */
+export const returnAllMovedFiles = (root: string, depth = 0): void => {
+  ignoringErrors(() => returnMovedFiles(root, textOfBytes(readFileSync(stampOf(root)))));
+  if (depth === SCRATCH_DEPTH_MAX) return;
+  ignoringErrors(() => {
+    for (const entry of readdirSync(root, { withFileTypes: true }))
+      if (entry.isDirectory() && entry.name !== LEVEL)
+        returnAllMovedFiles(`${root}/${entry.name}`, depth + 1);
+  });
+};
+
+/** Removes the files that the target has made below `scratch`, and restores the links. */
+export const clearTargetDirectory = async (
+  scratch: string,
+  source = workingDirectory(),
+): Promise<void> => {
+  returnMovedFiles(scratch, source);
+  for (const path of changedLevels(scratch, source)) {
+    const directory = copyOf(path, scratch);
+    for (const name of entriesOf(directory)) await removeGradually(below(directory, name));
+    linkEntries(path, namesIn(path) ?? [], directory);
+  }
+};

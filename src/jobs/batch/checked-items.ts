@@ -1,0 +1,34 @@
+/** The items that `submit` has found still to run. Readers show them until a master lists the inputs. */
+import type { OpenItem } from '../../host/inputs/preview.ts';
+import { parseJsonLines } from '../../base/strings/json.ts';
+import { checkedInput, readStoredInput, type CheckedInput } from './stored-inputs.ts';
+import type { StoredSubmission } from './submission.ts';
+
+/** Further items are only counted, because `submit` holds the list in memory on a login node. */
+const CHARACTERS_MAX = 64 * 2 ** 20;
+const NAME = 'the checked items';
+
+/** One line of JSON for each item. */
+export class CheckedItems {
+  private readonly lines: string[] = [];
+  private characters = 0;
+
+  add(item: OpenItem): void {
+    if (this.characters >= CHARACTERS_MAX) return;
+    const line = `${JSON.stringify(item)}\n`;
+    this.lines.push(line);
+    this.characters += line.length;
+  }
+
+  get file(): CheckedInput {
+    return checkedInput(NAME, Buffer.from(this.lines.join('')));
+  }
+}
+
+/** Throws E_RECORD. Each pass over the result decodes the items one by one. */
+export const readCheckedItems = ({ directory, record }: StoredSubmission): Iterable<OpenItem> => {
+  if (record.checked === undefined) return [];
+  const file = { name: NAME, sha256: record.checked.sha256 };
+  const bytes = readStoredInput(directory.root, record.continues ?? record.number, file);
+  return { [Symbol.iterator]: () => parseJsonLines(bytes) as Generator<OpenItem> };
+};

@@ -1,0 +1,44 @@
+/**
+ * The variables of the shell that has submitted a job. A batch job that another shell asks for later,
+ * with `resume` or `add`, gets these, so that it finds the same programs. They may hold secrets, so only
+ * their owner can read the file.
+ */
+import { randomBytes } from 'node:crypto';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { exactEnvironment } from '../../host/process/raw-bytes.ts';
+import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
+
+/** These name credentials that end with a login, so those of the present process count. */
+const OF_LOGIN = /^(KRB5CCNAME|SLURM_JWT|SSH_AUTH_SOCK|X509_USER_PROXY)$/;
+
+export const storeEnvironment = (path: string, environment: NodeJS.ProcessEnv): void => {
+  const text = Object.entries(environment)
+    .filter(([name]) => !OF_LOGIN.test(name))
+    .map(([name, value]) => `${name}=${value}\0`)
+    .join('');
+  const temporary = `${path}.${randomBytes(8).toString('hex')}`;
+  try {
+    writeFileSync(temporary, bytesOfText(text), { mode: 0o600, flag: 'wx', flush: true });
+    renameSync(temporary, path);
+  } catch (error) {
+    throw storeError('write', path, error);
+  }
+};
+
+/** Undefined if the user has removed the file. */
+export const storedEnvironment = (path: string): NodeJS.ProcessEnv | undefined => {
+  let text: string;
+  try {
+    text = textOfBytes(readFileSync(path));
+  } catch (error) {
+    if (errnoOf(error) === 'ENOENT') return undefined;
+    throw storeError('read', path, error);
+  }
+  const stored = text.split('\0').flatMap((entry): [string, string][] => {
+    const at = entry.indexOf('=');
+    return at > 0 ? [[entry.slice(0, at), entry.slice(at + 1)]] : [];
+  });
+  const present = Object.entries(exactEnvironment()).filter(([name]) => OF_LOGIN.test(name));
+  return Object.fromEntries([...stored, ...present]);
+};

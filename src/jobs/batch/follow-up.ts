@@ -1,0 +1,30 @@
+/**
+ * Work that comes after a submission has done all of its own. The end of a submission is final, so a
+ * follow-up takes its place, with the same script and another name for its batch jobs.
+ */
+import { latestView } from '../../protocol/members/stored-view.ts';
+import { redrawName } from './names.ts';
+import { StoredSubmission } from './submission.ts';
+
+/** False if it was stopped or has failed, or if a run has changed the job since. */
+export const mayBeContinued = async (submission: StoredSubmission): Promise<boolean> => {
+  const end = await submission.readEnd();
+  // Root closes the submission when the work is done, and records the end a moment later.
+  if (end === null) return true;
+  return (
+    ['', 'E_EARLIER_FAILED', 'E_EXPORT'].includes(end.code) &&
+    ((await latestView(submission))?.view ?? 0) <= end.view
+  );
+};
+
+/** Resolves to the open submission, which another process may have created. */
+export const followUp = async (ended: StoredSubmission): Promise<StoredSubmission | null> => {
+  const { directory, record } = ended;
+  const { schema: _schema, digest: _digest, continues = record.number, ...kept } = record;
+  const { nodes = 0, options = [] } = (await ended.wanted()) ?? {};
+  const number = record.number + 1;
+  const name = redrawName(record.name);
+  const fields = { ...kept, number, name, nodes, options, continues };
+  const created = await StoredSubmission.create(directory, fields);
+  return created ?? StoredSubmission.open(directory, number);
+};

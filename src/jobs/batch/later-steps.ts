@@ -1,0 +1,133 @@
+/**
+ * Passes a change of a job on to the submitted steps that read it. Each has left a file in the job's
+ * `submissions/later/`, which is only a hint: the step's own record says whether it still reads the job.
+ */
+import { realpathSync } from 'node:fs';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { followLink, linkBetween } from '../reader/step-record.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { ERRORS, messageOf } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
+import { plural, printable } from '../../base/strings/words.ts';
+import { forgetQueue } from './queue.ts';
+import { reconcile, type ReconcileOptions } from './reconcile.ts';
+import { validOf } from './rules/queue-plan.ts';
+import { StoredSubmission } from './submission.ts';
+
+export const announceStep = async (earlier: RealDirectory, later: RealDirectory): Promise<void> => {
+  const { path, relative } = linkBetween(earlier.root, later.root);
+  const bytes = Buffer.from(`${relative}\0${path}\0`);
+  await earlier.makeDirectory(layout.laterSteps);
+  await earlier.createOnce(`${layout.laterSteps}/${contentDigest(bytes)}`, bytes);
+};
+
+interface LaterStep {
+  readonly submission: StoredSubmission;
+  /** What the step calls the job before it. */
+  readonly earlierName: string;
+}
+
+const laterStepOf = async (directory: RealDirectory, file: string): Promise<LaterStep | null> => {
+  const bytes = directory.readFresh(`${layout.laterSteps}/${file}`, RECORD_BYTES_MAX) ?? [];
+  const [relative = '', path = ''] = Buffer.from(bytes).toString().split('\0');
+  const later = followLink(directory, { relative, path });
+  const submission = later && (await StoredSubmission.open(later));
+  if (submission?.isClosed !== false || submission.record.user !== process.getuid?.()) return null;
+  const own = realpathSync(directory.root);
+  const link = (await submission.step())?.from.find(
+    (each) => followLink(submission.directory, each)?.root === own,
+  );
+  return link === undefined ? null : { submission, earlierName: link.name };
+};
+
+/** This user's open submissions after the job. Each comes after those that it reads. */
+export const laterSteps = async (
+  directory: RealDirectory,
+  seen = new Set<string>(),
+): Promise<LaterStep[]> => {
+  const steps: LaterStep[] = [];
+  for (const file of directory.listFresh(layout.laterSteps) ?? []) {
+    // A step that cannot be read must not keep this job or its other steps from being steered.
+    const step = await laterStepOf(directory, file).catch(() => null);
+    if (step === null || seen.has(step.submission.directory.root)) continue;
+    seen.add(step.submission.directory.root);
+    steps.unshift(step, ...(await laterSteps(step.submission.directory, seen)));
+  }
+  return steps;
+};
+
+/** `prepare` resolves to null if the step stays as it is. Resolves to lines for the user. */
+const reconcileEach = async (
+  steps: readonly LaterStep[],
+  prepare: (step: LaterStep) => Promise<ReconcileOptions | null>,
+): Promise<string[]> => {
+  const lines: string[] = [];
+  for (const step of steps) {
+    const { submission } = step;
+    const say = (text: string): void =>
+      void lines.push(
+        printable(`later step ${submission.directory.root.replace(/\/\.flockstep$/, '')}: ${text}`),
+      );
+    try {
+      const options = await prepare(step);
+      if (options === null) continue;
+      const { submitted, cancelled, trouble } = await reconcile(submission, options);
+      await forgetQueue(submission);
+      if (cancelled > 0) say(`${plural(cancelled, 'waiting batch job')} cancelled`);
+      if (submitted.length > 0) say(`${plural(submitted.length, 'batch job')} submitted`);
+      if (trouble !== null) throw trouble;
+    } catch (error) {
+      say(`its batch jobs could not be changed: ${messageOf(error)}`);
+    }
+  }
+  return lines;
+};
+
+/** Call this after the job has ended, or has got batch jobs. */
+export const startLaterSteps = async (directory: RealDirectory): Promise<string[]> =>
+  reconcileEach(await laterSteps(directory), async ({ submission }) => {
+    if (!(await submission.isOwedNodes())) return null;
+    if ((await submission.tickets.read()).last > 0) return {};
+    if (!(await submission.isOvertaken())) return { atLeast: Infinity };
+    // Its command may be outdated. Left open, it would hold back the steps after it.
+    const code = 'E_INTERRUPTED';
+    const text = 'a later run has taken the place of the submitted step';
+    await submission.end({ batchJob: '', exitCode: ERRORS[code].exitCode, code, text });
+    return null;
+  });
+
+/**
+ * Call this once the job has ended and its lost batch jobs are cancelled. If one of them stays in the
+ * queue, the batch jobs behind it are given up, so that `startLaterSteps` submits others.
+ */
+export const detachLaterSteps = async ({
+  system,
+  record,
+  directory,
+}: StoredSubmission): Promise<void> => {
+  const steps = system.keepsLostJobs === true ? await laterSteps(directory) : [];
+  if (steps.length === 0) return;
+  if (!(await system.queue(record)).some(({ state }) => state === 'ending')) return;
+  for (const { submission } of steps) {
+    if (submission.foundedViews.length > 0) continue;
+    const { tickets } = submission;
+    for (const { number } of validOf(await tickets.read())) await tickets.makeVoid(number, 'due');
+  }
+};
+
+/** Call this before the batch jobs of a paused job are cancelled, which would release those behind them. */
+export const holdLaterSteps = async (directory: RealDirectory): Promise<string[]> =>
+  reconcileEach((await laterSteps(directory)).toReversed(), () => Promise.resolve({}));
+
+/** Likewise for a stop. A step that has begun ends by itself. */
+export const stopLaterSteps = async (directory: RealDirectory): Promise<string[]> => {
+  const steps = await laterSteps(directory);
+  const text = `the earlier step ${steps[0]?.earlierName} was stopped`;
+  const code = 'E_EARLIER_UNFINISHED';
+  return reconcileEach(steps.toReversed(), async ({ submission }) => {
+    if (submission.foundedViews.length > 0) return null;
+    await submission.end({ batchJob: '', exitCode: ERRORS[code].exitCode, code, text });
+    return {};
+  });
+};

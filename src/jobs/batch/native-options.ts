@@ -1,0 +1,26 @@
+/** Options in a batch system's own syntax, as the user has typed them. */
+import { FlockstepError } from '../../base/records/errors.ts';
+import { RESOURCES, type Resources } from '../../base/records/items/needs.ts';
+import { plural, sizeText, splitWords } from '../../base/strings/words.ts';
+
+export const refuseOption = (text: string): never => {
+  throw new FlockstepError('E_USAGE', `--batch-option: ${text}`);
+};
+
+const AMOUNTS: Readonly<Record<keyof Resources, (amount: number) => string>> = {
+  cpus: (amount) => plural(amount, 'processor'),
+  memoryBytes: (amount) => `${sizeText(amount)} of memory`,
+  gpus: (amount) => plural(amount, 'GPU'),
+};
+
+/** Why a batch job with this room cannot run an item with these needs, or null. */
+export const shortageIn = (room: Partial<Resources>, needs: Resources): string | null => {
+  const lacking = RESOURCES.find((resource) => (room[resource] ?? Infinity) < needs[resource]);
+  if (lacking === undefined) return null;
+  const [has, needed] = [room[lacking] ?? 0, needs[lacking]].map(AMOUNTS[lacking]);
+  return `a batch job has ${has}, and an item needs ${needed}`;
+};
+
+/** Splits a text at the spaces outside quotes, and removes the quotes. */
+export const wordsIn = (text: string): string[] =>
+  splitWords(text) ?? refuseOption(`a quote is not closed in ${text}`);

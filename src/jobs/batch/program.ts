@@ -1,0 +1,93 @@
+/** Runs the commands of a batch system. */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { Child } from '../../host/process/child.ts';
+import { boundedText, errnoOf, FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { printable } from '../../base/strings/words.ts';
+
+const STDERR_CHARACTERS_MAX = 2_000;
+
+export type Environment = Readonly<Record<string, string | undefined>>;
+
+export interface ProgramOptions {
+  readonly environment: NodeJS.ProcessEnv;
+  /** The working directory. Left out: that of this process. */
+  readonly directory?: string | undefined;
+  readonly timeoutMs: number;
+  /** Kills the program. */
+  readonly stop?: AbortSignal;
+}
+
+/** The details of the error of a program. */
+export type ProgramFailure = {
+  readonly lines: readonly string[];
+  readonly stderr: string;
+  readonly status: number | null;
+  /** A signal that came from elsewhere. */
+  readonly signal: string | null;
+  /** True if the program did not start. */
+  readonly isRefusal: boolean;
+};
+
+const causeIn = (stderr: string, program: string): string =>
+  stderr
+    .split('\n')
+    .map((line) => line.replace(new RegExp(`^(${program}: )?((error|fatal): )?`), '').trim())
+    .filter((line) => line !== '' && !/^Try .*--help/.test(line))
+    .join('; ');
+
+/** Resolves to the lines of the output. Throws E_BATCH, whose details are a ProgramFailure. */
+export const runProgram = async (
+  [program = '', ...words]: readonly string[],
+  { environment, directory, timeoutMs, stop }: ProgramOptions,
+): Promise<string[]> => {
+  const child = new Child(program, words, {
+    stdio: ['ignore', 'pipe', 'pipe'],
+    env: environment,
+    cwd: directory,
+    stderrCharactersMax: STDERR_CHARACTERS_MAX,
+  });
+  const lines: string[] = [];
+  child.readLines((line) => lines.push(line));
+  child.setDeadline(timeoutMs);
+  const abandon = (): void => child.abandon();
+  if (stop?.aborted === true) abandon();
+  stop?.addEventListener('abort', abandon);
+  const { status, signal, startError, timedOut } = await child.ended;
+  stop?.removeEventListener('abort', abandon);
+  if (status === 0) return lines;
+  const failure = (cause: string): FlockstepError =>
+    new FlockstepError('E_BATCH', boundedText(printable(`${program}: ${cause}`)), {
+      details: {
+        lines,
+        stderr: child.stderrTail,
+        status,
+        signal: timedOut ? null : signal,
+        isRefusal: startError !== null,
+      } satisfies ProgramFailure,
+    });
+  if (startError !== null && directory !== undefined && !existsSync(directory))
+    throw failure(`its working directory ${directory} does not exist`);
+  if (startError !== null)
+    throw failure(errnoOf(startError) === 'ENOENT' ? 'not found in PATH' : messageOf(startError));
+  const said = causeIn(child.stderrTail, program);
+  if (timedOut)
+    throw failure(`no answer in ${timeoutMs / 1000} s${said === '' ? '' : `; ${said}`}`);
+  throw failure(said === '' ? `ended with ${signal ?? `status ${status}`}` : said);
+};
+
+/**
+ * Returns the lines that the program prints, however it ends. It blocks, because a master must know
+ * its time limit before it starts a command or reacts to a signal.
+ */
+export const askBlocking = (
+  [program = '', ...words]: readonly string[],
+  { environment, timeoutMs }: ProgramOptions,
+): string[] => {
+  const options = { env: environment, timeout: timeoutMs, killSignal: 'SIGKILL' } as const;
+  return spawnSync(program, words, options).stdout?.toString().split('\n') ?? [];
+};
+
+/** The same error of a submission, marked as one after which nothing is queued. */
+export const asRefusal = (error: FlockstepError): FlockstepError =>
+  new FlockstepError('E_BATCH', error.message, { details: { ...error.details, isRefusal: true } });

@@ -1,0 +1,200 @@
+/**
+ * A submitted job whose masters have not begun to list its inputs. Its ledger is absent, or is that of
+ * the run before, so readers add what `submit` has checked and what was requested since.
+ */
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { openCoordinationForReading } from '../../host/fs/open.ts';
+import type { OpenItem } from '../../host/inputs/preview.ts';
+import type { ResultsPlace } from '../reader/locate.ts';
+import { findJob, portsOf, type JobReader } from '../reader/open.ts';
+import type { ItemResult } from '../reader/results/item-result.ts';
+import type { ListOptions } from '../reader/results/job-listing.ts';
+import { listingOf, type Listing } from '../reader/results/listing.ts';
+import { jobOfResults, readListing } from '../reader/results/results.ts';
+import { resultOf } from '../reader/results/rows.ts';
+import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import type { LedgerCounts } from '../../base/records/items/item.ts';
+import type { Submission } from '../../base/records/record-kinds.ts';
+import { readAddition } from '../../protocol/steering/additions.ts';
+import { CANCELLED } from '../../protocol/steering/cancel.ts';
+import { readHeldCancels } from '../../protocol/steering/held-cancels.ts';
+import { itemRequests, readLogEnd, type LogEnd } from '../../protocol/steering/log.ts';
+import { readCheckedItems } from './checked-items.ts';
+import { StoredSubmission } from './submission.ts';
+
+const UNCHECKED = {
+  counts: { items: 0, pending: 0, leased: 0, committing: 0, done: 0, failed: 0 },
+  request: 0,
+};
+
+export const identityOf = ({ name, origin }: Pick<OpenItem, 'name' | 'origin'>): string =>
+  origin === undefined ? `name ${name}` : `origin ${origin}`;
+
+export interface QueuedItem extends OpenItem {
+  readonly isCancelled: boolean;
+}
+
+function* withQueued(
+  stored: Iterable<ItemResult> | null,
+  queued: Iterable<QueuedItem>,
+): Generator<ItemResult> {
+  const named = new Map<string, Pick<ItemResult, 'content' | 'parameters'> | undefined>();
+  if (stored !== null) for (const { item = '' } of queued) named.set(item, undefined);
+  for (const result of stored ?? []) {
+    const { item, content, parameters } = result;
+    if (named.has(item)) named.set(item, { content, parameters });
+    // The submission sets aside the waiting items that it does not name.
+    else yield result.status === 'waiting' ? { ...result, current: false } : result;
+  }
+  for (const { item = '', isCancelled, name, origin = null, parameters = [] } of queued) {
+    const before = named.get(item);
+    named.delete(item);
+    yield {
+      ...resultOf(before === undefined ? '' : item, {
+        status: isCancelled ? 'failed' : 'waiting',
+        path: null,
+      }),
+      ...(before === undefined ? {} : { content: before.content }),
+      name,
+      origin,
+      parameters: before?.parameters ?? parameters,
+      reason: isCancelled ? CANCELLED : '',
+    };
+  }
+}
+
+export class QueuedJob {
+  readonly submission: StoredSubmission;
+  /** The job before this submission. Null if there is no ledger. */
+  readonly job: JobReader | null;
+  /** The end of the log of requests when this object was made. */
+  readonly end: LogEnd;
+
+  private constructor(submission: StoredSubmission, job: JobReader | null, end: LogEnd) {
+    this.submission = submission;
+    this.job = job;
+    this.end = end;
+  }
+
+  /** Null if nothing was submitted, or if the ledger says all that there is to say. */
+  static async open(directory: RealDirectory): Promise<QueuedJob | null> {
+    const submission = await StoredSubmission.open(directory);
+    if (submission === null) return null;
+    const found = await findJob(directory);
+    const job = found?.hasLedger() === true ? found : null;
+    const epoch = found?.view.epoch ?? submission.firstEpoch;
+    if (job !== null) {
+      const { checked } = submission.record;
+      if (checked === undefined || submission.isClosed) return null;
+      if ((await lastSelection(directory, epoch)).selection > checked.view) return null;
+    }
+    return new QueuedJob(submission, job, await readLogEnd(portsOf(directory), epoch));
+  }
+
+  /** A check against a job that `gc` has retired since does not hold. */
+  private get checked(): Pick<NonNullable<Submission['checked']>, 'counts' | 'request'> {
+    const { checked } = this.submission.record;
+    return checked === undefined || (checked.view > 0 && this.job === null) ? UNCHECKED : checked;
+  }
+
+  /** The items that requests have added, or made wait again, since the check. */
+  private async requested(): Promise<{
+    added: QueuedItem[];
+    retried: QueuedItem[];
+  }> {
+    const ports = portsOf(this.submission.directory);
+    const { request: since } = this.checked;
+    const additions = new Map<string, OpenItem>();
+    for (const { request } of await itemRequests(ports, this.end, since))
+      if (request.kind === 'add')
+        for (const item of await readAddition(ports, this.end.state.epoch, request.addition))
+          additions.set(identityOf(item), item);
+    if (this.job === null) {
+      const added = [...additions.values()].map((item) => ({ ...item, isCancelled: false }));
+      return { added, retried: [] };
+    }
+    // Without a master, `add` and `cancel` have applied their requests to the ledger.
+    const [added, retried]: [QueuedItem[], QueuedItem[]] = [[], []];
+    for (const { items, pending, failed } of (await this.job.ledger()).states)
+      for (const item of [...pending, ...failed]) {
+        const state = items.get(item);
+        if (state === undefined) continue;
+        const isSteered = (state.request ?? 0) > since;
+        const row = { ...state, item, isCancelled: state.phase === 'failed' };
+        if (row.isCancelled && !isSteered) continue;
+        if (additions.has(identityOf(state))) added.push(row);
+        else if (isSteered) retried.push(row);
+      }
+    return { added, retried };
+  }
+
+  /** `added` and `retried` count the requested items that the check had not found. */
+  private async read(): Promise<{ items: Iterable<QueuedItem>; added: number; retried: number }> {
+    const checked = this.checked === UNCHECKED ? [] : readCheckedItems(this.submission);
+    const held = await readHeldCancels(portsOf(this.submission.directory), this.end);
+    const requested = await this.requested();
+    const unchecked = new Set([...requested.added, ...requested.retried].map(identityOf));
+    if (unchecked.size > 0) for (const item of checked) unchecked.delete(identityOf(item));
+    const added = requested.added.filter((item) => unchecked.has(identityOf(item)));
+    const retried = requested.retried.filter((item) => unchecked.has(identityOf(item)));
+    const items = {
+      *[Symbol.iterator](): Generator<QueuedItem> {
+        for (const item of checked) yield { isCancelled: held.has(item.name ?? ''), ...item };
+        for (const item of [...added, ...retried])
+          yield { ...item, isCancelled: item.isCancelled || held.has(item.name ?? '') };
+      },
+    };
+    return { items, added: added.length, retried: retried.length };
+  }
+
+  /** The items that wait, or waited until they were cancelled. They can be read many times. */
+  async items(): Promise<Iterable<QueuedItem>> {
+    return (await this.read()).items;
+  }
+
+  /** The counts that the job will have once its inputs are listed. */
+  async counts(): Promise<LedgerCounts> {
+    const { counts, request } = this.checked;
+    if (this.end.state.lastOnItems <= request) return counts;
+    const { items, added, retried } = await this.read();
+    let cancelled = 0;
+    for (const { isCancelled } of items) if (isCancelled) cancelled += 1;
+    return {
+      ...counts,
+      items: counts.items + added,
+      pending: counts.pending + added + retried - cancelled,
+      failed: Math.max(0, counts.failed - retried) + cancelled,
+    };
+  }
+
+  /** An item that the ledger lacks has the key ''. */
+  async listing(options: ListOptions, job = this.job): Promise<Listing> {
+    return listingOf(await this.results(options, job), { ...options, areMarked: true });
+  }
+
+  /** The rows of `listing`, unsorted. They can be read many times. */
+  async results(options: ListOptions, job = this.job): Promise<Iterable<ItemResult>> {
+    const stored = job === null ? null : await readListing({ ...options, unfinished: true }, job);
+    const queued = await this.items();
+    return { [Symbol.iterator]: () => withQueued(stored?.rows() ?? null, queued) };
+  }
+}
+
+export interface OpenedResults {
+  /** Null if there is no ledger. */
+  readonly job: JobReader | null;
+  readonly queued: QueuedJob | null;
+  readonly list: (options: ListOptions) => Promise<Listing>;
+}
+
+/** `jobOfResults` and `readListing` for a job that may be queued. */
+export const openResults = async (place: ResultsPlace): Promise<OpenedResults> => {
+  const queued =
+    place.dir === null ? null : await QueuedJob.open(openCoordinationForReading(place.dir));
+  const job = queued?.job === null ? null : await jobOfResults(place);
+  return {
+    job,
+    queued,
+    list: (wanted) => queued?.listing(wanted, job) ?? readListing(wanted, job),
+  };
+};

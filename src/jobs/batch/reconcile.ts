@@ -1,0 +1,278 @@
+/**
+ * Brings the queue in line with the job: the one function that submits, replaces and cancels the batch
+ * jobs of a submission. Any number of processes may call it at once.
+ *
+ * A command changes the job first and calls it then, and it reads the job again after each submission.
+ * So of two callers that cross, at least one sees what the other has done.
+ */
+import { createHash } from 'node:crypto';
+import type { Clock } from '../../base/ports/clock.ts';
+import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import type { Submission, Wanted } from '../../base/records/record-kinds.ts';
+import type { BatchJob, BatchSystem } from './batch-system.ts';
+import {
+  identified,
+  nextSubmission,
+  returnOf,
+  review,
+  toCancel,
+  validOf,
+  type Demand,
+  type OpenTicket,
+  type Progress,
+  type Situation,
+  type Tickets,
+} from './rules/queue-plan.ts';
+import type { TicketLog } from './tickets.ts';
+import type { AwaitedJobs } from './earlier-steps.ts';
+
+export type Nodes = Pick<Wanted, 'nodes' | 'options'>;
+
+/** A submission, as far as its queue depends on it. */
+export interface Reconcilable {
+  readonly record: Pick<Submission, 'number' | 'name' | 'user' | 'options' | 'cluster'>;
+  readonly system: BatchSystem;
+  readonly clock: Clock;
+  readonly tickets: TicketLog;
+  /** The path of the batch script on this host. */
+  readonly script: string;
+  readonly isClosed: boolean;
+  /** Whether one of its batch jobs has ever started. */
+  readonly hasBegun: boolean;
+  /** The variables that its batch jobs get, if they are not those of this process. */
+  readonly environment?: NodeJS.ProcessEnv | undefined;
+  /** Null for a submission of version 1, whose batch jobs have no tickets. */
+  wanted(): Promise<Nodes | null>;
+  isPaused(): Promise<boolean>;
+  /** Default: it waits for no earlier step. */
+  awaited?(): Promise<AwaitedJobs>;
+  /** Keeps the cause for readers who find no batch job. */
+  noteRefusal?(ticket: number, text: string): Promise<void>;
+}
+
+export interface ReconcileOptions extends Demand {
+  /** The user has just typed the options, so those that delay the first start apply too. */
+  readonly isTyped?: boolean;
+  /** New batch jobs start after these have ended. */
+  readonly after?: readonly string[];
+  /** Cancels the running batch jobs too, if the submission is closed. */
+  readonly endsRunning?: boolean;
+  /** The caller's own batch job, which is not cancelled then. */
+  readonly spared?: string;
+  /** Called once, before the first pause. */
+  readonly onWait?: () => void;
+}
+
+export interface Reconciled {
+  readonly submitted: readonly string[];
+  readonly cancelled: number;
+  /** The batch jobs that run and were not cancelled. */
+  readonly running: readonly string[];
+  /** The valid tickets. */
+  readonly count: number;
+  /** Why the queue may not be in line, or null. */
+  readonly trouble: FlockstepError | null;
+}
+
+const ASK_AGAIN_MS = 2_000;
+/** How many submissions one call may repeat, because they did not arrive or did not stay. */
+const REPEATS_MAX = 2;
+
+export const optionsDigest = (options: readonly string[]): string =>
+  createHash('sha256').update(JSON.stringify(options)).digest('hex');
+
+export const isBatchError = (error: unknown): error is FlockstepError =>
+  isFlockstepError(error) && error.code === 'E_BATCH';
+
+class Reconciler implements Progress {
+  readonly own = new Set<number>();
+  readonly accepted = new Set<number>();
+  recalled = 0;
+  private readonly submission: Reconcilable;
+  private readonly options: ReconcileOptions;
+  private readonly submitted = new Set<string>();
+  private readonly cancelled = new Set<string>();
+  private doubtedSince = new Map<number, number>();
+  private queue: readonly BatchJob[] = [];
+  /** Null unless the last answer was empty. */
+  private emptySinceMs: number | null = null;
+  private count = 0;
+  /** Asked once for each look at the queue. */
+  private awaited: AwaitedJobs | undefined;
+  /** The error of the last submission that may have arrived. */
+  private unanswered: FlockstepError | null = null;
+  private lost = 0;
+  /** Set once this call submits no more. */
+  private refusal: FlockstepError | null = null;
+
+  constructor(submission: Reconcilable, options: ReconcileOptions) {
+    this.submission = submission;
+    this.options = options;
+  }
+
+  doubtedMs(ticket: number): number {
+    const now = this.submission.clock.now();
+    // An empty answer may hide a batch job that an earlier one has shown, and that must be cancelled.
+    return now - Math.max(this.doubtedSince.get(ticket) ?? now, this.emptySinceMs ?? -Infinity);
+  }
+
+  async run(): Promise<Reconciled> {
+    let trouble: FlockstepError | null = null;
+    try {
+      await this.bringInLine();
+    } catch (error) {
+      if (!isBatchError(error)) throw error;
+      trouble = error;
+    }
+    const { queue, cancelled, count } = this;
+    const running = queue.filter(({ id, state }) => state === 'running' && !cancelled.has(id));
+    return {
+      submitted: [...this.submitted].filter((id) => !cancelled.has(id)),
+      cancelled: cancelled.size,
+      running: running.map(({ id }) => id),
+      count,
+      trouble: this.refusal ?? trouble,
+    };
+  }
+
+  private async bringInLine(): Promise<void> {
+    const { submission } = this;
+    // Without a ticket, nothing of this submission can be in the queue.
+    if ((await submission.tickets.read()).last === 0) await this.fill();
+    let { onWait } = this.options;
+    for (;;) {
+      this.queue = await submission.system.queue(submission.record);
+      this.awaited = undefined;
+      const nowMs = submission.clock.now();
+      this.emptySinceMs = this.queue.length === 0 ? (this.emptySinceMs ?? nowMs) : null;
+      if (submission.isClosed) return this.cancelAll();
+      await this.prune();
+      if (await this.fill()) continue;
+      if (this.doubtedSince.size === 0) return;
+      onWait?.();
+      onWait = undefined;
+      await submission.clock.sleep(ASK_AGAIN_MS);
+    }
+  }
+
+  private async situation(): Promise<(Situation & { readonly wanted: Nodes }) | null> {
+    const { submission } = this;
+    const wanted = submission.isClosed ? null : await submission.wanted();
+    if (wanted === null) return null;
+    const tickets = await submission.tickets.read();
+    this.count = validOf(tickets).length;
+    if (this.awaited === undefined && submission.awaited) this.awaited = await submission.awaited();
+    const isPaused = this.awaited === null || (await submission.isPaused());
+    const { nodes, options } = wanted;
+    return { tickets, wanted, nodes, options: optionsDigest(options), isPaused };
+  }
+
+  private async cancelAll(): Promise<void> {
+    const { system, record } = this.submission;
+    const { endsRunning = false, spared } = this.options;
+    // A batch job that is ending may be on its way back into the queue.
+    const chosen = this.queue.filter(
+      ({ id, state }) => id !== spared && (endsRunning || state !== 'running'),
+    );
+    await system.cancel(
+      record,
+      chosen.map(({ id }) => id),
+    );
+    for (const { id, state } of chosen) if (state !== 'ending') this.cancelled.add(id);
+  }
+
+  /** A ticket is made void first, so that its batch job does nothing if the cancellation fails. */
+  private async prune(): Promise<void> {
+    const { system, record, tickets, clock } = this.submission;
+    const situation = await this.situation();
+    const { voidings = [], doubts = [] } =
+      situation === null ? {} : review(situation, this.queue, this.options, this);
+    const { doubtedSince: since } = this;
+    this.doubtedSince = new Map(doubts.map((each) => [each, since.get(each) ?? clock.now()]));
+    if (situation === null) return;
+    for (const { ticket, returns } of voidings) await tickets.makeVoid(ticket.number, returns);
+    this.lost += voidings.filter(({ ticket }) => this.own.has(ticket.number)).length;
+    const now = await tickets.read();
+    const ids = toCancel(this.queue, now);
+    await system.cancel(record, ids);
+    for (const id of ids) this.cancelled.add(id);
+    await this.identify(now);
+  }
+
+  /** Looks for the batch job of this call's submission that got no answer. */
+  private async identify(now: Tickets): Promise<void> {
+    const { system, record, tickets } = this.submission;
+    const { ticket, id = '' } = identified(this.queue, now) ?? {};
+    if (ticket === undefined || !this.own.has(ticket.number)) return;
+    if (this.lost > 0) {
+      // It may as well be the submission before, which has arrived late and would do nothing.
+      await system.cancel(record, [id]);
+      await tickets.makeVoid(ticket.number, returnOf(ticket));
+      this.lost += 1;
+    } else if (!now.mayHaveStrays) {
+      await tickets.mark(ticket.number, `id.${id}`);
+      this.submitted.add(id);
+    }
+  }
+
+  /** Resolves to true if it has tried to submit anything. */
+  private async fill(): Promise<boolean> {
+    const before = this.own.size;
+    const { tickets } = this.submission;
+    for (;;) {
+      const situation = await this.situation();
+      const next = situation === null ? null : nextSubmission(situation, this.options, this);
+      if (situation === null || next === null || this.refusal !== null) break;
+      if (this.lost > REPEATS_MAX || this.own.size >= situation.nodes + REPEATS_MAX) {
+        const text = 'batch jobs were submitted, but do not stay in the queue';
+        this.refusal = this.unanswered ?? new FlockstepError('E_BATCH', text);
+        break;
+      }
+      const earlier = next === 'new' ? null : next;
+      const number = situation.tickets.last + 1;
+      const { slot = number, number: replaces = 0 } = earlier ?? {};
+      if (!(await tickets.create({ number, slot, replaces, options: situation.options }))) continue;
+      this.own.add(number);
+      if (earlier?.returns !== 'due') this.recalled += 1;
+      if (!(await this.submit(number, earlier, situation.wanted))) break;
+    }
+    return this.own.size > before;
+  }
+
+  /** Resolves to true if the batch system has named the batch job. */
+  private async submit(
+    number: number,
+    earlier: OpenTicket | null,
+    { options }: Nodes,
+  ): Promise<boolean> {
+    const { system, record, tickets, script, hasBegun, environment } = this.submission;
+    const { isTyped = false, after = [] } = this.options;
+    const leaving = this.queue.filter(({ id, state }) => id === earlier?.id && state !== 'waiting');
+    try {
+      const id = await system.submit({ ...record, options }, script, {
+        ticket: `${record.number}-${number}`,
+        isReplacement: hasBegun && !isTyped,
+        after: [...after, ...(this.awaited ?? []), ...leaving.map((job) => job.id)],
+        environment: isTyped ? undefined : environment,
+      });
+      this.submitted.add(id);
+      this.accepted.add(number);
+      await tickets.mark(number, `id.${id}`);
+      return true;
+    } catch (error) {
+      if (!isBatchError(error)) throw error;
+      if (error.details['isRefusal'] === true) {
+        this.refusal = error;
+        await this.submission.noteRefusal?.(number, error.message);
+        await tickets.makeVoid(number, earlier?.returns ?? null);
+      } else this.unanswered = error;
+      return false;
+    }
+  }
+}
+
+/** A failure of the batch system is part of the result. Throws if the job's files cannot be used. */
+export const reconcile = (
+  submission: Reconcilable,
+  options: ReconcileOptions = {},
+): Promise<Reconciled> => new Reconciler(submission, options).run();

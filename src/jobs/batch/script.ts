@@ -1,0 +1,73 @@
+/**
+ * The batch script of a submission.
+ *
+ * Guarantee: whatever bytes the user's words hold, each reaches the master unchanged, and none begins
+ * a line. The script has no control character but the newline, because sbatch refuses some.
+ */
+import { SIZE_POOL_IN_SHELL } from '../../host/process/thread-pool.ts';
+import { bytesOfText, hasRawBytes } from '../../base/strings/bytes.ts';
+import { printable, shellWords } from '../../base/strings/words.ts';
+import type { BatchSystem } from './batch-system.ts';
+
+const isPlain = (byte: number): boolean => /[ -&(-[\]-~]/.test(String.fromCharCode(byte));
+
+/** A word for bash, on one line. */
+const quoted = (word: string): string => {
+  if (!hasRawBytes(word) && printable(word) === word) return shellWords([word]);
+  const bytes = [...bytesOfText(word)].map((byte) =>
+    isPlain(byte) ? String.fromCharCode(byte) : `\\${byte.toString(8).padStart(3, '0')}`,
+  );
+  return `$'${bytes.join('')}'`;
+};
+
+const line = (words: readonly string[]): string => words.map(quoted).join(' ');
+
+export interface ScriptParts {
+  readonly system: BatchSystem;
+  /** The command that submits the script; it is only shown. */
+  readonly submitCommand: readonly string[];
+  readonly identity: string;
+  readonly replacementsMax: number;
+  readonly directory: string;
+  /** Node, and the script of flockstep. */
+  readonly program: readonly [string, string];
+  readonly options: readonly string[];
+  readonly command: readonly string[];
+  /** The directory in which the script must open its own log, or null. */
+  readonly logs: string | null;
+}
+
+export const batchScript = (parts: ScriptParts): string => {
+  const { system, program, logs } = parts;
+  const id = `$${system.script.idVariable}`;
+  const master = [
+    `"\${program[@]}" master --join --allocation="${parts.identity}.${system.script.ticket}"`,
+    ...parts.options.map(quoted),
+    `-- ${line(parts.command)}`,
+  ];
+  return `#!/bin/bash
+# For each node, flockstep submit runs:
+#   ${line(parts.submitCommand)}
+${logs === null ? '' : `exec >>${quoted(logs)}/"${id}.log" 2>&1\n`}cd ${quoted(parts.directory)} || exit 69
+${system.script.preamble ?? ''}program=(${line(program)})
+[ -x "\${program[0]}" ] && [ -r "\${program[1]}" ] || program=(flockstep)
+${SIZE_POOL_IN_SHELL}
+
+${master.join(' \\\n  ')} </dev/null &
+master=$!
+
+# The master may get the signal itself too. It ignores a USR2 that comes second.
+warned=
+trap 'warned=yes; sleep 1; kill -USR2 "$master" 2>/dev/null' TERM USR2
+trap : USR1
+while kill -0 "$master" 2>/dev/null; do wait "$master"; done
+wait "$master"
+status=$?
+
+# A master arranges its own replacement, unless it was killed.
+if [ "$status" -gt 128 ] && [ -z "$warned" ]; then
+  ${system.script.requeueLine(parts.replacementsMax)}
+fi
+exit "$status"
+`;
+};

@@ -1,0 +1,51 @@
+/** The part of `stop` that concerns the batch jobs of `submit`. */
+import { ERRORS } from '../../base/records/errors.ts';
+import { plural } from '../../base/strings/words.ts';
+import { RealClock } from '../../host/process/clock.ts';
+import { listedPosition, readAt } from '../../protocol/steering/log.ts';
+import { reconcile } from './reconcile.ts';
+import type { End, StoredSubmission } from './submission.ts';
+
+export interface StoppedAllocations {
+  readonly cancelled: number;
+  /** These end with their masters. */
+  readonly running: number;
+  /** Why the batch system did not cancel anything, or ''. */
+  readonly trouble: string;
+}
+
+export const stoppedEnd = (text: string): End => ({
+  batchJob: '',
+  exitCode: ERRORS.E_INTERRUPTED.exitCode,
+  code: 'E_INTERRUPTED',
+  text,
+});
+
+/** True if a stop has named the submission, even if that command died before it could end it. */
+export const isStopped = async ({ directory, record }: StoredSubmission): Promise<boolean> => {
+  const end = await readAt({ directory, clock: new RealClock() }, await listedPosition(directory));
+  return end.state.stoppedSubmission === record.digest;
+};
+
+/**
+ * Ends the submission, and cancels its waiting batch jobs. Even if the batch system cannot be reached,
+ * none is replaced, and one that starts ends at once. Resolves to null if there was nothing to stop.
+ */
+export const stopAllocations = async (
+  submission: StoredSubmission,
+  options: { readonly endsRunning?: boolean } = {},
+): Promise<StoppedAllocations | null> => {
+  const wasOpen = !submission.isClosed && (await submission.end(stoppedEnd('stopped on request')));
+  const { cancelled, running, trouble } = await reconcile(submission, options);
+  if (trouble !== null)
+    return wasOpen ? { cancelled: 0, running: 0, trouble: trouble.message } : null;
+  if (!wasOpen && cancelled + running.length === 0) return null;
+  return { cancelled, running: running.length, trouble: '' };
+};
+
+export const stoppedText = ({ cancelled, running, trouble }: StoppedAllocations): string => {
+  if (trouble !== '')
+    return `no batch job could be cancelled (${trouble}); those that still start will end at once`;
+  const rest = running === 0 ? '' : `, ${running} running will end with the job`;
+  return `${plural(cancelled, 'batch job')} cancelled${rest}; none will be replaced`;
+};

@@ -1,0 +1,80 @@
+/**
+ * The lists and tables that `submit` has checked, as submissions/<n>/inputs/<sha256>.
+ *
+ * The batch script names each copy with the number of its submission, because a later submission may
+ * run the same script.
+ */
+import { hash } from 'node:crypto';
+import { join } from 'node:path';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { readRegularFile } from '../../host/fs/read.ts';
+import type { Copies } from '../../host/inputs/copies.ts';
+import { FlockstepError, refuseUsage } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { Submission } from '../../base/records/record-kinds.ts';
+
+export const STORED_INPUT_BYTES_MAX = 2 ** 30;
+
+export interface CheckedInput {
+  /** As the command line names it. '-' is standard input. */
+  readonly name: string;
+  readonly sha256: string;
+  readonly content: Buffer;
+}
+
+export const checkedInput = (name: string, content: Buffer): CheckedInput => ({
+  name,
+  sha256: hash('sha256', content),
+  content,
+});
+
+const folderOf = (submission: number): string => `${layout.submission(submission)}/inputs`;
+
+/** Resolves to the `inputs` of the submission's record. */
+export const storeInputs = async (
+  directory: RealDirectory,
+  submission: number,
+  inputs: readonly CheckedInput[],
+): Promise<NonNullable<Submission['inputs']>> => {
+  for (const { sha256, content } of inputs) {
+    await directory.makeDirectory(folderOf(submission));
+    const options = { maxBytes: STORED_INPUT_BYTES_MAX };
+    await directory.createOnce(`${folderOf(submission)}/${sha256}`, content, options);
+  }
+  return inputs.map(({ name, sha256, content }) => ({ name, sha256, bytes: content.length }));
+};
+
+/** Throws E_RECORD. `dir` is the coordination directory. */
+export const readStoredInput = (
+  dir: string,
+  submission: number,
+  { name, sha256 }: Pick<CheckedInput, 'name' | 'sha256'>,
+): Buffer => {
+  const path = join(dir, folderOf(submission), sha256);
+  const bytes = readRegularFile(path, STORED_INPUT_BYTES_MAX);
+  if (bytes !== null && hash('sha256', bytes) === sha256)
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  throw new FlockstepError(
+    'E_RECORD',
+    `${path}: the stored copy of ${name === '-' ? 'standard input' : name} is ` +
+      `${bytes === null ? 'missing' : 'damaged'}: stop the job, and submit it again`,
+    { details: { path } },
+  );
+};
+
+/** A value of the flag `--stored-input`. */
+export const referenceTo = (
+  submission: number,
+  { name, sha256 }: Pick<CheckedInput, 'name' | 'sha256'>,
+): string => `${submission}/${sha256}=${name}`;
+
+/** Each use reads and verifies the copy anew, so that no master keeps a long list in memory. */
+export const storedCopies = (dir: string, references: readonly string[]): Copies =>
+  new Map(
+    references.map((reference) => {
+      const [, number, sha256 = '', name = ''] =
+        /^([1-9][0-9]{0,9})\/([0-9a-f]{64})=(.+)$/s.exec(reference) ??
+        refuseUsage('--stored-input is only for the scripts of `flockstep submit`');
+      return [name, { sha256, read: () => readStoredInput(dir, Number(number), { name, sha256 }) }];
+    }),
+  );

@@ -1,0 +1,389 @@
+/**
+ * The files of a submission, below submissions/<n>/ of the coordination directory:
+ *
+ *   submission.json  what was asked for
+ *   script.sh        the batch script
+ *   arguments        the flags and the command in that script
+ *   inputs/          the lists and tables that were checked (stored-inputs.ts), and their items
+ *   environment      the variables of the shell that has submitted it (environment.ts)
+ *   step/            the jobs that it reads, if it is a step of a pipeline
+ *   unlisted/        it had nothing to run, but names other items than the last run
+ *   wants/           the nodes that later `submit` lines have asked for
+ *   batch-jobs/      a ticket for each batch job (tickets.ts)
+ *   starts/          marks of each start (rules/replacement.ts), and a record of how it ended
+ *   views/           an empty directory for each view that one of its masters has founded
+ *   notified.<event> a master has run --notify for this event
+ *   closed/          no allocation may begin any more
+ *   exports/         the work is done, and root records the end after its --export
+ *   end.json         how the work ended, or that it was stopped
+ *   queue.json       the last answer of the batch system (queue.ts)
+ *
+ * Only the submission with the highest number is open: `submit` ends one before it creates the next.
+ */
+import { mkdirSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { inodeOf } from '../../host/fs/file-stamp.ts';
+import { RealClock } from '../../host/process/clock.ts';
+import { latestView } from '../../protocol/members/stored-view.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { readRecord, readRecordOnce } from '../../base/ports/record-reader.ts';
+import { invariant } from '../../base/records/assert.ts';
+import { sealRecord, type RecordKind } from '../../base/records/envelope.ts';
+import { boundedText, ERRORS, FlockstepError } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import {
+  ALLOCATION_END,
+  SUBMISSION,
+  type AllocationEnd,
+  type Submission,
+  VIEW,
+  WANTED,
+} from '../../base/records/record-kinds.ts';
+import { highestNumber } from '../../base/records/segment.ts';
+import type { BatchSystem } from './batch-system.ts';
+import { storedEnvironment } from './environment.ts';
+import type { Nodes, Reconcilable } from './reconcile.ts';
+import { TicketLog } from './tickets.ts';
+import { listedPosition, readLogEnd } from '../../protocol/steering/log.ts';
+import { markName, type Mark, type Start } from './rules/replacement.ts';
+import { systemNamed } from './systems/known.ts';
+import { awaitedBy, type AwaitedJobs } from './earlier-steps.ts';
+import { readStepIn, type StepRecord } from '../reader/step-record.ts';
+
+const systemOf = ({ system: name }: Submission): BatchSystem => {
+  const system = systemNamed(name);
+  invariant(system !== undefined, 'each batch system of the schema has a module');
+  return system;
+};
+
+export const SUBMISSION_FILES = {
+  record: 'submission.json',
+  script: 'script.sh',
+  arguments: 'arguments',
+  environment: 'environment',
+  step: 'step',
+  unlisted: 'unlisted',
+  wants: 'wants',
+  tickets: 'batch-jobs',
+  starts: 'starts',
+  views: 'views',
+  closed: 'closed',
+  exports: 'exports',
+  end: 'end.json',
+  queue: 'queue.json',
+} as const;
+
+/** The directory for the logs of allocations, in the output directory. */
+export const ALLOCATION_LOGS = 'allocations';
+
+export type End = Pick<AllocationEnd, 'batchJob' | 'exitCode' | 'code' | 'text'>;
+
+const read = <T extends { digest: string }>(
+  directory: RealDirectory,
+  path: string,
+  kind: RecordKind<T>,
+): Promise<T> => readRecord({ directory, clock: new RealClock() }, path, kind);
+
+const placeOf = ({ root }: RealDirectory): Pick<Submission, 'path' | 'inode'> => ({
+  path: root,
+  inode: String(inodeOf(statSync(root, { bigint: true }))),
+});
+
+/** The file system of a path, or of the nearest directory above it that exists. */
+const deviceAt = (path: string): number =>
+  statSync(path, { throwIfNoEntry: false })?.dev ?? deviceAt(dirname(path));
+
+/** 0 if nothing was submitted. */
+export const lastSubmissionNumber = (directory: RealDirectory): number =>
+  highestNumber(directory.listFresh(layout.submissions) ?? [], /^[1-9][0-9]{0,9}$/);
+
+/** The numbers of removed submissions count too, because their batch jobs may still start. */
+export const nextSubmissionNumber = (directory: RealDirectory): number => {
+  const names = directory.listFresh(layout.submissions) ?? [];
+  return (
+    highestNumber(
+      names.map((name) => name.replace(/\.retired$/, '')),
+      /^[1-9][0-9]{0,9}$/,
+    ) + 1
+  );
+};
+
+const isClosedAt = (directory: SharedDirectory, number: number): boolean =>
+  (directory.listFresh(layout.submission(number)) ?? []).some(
+    (name) => name === SUBMISSION_FILES.closed || name === SUBMISSION_FILES.end,
+  );
+
+/** The numbers of the submissions that no batch job needs any more. */
+export const closedSubmissions = (directory: SharedDirectory): number[] => {
+  const all = (directory.listFresh(layout.submissions) ?? []).map(Number).filter((n) => n > 0);
+  const closed = all.filter((number) => isClosedAt(directory, number));
+  const continued = all
+    .filter((number) => !closed.includes(number))
+    .map((number) => {
+      const path = `${layout.submission(number)}/${SUBMISSION_FILES.record}`;
+      const opened = readRecordOnce(directory, path, SUBMISSION);
+      return opened.ok ? opened.value.continues : undefined;
+    });
+  return closed.filter((number) => !continued.includes(number));
+};
+
+const WANTS_NAME = /^[1-9][0-9]{0,14}\.json$/;
+
+export class StoredSubmission implements Reconcilable {
+  readonly directory: RealDirectory;
+  readonly record: Submission;
+  readonly system: BatchSystem;
+  readonly clock = new RealClock();
+  readonly tickets: TicketLog;
+  private readonly device: number;
+
+  private constructor(directory: RealDirectory, record: Submission) {
+    this.directory = directory;
+    this.record = record;
+    this.system = systemOf(record);
+    this.device = deviceAt(directory.root);
+    this.tickets = new TicketLog(directory, this.clock, this.path('tickets'), () => this.isGone);
+  }
+
+  /** Null if there is none, or if the directory is a copy: the batch jobs work on the original. */
+  static async open(
+    directory: RealDirectory,
+    number = lastSubmissionNumber(directory),
+  ): Promise<StoredSubmission | null> {
+    const folder = layout.submission(number);
+    if (number === 0 || directory.listFresh(folder)?.includes(SUBMISSION_FILES.record) !== true)
+      return null;
+    const record = await read(directory, `${folder}/${SUBMISSION_FILES.record}`, SUBMISSION);
+    const { path, inode } = placeOf(directory);
+    const isCopy = record.path !== path && record.inode !== inode;
+    return isCopy ? null : new StoredSubmission(directory, record);
+  }
+
+  /** Null if another `submit` has taken the number. */
+  static async create(
+    directory: RealDirectory,
+    fields: Omit<Submission, 'schema' | 'digest' | 'view' | 'request' | 'path' | 'inode'>,
+  ): Promise<StoredSubmission | null> {
+    const folder = layout.submission(fields.number);
+    const view = (await latestView({ directory, clock: new RealClock() }))?.view ?? 0;
+    for (const name of ['starts', 'views', 'tickets', 'wants'] as const)
+      await directory.makeDirectory(`${folder}/${SUBMISSION_FILES[name]}`);
+    const present = { view, request: await listedPosition(directory), ...placeOf(directory) };
+    const bytes = sealRecord({ schema: SUBMISSION.schema, ...fields, ...present });
+    const { outcome } = await directory.createOnce(`${folder}/${SUBMISSION_FILES.record}`, bytes);
+    return outcome === 'created' ? StoredSubmission.open(directory, fields.number) : null;
+  }
+
+  /** The id that its masters give to the job, if they begin one. */
+  get firstEpoch(): string {
+    return this.record.epoch ?? this.record.digest;
+  }
+
+  path(file: keyof typeof SUBMISSION_FILES): string {
+    const { number, continues = number } = this.record;
+    const isShared = ['script', 'arguments', 'environment', 'step'].includes(file);
+    return `${layout.submission(isShared ? continues : number)}/${SUBMISSION_FILES[file]}`;
+  }
+
+  get script(): string {
+    return this.directory.hostPath(this.path('script'));
+  }
+
+  get environment(): NodeJS.ProcessEnv | undefined {
+    return storedEnvironment(this.directory.hostPath(this.path('environment')));
+  }
+
+  /** The directory was removed, and may hold another submission now. Nothing is written to it then. */
+  get isGone(): boolean {
+    const found = readRecordOnce(this.directory, this.path('record'), SUBMISSION);
+    if (found.ok) return found.value.digest !== this.record.digest;
+    if (deviceAt(this.directory.root) === this.device) return true;
+    throw new FlockstepError('E_STORE', `${this.directory.root} is no longer mounted`);
+  }
+
+  /** The directory was renamed, so the batch script no longer finds it. */
+  get hasMoved(): boolean {
+    const { path } = this.record;
+    const inodeAt = (place: string): bigint | undefined => {
+      const status = statSync(place, { bigint: true, throwIfNoEntry: false });
+      return status && inodeOf(status);
+    };
+    return inodeAt(path) !== inodeAt(this.directory.root);
+  }
+
+  get isClosed(): boolean {
+    const { directory, record } = this;
+    // If two `submit` commands cross, neither may have seen the other's submission to end it.
+    const isSuperseded = (): boolean => lastSubmissionNumber(directory) > record.number;
+    return isClosedAt(directory, record.number) || isSuperseded() || this.isGone;
+  }
+
+  /** Synchronous, so that root can close the submission before its register says that it has left. */
+  close(): void {
+    if (!this.isGone) mkdirSync(this.directory.hostPath(this.path('closed')), { recursive: true });
+  }
+
+  /** Like `close`, for a job that is exported before its end is recorded. */
+  closeForExport(): void {
+    if (!this.isGone) mkdirSync(this.directory.hostPath(this.path('exports')), { recursive: true });
+    this.close();
+  }
+
+  get isClosedForExport(): boolean {
+    const names = this.directory.listFresh(layout.submission(this.record.number)) ?? [];
+    return names.includes(SUBMISSION_FILES.exports);
+  }
+
+  private get lastWants(): number {
+    return highestNumber(this.directory.listFresh(this.path('wants')) ?? [], WANTS_NAME);
+  }
+
+  async wanted(): Promise<Nodes | null> {
+    const { nodes, options } = this.record;
+    if (nodes === undefined) return null;
+    const last = this.lastWants;
+    if (last === 0) return { nodes, options };
+    return read(this.directory, `${this.path('wants')}/${last}.json`, WANTED);
+  }
+
+  async want({ nodes, options }: Nodes): Promise<void> {
+    const bytes = sealRecord({ schema: WANTED.schema, nodes, options });
+    for (let number = this.lastWants + 1; ; number += 1) {
+      const path = `${this.path('wants')}/${number}.json`;
+      if ((await this.directory.createOnce(path, bytes)).outcome === 'created') return;
+    }
+  }
+
+  async isPaused(): Promise<boolean> {
+    const view = await latestView(this);
+    return (await readLogEnd(this, view?.epoch ?? this.firstEpoch)).state.paused;
+  }
+
+  step(): Promise<StepRecord | null> {
+    return readStepIn(this.directory, this.path('step'));
+  }
+
+  awaited(): Promise<AwaitedJobs> {
+    return awaitedBy(this, (directory) => StoredSubmission.open(directory));
+  }
+
+  /** Whether it has nodes still to ask for, which a pause or an earlier step has held back. */
+  async isOwedNodes(): Promise<boolean> {
+    const { last, open } = await this.tickets.read();
+    return last === 0 || open.some(({ isVoid, returns }) => isVoid && returns === 'due');
+  }
+
+  get isUnlisted(): boolean {
+    return this.directory.listFresh(this.path('unlisted')) !== null;
+  }
+
+  markUnlisted(): Promise<void> {
+    return this.writeMark(this.path('unlisted'));
+  }
+
+  async readEnd(): Promise<AllocationEnd | null> {
+    const names = this.directory.listFresh(layout.submission(this.record.number)) ?? [];
+    const hasEnded = names.includes(SUBMISSION_FILES.end);
+    return hasEnded ? read(this.directory, this.path('end'), ALLOCATION_END) : null;
+  }
+
+  /** Only the first recorded end counts. Resolves to true if this call has recorded it. */
+  end(end: End): Promise<boolean> {
+    return this.writeEnd(this.path('end'), end);
+  }
+
+  get marks(): string[] {
+    return this.directory.listFresh(this.path('starts')) ?? [];
+  }
+
+  get hasBegun(): boolean {
+    return this.record.continues !== undefined || this.marks.length > 0;
+  }
+
+  mark(start: Start, mark: Mark): Promise<void> {
+    return this.writeMark(`${this.path('starts')}/${markName(start, mark)}`);
+  }
+
+  async endStart(start: Start, end: End): Promise<void> {
+    await this.writeEnd(`${this.path('starts')}/${markName(start, 'json')}`, end);
+  }
+
+  /** The newest end of a start that did not give its node back, or null. `code` selects among them. */
+  async lastEndOfStart(code?: string): Promise<AllocationEnd | null> {
+    const names = new Set(this.marks);
+    const isLastOfSlot = (name: string): boolean => {
+      const [slot = '', number, kind] = name.split('.');
+      return kind === 'json' && !names.has(markName({ slot, number: Number(number) + 1 }, 'began'));
+    };
+    let last: AllocationEnd | null = null;
+    for (const name of [...names].filter(isLastOfSlot)) {
+      const end = await read(this.directory, `${this.path('starts')}/${name}`, ALLOCATION_END);
+      if (code !== undefined && end.code !== code) continue;
+      if (end.exitCode !== 0 && end.at >= (last?.at ?? 0)) last = end;
+    }
+    return last;
+  }
+
+  async noteRefusal(ticket: number, text: string): Promise<void> {
+    const end = { batchJob: '', exitCode: ERRORS.E_BATCH.exitCode, code: 'E_BATCH', text };
+    await this.writeEnd(`${this.path('tickets')}/${ticket}.refused.json`, end);
+  }
+
+  /** Null unless the batch system has refused the last submission of a batch job. */
+  async lastRefusal(): Promise<AllocationEnd | null> {
+    const name = `${(await this.tickets.read()).last}.refused.json`;
+    const isRefused = this.directory.listFresh(this.path('tickets'))?.includes(name) === true;
+    return isRefused
+      ? read(this.directory, `${this.path('tickets')}/${name}`, ALLOCATION_END)
+      : null;
+  }
+
+  /** Whether the job's last masters were not its own, so that the job may have another command now. */
+  async isOvertaken(): Promise<boolean> {
+    const latest = await latestView(this);
+    if (latest === null || latest.view <= this.record.view) return false;
+    const founded = Math.max(0, ...this.foundedViews);
+    if (founded === 0) return true;
+    const own = await read(this.directory, layout.view(founded), VIEW);
+    return own.run !== latest.run || own.configuration !== latest.configuration;
+  }
+
+  get foundedViews(): number[] {
+    return (this.directory.listFresh(this.path('views')) ?? []).map(Number);
+  }
+
+  /** The time since its first master began, by the file server's clock and this host's. */
+  get elapsedMs(): number {
+    const [first] = this.foundedViews.toSorted((a, b) => a - b);
+    if (first === undefined) return 0;
+    const { mtimeMs } = statSync(this.directory.hostPath(`${this.path('views')}/${first}`));
+    return Math.max(0, Date.now() - mtimeMs);
+  }
+
+  markFounded(view: number): Promise<void> {
+    return this.writeMark(`${this.path('views')}/${view}`);
+  }
+
+  private async writeMark(path: string): Promise<void> {
+    if (!this.isGone) await this.directory.makeDirectory(path);
+  }
+
+  private async writeEnd(path: string, { batchJob, exitCode, code, text }: End): Promise<boolean> {
+    const { directory } = this;
+    if (this.isGone) return false;
+    const { epoch = '', view = 0 } =
+      (await latestView({ directory, clock: new RealClock() })) ?? {};
+    const fields = {
+      at: Date.now(),
+      batchJob,
+      epoch,
+      view,
+      exitCode,
+      code,
+      text: boundedText(text),
+    };
+    const bytes = sealRecord({ schema: ALLOCATION_END.schema, ...fields });
+    return (await directory.createOnce(path, bytes)).outcome === 'created';
+  }
+}

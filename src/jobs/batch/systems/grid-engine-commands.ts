@@ -1,0 +1,180 @@
+/** Runs the commands of Grid Engine, and reads their answers and their files of default options. */
+import { readFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { join } from 'node:path';
+import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
+import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { runProgram, type Environment } from '../program.ts';
+
+/** A client itself gives up on a silent qmaster after 60 s. A user waits for the questions. */
+const CHANGE_TIMEOUT_MS = 120_000;
+const QUESTION_TIMEOUT_MS = 20_000;
+
+/** The time limit that `submit` has asked for, for hosts on which qstat is not allowed. */
+export const LIMIT_VARIABLE = 'FLOCKSTEP_WALLTIME';
+
+/** These mix messages into an answer. */
+const DISTURBING = /^SGE_(DEBUG_LEVEL|ND)$/;
+/** These describe a running job. With -V, a batch job that is submitted from it would inherit them. */
+const OF_JOB = new RegExp(
+  `^(PE|PE_HOSTFILE|CUDA_VISIBLE_DEVICES|SGE_(BINDING|HGR_.*|CKPT_.*)|${LIMIT_VARIABLE})$`,
+);
+
+/** Grid Engine sets SGE_TASK_ID outside arrays too. JOB_ID alone is too common a name. */
+export const jobIdIn = (environment: Environment): string | undefined =>
+  environment['SGE_TASK_ID'] === undefined
+    ? undefined
+    : /^[0-9]+$/.exec(environment['JOB_ID'] ?? '')?.[0];
+
+export const cleaned = (environment: Environment): NodeJS.ProcessEnv => {
+  const isInJob = jobIdIn(environment) !== undefined;
+  const isKept = (name: string): boolean =>
+    !DISTURBING.test(name) && !(isInJob && OF_JOB.test(name));
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => isKept(name)));
+};
+
+/** With the `stored` variables of `submit`, the command also runs in the directory of `submit`. */
+export const ask = (command: readonly string[], stored?: Environment): Promise<string[]> =>
+  runProgram(command, {
+    environment: cleaned(stored ?? exactEnvironment()),
+    directory: stored?.['PWD'],
+    timeoutMs: /^q(sub|del)$/.test(command[0] ?? '') ? CHANGE_TIMEOUT_MS : QUESTION_TIMEOUT_MS,
+  });
+
+/** What a failed command has printed. qdel and qalter give their reasons on standard output. */
+export const linesOf = (error: unknown): string[] =>
+  ((error as FlockstepError).details['lines'] as string[] | undefined) ?? [];
+
+export const batchError = (text: string): FlockstepError =>
+  new FlockstepError('E_BATCH', boundedText(printable(text)));
+
+const ENTITIES: Readonly<Record<string, string>> = {
+  lt: '<',
+  gt: '>',
+  amp: '&',
+  quot: '"',
+  apos: "'",
+};
+
+/** The attributes and the content of each element `tag`. qstat never nests those that are read here. */
+const matchesOf = (xml: string, tag: string): RegExpExecArray[] => [
+  ...xml.matchAll(new RegExp(`<${tag}( [^>]*)?(?<!/)>(.*?)</${tag}>`, 'gs')),
+];
+
+export const elementsIn = (xml: string, tag: string): string[] =>
+  matchesOf(xml, tag).map(([, , content = '']) => content);
+
+export const textIn = (xml: string, tag: string): string =>
+  (elementsIn(xml, tag)[0] ?? '').replaceAll(/&(\w+);/g, (all, name) => ENTITIES[name] ?? all);
+
+/** The contents of the elements `tag`, by their attribute `name`. */
+export const namedIn = (xml: string, tag: string): Map<string, string> =>
+  new Map(
+    matchesOf(xml, tag).map(([, attributes = '', content = '']) => [
+      / name="([^"]*)"/.exec(attributes)?.[1] ?? '',
+      content,
+    ]),
+  );
+
+/** Throws unless the answer is whole, because a part of it would pass for a shorter queue. */
+export const qstat = async (words: readonly string[]): Promise<string> => {
+  const xml = (await ask(['qstat', '-xml', ...words])).join('\n');
+  if (/<\/job_info>\s*<\/job_info>|<job_info\/>\s*<\/job_info>/.test(xml)) return xml;
+  throw batchError(`qstat gave no whole list: ${xml.trim().slice(0, 200) || 'it printed nothing'}`);
+};
+
+/** A time of sge_types(1): seconds, or h:m:s with parts that may be empty. Null for INFINITY. */
+export const secondsOf = (text = ''): number | null => {
+  if (!/^([0-9]+(\.[0-9]*)?|([0-9]*:){2,3}[0-9]*)$/.test(text)) return null;
+  const [seconds = 0, minutes = 0, hours = 0, days = 0] = text.split(':').map(Number).reverse();
+  return ((days * 24 + hours) * 60 + minutes) * 60 + seconds;
+};
+
+/** A size of sge_types(1): k, m, g and t are powers of 1000, and their capitals of 1024. */
+export const bytesOf = (text = ''): number | null => {
+  const [, number, unit = ''] = /^([0-9]+(?:\.[0-9]*)?)([kmgt]?)$/i.exec(text) ?? [];
+  if (number === undefined) return null;
+  const power = unit === '' ? 0 : 1 + 'kmgt'.indexOf(unit.toLowerCase());
+  return Number(number) * (/[KMGT]/.test(unit) ? 1024 : 1000) ** power;
+};
+
+export interface Complex {
+  readonly name: string;
+  readonly shortcut: string;
+  readonly type: string;
+  readonly isExclusive: boolean;
+  readonly isRequestable: boolean;
+  /** How often a request is counted. Null if the resource is not consumable. */
+  readonly per: 'slot' | 'job' | null;
+  readonly fallback: string;
+}
+
+/** The site's resources, by complex(5). Later releases add columns at the end. */
+export const complexes = async (): Promise<Complex[]> =>
+  (await ask(['qconf', '-sc'])).flatMap((line) => {
+    const [name = '', shortcut = '', type = '', relation, requestable, consumable, fallback] = line
+      .trim()
+      .split(/\s+/);
+    if (name.startsWith('#') || fallback === undefined) return [];
+    const per = consumable === 'NO' ? null : consumable === 'YES' ? 'slot' : 'job';
+    const isRequestable = requestable !== 'NO';
+    return [
+      { name, shortcut, type, isExclusive: relation === 'EXCL', isRequestable, per, fallback },
+    ];
+  });
+
+export const readOrNull = (path: string): string | null => {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return null;
+  }
+};
+
+/** Grid Engine takes the home directory from the password file, not from HOME. */
+const homeDirectory = (): string => {
+  try {
+    return userInfo().homedir;
+  } catch {
+    return process.env['HOME'] ?? '/';
+  }
+};
+
+type DefaultsFile = 'sge_request' | 'sge_qstat';
+
+/** The files of sge_request(5) or sge_qstat(5), without comments: the site's, and then the user's. */
+export const defaultFiles = (file: DefaultsFile): { path: string; text: string }[] => {
+  // Debian's commands use this root if the variable is not set.
+  const { SGE_ROOT: root = '/var/lib/gridengine', SGE_CELL: cell = 'default' } = process.env;
+  const paths = [
+    join(root, cell, 'common', file),
+    join(homeDirectory(), `.${file}`),
+    ...(file === 'sge_request' ? [`.${file}`] : []),
+  ];
+  return paths.map((path) => ({ path, text: (readOrNull(path) ?? '').replaceAll(/#.*/g, '') }));
+};
+
+/** The first default option that `pattern` matches. */
+export const defaultOption = (
+  file: DefaultsFile,
+  pattern: RegExp,
+): { readonly option: string; readonly path: string } | null => {
+  const whole = new RegExp(`(?<!\\S)(${pattern.source})(?!\\S)`);
+  for (const { path, text } of defaultFiles(file)) {
+    const option = whole.exec(text)?.[0];
+    if (option !== undefined) return { option, path };
+  }
+  return null;
+};
+
+/** No option of the command line undoes these: even `-q '*'` hides the jobs that fit no queue. */
+export const requireUnfilteredQstat = (): void => {
+  const found = defaultOption('sge_qstat', /-(q|l|pe|U|qs|j)/);
+  if (found !== null)
+    throw batchError(`qstat may hide batch jobs: remove ${found.option} from ${found.path}`);
+};
+
+/** qstat takes no numeric user. */
+export const userNamed = async (user: number): Promise<string> =>
+  (await ask(['id', '-nu', String(user)]))[0] ?? '';

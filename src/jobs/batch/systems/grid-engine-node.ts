@@ -1,0 +1,373 @@
+/**
+ * Asks Grid Engine for the processors, memory and GPUs of one node. It has no options for these: each
+ * site names its own parallel environments (sge_pe(5)) and resources (complex(5)), so they are looked up.
+ */
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { plural, sizeText } from '../../../base/strings/words.ts';
+import type { AllocationRequest } from '../batch-system.ts';
+import { refuseOption } from '../native-options.ts';
+import {
+  ask,
+  bytesOf,
+  complexes,
+  elementsIn,
+  namedIn,
+  qstat,
+  textIn,
+  userNamed,
+  type Complex,
+} from './grid-engine-commands.ts';
+import { defaultRequests, resourcesIn, valuesOf, type Option } from './grid-engine-options.ts';
+
+const USUAL_ENVIRONMENT = /^(smp|shm|shared|sharedmem|threads?|threaded|openmp|omp)$/i;
+const GPU = /^(n|num_?|nvidia_)?(gpus?|cuda)(_cards?)?$/i;
+const MEMORY =
+  /^(m_mem_free|mem_free|ram_free|virtual_free|h_vmem|h_rss|h_data|mem|memory|t?mem(_req)?)$/;
+/** A job is ended or refused memory above these. The others only steer the scheduler. */
+const MEMORY_LIMIT = /^(h_vmem|h_rss|h_data|m_mem_free)$/;
+const MIB = 2 ** 20;
+/** h_vmem limits the address space of each process, and Node.js reserves over 1 GiB as it starts. */
+const ADDRESS_SPACE_BYTES_MIN = 2048 * MIB;
+/** Sites keep some of a host's memory for the system. */
+const HOST_SHARE_MAX = 0.9;
+
+/** A queue on one host. */
+interface Instance {
+  readonly slots: number;
+  readonly resources: ReadonlyMap<string, string>;
+}
+
+/** The parallel environment, if any, and the queue instances that offer it. */
+interface Place {
+  readonly environment: string | null;
+  readonly instances: readonly Instance[];
+}
+
+/** A request, with what the site and the user's options say. */
+interface Wanted {
+  readonly request: AllocationRequest;
+  readonly options: readonly Option[];
+  /** The user's own files of default options. */
+  readonly defaults: readonly Option[];
+  /** Each default is what the batch job gets without an option on the command line. */
+  readonly site: readonly Complex[];
+  readonly user: string;
+  /** The least number of slots. */
+  readonly slots: number;
+  readonly gpus: number;
+}
+
+export interface NodeRequest {
+  readonly options: readonly Option[];
+  /** For a site that refuses the memory of a whole node. */
+  readonly fallback?: readonly Option[];
+  readonly notice?: string;
+}
+
+const refuse = (text: string): never => {
+  throw new FlockstepError('E_USAGE', text);
+};
+
+/** qconf and qstat answer an empty list with status 1. */
+const orNone = async <T>(answer: Promise<T>, message: RegExp, none: T): Promise<T> =>
+  answer.catch((error: FlockstepError) => {
+    if (error.details['status'] === 1 && message.test(error.message)) return none;
+    throw error;
+  });
+
+export const namesOf = (option: '-spl' | '-sprjl'): Promise<string[]> =>
+  orNone(ask(['qconf', option]), /no .* defined/, []);
+
+const ruleOf = async (environment: string): Promise<string> =>
+  /^allocation_rule\s+(\S+)/m.exec((await ask(['qconf', '-sp', environment])).join('\n'))?.[1] ??
+  '';
+
+const typedValue = (
+  { options }: Pick<Wanted, 'options'>,
+  { name, shortcut }: Complex,
+): string | undefined => {
+  const resources = resourcesIn(options);
+  return resources.get(name) ?? resources.get(shortcut);
+};
+
+const isGpu = ({ name, type, per }: Complex): boolean =>
+  GPU.test(name) && per !== null && /^(INT|DOUBLE|RSMAP)$/.test(type);
+const isMemory = ({ name, per }: Complex): boolean => MEMORY.test(name) && per !== null;
+const offers = ({ name }: Complex, { resources }: Instance): boolean => resources.has(name);
+
+/** Any resource that has GPUs in its name stands for them if the user has asked for it. */
+const typedGpu = (wanted: Wanted): Complex | undefined =>
+  wanted.site.find(
+    (each) =>
+      /gpu|cuda|nvidia|tesla/i.test(each.name) &&
+      each.type !== 'MEMORY' &&
+      !each.type.endsWith('STRING') &&
+      typedValue(wanted, each) !== undefined,
+  );
+
+/** The instances that the user may use, whatever their state and their load. */
+const instancesOf = async (wanted: Wanted, environment: string | null): Promise<Instance[]> => {
+  const { request, options, site, user } = wanted;
+  const queues = [
+    request.partition ?? [],
+    options.flatMap((each) => (each[0] === '-q' ? each.slice(1) : [])),
+  ].flat();
+  const shown = site.filter((each) => each.isExclusive || isGpu(each) || isMemory(each));
+  const words = [
+    ...['-f', '-F', ['mem_total', ...shown.map(({ name }) => name)].join(',')],
+    ...['-U', user, '-u', user],
+    ...(queues.length === 0 ? [] : ['-q', queues.join(',')]),
+    ...(environment === null ? [] : ['-pe', environment]),
+  ];
+  const xml = await orNone(qstat(words), /status 1$|no queues remaining/, '');
+  return elementsIn(xml, 'Queue-List')
+    .map((each) => ({
+      slots: Number(textIn(each, 'slots_total')),
+      resources: namedIn(each, 'resource'),
+    }))
+    .filter(({ slots }) => slots > 0);
+};
+
+/** The instances that have the memory and the GPUs. */
+const equipped = (wanted: Wanted, instances: readonly Instance[]): Instance[] => {
+  const { memoryBytes } = wanted.request.least;
+  const gpus = wanted.site.filter(isGpu);
+  const needsGpu = wanted.gpus > 0 && typedGpu(wanted) === undefined;
+  return instances.filter(
+    (each) =>
+      (bytesOf(each.resources.get('mem_total')) ?? Infinity) >= memoryBytes &&
+      (!needsGpu || gpus.some((gpu) => offers(gpu, each))),
+  );
+};
+
+/** Throws E_USAGE if no queue instance fits, even without a parallel environment. */
+const plainInstances = async (wanted: Wanted): Promise<Instance[]> => {
+  const { partition, least } = wanted.request;
+  const where = partition === undefined ? 'Grid Engine' : `the queue ${partition}`;
+  const all = await instancesOf(wanted, null);
+  if (all.length === 0)
+    refuse(`${where} has no host that you may use (\`qstat -g c\` lists the queues)`);
+  if (equipped({ ...wanted, gpus: 0 }, all).length === 0)
+    refuse(`an item needs ${sizeText(least.memoryBytes)} of memory, and ${where} has no such host`);
+  const fitting = equipped(wanted, all);
+  if (fitting.length === 0)
+    refuse(
+      `${where} has no host with a resource that is known to count GPUs: ` +
+        'name it, as in --batch-option="-l gpu_a100=1" (`qconf -sc` lists the resources)',
+    );
+  const most = Math.max(...fitting.map(({ slots }) => slots));
+  if (most < wanted.slots)
+    refuse(
+      `a batch job needs ${wanted.slots} processors, and ${where} has at most ${most} on a fitting host`,
+    );
+  return fitting;
+};
+
+/** The first parallel environment that keeps all slots on one host, and has enough of them. */
+const parallelPlace = async (wanted: Wanted): Promise<Place | null> => {
+  const names = await namesOf('-spl');
+  const usual = names.filter((name) => USUAL_ENVIRONMENT.test(name));
+  for (const environment of new Set([...usual, ...names])) {
+    if ((await ruleOf(environment)) !== '$pe_slots') continue;
+    const all = equipped(wanted, await instancesOf(wanted, environment));
+    const instances = all.filter(({ slots }) => slots >= wanted.slots);
+    if (instances.length > 0) return { environment, instances };
+  }
+  return null;
+};
+
+interface Slots extends NodeRequest {
+  readonly min: number;
+  readonly isWhole?: boolean;
+  readonly instances: readonly Instance[];
+}
+
+/** The user's own -pe. Throws E_USAGE if it has too few slots, or may spread them over hosts. */
+const typedSlots = async (wanted: Wanted, [name = '', range = '']: string[]): Promise<Slots> => {
+  const typed = `-pe ${name} ${range}`;
+  const min = Number(/^[0-9]+/.exec(range)?.[0] ?? 1);
+  const { cpus, least } = wanted.request;
+  if (cpus !== undefined && range !== String(cpus))
+    refuseOption(`${typed} contradicts --cpus ${cpus}`);
+  if (min < least.cpus)
+    refuseOption(`${typed} is too small: an item needs ${least.cpus} processors`);
+  const rule = /^[\w.-]+$/.test(name) && range !== '1' ? await ruleOf(name) : '$pe_slots';
+  if (rule !== '$pe_slots' && rule !== range)
+    refuseOption(`${typed} may spread a batch job over several hosts (allocation_rule ${rule})`);
+  return { options: [], min, instances: equipped(wanted, await instancesOf(wanted, name)) };
+};
+
+/**
+ * A range gets as many slots as are free on one host. With an exclusive resource those are all.
+ * Otherwise its lower end keeps the batch job from starting on a host that is nearly full.
+ */
+const wholeNode = (wanted: Wanted, { environment, instances }: Place): Slots => {
+  const counts = instances.map(({ slots }) => slots);
+  const [min, max] = [Math.min(...counts), Math.max(...counts)];
+  // Memory and GPUs that are counted for each slot would grow with the range.
+  const isFixed =
+    min === max ||
+    wanted.site.some(
+      (each) =>
+        each.per === 'slot' &&
+        ((wanted.gpus > 0 && isGpu(each)) ||
+          (wanted.request.least.memoryBytes > 0 && isMemory(each))),
+    );
+  const exclusive = wanted.site.find(
+    (each) => each.isExclusive && instances.every((instance) => offers(each, instance)),
+  );
+  const options: Option[] = [['-pe', environment ?? '', isFixed ? `${min}` : `${min}-${max}`]];
+  if (exclusive !== undefined && typedValue(wanted, exclusive) === undefined)
+    options.push(['-l', `${exclusive.name}=true`]);
+  const isWhole = min === max || (exclusive !== undefined && !isFixed);
+  const slots = isFixed ? plural(min, 'slot') : `the free slots of its host, at least ${min}`;
+  const notice = `the hosts differ in size, so each batch job takes ${slots} (--cpus sets a number)`;
+  return { options, min, instances, isWhole, ...(isWhole ? {} : { notice }) };
+};
+
+const slotsOf = async (wanted: Wanted): Promise<Slots> => {
+  const { request, options, slots } = wanted;
+  const typed = valuesOf(options, '-pe');
+  const instances = await plainInstances(typed === undefined ? wanted : { ...wanted, slots: 1 });
+  if (typed !== undefined) return typedSlots(wanted, typed);
+  const isWholeNode = (request.cpus ?? request.gpus) === undefined;
+  const single = { options: [], min: 1, instances };
+  if (slots === 1 && (!isWholeNode || instances.every((each) => each.slots === 1))) return single;
+  const place = await parallelPlace(wanted);
+  if (place !== null && isWholeNode) return wholeNode(wanted, place);
+  if (place !== null)
+    return { ...place, options: [['-pe', place.environment ?? '', `${slots}`]], min: slots };
+  const lack =
+    'no parallel environment keeps the slots of a job on one host (allocation_rule $pe_slots)';
+  if (slots > 1)
+    refuse(
+      `a batch job needs ${slots} processors, but ${lack}: name one, as in --batch-option="-pe NAME ${slots}"`,
+    );
+  return {
+    ...single,
+    notice: `each batch job takes one slot instead of a whole node, because ${lack}`,
+  };
+};
+
+const gpuOptions = (wanted: Wanted, { min, instances }: Slots): Option[] => {
+  const { gpus, site } = wanted;
+  if (gpus === 0) return [];
+  const typed = typedGpu(wanted);
+  const gpu =
+    typed ?? site.find((each) => isGpu(each) && instances.some((one) => offers(each, one)));
+  if (gpu === undefined) return refuse('no host of the parallel environment has GPUs');
+  const shares = gpu.per === 'slot' ? min : 1;
+  if (typed !== undefined) {
+    const value = typedValue(wanted, typed);
+    if (Number(value) * shares < gpus - 0.01)
+      refuseOption(`-l ${gpu.name}=${value} gives fewer than ${plural(gpus, 'GPU')}`);
+    return [];
+  }
+  if (gpus % shares !== 0 && gpu.type === 'RSMAP')
+    refuse(
+      `this site counts ${gpu.name} for each slot, so ${plural(gpus, 'GPU')} cannot go with ${min} slots: ` +
+        `give --cpus ${gpus}`,
+    );
+  // Rounded down, so that the shares never add up to more than the host has.
+  return [['-l', `${gpu.name}=${Math.floor((1e6 * gpus) / shares) / 1e6}`]];
+};
+
+/** What keeps the slots at work, as far as the smallest host has it, and at least the largest need. */
+const memoryToAsk = ({ request }: Wanted, { min, instances }: Slots): number => {
+  const { least, cpus = request.gpus, wantedMemoryBytes = least.memoryBytes } = request;
+  const atOnce = cpus === undefined ? Math.floor(min / Math.max(1, least.cpus)) : 0;
+  const totals = instances.map(({ resources }) => bytesOf(resources.get('mem_total')) ?? Infinity);
+  const wanted = Math.max(wantedMemoryBytes, atOnce * least.memoryBytes);
+  return Math.max(least.memoryBytes, Math.min(wanted, HOST_SHARE_MAX * Math.min(...totals)));
+};
+
+/** Each memory resource that the site counts is raised to the need. Without one, the host must have it. */
+const memoryOptions = (wanted: Wanted, slots: Slots): Option[] => {
+  const { memoryBytes } = wanted.request.least;
+  const option = (name: string, bytes: number): Option => [
+    '-l',
+    `${name}=${Math.ceil(bytes / MIB)}M`,
+  ];
+  const counted = wanted.site.filter(
+    (each) =>
+      (MEMORY.test(each.name) && typedValue(wanted, each) !== undefined) ||
+      (isMemory(each) && slots.instances.some((one) => offers(each, one))),
+  );
+  if (counted.length === 0) return memoryBytes === 0 ? [] : [option('mem_total', memoryBytes)];
+  return counted.flatMap((each) => {
+    const shares = each.per === 'job' ? 1 : slots.min;
+    const typed = typedValue(wanted, each);
+    const given = (bytesOf(typed ?? each.fallback) ?? Infinity) * shares;
+    const isLimit = each.name === 'h_vmem' && (given > 0 || memoryBytes > 0);
+    const forNode = isLimit ? ADDRESS_SPACE_BYTES_MIN : 0;
+    const bytes = Math.max(forNode, memoryToAsk(wanted, slots));
+    if (typed === undefined) return given < bytes ? [option(each.name, bytes / shares)] : [];
+    const tooSmall = `-l ${each.name}=${typed} is too small`;
+    if (given < memoryBytes) refuseOption(`${tooSmall}: an item needs ${sizeText(memoryBytes)}`);
+    if (given < forNode)
+      refuseOption(`${tooSmall}: Node.js needs ${sizeText(forNode)} of address space`);
+    return [];
+  });
+};
+
+/** Raises the default limits of the site, or those in `asked`, to what a whole node has. */
+const wholeMemoryOptions = (
+  wanted: Wanted,
+  { isWhole, instances }: Slots,
+  asked: readonly Option[],
+): Option[] => {
+  const options = [...wanted.defaults, ...wanted.options];
+  const isTyped = wanted.site.some(
+    (each) => MEMORY.test(each.name) && typedValue({ options }, each) !== undefined,
+  );
+  // A host that is down reports no memory.
+  const known = instances.filter(({ resources }) => resources.has('mem_total'));
+  if (isWhole !== true || isTyped || known.length === 0) return [];
+  return wanted.site.flatMap(({ name, per, fallback }): Option[] => {
+    if (!MEMORY_LIMIT.test(name) || per === null) return [];
+    const given = bytesOf(resourcesIn(asked).get(name) ?? fallback) ?? Infinity;
+    const shares = known.map(
+      ({ resources, slots }) =>
+        (bytesOf(resources.get('mem_total')) ?? 0) / (per === 'slot' ? slots : 1),
+    );
+    const mebibytes = Math.floor((HOST_SHARE_MAX * Math.min(...shares)) / MIB);
+    return given > 0 && given < mebibytes * MIB ? [['-l', `${name}=${mebibytes}M`]] : [];
+  });
+};
+
+/** `options` are the user's hard requests, which are left as they are. Throws E_USAGE if nothing fits. */
+export const nodeRequest = async (
+  request: AllocationRequest,
+  options: readonly Option[],
+): Promise<NodeRequest> => {
+  const { cpus, gpus, least } = request;
+  const defaults = defaultRequests(options);
+  const withDefault = (each: Complex): Complex => ({
+    ...each,
+    fallback: typedValue({ options: [...defaults.site, ...defaults.user] }, each) ?? each.fallback,
+  });
+  const wanted = {
+    request,
+    options,
+    defaults: defaults.user,
+    site: (await complexes()).filter(({ isRequestable }) => isRequestable).map(withDefault),
+    user: await userNamed(process.getuid?.() ?? 0),
+    slots: cpus ?? Math.max(1, gpus ?? 0, least.cpus),
+    gpus: gpus ?? least.gpus,
+  };
+  const slots = await slotsOf(wanted);
+  // Without a reservation, smaller jobs can take each slot that becomes free.
+  const reservation: Option[] = slots.min > 1 ? [['-R', 'y']] : [];
+  const common = [...slots.options, ...reservation, ...gpuOptions(wanted, slots)];
+  const needed = memoryOptions(wanted, slots);
+  const raised = wholeMemoryOptions(wanted, slots, needed);
+  const memory = [...resourcesIn([...needed, ...raised])].map((pair): Option => [
+    '-l',
+    pair.join('='),
+  ]);
+  return {
+    options: [...common, ...memory],
+    ...(raised.length > 0 && { fallback: [...common, ...needed] }),
+    ...(slots.notice === undefined ? {} : { notice: slots.notice }),
+  };
+};

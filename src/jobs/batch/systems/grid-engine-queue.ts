@@ -1,0 +1,127 @@
+/** Reads the queue of Grid Engine, and finds the batch jobs that never start. */
+import { printable } from '../../../base/strings/words.ts';
+import { SUSPENDED, type BatchJob, type BatchJobs } from '../batch-system.ts';
+import {
+  ask,
+  complexes,
+  elementsIn,
+  linesOf,
+  namedIn,
+  qstat,
+  requireUnfilteredQstat,
+  textIn,
+  userNamed,
+} from './grid-engine-commands.ts';
+
+const REASON_CHARACTERS_MAX = 256;
+
+/** A name must begin with a letter or an underscore (sge_types(1)). `plainName` undoes this. */
+export const nativeName = (name: string): string => name.replace(/^(?=_*[0-9.-])/, '_');
+const plainName = (name: string): string => name.replace(/^_(?=_*[0-9.-])/, '');
+
+export interface Listed {
+  readonly id: string;
+  readonly name: string;
+  /** The letters of qstat(1), such as `hqw` or `dr`. */
+  readonly letters: string;
+  readonly xml: string;
+}
+
+/** -u and -s replace those of the default options. */
+export const listed = async ({ user }: Pick<BatchJobs, 'user'>): Promise<Listed[]> => {
+  requireUnfilteredQstat();
+  const list = await qstat(['-r', '-s', 'prs', '-u', await userNamed(user)]);
+  const jobs = elementsIn(list, 'job_list').map((xml) => ({
+    id: textIn(xml, 'JB_job_number'),
+    name: plainName(textIn(xml, 'JB_name')),
+    letters: textIn(xml, 'state'),
+    xml,
+  }));
+  // An array, or a job in several queues, has several entries.
+  return [...new Map(jobs.map((job) => [job.id, job])).values()];
+};
+
+export const stateOf = ({ letters }: Listed): BatchJob['state'] =>
+  letters.includes('d') ? 'ending' : /[qw]/.test(letters) ? 'waiting' : 'running';
+
+type Waiting = Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'>;
+
+const bounded = (text: string): string => printable(text).slice(0, REASON_CHARACTERS_MAX);
+
+const inError = async (id: string): Promise<Waiting> => {
+  const lines = await ask(['qstat', '-j', id]).catch(() => []);
+  const [, cause] =
+    /^error reason\s+\d+:\s+(?:[\d/-]+ [\d:.]+ \[[\d:]+\]: )?(?:error: )?(.*)$/m.exec(
+      lines.join('\n'),
+    ) ?? [];
+  return {
+    reason: bounded(cause === undefined ? 'Eqw' : `Eqw: ${cause}`),
+    isStuck: true,
+    remedy: 'Remove the cause, and submit again or clear the error with `qmod -cj`.',
+  };
+};
+
+/** Resources that are not consumable, and whose values a verification nevertheless knows. */
+const STATIC = /^([hs]_\w+|arch|hostname|qname|num_proc|\w+_total|m_(core|socket|thread))$/;
+
+/**
+ * `qalter -w v` tries the job on an empty cluster in which all queues are enabled. It knows no load
+ * values, and so rejects every job that asks for one, such as mem_free. Such a job is not judged.
+ */
+const verified = async ({ id, xml }: Listed): Promise<Waiting> => {
+  const unknown = { reason: 'waiting for the scheduler', isStuck: false };
+  const lines = await ask(['qalter', '-w', 'v', id]).catch(linesOf);
+  if (!lines.some((line) => line.includes('no suitable queues'))) return unknown;
+  const site = await complexes().catch(() => []);
+  const isKnown = (name: string): boolean =>
+    STATIC.test(name) ||
+    (!/^(mem|virtual|swap)_free$/.test(name) &&
+      site.some((each) => each.name === name && each.per !== null));
+  if (![...namedIn(xml, 'hard_request').keys()].every(isKnown)) return unknown;
+  const cause = lines
+    .map((line) => /^Job \d+ (?:\(.*?\) )?(.*)$/.exec(line)?.[1])
+    .findLast(Boolean);
+  return {
+    reason: bounded(`no suitable queues${cause === undefined ? '' : `: ${cause}`}`),
+    isStuck: true,
+    remedy:
+      'Submit again with another --partition, or with less --time, --cpus or --gpus. ' +
+      '`qalter -w v` with the id of a batch job gives the reason for each queue.',
+  };
+};
+
+/** Grid Engine does not say which resource keeps a parallel job from its slots. */
+export const fitsNoQueue = async (jobs: BatchJobs, id: string): Promise<boolean> => {
+  const job = (await listed(jobs)).find((each) => each.id === id);
+  return job !== undefined && stateOf(job) === 'waiting' && (await verified(job)).isStuck;
+};
+
+/** A hold that awaits other jobs ends by itself. */
+const held = ({ xml }: Listed): Waiting => ({
+  reason: 'held',
+  isStuck: false,
+  ...(xml.includes('<predecessor_jobs') ? {} : { remedy: 'Release them with qrls.' }),
+});
+
+/** Batch jobs that ask for the same get the same verdict, so the qmaster is asked once for them. */
+const requestOf = ({ xml }: Listed): string =>
+  JSON.stringify(['hard_request', 'requested_pe'].map((tag) => [...namedIn(xml, tag)])) +
+  elementsIn(xml, 'hard_req_queue').join();
+
+export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
+  const verdicts = new Map<string, Waiting>();
+  const whyWaiting = async (job: Listed): Promise<Waiting> => {
+    const isSuspended = stateOf(job) === 'running' && /[sST]/.test(job.letters);
+    if (stateOf(job) !== 'waiting') return { reason: isSuspended ? SUSPENDED : '', isStuck: false };
+    const isInError = job.letters.includes('E');
+    if (!isInError && job.letters.includes('h')) return held(job);
+    const key = isInError ? 'error' : requestOf(job);
+    const verdict = verdicts.get(key) ?? (await (isInError ? inError(job.id) : verified(job)));
+    verdicts.set(key, verdict);
+    return verdict;
+  };
+  const found: BatchJob[] = [];
+  for (const job of (await listed(jobs)).filter(({ name }) => name === jobs.name))
+    found.push({ id: job.id, state: stateOf(job), ...(await whyWaiting(job)), startsAt: '' });
+  return found;
+};

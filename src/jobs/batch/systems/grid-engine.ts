@@ -1,0 +1,253 @@
+/**
+ * Grid Engine as a BatchSystem, through qsub, qstat, qdel, qalter and qconf.
+ *
+ * Options go on the command line of qsub, where they override those of sge_request(5). With `-r y`,
+ * Grid Engine itself restarts a batch job whose host has failed. A batch job returns to the queue by
+ * its exit status, which needs neither the qmaster nor a submit host.
+ */
+import { dirname } from 'node:path';
+import { workingDirectory } from '../../../host/process/raw-bytes.ts';
+import { messageOf, type FlockstepError } from '../../../base/records/errors.ts';
+import type {
+  AllocationPlan,
+  AllocationRequest,
+  BatchJobs,
+  BatchSystem,
+  Requeue,
+  SubmitOptions,
+} from '../batch-system.ts';
+import { asRefusal } from '../program.ts';
+import { locateHere } from '../../../host/process/locate-program.ts';
+import {
+  ask,
+  batchError,
+  jobIdIn,
+  LIMIT_VARIABLE,
+  linesOf,
+  requireUnfilteredQstat,
+  secondsOf,
+} from './grid-engine-commands.ts';
+import { namesOf, nodeRequest } from './grid-engine-node.ts';
+import {
+  grouped,
+  hardOptions,
+  resourcesIn,
+  typedOptions,
+  valuesOf,
+  type Option,
+} from './grid-engine-options.ts';
+import { isGridEngineTimeUp, isKillAnnounced, jobSetting } from './grid-engine-own-job.ts';
+import {
+  fitsNoQueue,
+  listed,
+  nativeName,
+  queue,
+  stateOf,
+  type Listed,
+} from './grid-engine-queue.ts';
+
+/** sge_shepherd(8) puts a job that ends with this status back into the queue. */
+const REQUEUE_STATUS = 99;
+
+/**
+ * The empty prefix turns directives in the script off, and -V exports the environment as sbatch does.
+ * The script opens its log, because a log that Grid Engine cannot open leaves the job in the queue
+ * for good, in the state Eqw.
+ */
+const FIXED: readonly Option[] = [
+  ['-S', '/bin/bash'],
+  ['-C', ''],
+  ['-b', 'n'],
+  ['-now', 'n'],
+  ['-w', 'n'],
+  ['-V'],
+  ['-r', 'y'],
+  ['-notify'],
+  ['-j', 'y'],
+  ['-o', '/dev/null'],
+];
+
+/** -A only labels the accounting record. Shares and access go by the project, if the site has it. */
+const accountOptions = async (account: string | undefined): Promise<Option[]> => {
+  if (account === undefined) return [];
+  const isProject = (await namesOf('-sprjl')).includes(account);
+  return (isProject ? ['-A', '-P'] : ['-A']).map((name) => [name, account]);
+};
+
+const timeOptions = (timeMs: number | undefined, hard: readonly Option[]): Option[] => {
+  const typed = resourcesIn(hard);
+  const seconds = timeMs === undefined || typed.has('h_rt') ? null : Math.ceil(timeMs / 1000);
+  const limits = [seconds, secondsOf(typed.get('h_rt')), secondsOf(typed.get('s_rt'))];
+  const limit = Math.min(...limits.map((each) => each ?? Infinity));
+  const options: Option[] = seconds === null ? [] : [['-l', `h_rt=${seconds}`]];
+  return limit === Infinity ? options : [...options, ['-v', `${LIMIT_VARIABLE}=${limit}`]];
+};
+
+const plan = async (request: AllocationRequest): Promise<AllocationPlan> => {
+  const typed = typedOptions(request.more);
+  const hard = hardOptions(typed);
+  requireUnfilteredQstat();
+  const node = await nodeRequest(request, hard);
+  const has = (name: string): boolean => valuesOf(typed, name) !== undefined;
+  const directory = workingDirectory();
+  // Grid Engine expands variables in a path. The script changes to the directory in any case.
+  const start: Option = ['-wd', /^[\w/.+@=-]+$/.test(directory) ? directory : '/'];
+  const own: Option[] = [
+    ...FIXED,
+    ...(has('-cwd') ? [] : [start]),
+    ...(await accountOptions(request.account)),
+  ].filter(([name]) => !has(name));
+  const optionsWith = (ofNode: readonly Option[]): string[] =>
+    [
+      ...(has('-clear') ? [['-clear']] : []),
+      // A file of default options may end within -soft.
+      ['-hard'],
+      ...own,
+      ...(request.partition === undefined ? [] : [['-q', request.partition]]),
+      ...timeOptions(request.timeMs, hard),
+      ...ofNode,
+      ...typed.filter(([name]) => !/^-(N|clear|terse)$/.test(name)),
+    ].flat();
+  return {
+    options: optionsWith(node.options),
+    ...(node.fallback && { fallbacks: [optionsWith(node.fallback)] }),
+    name: valuesOf(typed, '-N')?.[0] ?? null,
+    scriptOpensLog: !has('-o'),
+    ...(node.notice === undefined ? {} : { notice: node.notice }),
+  };
+};
+
+/** Memory and GPUs are left out, because only the site knows whether it counts them for each slot. */
+const roomOf: BatchSystem['roomOf'] = (options) => {
+  const [, slots = '1'] = valuesOf(grouped(options), '-pe') ?? [];
+  const most = /(?:^|-)([0-9]+)$/.exec(slots)?.[1];
+  return most === undefined ? {} : { cpus: Number(most) };
+};
+
+/** These delay the first start only. */
+const FIRST_START = /^-(a|h|hold_jid)$/;
+
+const submitCommand = (
+  { name, options }: BatchJobs,
+  script: string,
+  { ticket, isReplacement = false, after = [] }: SubmitOptions,
+): string[] => {
+  const kept = grouped(options).filter(([each]) => !(isReplacement && FIRST_START.test(each)));
+  const awaited = [
+    ...kept.flatMap(([each, list = '']) => (each === '-hold_jid' ? [list] : [])),
+    ...after,
+  ];
+  return [
+    'qsub',
+    ...kept.filter(([each]) => each !== '-hold_jid').flat(),
+    ...(awaited.length === 0 ? [] : ['-hold_jid', awaited.join(',')]),
+    ...['-terse', '-N', nativeName(name), script, ticket],
+  ];
+};
+
+/** After these errors, the qmaster may still have queued the batch job. */
+const UNANSWERED = /failed receiving|timeout|timed out|read error|unpack|no answer/i;
+/** The second says that a limit on the number of jobs is reached. */
+const REFUSAL_STATUSES: readonly unknown[] = [1, 25];
+
+const submit: BatchSystem['submit'] = async (jobs, script, options) => {
+  const lines = await ask(submitCommand(jobs, script, options), options.environment).catch(
+    (error: FlockstepError) => {
+      const isRefusal =
+        REFUSAL_STATUSES.includes(error.details['status']) && !UNANSWERED.test(error.message);
+      throw isRefusal ? asRefusal(error) : error;
+    },
+  );
+  // The site's verification scripts print notices around the id, and a wrapper may drop -terse.
+  const ids = lines.map((line) => /^(?:([0-9]+)\s*$|Your job ([0-9]+) )/.exec(line));
+  const [, terse, verbose] = ids.findLast(Boolean) ?? [];
+  const id = terse ?? verbose;
+  if (id !== undefined) return id;
+  throw batchError(`qsub printed no job id: ${lines.join('; ')}`);
+};
+
+const IS_CANCELLED = /does not exist|has deleted job|for deletion|already in deletion/;
+
+const cancel: BatchSystem['cancel'] = async (_jobs, ids) => {
+  if (ids.length === 0) return;
+  await ask(['qdel', ...ids]).catch((error: FlockstepError) => {
+    const lines = linesOf(error).filter((line) => line.trim() !== '');
+    if (lines.length === 0) throw error;
+    const failures = lines.filter((line) => !IS_CANCELLED.test(line));
+    if (failures.length > 0) throw batchError(`qdel: ${failures.join('; ')}`);
+  });
+};
+
+const ownId = (): string | undefined => jobIdIn(process.env);
+
+const ownEntry = async (jobs: BatchJobs): Promise<Listed | undefined> =>
+  (await listed(jobs)).find(({ id }) => id === ownId());
+
+/** h_rt and qdel send the same signals, but only qdel gives the job the state `d`. */
+const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
+  try {
+    return (await ownEntry(jobs))?.letters.includes('d') === true;
+  } catch (error) {
+    if (!/(no|neither) submit/.test(messageOf(error))) throw error;
+    // This host may not ask, so a KILL that is announced before the time limit counts as qdel.
+    return isKillAnnounced(process.env) && !isGridEngineTimeUp(process.env);
+  }
+};
+
+const isRequeueForbidden = async (): Promise<boolean> => {
+  const setting = jobSetting(process.env, 'forbid_reschedule');
+  if (setting !== undefined) return setting !== '0';
+  // If this host may not ask, it may not submit a successor either.
+  const lines = await ask(['qconf', '-sconf']).catch(() => []);
+  return lines.some((line) => /FORBID_RESCHEDULE(?!=(false|0))/i.test(line));
+};
+
+const requeue = async (jobs: BatchJobs): Promise<Requeue> => {
+  if (!isKillAnnounced(process.env))
+    return (await isRequeueForbidden()) ? 'forbidden' : REQUEUE_STATUS;
+  // After h_rt the exit status is ignored. After `qmod -rj` the job is back in the queue already.
+  const own = await ownEntry(jobs);
+  return own !== undefined && stateOf(own) === 'waiting' ? 'requeued' : 'forbidden';
+};
+
+/**
+ * RESTARTED is only 0 or 1, so the restarts are counted in the log, to which each start appends. If
+ * the log cannot be read, the count is 0 and nothing is requeued.
+ */
+const requeueLine = (max: number): string =>
+  [
+    `log=/proc/$$/fd/1 killed="flockstep: the master of batch job $JOB_ID was killed"`,
+    `echo && echo "$killed" && [ -f "$log" ] && count=$(grep -acxF "$killed" "$log") &&`,
+    `  [ "$count" -le ${max} ] && status=${REQUEUE_STATUS} &&`,
+    `  grep -qsx forbid_reschedule=1 "$SGE_JOB_SPOOL_DIR/config" && qmod -rj "$JOB_ID"`,
+  ].join('\n  ');
+
+/** PBS has a qsub too. If both are in PATH, the first qsub belongs to the one that shares its folder. */
+const isInstalled = (): boolean => {
+  const [qsub, qconf, pbsnodes] = ['qsub', 'qconf', 'pbsnodes'].map((name) => {
+    const path = locateHere(name).file;
+    return path === null ? null : dirname(path);
+  });
+  return qsub !== null && qconf !== null && (qsub === qconf || qsub !== pbsnodes);
+};
+
+export const gridEngine: BatchSystem = {
+  name: 'Grid Engine',
+  script: { idVariable: 'JOB_ID', ticket: '$1', requeueLine },
+  keepsLostJobs: true,
+  isInstalled,
+  plan,
+  roomOf,
+  submitCommand,
+  submit,
+  exceedsMemoryLimit: fitsNoQueue,
+  queue,
+  queueOfUser: async (jobs) =>
+    (await listed(jobs))
+      .filter((job) => stateOf(job) !== 'ending')
+      .map(({ id, name }) => ({ id, name })),
+  cancel,
+  ownId,
+  isCancelled,
+  requeue,
+};

@@ -1,0 +1,84 @@
+/** Runs the commands of PBS, and reads their answers. */
+import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
+import type { FlockstepError } from '../../../base/records/errors.ts';
+import { runProgram, type Environment } from '../program.ts';
+
+export type Attributes = ReadonlyMap<string, string>;
+
+/** A user waits for the answer to a question, so it gets less time than a request. */
+export const REQUEST_TIMEOUT_MS = 120_000;
+const QUESTION_TIMEOUT_MS = 20_000;
+
+/** The server that the user's variables choose (pbs_loadconf.c). */
+export const serverIn = (environment: Environment): string | undefined =>
+  environment['PBS_DEFAULT'] || environment['PBS_SERVER'] || undefined;
+
+/** A submission without a server of its own stays on the default one, whatever a later shell chooses. */
+export const environmentFor = (
+  server: string | undefined,
+  environment: Environment = exactEnvironment(),
+): NodeJS.ProcessEnv => {
+  const isKept = (name: string): boolean =>
+    server !== undefined || !/^PBS_(DEFAULT|SERVER)$/.test(name);
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => isKept(name)));
+};
+
+export const ask = (
+  command: readonly string[],
+  server: string | undefined,
+  timeoutMs = QUESTION_TIMEOUT_MS,
+): Promise<string[]> => runProgram(command, { environment: environmentFor(server), timeoutMs });
+
+/**
+ * The objects in the output of `qstat -f -w` or `pbsnodes -a`, by their names. With -w, qstat prints
+ * each attribute on one line, whatever its value holds (prt_attr in qstat.c). A limit has a line for each
+ * user, group or project, and these are joined with commas.
+ */
+export const objectsIn = (lines: readonly string[]): Map<string, Attributes> => {
+  const objects = new Map<string, Attributes>();
+  let attributes = new Map<string, string>();
+  for (const line of lines) {
+    const [, name] = /^(?:Job Id: |Server: |Queue: )?(\S+)$/.exec(line) ?? [];
+    const [, key, value = ''] = /^ +(\S+) = (.*)$/s.exec(line) ?? [];
+    if (name !== undefined) {
+      attributes = new Map();
+      objects.set(name, attributes);
+    } else if (key !== undefined) {
+      const before = value.startsWith('[') ? attributes.get(key) : undefined;
+      attributes.set(key, before === undefined ? value : `${before},${value}`);
+    }
+  }
+  return objects;
+};
+
+export const addressOf = (id: string, server: string | undefined): string =>
+  server === undefined ? id : `${id}@${server}`;
+
+/** The commands exit with the low byte of the error's number: PBSE_UNKJOBID and PBSE_HISTJOBID. */
+const ENDED_STATUSES: ReadonlySet<unknown> = new Set([15_001 % 256, 15_139 % 256]);
+const ENDED = /Unknown Job Id|Job has finished/;
+
+/** The attributes of those batch jobs that have not ended. */
+export const liveJobs = async (
+  ids: readonly string[],
+  server: string | undefined,
+  timeoutMs?: number,
+): Promise<Map<string, Attributes>> => {
+  if (ids.length === 0) return new Map();
+  const command = ['qstat', '-f', '-w', ...ids.map((id) => addressOf(id, server))];
+  const lines = await ask(command, server, timeoutMs).catch((error: FlockstepError) => {
+    // The exit status tells of the last failure only.
+    const { status, lines: printed, stderr } = error.details;
+    const causes = String(stderr).match(/^qstat: .*/gm) ?? [];
+    if (!ENDED_STATUSES.has(status) || !causes.every((cause) => ENDED.test(cause))) throw error;
+    return printed as string[];
+  });
+  const isLive = (job: Attributes): boolean => /^[^FX]$/.test(job.get('job_state') ?? '');
+  return new Map([...objectsIn(lines)].filter(([, job]) => isLive(job)));
+};
+
+/** Reads [[hours:]minutes:]seconds[.fraction]. */
+export const secondsIn = (text: string | undefined): number | null =>
+  text !== undefined && /^(\d+:){0,2}\d+(\.\d*)?$/.test(text)
+    ? text.split(':').reduce((sum, part) => sum * 60 + Math.floor(Number(part)), 0)
+    : null;

@@ -1,0 +1,173 @@
+/**
+ * The arguments of qsub. They go on its command line, where no text needs quoting. A submission
+ * stores each option as one word with its value, such as `-qlong`.
+ */
+import { FlockstepError } from '../../../base/records/errors.ts';
+import type { Resources } from '../../../base/records/items/needs.ts';
+import type {
+  AllocationPlan,
+  AllocationRequest,
+  BatchJobs,
+  SubmitOptions,
+} from '../batch-system.ts';
+import { refuseOption, wordsIn } from '../native-options.ts';
+import { ask, secondsIn, serverIn } from './pbs-commands.ts';
+import { chunkIn, chunksFor, pairOf, roomIn, selectOf } from './pbs-resources.ts';
+
+/** What the batch script is told. Not FLOCKSTEP_, because those variables are flags. */
+export const VARIABLES = {
+  ticket: 'flockstep_ticket',
+  wholeNode: 'flockstep_whole_node',
+  walltime: 'flockstep_walltime',
+  threads: 'flockstep_threads',
+  restarts: 'flockstep_restarts',
+} as const;
+
+/** From GETOPT_ARGS in qsub_sup.c. */
+const WITH_VALUE = /^-[aAcCejJklmMNopPqrRSuvW]$/;
+/** The items of a list, in which quotes and a backslash protect a comma. */
+const ITEM = /(?:\\.|"[^"]*"|'[^']*'|[^,])+/gs;
+/** A comma in the value of -W ends it only before the next name (parse_equal_string). */
+const NEXT_ATTRIBUTE = /,(?=\s*\w+\s*=)/;
+const REFUSED = /^(-[CIJXuz]|-Wblock=|-l(nodes|nodect)=)/;
+/** qsub refuses these beside `select`, so they are moved into the chunk. */
+const OF_CHUNK = /^-l(ncpus|mem|vmem|ngpus|mpiprocs|ompthreads|host|vnode|arch)=/;
+/** These delay the first start only. */
+const FIRST_START = /^(-[ah]|-Wdepend=)/;
+
+/** One word for each option, and for each item of a list. */
+const optionsIn = (text: string): string[] => {
+  const words = wordsIn(text);
+  const options: string[] = [];
+  for (let word = words.shift(); word !== undefined; word = words.shift()) {
+    if (!/^-[A-Za-z]/.test(word))
+      refuseOption(`${JSON.stringify(word)} is neither an option of qsub nor its value`);
+    const [name, rest] = [word.slice(0, 2), word.slice(2)];
+    if (!WITH_VALUE.test(name)) {
+      options.push(name);
+      if (rest !== '') words.unshift(`-${rest}`);
+      continue;
+    }
+    const value = rest || words.shift() || refuseOption(`${name} needs a value`);
+    const list = name === '-W' ? value.split(NEXT_ATTRIBUTE) : (value.match(ITEM) ?? []);
+    const items = /^-[lvW]$/.test(name) ? list.map((item) => item.trim()) : [value];
+    options.push(...items.map((item) => `${name}${item}`));
+  }
+  return options;
+};
+
+const valuesOf = (options: readonly string[], start: string): string[] =>
+  options.filter((each) => each.startsWith(start)).map((each) => each.slice(start.length));
+
+const valueOf = (options: readonly string[], start: string): string | undefined =>
+  valuesOf(options, start).at(-1);
+
+const walltimeText = (seconds: number): string =>
+  [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60]
+    .map((part) => String(part).padStart(2, '0'))
+    .join(':');
+
+/** Torque has commands of the same names. It prints its version to standard error, in other words. */
+const refuseTorque = async (): Promise<void> => {
+  const lines = await ask(['qsub', '--version'], undefined).catch(() => null);
+  if (lines === null || lines.some((line) => line.startsWith('pbs_version'))) return;
+  throw new FlockstepError(
+    'E_BATCH',
+    'this qsub is not that of OpenPBS or PBS Professional; ' +
+      'under Torque, start `flockstep master` from a batch script of your own',
+  );
+};
+
+/** A later option of the same name replaces an earlier one. */
+const distinct = (options: readonly string[]): string[] => {
+  const nameOf = (each: string): string => /^-[lvW][^=]*/.exec(each)?.[0] ?? each.slice(0, 2);
+  return [...new Map(options.map((each) => [nameOf(each), each])).values()];
+};
+
+export const plan = async (request: AllocationRequest): Promise<AllocationPlan> => {
+  const { timeMs, partition = '', account, gpus, cpus = gpus } = request;
+  const more = request.more.flatMap(optionsIn);
+  for (const option of more.filter((each) => REFUSED.test(each)))
+    refuseOption(
+      `${option} does not fit: submit makes one batch job of yours for each of --nodes, and returns`,
+    );
+  await refuseTorque();
+  const [queue = '', named] = (valueOf(more, '-q') ?? partition).split('@');
+  const server = named || serverIn(process.env);
+  const given = new Map([
+    ...chunkIn(valueOf(more, '-lselect=') ?? '1'),
+    ...more.filter((each) => OF_CHUNK.test(each)).map((each) => pairOf(each.slice(2))),
+  ]);
+  const isShared = /(^|:)shared(:|$)/.test(valueOf(more, '-lplace=') ?? '');
+  const isPart = ['ncpus', 'mpiprocs', 'ompthreads'].some((name) => given.has(name));
+  const isWholeNode = cpus === undefined && !isPart && !isShared;
+  const [chunk, ...smaller] = await chunksFor(request, { given, isWholeNode, server, queue });
+  const destination = server === undefined ? queue : `${queue}@${server}`;
+  const place = valueOf(more, '-lplace=')?.split(':') ?? [];
+  if (isWholeNode && !place.some((each) => each.startsWith('excl'))) place.push('exclhost');
+  const scriptOpensLog = valueOf(more, '-o') === undefined;
+  const options = distinct([
+    '-ry',
+    '-V',
+    '-S/bin/bash',
+    '-joe',
+    // PBS keeps the output on the node until the batch job ends.
+    '-o/dev/null',
+    // Under the default of 077, nobody else could read the results.
+    `-Wumask=${process.umask().toString(8).padStart(4, '0')}`,
+    ...(account === undefined ? [] : [`-A${account}`]),
+    ...(timeMs === undefined ? [] : [`-lwalltime=${walltimeText(Math.ceil(timeMs / 1000))}`]),
+    ...more.filter((each) => !/^-[Nfq]/.test(each) && !OF_CHUNK.test(each)),
+    ...(destination === '' ? [] : [`-q${destination}`]),
+    `-lselect=${selectOf(chunk)}`,
+    ...(place.length === 0 ? [] : [`-lplace=${place.join(':')}`]),
+    ...(isWholeNode ? [`-v${VARIABLES.wholeNode}=1`] : []),
+  ]);
+  const name = valueOf(more, '-N') ?? null;
+  const fallbacks = smaller.map((each) => distinct([...options, `-lselect=${selectOf(each)}`]));
+  return {
+    options,
+    fallbacks,
+    name,
+    scriptOpensLog,
+    ...(server === undefined ? {} : { cluster: server }),
+  };
+};
+
+export const roomOf = (options: readonly string[]): Partial<Resources> => {
+  const room = roomIn(chunkIn(valueOf(options, '-lselect=') ?? '1'));
+  const isWholeNode = valueOf(options, `-v${VARIABLES.wholeNode}=`) !== undefined;
+  if (!isWholeNode) return { gpus: 0, ...room };
+  return Object.fromEntries(Object.entries(room).filter(([resource]) => resource !== 'cpus'));
+};
+
+/** The names of the variables that options set. */
+export const variablesSetBy = (options: readonly string[]): string[] =>
+  valuesOf(options, '-v').flatMap((each) => /^([^=]+)=/.exec(each)?.[1] ?? []);
+
+export const submitCommand = (
+  { name, options }: BatchJobs,
+  script: string,
+  { ticket, isReplacement = false, after = [] }: SubmitOptions,
+): string[] => {
+  const kept = isReplacement ? options.filter((each) => !FIRST_START.test(each)) : options;
+  const walltime = secondsIn(valueOf(kept, '-lwalltime='));
+  // qsub takes only the last -v and the last list of dependencies.
+  const variables = [
+    ...valuesOf(kept, '-v'),
+    ...(walltime === null ? [] : [`${VARIABLES.walltime}=${walltime}`]),
+    `${VARIABLES.ticket}=${ticket}`,
+  ];
+  const dependencies = [
+    ...valuesOf(kept, '-Wdepend='),
+    ...(after.length === 0 ? [] : [`afterany:${after.join(':')}`]),
+  ];
+  const all = [
+    ...kept.filter((each) => !/^(-v|-Wdepend=)/.test(each)),
+    ...(dependencies.length === 0 ? [] : [`-Wdepend=${dependencies.join()}`]),
+    `-v${variables.join()}`,
+  ];
+  const words = all.flatMap((each) => (each.length > 2 ? [each.slice(0, 2), each.slice(2)] : each));
+  // Without -f, qsub leaves a process behind that keeps its output open.
+  return ['qsub', '-f', '-N', name, ...words, script];
+};

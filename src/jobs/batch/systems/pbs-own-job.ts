@@ -1,0 +1,111 @@
+/** What a master asks PBS about the batch job in which it runs. */
+import { askBlocking, runProgram, type Environment } from '../program.ts';
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { BatchJobs, Requeue } from '../batch-system.ts';
+import { liveJobs, objectsIn, secondsIn, type Attributes } from './pbs-commands.ts';
+import { VARIABLES } from './pbs-options.ts';
+import { deleterOf, isRerun, stateOf } from './pbs-queue.ts';
+import { processState } from '../../../host/process/process-table.ts';
+
+/** Several questions and a qsub must fit between TERM and KILL, which kill_delay puts 10 s apart by default. */
+const ENDING_TIMEOUT_MS = 3_000;
+const STARTING_TIMEOUT_MS = 8_000;
+/** How often pbs_mom measures a job by default ($max_check_poll). */
+const POLL_MS_MAX = 120_000;
+/** The time in which the other processes of a job react to the same signal. */
+const SIGNAL_SPREAD_MS = 200;
+
+export const ownId = (): string | undefined => process.env['PBS_JOBID'];
+
+const ownJob = async ({ cluster }: BatchJobs): Promise<Attributes | undefined> => {
+  const [job] = (await liveJobs([ownId() ?? ''], cluster, ENDING_TIMEOUT_MS)).values();
+  return job;
+};
+
+/** The scheduler deletes a job in order to preempt it. A job that is gone was deleted by force. */
+export const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
+  const job = await ownJob(jobs);
+  return job === undefined || /^(?!Scheduler@)./i.test(deleterOf(job) ?? '');
+};
+
+/**
+ * Only operators may use qrerun (req_rerun.c). When they or the scheduler do, the job gets TERM and
+ * returns by itself. Without an answer a successor is submitted, which at worst finds nothing to do.
+ */
+export const requeue = async (jobs: BatchJobs): Promise<Requeue> => {
+  const job = await ownJob(jobs).catch(() => undefined);
+  const returns = job !== undefined && (isRerun(job) || stateOf(job) === 'waiting');
+  return returns ? 'requeued' : 'forbidden';
+};
+
+/** A task of pbsdsh does not get the PATH of a login shell. */
+const qstatOf = (environment: Environment): string => {
+  try {
+    const settings = readFileSync(environment['PBS_CONF_FILE'] ?? '/etc/pbs.conf', 'utf8');
+    const folder = environment['PBS_EXEC'] ?? /^PBS_EXEC=(.+)$/m.exec(settings)?.[1];
+    return folder === undefined ? 'qstat' : `${folder}/bin/qstat`;
+  } catch {
+    return 'qstat';
+  }
+};
+
+/** pbs_mom sets the cookie beside the id; a variable that someone set by hand names no job. */
+const isInJob = (environment: Environment): boolean =>
+  environment['PBS_JOBCOOKIE'] !== undefined && /^[0-9]/.test(environment['PBS_JOBID'] ?? '');
+
+/** The program, arguments and options of a question about the enclosing job. */
+const aboutOwnJob = (environment: Environment, timeoutMs: number) => ({
+  words: [qstatOf(environment), '-f', '-w', environment['PBS_JOBID'] ?? ''],
+  options: { environment: { ...environment, TZ: 'UTC0' }, timeoutMs },
+});
+
+const jobIn = (lines: readonly string[]): Attributes | undefined =>
+  [...objectsIn(lines).values()][0];
+
+/** The wall time that the job has used, as far as the server knows. */
+const usedMsOf = (job: Attributes | undefined): number => {
+  const measuredMs = 1000 * (secondsIn(job?.get('resources_used.walltime')) ?? 0);
+  const sinceStartMs = Date.now() - Date.parse(`${job?.get('stime') ?? 'unknown'} UTC`) || 0;
+  // The start seems further back than that if the job was suspended, or if the clocks differ.
+  return Math.max(measuredMs, Math.min(sinceStartMs, measuredMs + POLL_MS_MAX));
+};
+
+/**
+ * The wall time that the enclosing job has left. Null outside a job, and if no limit is known.
+ * `elapsedHereMs` is how long the job has had processes on this host.
+ */
+export const pbsTimeLeftMs = (
+  environment: Environment,
+  elapsedHereMs: () => number,
+): number | null => {
+  if (!isInJob(environment)) return null;
+  const { words, options } = aboutOwnJob(environment, STARTING_TIMEOUT_MS);
+  const job = jobIn(askBlocking(words, options));
+  const limit = secondsIn(job?.get('Resource_List.walltime') ?? environment[VARIABLES.walltime]);
+  return limit === null ? null : 1000 * limit - Math.max(elapsedHereMs(), usedMsOf(job));
+};
+
+const hasSessionEnded = (): boolean => {
+  const session = processState(process.pid)?.session ?? 0;
+  return session !== 0 && processState(session)?.isAlive !== true;
+};
+
+/**
+ * Whether a TERM that has just come is PBS ending the job, and not a user's. PBS signals the whole
+ * session, so the job's login shell dies. A task of pbsdsh has no such shell, and asks the server.
+ *
+ * Never rejects.
+ */
+export const isPbsEnding = async (
+  environment: Environment,
+  signal: AbortSignal,
+): Promise<boolean> => {
+  if (!isInJob(environment)) return false;
+  await sleep(SIGNAL_SPREAD_MS);
+  if (hasSessionEnded()) return true;
+  const { words, options } = aboutOwnJob(environment, ENDING_TIMEOUT_MS);
+  const job = jobIn(await runProgram(words, { ...options, stop: signal }).catch(() => []));
+  const limitMs = 1000 * (secondsIn(job?.get('Resource_List.walltime')) ?? Infinity);
+  return job !== undefined && (stateOf(job) !== 'running' || usedMsOf(job) >= limitMs);
+};

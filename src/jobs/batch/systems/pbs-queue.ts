@@ -1,0 +1,138 @@
+/** The queue of PBS. qselect finds the ids, because the tables of qstat cut ids and names short. */
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { SUSPENDED, type BatchJob, type BatchJobs, type BatchSystem } from '../batch-system.ts';
+import {
+  addressOf,
+  ask,
+  liveJobs,
+  objectsIn,
+  REQUEST_TIMEOUT_MS,
+  type Attributes,
+} from './pbs-commands.ts';
+
+export const JOB_ID = /^[0-9]+(\.[\w.-]+)?$/;
+const REASON_CHARACTERS_MAX = 256;
+/** JOB_SUBSTATE_RERUN to JOB_SUBSTATE_RERUN3 in job.h. */
+const RERUN_SUBSTATE = /^6[0-3]$/;
+
+export const isRerun = (job: Attributes): boolean => RERUN_SUBSTATE.test(job.get('substate') ?? '');
+
+/** After qdel, a job stays in state R until its processes end. Only its comment changes (req_delete.c). */
+export const deleterOf = (job: Attributes): string | undefined =>
+  / and terminated by (\S+)$/.exec(job.get('comment') ?? '')?.[1];
+
+export const stateOf = (job: Attributes): BatchJob['state'] => {
+  const letter = job.get('job_state') ?? '';
+  if (/^[QHWTM]$/.test(letter)) return 'waiting';
+  return letter === 'E' || isRerun(job) || deleterOf(job) !== undefined ? 'ending' : 'running';
+};
+
+/** The batch jobs that must start or end before this one. */
+const awaitedBy = (job: Attributes): string[] =>
+  (job.get('depend') ?? '')
+    .split(',')
+    .filter((each) => each.startsWith('after'))
+    .flatMap((each) => each.match(/(?<=:)[0-9]+(\[\d*\])?\.[^:@\\]+/g) ?? []);
+
+type Wait = Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'>;
+
+const waitOf = (job: Attributes, isLive: (id: string) => boolean): Wait => {
+  const comment = job.get('comment') ?? '';
+  const letter = job.get('job_state');
+  const holds = job.get('Hold_Types') ?? '';
+  const awaited = awaitedBy(job);
+  if (letter === 'W') return { reason: 'its start time has not come', isStuck: false };
+  if (letter !== 'H')
+    return {
+      reason: comment.replace(/^(Not Running: |Job run at .*)/, ''),
+      isStuck: comment.startsWith('Can Never Run'),
+    };
+  // PBS never releases a job that awaits one which was deleted before it started.
+  if (awaited.length > 0 && !awaited.some(isLive))
+    return {
+      reason: `held for ${awaited.join(', ')}, which has left the queue`,
+      isStuck: true,
+      remedy: 'Submit the line again, without that dependency.',
+    };
+  if (awaited.length > 0) return { reason: 'held until another batch job ends', isStuck: false };
+  // The server gives its reason when it holds a job that cannot be started (req_runjob.c).
+  if (/[sp]/.test(holds) && /held|password/i.test(comment))
+    return {
+      reason: comment,
+      isStuck: true,
+      remedy: 'Ask an operator why the nodes cannot start them, and submit the line again.',
+    };
+  return { reason: holds === 'u' ? 'held by the user' : 'held by the site', isStuck: false };
+};
+
+/** qstat prints a time like ctime(3), in the local zone. */
+const localTimeIn = (text: string | undefined): string => {
+  const ms = Date.parse(`${text ?? ''} UTC`);
+  return text === undefined || Number.isNaN(ms) ? '' : new Date(ms).toISOString().slice(0, 19);
+};
+
+const select = async ({ cluster }: BatchJobs, filter: readonly string[]): Promise<string[]> => {
+  const server = cluster === undefined ? [] : ['-q', `@${cluster}`];
+  const lines = await ask(['qselect', ...filter, ...server], cluster);
+  return lines.filter((line) => JOB_ID.test(line));
+};
+
+/** Without query_other_jobs, the server leaves out the jobs of others and reports no error. */
+const requireVisible = async ({ user, cluster }: BatchJobs): Promise<void> => {
+  if (user === process.getuid?.()) return;
+  const lines = await ask(['qstat', '-B', '-f', '-w', ...(cluster ? [cluster] : [])], cluster);
+  const [server] = objectsIn(lines).values();
+  if (server?.get('query_other_jobs') === 'True') return;
+  throw new FlockstepError(
+    'E_BATCH',
+    'PBS shows batch jobs only to their owner (query_other_jobs)',
+  );
+};
+
+export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
+  const ids = await select(jobs, ['-N', jobs.name]);
+  if (ids.length === 0) await requireVisible(jobs);
+  const live = await liveJobs(ids, jobs.cluster);
+  const others = [...new Set([...live.values()].flatMap(awaitedBy))].filter((id) => !live.has(id));
+  // Each id names its own server.
+  const liveOthers = await liveJobs(others, undefined).catch(() => null);
+  // A job that has ended since the first answer has released those that awaited it.
+  const hasEnded = liveOthers !== null && liveOthers.size < others.length;
+  const now = hasEnded ? await liveJobs([...live.keys()], jobs.cluster) : live;
+  const isLive = (id: string): boolean => !others.includes(id) || liveOthers?.has(id) !== false;
+  return [...now].map(([id, job]) => {
+    const state = stateOf(job);
+    const isSuspended = state === 'running' && /^[SU]$/.test(job.get('job_state') ?? '');
+    if (state !== 'waiting')
+      return { id, state, reason: isSuspended ? SUSPENDED : '', isStuck: false, startsAt: '' };
+    const wait = waitOf(job, isLive);
+    const reason = printable(wait.reason).trim().slice(0, REASON_CHARACTERS_MAX);
+    const startsAt = localTimeIn(job.get('estimated.start_time') ?? job.get('Execution_Time'));
+    return { id, state, ...wait, reason, startsAt };
+  });
+};
+
+export const queueOfUser: BatchSystem['queueOfUser'] = async (jobs) => {
+  const [user = ''] = await ask(['id', '-nu', String(jobs.user)], undefined);
+  const live = await liveJobs(await select(jobs, ['-u', user]), jobs.cluster);
+  return [...live].map(([id, job]) => ({ id, name: job.get('Job_Name') ?? '' }));
+};
+
+export const cancel: BatchSystem['cancel'] = async ({ cluster }, ids) => {
+  let left = ids;
+  // A job whose node does not answer can only be deleted by force.
+  for (const force of [[], ['-W', 'force']]) {
+    if (left.length === 0) return;
+    const command = ['qdel', ...force, ...left.map((id) => addressOf(id, cluster))];
+    try {
+      await ask(command, cluster, REQUEST_TIMEOUT_MS);
+      return;
+    } catch (error) {
+      // qdel also fails for a job that has ended, and then may not mention the others.
+      const live = [...(await liveJobs(left, cluster))];
+      left = live.filter(([, job]) => stateOf(job) !== 'ending').map(([id]) => id);
+      if (left.length > 0 && force.length > 0) throw error;
+    }
+  }
+};

@@ -1,0 +1,148 @@
+/** The chunk of a PBS job: the resources that it gets on its one host. See pbs_resources(7B). */
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { RESOURCES, type Resources } from '../../../base/records/items/needs.ts';
+import type { AllocationRequest } from '../batch-system.ts';
+import { refuseOption, shortageIn } from '../native-options.ts';
+import type { Attributes } from './pbs-commands.ts';
+import { destinationOf } from './pbs-destination.ts';
+
+export type Chunk = ReadonlyMap<string, string>;
+
+const NAMES = { cpus: 'ncpus', memoryBytes: 'mem', gpus: 'ngpus' } as const;
+const MEGABYTE = 2 ** 20;
+const WORD_BYTES = 8;
+
+const amountIn = (text: string | undefined): number | undefined => {
+  const [, digits, prefix = '', unit] = /^(\d+)([kmgtp]?)([bw]?)$/i.exec(text ?? '') ?? [];
+  if (digits === undefined) return undefined;
+  const power = prefix === '' ? 0 : 1 + 'kmgtp'.indexOf(prefix.toLowerCase());
+  return Number(digits) * 1024 ** power * (unit?.toLowerCase() === 'w' ? WORD_BYTES : 1);
+};
+
+export const pairOf = (text: string): [string, string] => {
+  const [name = '', ...rest] = text.split('=');
+  return [name, rest.join('=')];
+};
+
+/** Reads the value of `-l select`. Throws E_USAGE unless it is one chunk. */
+export const chunkIn = (select: string): Map<string, string> => {
+  const parts = select.replace(/^0*1(:|$)/, '').split(':');
+  if (select.includes('+') || /^\d+$/.test(parts[0] ?? ''))
+    refuseOption(`select=${select} does not fit: each batch job has one chunk; use --nodes`);
+  return new Map(parts.filter((part) => part !== '').map(pairOf));
+};
+
+export const selectOf = (chunk: Chunk): string =>
+  ['1', ...[...chunk].map((pair) => pair.join('='))].join(':');
+
+export const roomIn = (chunk: Chunk): Partial<Resources> =>
+  Object.fromEntries(
+    RESOURCES.flatMap((resource) => {
+      const amount = amountIn(chunk.get(NAMES[resource]));
+      return amount === undefined ? [] : [[resource, amount]];
+    }),
+  );
+
+const sizeOf = (host: Attributes): Resources => {
+  const has = (name: string): number => amountIn(host.get(`resources_available.${name}`)) ?? 0;
+  return { cpus: has(NAMES.cpus), memoryBytes: has(NAMES.memoryBytes), gpus: has(NAMES.gpus) };
+};
+
+const extreme = (
+  hosts: readonly Resources[],
+  resource: keyof Resources,
+  pick: (a: number, b: number) => number,
+): number | undefined =>
+  hosts.length === 0 ? undefined : hosts.map((host) => host[resource]).reduce((a, b) => pick(a, b));
+
+/** The scheduler lets a chunk that is larger than every host wait for ever, as if the hosts were busy. */
+const refuseUnfitting = (hosts: readonly Resources[], needs: Resources): never => {
+  const largest = Object.fromEntries(
+    RESOURCES.map((each) => [each, extreme(hosts, each, Math.max)]),
+  );
+  const lacking = RESOURCES.filter((each) => needs[each] > (largest[each] ?? 0));
+  const text = (amounts: Partial<Resources>, resources: typeof lacking): string =>
+    resources.map((each) => `${NAMES[each]}=${amountText(each, amounts[each] ?? 0)}`).join(':');
+  const wanted = text(
+    needs,
+    lacking.length > 0 ? lacking : RESOURCES.filter((each) => needs[each]),
+  );
+  const most = lacking.length > 0 ? ` (the largest has ${text(largest, lacking)})` : '';
+  throw new FlockstepError('E_BATCH', `no node of PBS has ${wanted}${most}`);
+};
+
+/** Kilobytes are exact for the memory of a host, which must not be rounded up. */
+const amountText = (resource: keyof Resources, amount: number): string => {
+  if (resource !== 'memoryBytes') return String(amount);
+  return amount % MEGABYTE === 0 ? `${amount / MEGABYTE}mb` : `${Math.ceil(amount / 1024)}kb`;
+};
+
+export interface ChunkRequest {
+  /** What the native options ask for. */
+  readonly given: Chunk;
+  readonly isWholeNode: boolean;
+  readonly server: string | undefined;
+  readonly queue: string;
+}
+
+/**
+ * PBS has no word for all of a node, and its control groups confine a job to its chunk even on an
+ * exclusive host. So a whole node is asked for with the size of the smallest host that fits the items.
+ * Without `mem`, it would get 256 MB (pbs_cgroups.CF).
+ *
+ * Resolves to the chunk, and then to the one to try if the site refuses its memory.
+ */
+export const chunksFor = async (
+  request: AllocationRequest,
+  { given, isWholeNode, server, queue }: ChunkRequest,
+): Promise<[Chunk, ...Chunk[]]> => {
+  const { least, gpus, cpus = gpus, wantedMemoryBytes = least.memoryBytes } = request;
+  const room = roomIn(given);
+  const shortage = shortageIn(room, least);
+  if (shortage !== null) refuseOption(shortage);
+  const needs = {
+    cpus: Math.max(1, least.cpus, cpus ?? 0),
+    memoryBytes: least.memoryBytes,
+    gpus: gpus ?? least.gpus,
+    ...room,
+  };
+  const destination = await destinationOf(server, queue, given);
+  // A hook of the site may choose another queue for a job that is too large for the default one.
+  const mayMove =
+    queue === '' && destination.hosts.every((host) => shortageIn(sizeOf(host), needs) !== null);
+  const hosts = (mayMove ? destination.allHosts : destination.hosts)
+    .map(sizeOf)
+    .filter((host) => host.cpus > 0);
+  const fitting = hosts.filter((host) => shortageIn(host, needs) === null);
+  // With a chunk of their own, users can ask for hosts that the server does not list yet.
+  if (hosts.length > 0 && fitting.length === 0 && given.size === 0) refuseUnfitting(hosts, needs);
+  const ofWholeNode = (resource: keyof Resources): number => {
+    const limits = destination
+      .limitsOn(NAMES[resource])
+      .map((texts) => Math.min(...texts.map((text) => amountIn(text) ?? Infinity)));
+    // A host that has never been up reports no memory.
+    const smallest =
+      extreme(
+        fitting.filter((host) => host[resource] > 0),
+        resource,
+        Math.min,
+      ) ?? 0;
+    return Math.max(needs[resource], Math.min(smallest, Math.max(...limits)));
+  };
+  const wanted = MEGABYTE * Math.ceil(wantedMemoryBytes / MEGABYTE);
+  const forItems = Math.min(wanted, extreme(fitting, 'memoryBytes', Math.max) ?? Infinity);
+  const chunkOf = (amounts: Resources): Chunk => {
+    const asked = RESOURCES.filter((resource) => amounts[resource] > 0).map(
+      (resource) => [NAMES[resource], amountText(resource, amounts[resource])] as const,
+    );
+    return new Map([...asked, ...given]);
+  };
+  if (!isWholeNode) return [chunkOf({ ...needs, memoryBytes: forItems })];
+  const whole = { cpus: ofWholeNode('cpus'), gpus: needs.gpus > 0 ? ofWholeNode('gpus') : 0 };
+  const memoryBytes = Math.min(ofWholeNode('memoryBytes'), amountIn(given.get('vmem')) ?? Infinity);
+  const fallbacks =
+    given.has('mem') || memoryBytes <= forItems
+      ? []
+      : [chunkOf({ ...whole, memoryBytes: forItems })];
+  return [chunkOf({ ...whole, memoryBytes }), ...fallbacks];
+};

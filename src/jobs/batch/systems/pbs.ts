@@ -1,0 +1,103 @@
+/**
+ * OpenPBS and PBS Professional as a BatchSystem, through qsub, qselect, qstat, qdel and pbsnodes.
+ *
+ * With `-r y`, the server itself restarts a batch job whose node fails (node_fail_requeue). In all
+ * other cases a master submits its successor, because users may not requeue a job.
+ */
+import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
+import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
+import { printable } from '../../../base/strings/words.ts';
+import type { BatchJobs, BatchSystem } from '../batch-system.ts';
+import { asRefusal, runProgram, type Environment } from '../program.ts';
+import { locateHere } from '../../../host/process/locate-program.ts';
+import { environmentFor, liveJobs, REQUEST_TIMEOUT_MS } from './pbs-commands.ts';
+import { plan, roomOf, submitCommand, VARIABLES, variablesSetBy } from './pbs-options.ts';
+import { isCancelled, ownId, requeue } from './pbs-own-job.ts';
+import { cancel, JOB_ID, queue, queueOfUser } from './pbs-queue.ts';
+
+/** PBS_DPREFIX would turn comments of the script into directives. The others describe a running job. */
+const NOT_EXPORTED = /^PBS_(DPREFIX|JOB\w+|ARRAY_\w+|NODEFILE|ACCOUNT|WALLTIME)$/;
+
+/** What -V exports. It would override -v (set_job_env in qsub.c), so it lacks what -v sets. */
+const exportedFor = (jobs: BatchJobs, environment: Environment): NodeJS.ProcessEnv => {
+  const set = new Set([...Object.values(VARIABLES), ...variablesSetBy(jobs.options)]);
+  const kept = Object.entries(environmentFor(jobs.cluster, environment)).filter(
+    ([name]) => !NOT_EXPORTED.test(name) && !set.has(name),
+  );
+  const threads = environment['OMP_NUM_THREADS'];
+  return { ...Object.fromEntries(kept), ...(threads && { [VARIABLES.threads]: threads }) };
+};
+
+/** After PBSE_SYSTEM or PBSE_PROTOCOL, the server may still have queued the batch job (int_rdrpy.c). */
+const UNANSWERED_STATUSES: ReadonlySet<unknown> = new Set([null, 15_010 % 256, 15_031 % 256]);
+
+const refusalIfCertain = (error: FlockstepError): FlockstepError =>
+  error.message.includes('cannot connect to server') ||
+  !UNANSWERED_STATUSES.has(error.details['status'])
+    ? asRefusal(error)
+    : error;
+
+/** The server accepts a job that awaits an unknown one, and then deletes it. */
+const stillLive = async ({ cluster }: BatchJobs, ids: readonly string[]): Promise<string[]> => {
+  const others = ids.filter((id) => id !== ownId());
+  const live = await liveJobs(others, cluster).catch((error: FlockstepError) => {
+    throw asRefusal(error);
+  });
+  return ids.filter((id) => id === ownId() || live.has(id));
+};
+
+const submit: BatchSystem['submit'] = async (jobs, script, options) => {
+  const after = await stillLive(jobs, options.after ?? []);
+  const lines = await runProgram(submitCommand(jobs, script, { ...options, after }), {
+    environment: exportedFor(jobs, options.environment ?? exactEnvironment()),
+    directory: options.environment?.['PWD'],
+    timeoutMs: REQUEST_TIMEOUT_MS,
+  }).catch((error: FlockstepError) => {
+    throw refusalIfCertain(error);
+  });
+  // Sites print notices around the id.
+  const id = lines.findLast((line) => JOB_ID.test(line));
+  if (id !== undefined) return id;
+  const text = `qsub printed no job id: ${lines.join('; ')}`;
+  throw new FlockstepError('E_BATCH', boundedText(printable(text)));
+};
+
+/** NCPUS decides the number of workers (jobs/site/processors.ts). */
+const PREAMBLE = `# PBS has started a login shell, and has set OMP_NUM_THREADS to the processors of the batch job.
+export PATH="\${PBS_O_PATH:-$PATH}" OMP_NUM_THREADS="\${${VARIABLES.threads}:-}"
+[ -n "$OMP_NUM_THREADS" ] || unset OMP_NUM_THREADS
+# A whole node may be larger than the one that was asked for.
+if [ -n "\${${VARIABLES.wholeNode}:-}" ] && read -r host <"$PBS_NODEFILE"; then
+  all=$(timeout 10 pbsnodes "\${host%%.*}" 2>/dev/null | sed -n 's/^ *resources_available.ncpus = //p')
+  [ "$all" -gt "$NCPUS" ] 2>/dev/null && export NCPUS="$all"
+fi
+`;
+
+export const pbs: BatchSystem = {
+  name: 'PBS',
+  script: {
+    idVariable: 'PBS_JOBID',
+    ticket: `$${VARIABLES.ticket}`,
+    preamble: PREAMBLE,
+    // The batch job cannot return to the queue, so the script starts again in the time that is left.
+    requeueLine: (max) => {
+      const count = `\${${VARIABLES.restarts}:-0}`;
+      return `[ "${count}" -ge ${max} ] || ${VARIABLES.restarts}=$((${count} + 1)) exec "$BASH" "$0"`;
+    },
+  },
+  // The dependents of a queued job stay held, and those of a held job are deleted (job_abt in job_func.c).
+  losesDependents: true,
+  // Grid Engine has no pbsnodes, and the wrappers that come with Slurm have no qselect.
+  isInstalled: () =>
+    ['qsub', 'qselect', 'pbsnodes'].every((name) => locateHere(name).file !== null),
+  plan,
+  roomOf,
+  submitCommand,
+  submit,
+  queue,
+  queueOfUser,
+  cancel,
+  ownId,
+  isCancelled,
+  requeue,
+};

@@ -1,0 +1,96 @@
+/** Runs Slurm's commands so that no variable of the user changes their cluster or their answer. */
+import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
+import type { Environment } from '../program.ts';
+import { runProgram } from '../program.ts';
+
+/** sbatch keeps trying while the queue is full. Questions get less time, because a user waits for them. */
+const TIMEOUT_MS = 120_000;
+const QUESTION_TIMEOUT_MS = 20_000;
+
+/**
+ * Variables that would choose another cluster, filter or reformat an answer, change the exit status,
+ * split the log, or make sbatch wait or submit an array.
+ */
+const DISTURBING = [
+  /^S(QUEUE|CANCEL|CONTROL|INFO)_/,
+  /^SLURM_(CLUSTERS|TIME_FORMAT|EXIT_ERROR)$/,
+  /^SBATCH_(CLUSTERS|DEBUG|ERROR|WAIT|ARRAY_INX)$/,
+];
+/** Variables that describe a running job. A batch job submitted from it would inherit them. */
+const OF_JOB = /^SLURMD?_(?!CONF|JWT$)/;
+
+export const cleaned = (environment: Environment): NodeJS.ProcessEnv => {
+  const isInJob = environment['SLURM_JOB_ID'] !== undefined;
+  const isKept = (name: string): boolean =>
+    !DISTURBING.some((pattern) => pattern.test(name)) && !(isInJob && OF_JOB.test(name));
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => isKept(name)));
+};
+
+/** Without a cluster, the command goes to that of this host. */
+export const onCluster = (cluster: string | undefined): string[] =>
+  cluster === undefined ? [] : [`--clusters=${cluster}`];
+
+export const isSeveral = (cluster = ''): boolean => cluster === 'all' || cluster.includes(',');
+
+/** With the `stored` variables of `submit`, the command also runs in the directory of `submit`. */
+export const ask = (command: readonly string[], stored?: Environment): Promise<string[]> => {
+  const isQuestion = /^s(queue|info)$/.test(command[0] ?? '') || command.includes('show');
+  return runProgram(command, {
+    environment: cleaned(stored ?? exactEnvironment()),
+    directory: stored?.['PWD'],
+    timeoutMs: isQuestion ? QUESTION_TIMEOUT_MS : TIMEOUT_MS,
+  });
+};
+
+/** One line for each object. Empty if scontrol gives no answer. */
+export const show = (cluster: string | undefined, ...what: string[]): Promise<string[]> =>
+  ask(['scontrol', ...onCluster(cluster), '--all', '--oneliner', 'show', ...what]).catch(() => []);
+
+export const fieldIn = (line: string, name: string): string | undefined =>
+  new RegExp(`(?:^| )${name}=(\\S+)`).exec(line)?.[1];
+
+/** The words of one setting of slurm.conf, or null if scontrol does not show it. */
+export const settingOf = async (
+  name: string,
+  cluster: string | undefined,
+): Promise<string[] | null> => {
+  const lines = await ask(['scontrol', ...onCluster(cluster), 'show', 'config']);
+  const [, value] = lines.map((line) => line.split(/ *= */)).find(([key]) => key === name) ?? [];
+  return value?.trim().split(',') ?? null;
+};
+
+/** Nodes of one partition that are equal in these figures. */
+export interface NodeGroup {
+  readonly partition: string;
+  readonly isDefault: boolean;
+  readonly isUp: boolean;
+  readonly minutesMax: number;
+  readonly cpus: number;
+  readonly megabytes: number;
+  /** In Slurm's short form, as n[1-4]. */
+  readonly hosts: string;
+}
+
+/** Reads the six forms of a time limit in sbatch(1). Null for any other text, such as "infinite". */
+export const minutesIn = (text: string): number | null => {
+  const [, days, clock] = /^(?:(\d+)-)?(\d+(?::\d+){0,2})$/.exec(text) ?? [];
+  if (clock === undefined) return null;
+  const parts = clock.split(':').map(Number);
+  const beginsWithHours = days !== undefined || parts.length === 3;
+  const [hours = 0, minutes = 0, seconds = 0] = beginsWithHours ? parts : [0, ...parts];
+  return (Number(days ?? 0) * 24 + hours) * 60 + minutes + Math.ceil(seconds / 60);
+};
+
+/** Empty if sinfo gives no answer, because every caller can do without one. */
+export const nodeGroups = async (cluster: string | undefined): Promise<NodeGroup[]> => {
+  const words = ['--noheader', '--all', '--exact', '--format=%P|%a|%l|%c|%m|%N'];
+  const lines = await ask(['sinfo', ...onCluster(cluster), ...words]).catch(() => []);
+  return lines.flatMap((line) => {
+    const [, partition, star, state, time = '', cpus, megabytes, hosts = ''] =
+      /^(.+?)(\*?)\|(\w+)\|(.*)\|(\d+)\|(\d+)\|(\S+)$/.exec(line) ?? [];
+    if (partition === undefined) return [];
+    const limits = { minutesMax: minutesIn(time) ?? Infinity, cpus: Number(cpus) };
+    const facts = { partition, isDefault: star === '*', isUp: state === 'up', hosts };
+    return [{ ...facts, ...limits, megabytes: Number(megabytes) }];
+  });
+};

@@ -1,0 +1,148 @@
+/** What options of sbatch give a batch job, and which further ones the needs of its items call for. */
+import { FlockstepError } from '../../../base/records/errors.ts';
+import type { Resources } from '../../../base/records/items/needs.ts';
+import type { AllocationPlan, AllocationRequest } from '../batch-system.ts';
+import { refuseOption, shortageIn } from '../native-options.ts';
+import { memoryRequests } from './slurm-memory.ts';
+import { isWholeNode, optionOf, valueIn, without } from './slurm-options.ts';
+
+const MEMORY_OPTIONS = ['mem', 'mem-per-cpu', 'mem-per-gpu'];
+/** With these, the number of processors depends on the node. */
+const OPEN_ENDED = ['cpus-per-gpu', 'tres-per-task', 'ntasks-per-gpu', 'ntasks-per-socket'];
+/** The variables that stand for options about memory and GPUs (sbatch/opt.c). */
+const VARIABLES = {
+  SBATCH_MEM_PER_NODE: 'mem',
+  SBATCH_MEM_PER_CPU: 'mem-per-cpu',
+  SBATCH_MEM_PER_GPU: 'mem-per-gpu',
+  SBATCH_GRES: 'gres',
+  SBATCH_GPUS: 'gpus',
+  SBATCH_GPUS_PER_NODE: 'gpus-per-node',
+  SBATCH_GPUS_PER_TASK: 'gpus-per-task',
+};
+
+const has = (options: readonly string[], names: readonly string[]): boolean =>
+  options.some((word) => names.includes(optionOf(word).name));
+
+/** Undefined if the option is absent or 0, or if sbatch will refuse its value. */
+const countIn = (options: readonly string[], name: string): number | undefined =>
+  Number(valueIn(options, name)) || undefined;
+
+const bytesIn = (options: readonly string[], name: string): number | undefined => {
+  const [, number, unit = 'M'] = /^(\d+)([KMGT])?B?$/i.exec(valueIn(options, name) ?? '') ?? [];
+  return Number(number) * 1024 ** ('KMGT'.indexOf(unit.toUpperCase()) + 1) || undefined;
+};
+
+const tasksIn = (options: readonly string[]): number | undefined =>
+  countIn(options, 'ntasks') ?? countIn(options, 'ntasks-per-node');
+
+/** The processors that a node must have for these options. */
+const cpusAsked = (options: readonly string[]): number =>
+  Math.max(
+    (countIn(options, 'cpus-per-task') ?? 1) * (tasksIn(options) ?? 1),
+    countIn(options, 'mincpus') ?? 0,
+  );
+
+const cpusIn = (options: readonly string[]): number | undefined => {
+  const isCounted = (countIn(options, 'cpus-per-task') ?? tasksIn(options)) !== undefined;
+  const isOpen = isWholeNode(options) || has(options, OPEN_ENDED);
+  return isCounted && !isOpen ? cpusAsked(options) : undefined;
+};
+
+/** Sums a list such as "a100:2,1". An entry that ends with its type is one GPU. */
+const sumOf = (entries: readonly string[] = []): number | undefined =>
+  entries.reduce((sum, entry) => sum + Number(/(?:^|:)(\d+)$/.exec(entry)?.[1] ?? 1), 0) ||
+  undefined;
+
+const gpusAsked = (options: readonly string[]): number | undefined => {
+  const listOf = (name: string): string[] | undefined => valueIn(options, name)?.split(',');
+  const perTask = sumOf(listOf('gpus-per-task'));
+  return (
+    sumOf(listOf('gpus')) ??
+    sumOf(listOf('gpus-per-node')) ??
+    (perTask && perTask * (tasksIn(options) ?? 1)) ??
+    sumOf(listOf('gres')?.filter((entry) => /^(gres[:/])?gpu(:|$)/.test(entry)))
+  );
+};
+
+export const roomOf = (options: readonly string[]): Partial<Resources> => {
+  const cpus = cpusIn(options);
+  // A batch job that has the node to itself gets all its GPUs.
+  const gpus = isWholeNode(options) ? undefined : gpusAsked(options);
+  const times = (name: string, count = NaN): number | undefined =>
+    (bytesIn(options, name) ?? NaN) * count || undefined;
+  const memoryBytes =
+    bytesIn(options, 'mem') ?? times('mem-per-cpu', cpus) ?? times('mem-per-gpu', gpus);
+  return { ...(cpus && { cpus }), ...(gpus && { gpus }), ...(memoryBytes && { memoryBytes }) };
+};
+
+/** As in sbatch, a variable counts only without its option, and the options for memory count as one. */
+const optionsOfVariables = (options: readonly string[]): Map<string, string> =>
+  new Map(
+    Object.entries(VARIABLES).flatMap(([variable, name]) => {
+      const value = process.env[variable] ?? '';
+      const rivals = MEMORY_OPTIONS.includes(name) ? MEMORY_OPTIONS : [name];
+      return value === '' || has(options, rivals) ? [] : [[variable, `--${name}=${value}`]];
+    }),
+  );
+
+const roomAsked = (options: readonly string[]): Partial<Resources> => {
+  const gpus = gpusAsked(options);
+  return { ...roomOf(options), ...(gpus && { gpus }) };
+};
+
+const refuseShortage = (options: readonly string[], least: Resources): void => {
+  const shortage = shortageIn(roomAsked(options), least);
+  if (shortage !== null) refuseOption(shortage);
+  for (const [variable, option] of optionsOfVariables(options)) {
+    const text = shortageIn(roomAsked([option, ...options]), least);
+    if (text !== null) throw new FlockstepError('E_USAGE', `${variable}: ${text}`);
+  }
+};
+
+const forProcessors = (options: readonly string[], least: Resources): string[] => {
+  const perProcessor = bytesIn(options, 'mem-per-cpu') ?? Infinity;
+  const count = Math.max(least.cpus, Math.ceil(least.memoryBytes / perProcessor));
+  return count > cpusAsked(options) ? [`--mincpus=${count}`] : [];
+};
+
+/** Only the last --gres counts, so this one repeats the user's. "none" is for sites that manage no GPUs. */
+const forGpus = (options: readonly string[], count: number): string[] => {
+  const gres = valueIn(options, 'gres');
+  const isStated =
+    gpusAsked(options) !== undefined ||
+    has(options, ['gpus-per-socket']) ||
+    valueIn(options, 'tres-per-task')?.includes('gpu') === true;
+  if (count === 0 || isStated || gres === 'none') return [];
+  return [`--gres=${gres === undefined ? '' : `${gres},`}gpu:${count}`];
+};
+
+/** The options, with those that the needs call for. Throws E_USAGE if the options give too little. */
+export const withNeeds = async (
+  options: readonly string[],
+  request: AllocationRequest,
+  cluster: string | undefined,
+): Promise<Pick<AllocationPlan, 'options' | 'fallbacks' | 'notice'>> => {
+  const { least, gpus = least.gpus } = request;
+  const withGpus = [...options, ...forGpus(options, request.gpus ?? 0)];
+  refuseShortage(withGpus, least);
+  const all = [...optionsOfVariables(withGpus).values(), ...withGpus];
+  const added = [
+    ...withGpus.slice(options.length),
+    ...forProcessors(all, least),
+    ...forGpus(all, gpus),
+  ];
+  const withMemory = (memory: readonly string[]): string[] => {
+    const more = [...added, ...memory];
+    return [...without(options, ...more.map((word) => optionOf(word).name)), ...more];
+  };
+  const [first = [], ...others] = has(all, MEMORY_OPTIONS)
+    ? []
+    : await memoryRequests(all, request, cluster);
+  const isCapped = isWholeNode(all) && others.length > 0 && first[0] !== '--mem=0';
+  const notice = `each batch job asks for ${first[0]}, which every node allows (--batch-option sets another amount)`;
+  return {
+    options: withMemory(first),
+    ...(others.length > 0 && { fallbacks: others.map(withMemory) }),
+    ...(isCapped && { notice }),
+  };
+};

@@ -1,0 +1,66 @@
+/**
+ * Turns a request into options of sbatch. They go on its command line, not into #SBATCH lines: there no
+ * text needs quoting, and no SBATCH_ variable overrides them. With --requeue, Slurm itself restarts a
+ * batch job after a node failure, and after a preemption unless the site has chosen to cancel.
+ */
+import { FlockstepError } from '../../../base/records/errors.ts';
+import type { AllocationPlan, AllocationRequest } from '../batch-system.ts';
+import { refuseOption } from '../native-options.ts';
+import { withNeeds } from './slurm-needs.ts';
+import { optionOf, optionsIn, valueIn, without } from './slurm-options.ts';
+
+const REFUSED: readonly (readonly [names: RegExp, why: string])[] = [
+  [/^(nodes|array|wrap|wait)$/, 'submit makes one batch job for each of --nodes, and returns'],
+  [/^(test-only|help|usage|version|autocomplete|external)$/, 'sbatch would not queue the script'],
+  [/^uid$/, 'submit follows only the batch jobs of its own user'],
+];
+const PROCESSORS = /^(cpus-per-|ntasks|mincpus|exclusive|oversubscribe)/;
+
+/** In sbatch, the option comes before SLURM_CLUSTERS, and that before SBATCH_CLUSTERS. */
+export const chosenCluster = (options: readonly string[]): string | undefined => {
+  const { SLURM_CLUSTERS: general, SBATCH_CLUSTERS: own } = process.env;
+  // Slurm keeps the names of clusters in lower case.
+  return (valueIn(options, 'clusters') || general || own || undefined)?.toLowerCase();
+};
+
+export const plan = async (request: AllocationRequest): Promise<AllocationPlan> => {
+  const { timeMs, partition, account, gpus, least, logs } = request;
+  const { cpus = gpus && Math.max(gpus, least.cpus) } = request;
+  const more = request.more.flatMap(optionsIn);
+  for (const word of more) {
+    const [, why] = REFUSED.find(([names]) => names.test(optionOf(word).name)) ?? [];
+    if (why !== undefined) refuseOption(`${word} does not fit: ${why}`);
+  }
+  const cluster = chosenCluster(more);
+  if (cluster !== undefined && !/^(?=.{1,256}$)[\w.-]{1,40}(,[\w.-]{1,40})*$/.test(cluster))
+    throw new FlockstepError('E_USAGE', `${JSON.stringify(cluster)} is no list of clusters`);
+  // In a file name pattern, a backslash cannot be escaped and turns %j off.
+  const scriptOpensLog = logs.includes('\\');
+  const valued = {
+    time: timeMs === undefined ? undefined : Math.ceil(timeMs / 60_000),
+    partition,
+    account,
+    'cpus-per-task': cpus,
+    gres: gpus === undefined ? undefined : `gpu:${gpus}`,
+    output: scriptOpensLog ? '/dev/null' : `${logs.replaceAll('%', '%%')}/%j.log`,
+    'open-mode': 'append',
+  };
+  const isWholeNode =
+    cpus === undefined && !more.some((word) => PROCESSORS.test(optionOf(word).name));
+  const options = [
+    '--nodes=1',
+    '--requeue',
+    ...(isWholeNode ? ['--exclusive'] : []),
+    ...Object.entries(valued).flatMap(([name, value]) =>
+      value === undefined ? [] : [`--${name}=${value}`],
+    ),
+    // With --quiet, sbatch would not print the id.
+    ...without(more, 'job-name', 'clusters', 'quiet'),
+  ];
+  return {
+    ...(await withNeeds(options, request, cluster)),
+    name: valueIn(more, 'job-name') ?? null,
+    ...(cluster === undefined ? {} : { cluster }),
+    scriptOpensLog,
+  };
+};

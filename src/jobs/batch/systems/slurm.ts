@@ -1,0 +1,264 @@
+/**
+ * Slurm as a BatchSystem, through sbatch, squeue, scancel and scontrol.
+ *
+ * Each cluster numbers its jobs by itself. So if a submission may use several clusters, an id is the
+ * number, a dot and the cluster, and every command that takes a number goes to that cluster alone.
+ */
+import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
+import { printable } from '../../../base/strings/words.ts';
+import {
+  SUSPENDED,
+  type BatchJob,
+  type BatchJobs,
+  type BatchSystem,
+  type SubmitOptions,
+} from '../batch-system.ts';
+import { asRefusal, type ProgramFailure } from '../program.ts';
+import { locateHere } from '../../../host/process/locate-program.ts';
+import { ask, isSeveral, onCluster, settingOf } from './slurm-commands.ts';
+import { exceededResources } from './slurm-limits.ts';
+import { logsOutOfMemory } from './slurm-log.ts';
+import { roomOf } from './slurm-needs.ts';
+import { valueIn, without } from './slurm-options.ts';
+import { isCancelled, requeue } from './slurm-own-job.ts';
+import { chosenCluster, plan } from './slurm-plan.ts';
+import { outlookOf, type Outlook } from './slurm-reasons.ts';
+
+/** A number of a batch job, with the cluster that has it. */
+interface Place {
+  readonly number: string;
+  readonly cluster: string | undefined;
+}
+
+const failure = (text: string): FlockstepError =>
+  new FlockstepError('E_BATCH', boundedText(printable(text)));
+
+/** Version 1 records no cluster, so its options or the user's variables still choose one. */
+const clusterOf = ({ schema, cluster, options }: BatchJobs): string | undefined =>
+  schema === 'flockstep-submission-v1' ? chosenCluster(options) : cluster;
+
+const idOf = (jobs: BatchJobs, { number, cluster }: Place): string =>
+  isSeveral(clusterOf(jobs)) && cluster !== undefined ? `${number}.${cluster}` : number;
+
+const placeOf = (jobs: BatchJobs, id: string): Place => {
+  const [, number = id, cluster = clusterOf(jobs)] = /^(\d+)\.(.+)$/.exec(id) ?? [];
+  return { number, cluster };
+};
+
+const numbersByCluster = (
+  jobs: BatchJobs,
+  ids: readonly string[],
+): [cluster: string | undefined, numbers: string[]][] => {
+  const places = ids.map((id) => placeOf(jobs, id));
+  return [...new Set(places.map(({ cluster }) => cluster))].map((cluster) => [
+    cluster,
+    places.filter((place) => place.cluster === cluster).map(({ number }) => number),
+  ]);
+};
+
+const submitCommand = (
+  jobs: BatchJobs,
+  script: string,
+  { ticket, isReplacement = false, after = [] }: SubmitOptions,
+): string[] => {
+  const firstStartOnly = isReplacement ? ['dependency', 'begin', 'hold'] : [];
+  const kept = without(jobs.options, 'clusters', ...firstStartOnly);
+  const typed = valueIn(kept, 'dependency');
+  // Slurm takes one list, which cannot have a further condition after alternatives or a bare id.
+  const mayAdd = typed === undefined || /^[a-z][^?]*$/i.test(typed);
+  // A batch job can wait only for those of its own cluster.
+  const [awaited] = mayAdd ? numbersByCluster(jobs, after) : [];
+  const conditions = awaited && [typed ?? [], `afterany:${awaited[1].join(':')}`].flat();
+  return [
+    'sbatch',
+    '--parsable',
+    `--job-name=${jobs.name}`,
+    ...onCluster(awaited?.[0] ?? clusterOf(jobs)),
+    ...(conditions ? [`--dependency=${conditions.join()}`, ...without(kept, 'dependency')] : kept),
+    script,
+    ticket,
+  ];
+};
+
+/** Sites print notices around the id, and their wrappers may drop --parsable. */
+const placeIn = (lines: readonly string[]): Place | undefined => {
+  const pattern = /^(?:Submitted batch job )?([0-9]{1,20})(?:(?:;| on cluster )([\w.-]{1,40}))?$/;
+  const [, number, cluster] =
+    lines.map((line) => pattern.exec(line.trim())).findLast(Boolean) ?? [];
+  return number === undefined ? undefined : { number, cluster: cluster?.toLowerCase() };
+};
+
+/** Errors of the connection (slurm_errno.c, strerror), after which the controller may have the request. */
+const UNANSWERED = new RegExp(
+  'submission failed: .*(timed? ?out|zero bytes|(send|receive|shutdown) failure|message|connection|' +
+    'socket|protocol|credential|header|incompatible|broken pipe|transport|interrupted|' +
+    'temporarily|no error|success)',
+  'i',
+);
+
+/**
+ * "Unspecified error" is the answer of a submit plugin that returns slurm.ERROR. If it comes from the
+ * connection instead, the function that failed has logged its name (slurm_protocol_api.c).
+ */
+const UNREADABLE = /\bslurm_(receive|unpack|send|msg)_[^]*Unspecified error/;
+
+/**
+ * sbatch itself fails either before it sends the request, or with "Batch job submission failed" and the
+ * cause (sbatch.c). A site's wrapper may also fail after sbatch has succeeded.
+ */
+const isRefusal = ({ details }: FlockstepError): boolean => {
+  const { status, stderr = '', lines = [] } = details as Partial<ProgramFailure>;
+  const last = stderr.trim().split('\n').at(-1) ?? '';
+  const isOfSbatch = /^(\S*sbatch: (error|fatal): |Try "sbatch --help")/.test(last);
+  const hasEnded = status === 1 || status === 255;
+  const isAnswered = !UNANSWERED.test(stderr) && !UNREADABLE.test(stderr);
+  return hasEnded && isOfSbatch && isAnswered && placeIn(lines) === undefined;
+};
+
+const cancelOn = async (
+  { name }: BatchJobs,
+  cluster: string | undefined,
+  numbers: readonly string[],
+): Promise<void> => {
+  // The name protects a job that has the same number on another cluster, or after a loss of state.
+  const command = ['scancel', '--quiet', ...onCluster(cluster), `--name=${name}`, ...numbers];
+  await ask(command).catch((error: FlockstepError) => {
+    // With a filter, scancel cancels the others and silently exits with 1 if one has ended.
+    const { status, stderr } = error.details as Partial<ProgramFailure>;
+    if (status !== 1 || stderr !== '') throw error;
+  });
+};
+
+/** The lines of squeue about the user's batch jobs, each with the cluster that it is from. */
+const rowsOf = async (
+  jobs: BatchJobs,
+  words: readonly string[],
+): Promise<{ line: string; cluster: string | undefined }[]> => {
+  const chosen = clusterOf(jobs);
+  // Without --all, jobs in hidden partitions are left out.
+  const filter = ['--all', `--user=${jobs.user}`, ...onCluster(chosen), ...words];
+  if (!isSeveral(chosen))
+    return (await ask(['squeue', '--noheader', ...filter])).map((line) => ({
+      line,
+      cluster: chosen,
+    }));
+  // Only the headings name the clusters.
+  let cluster: string | undefined;
+  const rows = (await ask(['squeue', ...filter])).map((line) => {
+    cluster = /^CLUSTER: ([\w.-]{1,40})$/.exec(line)?.[1]?.toLowerCase() ?? cluster;
+    return { line, cluster };
+  });
+  // squeue skips a cluster whose controller is not registered, and still exits with 0.
+  const named = chosen === 'all' ? [] : (chosen?.split(',') ?? []);
+  const skipped = named.find((name) => !rows.some((row) => row.cluster === name));
+  if (skipped !== undefined) throw failure(`squeue: no answer from the cluster ${skipped}`);
+  return rows;
+};
+
+/** Cancels a batch job that a site's wrapper or plugin has sent where no later command would look. */
+const checkCluster = async (jobs: BatchJobs, { number, cluster }: Place): Promise<void> => {
+  const chosen = clusterOf(jobs);
+  if (cluster === undefined || chosen === 'all' || chosen?.split(',').includes(cluster)) return;
+  if (chosen === undefined) {
+    const [own = cluster] = (await settingOf('ClusterName', undefined).catch(() => null)) ?? [];
+    if (own.toLowerCase() === cluster) return;
+  }
+  await cancelOn(jobs, cluster, [number]);
+  const remedy = `--batch-option=--clusters=${cluster} chooses that cluster`;
+  throw failure(`sbatch sent batch job ${number} to ${cluster}, so it was cancelled (${remedy})`);
+};
+
+const submit: BatchSystem['submit'] = async (jobs, script, options) => {
+  const command = submitCommand(jobs, script, options);
+  const lines = await ask(command, options.environment).catch((error: FlockstepError) => {
+    throw isRefusal(error) ? asRefusal(error) : error;
+  });
+  const place = placeIn(lines);
+  if (place === undefined) throw failure(`sbatch printed no job id: ${lines.join('; ')}`);
+  await checkCluster(jobs, place);
+  return idOf(jobs, place);
+};
+
+const STATES: Readonly<Record<string, BatchJob['state']>> = {
+  PENDING: 'waiting',
+  EXPEDITING: 'waiting',
+  REQUEUED: 'waiting',
+  REQUEUE_FED: 'waiting',
+  REQUEUE_HOLD: 'waiting',
+  RESV_DEL_HOLD: 'waiting',
+  SPECIAL_EXIT: 'waiting',
+  COMPLETING: 'ending',
+};
+
+/** With PrivateData=jobs, squeue omits the jobs of other users without a word, except for root. */
+const checkVisible = async (
+  { user }: BatchJobs,
+  clusters: readonly (string | undefined)[],
+): Promise<void> => {
+  if ([user, 0].includes(process.getuid?.() ?? 0)) return;
+  for (const cluster of clusters)
+    if ((await settingOf('PrivateData', cluster))?.includes('jobs') !== false)
+      throw failure(`squeue shows the batch jobs of user ${user} only to that user (PrivateData)`);
+};
+
+const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
+  const rows = await rowsOf(jobs, [`--name=${jobs.name}`, '--format=%A|%T|%P|%S|%r']);
+  const outlooks = new Map<string, Outlook>();
+  const found: BatchJob[] = [];
+  for (const { line, cluster } of rows) {
+    const [number = '', word = '', partitions = '', start = '', ...rest] = line.split('|');
+    if (!/^[0-9]{1,20}$/.test(number)) continue;
+    const state = STATES[word] ?? 'running';
+    const whileRunning = word === 'SUSPENDED' || word === 'STOPPED' ? SUSPENDED : '';
+    const reason = state === 'waiting' ? printable(rest.join('|')).slice(0, 256) : whileRunning;
+    const startsAt = state === 'waiting' && /^[0-9T:-]{19}$/.test(start) ? start : '';
+    const key = [cluster, partitions, reason].join('|');
+    const outlook = outlooks.get(key) ?? (await outlookOf({ reason, partitions, cluster, number }));
+    outlooks.set(key, outlook);
+    found.push({ id: idOf(jobs, { number, cluster }), state, reason, ...outlook, startsAt });
+  }
+  const answered = new Set(rows.flatMap(({ cluster }) => cluster ?? []));
+  if (found.length === 0)
+    await checkVisible(jobs, answered.size === 0 ? [clusterOf(jobs)] : [...answered]);
+  return found;
+};
+
+const queueOfUser: BatchSystem['queueOfUser'] = async (jobs) =>
+  (await rowsOf(jobs, ['--format=%A %j'])).flatMap(({ line, cluster }) => {
+    const [, number, name = ''] = /^([0-9]+) (.*)$/.exec(line) ?? [];
+    return number === undefined ? [] : [{ id: idOf(jobs, { number, cluster }), name }];
+  });
+
+const ownId = (jobs: BatchJobs): string | undefined => {
+  const { SLURM_JOB_ID: number, SLURM_CLUSTER_NAME: cluster } = process.env;
+  return number && idOf(jobs, { number, cluster: cluster?.toLowerCase() });
+};
+
+export const slurm: BatchSystem = {
+  name: 'Slurm',
+  script: {
+    idVariable: 'SLURM_JOB_ID',
+    ticket: '$1',
+    requeueLine: (max) =>
+      `[ "\${SLURM_RESTART_COUNT:-0}" -ge ${max} ] || env -u SLURM_CLUSTERS scontrol requeue "$SLURM_JOB_ID"`,
+  },
+  isInstalled: () => locateHere('sbatch').file !== null,
+  plan,
+  roomOf,
+  submitCommand,
+  submit,
+  exceedsMemoryLimit: async (jobs, id) => {
+    const { number, cluster } = placeOf(jobs, id);
+    return (await exceededResources(number, cluster)).includes('mem');
+  },
+  ranOutOfMemory: (jobs, id) => logsOutOfMemory(jobs.options, placeOf(jobs, id).number),
+  queue,
+  queueOfUser,
+  ownId,
+  cancel: async (jobs, ids) => {
+    for (const [cluster, numbers] of numbersByCluster(jobs, ids))
+      await cancelOn(jobs, cluster, numbers);
+  },
+  isCancelled,
+  requeue,
+};

@@ -1,0 +1,137 @@
+/**
+ * The tickets of a submission, in its batch-jobs/ directory. A ticket is stored before its batch job is
+ * submitted, and the batch job works only while the ticket is valid.
+ *
+ * Tickets are numbered without gaps and created once. A writer that loses a number reads the winner and
+ * decides again, so two writers never fill the same place. Empty directories record what follows:
+ *
+ *   <k>.id.<id>         the id of its batch job
+ *   <k>.due, <k>.idle   its node may be asked for again (rules/queue-plan.ts)
+ *   <k>.void            it is no longer valid
+ *   <k>.refused.json    the batch system has refused it, with this cause (submission.ts)
+ *   <k>.followed        a later ticket has taken its place
+ */
+import { randomBytes } from 'node:crypto';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { readRecord } from '../../base/ports/record-reader.ts';
+import { sealRecord } from '../../base/records/envelope.ts';
+import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
+import { TICKET, type Ticket } from '../../base/records/record-kinds.ts';
+import type { OpenTicket, Return, Tickets } from './rules/queue-plan.ts';
+
+type Mark = Return | 'void' | 'followed' | `id.${string}`;
+
+const NAME = /^([1-9][0-9]{0,14})\.(.+)$/;
+/** Longer than any batch system's module waits for the answer to a submission. */
+const SUBMITTING_MS = 150_000;
+
+const idIn = (marks: readonly string[]): string | null =>
+  marks.find((mark) => mark.startsWith('id.'))?.slice('id.'.length) ?? null;
+
+const returnIn = (marks: readonly string[]): Return | null =>
+  (['due', 'idle'] as const).find((kind) => marks.includes(kind)) ?? null;
+
+export class TicketLog {
+  private readonly ports: { readonly directory: SharedDirectory; readonly clock: Clock };
+  private readonly folder: string;
+  private readonly records = new Map<number, Ticket>();
+  /** What this process knows to exist, because a listing may be stale. */
+  private readonly known = new Set<string>();
+
+  private readonly isGone: () => boolean;
+
+  /** Once `isGone` holds, the folder may be that of another submission, and nothing is written to it. */
+  constructor(directory: SharedDirectory, clock: Clock, folder: string, isGone: () => boolean) {
+    this.isGone = isGone;
+    this.ports = { directory, clock };
+    this.folder = folder;
+  }
+
+  /** Waits for a ticket that this host does not see yet. Throws E_RECORD. */
+  async record(number: number): Promise<Ticket> {
+    const path = `${this.folder}/${number}.json`;
+    const record = this.records.get(number) ?? (await readRecord(this.ports, path, TICKET));
+    this.records.set(number, record);
+    return record;
+  }
+
+  private marks(): Map<number, string[]> {
+    const marks = new Map<number, string[]>();
+    for (const name of this.ports.directory.listFresh(this.folder) ?? []) this.known.add(name);
+    for (const name of this.known) {
+      const [, number, mark = ''] = NAME.exec(name) ?? [];
+      if (number !== undefined) marks.set(+number, [...(marks.get(+number) ?? []), mark]);
+    }
+    return marks;
+  }
+
+  isVoid(number: number): boolean {
+    return this.marks().get(number)?.includes('void') === true;
+  }
+
+  /** Whether someone may be waiting for the batch system's answer to a submission. */
+  get isSubmitting(): boolean {
+    return [...this.marks()].some(([number, marks]) => {
+      if (marks.includes('void') || idIn(marks) !== null) return false;
+      const file = this.ports.directory.examine(`${this.folder}/${number}.json`, RECORD_BYTES_MAX);
+      return file.kind === 'bytes' && Math.abs(file.ageMs ?? Infinity) < SUBMITTING_MS;
+    });
+  }
+
+  async read(): Promise<Tickets> {
+    const all = this.marks();
+    const last = [...all.keys()].reduce((a, b) => Math.max(a, b), 0);
+    const open: OpenTicket[] = [];
+    const voidIds = new Set<string>();
+    let mayHaveStrays = false;
+    let slots = 0;
+    for (let number = 1; number <= last; number += 1) {
+      const marks = all.get(number) ?? [];
+      const state = { id: idIn(marks), isVoid: marks.includes('void'), returns: returnIn(marks) };
+      if (state.isVoid && state.id !== null) voidIds.add(state.id);
+      mayHaveStrays ||= state.isVoid && state.id === null && !marks.includes('refused.json');
+      if (!marks.includes('followed')) slots += 1;
+      if (marks.includes('followed') || (state.isVoid && state.returns === null)) continue;
+      open.push({ ...(await this.record(number)), ...state });
+    }
+    const replaced = new Set(open.map(({ replaces }) => replaces));
+    const unreplaced = open.filter(({ number }) => !replaced.has(number));
+    return { last, slots, open: unreplaced, voidIds, mayHaveStrays };
+  }
+
+  /** Resolves to false if another writer has the number. */
+  async create(fields: Pick<Ticket, 'number' | 'slot' | 'replaces' | 'options'>): Promise<boolean> {
+    if (this.isGone()) return false;
+    const name = `${fields.number}.json`;
+    const nonce = randomBytes(16).toString('hex');
+    const bytes = sealRecord({ schema: TICKET.schema, ...fields, nonce });
+    const { outcome } = await this.ports.directory.createOnce(`${this.folder}/${name}`, bytes);
+    this.known.add(name);
+    if (outcome !== 'created') return false;
+    if (fields.replaces > 0) await this.mark(fields.replaces, 'followed');
+    return true;
+  }
+
+  async mark(number: number, mark: Mark): Promise<void> {
+    if (this.isGone()) return;
+    await this.ports.directory.makeDirectory(`${this.folder}/${number}.${mark}`);
+    this.known.add(`${number}.${mark}`);
+  }
+
+  /** Records that the batch job runs, so that no replacement is due for it. */
+  async begin(number: number, id: string): Promise<void> {
+    await this.mark(number, `id.${id}`);
+    if (!this.isVoid(number)) await this.clearDue(number);
+  }
+
+  private async clearDue(number: number): Promise<void> {
+    if (!this.known.delete(`${number}.due`) || this.isGone()) return;
+    await this.ports.directory.removeDirectory(`${this.folder}/${number}.due`);
+  }
+
+  async makeVoid(number: number, returns: Return | null): Promise<void> {
+    await (returns === null ? this.clearDue(number) : this.mark(number, returns));
+    await this.mark(number, 'void');
+  }
+}

@@ -1,0 +1,78 @@
+/** One collection: the survey, the plan and, unless it is a dry run, the removals. */
+import { CollectionBudget } from '../../host/fs/collect.ts';
+import { invariant } from '../../base/records/assert.ts';
+import {
+  isCollection,
+  whyCollection,
+  type Collection,
+} from '../../base/records/generated/collection.ts';
+import { printable } from '../../base/strings/words.ts';
+import { planLeftovers } from './leftovers.ts';
+import { Plan, type CollectionPorts } from './plan.ts';
+import { noJobToRetire, openItems, planFence, planRetired } from './retirement.ts';
+import { planStages } from './stages.ts';
+import { survey, type Survey } from './survey.ts';
+import type { StoreCollection } from './store-collection.ts';
+
+const ACTIONS_MAX = 100_000;
+
+export interface CollectionOptions {
+  readonly isDry: boolean;
+  readonly retire: boolean;
+  /** Retires the job even if items are left. */
+  readonly unfinished: boolean;
+  /** How long to watch for signs of life. Default: the job's member TTL. */
+  readonly memberTtlMs?: number | undefined;
+  readonly filesMax?: number | undefined;
+  readonly durationMsMax?: number | undefined;
+  /** Without it, results are neither measured nor removed. */
+  readonly store?: StoreCollection;
+}
+
+const fill = (plan: Plan, found: Survey, { retire, unfinished }: CollectionOptions): void => {
+  const fence = retire ? planFence(plan, found, unfinished) : null;
+  const retired = planRetired(plan, found, { fence, hasSubmissions: retire });
+  if (found.live.length === 0) planStages(plan, found, retired);
+  planLeftovers(plan, found, fence);
+  // Without a job, the same command still continues a retirement that was interrupted.
+  const isBegun = found.views.length > 0 && plan.actions.length > 0;
+  if (retire && !isBegun) throw noJobToRetire(plan.ports.directory);
+};
+
+/** Throws E_IN_USE, E_NO_CLOBBER or E_DIRECTORY if the job may not be retired. */
+export const collectGarbage = async (
+  ports: CollectionPorts,
+  options: CollectionOptions,
+): Promise<Collection> => {
+  const { isDry, filesMax = Infinity, durationMsMax = Infinity } = options;
+  const found = await survey(ports, options.memberTtlMs ?? null);
+  const bounds = { filesMax, secondsMax: durationMsMax / 1000 };
+  const budget = new CollectionBudget(bounds, () => ports.clock.now());
+  const plan = new Plan(ports, budget);
+  fill(plan, found, options);
+  await options.store?.perform(found, budget);
+  if (!isDry) await plan.perform();
+  const committing =
+    found.ledger?.states.reduce((sum, shard) => sum + shard.committing.size, 0) ?? 0;
+  const record: Collection = {
+    schema: 'flockstep-collection-v1',
+    exitCode: budget.exitCode,
+    dryRun: isDry,
+    live: found.live.length,
+    epoch: found.job?.view.epoch ?? '',
+    open: found.ledger === null ? null : openItems(found.ledger.states),
+    ...(committing > 0 && { committing }),
+    actions: plan.actions
+      .slice(0, ACTIONS_MAX)
+      .map(({ kind, path }) => ({ kind, path: printable(path) })),
+    removed: budget.removed,
+    budgetEnded: budget.ended,
+    failures: budget.failures.map(({ path, text }) => ({
+      path: printable(path),
+      text: printable(text),
+    })),
+    ...options.store?.figures(),
+  };
+  invariant(isCollection(record), `the record fits its schema (${whyCollection()})`);
+  return record;
+};

@@ -1,0 +1,119 @@
+/**
+ * Plans the removal of the files that masters and their workers leave outside stages [P-141].
+ * Their fence is a later view: it drops a master for good, and ends the use of earlier locks.
+ *
+ * The mail of ranks and nonce files go only with their epoch, because a run that begins may use them at
+ * once.
+ */
+import { incarnationsIn } from '../reader/liveness.ts';
+import { hasEnded } from '../../protocol/members/rules/register.ts';
+import { incarnationOfBell, isBell } from '../../protocol/members/bell.ts';
+import { invitationPath, invitationsIn } from '../../protocol/members/invitation.ts';
+import { memberOf } from '../../protocol/members/rules/view.ts';
+import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { layout } from '../../base/records/layout.ts';
+import { ROSTER, type View } from '../../base/records/record-kinds.ts';
+import type { CollectionPorts, Plan } from './plan.ts';
+import type { Survey } from './survey.ts';
+
+type Latest = Pick<View, 'view' | 'members'>;
+
+/** Candidates whose process is gone. Silence alone proves nothing: they may yet found a view. */
+const missingCandidates = ({ directory, isMissing }: CollectionPorts): string[] =>
+  (directory.listFresh(layout.rosters) ?? []).flatMap((run) =>
+    incarnationsIn(directory, layout.roster(run)).filter((incarnation) => {
+      const opened = readRecordOnce(directory, layout.rosterRecord(run, incarnation), ROSTER);
+      return opened.ok && isMissing(memberOf(opened.value, 0));
+    }),
+  );
+
+/** Masters that no view can name again. The latest view's are kept: the next run judges by them. */
+const formerMasters = (ports: CollectionPorts, found: Survey, latest: Latest): Set<string> => {
+  const former = new Set(missingCandidates(ports));
+  for (const { members } of found.views)
+    for (const { incarnation } of members) former.add(incarnation);
+  for (const register of found.registers) {
+    const view = register.frame?.view ?? 0;
+    if (view === 0 ? hasEnded(register.frame) : view < latest.view)
+      former.add(register.incarnation);
+    // A view that is not visible here names this master.
+    else if (view > latest.view) former.delete(register.incarnation);
+  }
+  for (const { incarnation } of latest.members) former.delete(incarnation);
+  for (const incarnation of found.live) former.delete(incarnation);
+  return former;
+};
+
+const stemOf = (name: string): string => name.split('.')[0] ?? '';
+
+const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
+  const { directory } = plan.ports;
+  const former = formerMasters(plan.ports, found, latest);
+  const removeIn = (folder: string, isDead: (name: string) => boolean): void => {
+    for (const name of directory.listFresh(folder) ?? [])
+      if (isDead(name)) plan.remove(`${folder}/${name}`);
+  };
+  // Only earlier releases name a payload by its digest alone.
+  const isOld = (name: string): boolean => found.live.length === 0 && stemOf(name).length === 64;
+  // A live member may yet read what one that has left had sent, or ask how it has ended.
+  const isOver = (id: string): boolean =>
+    found.live.length === 0 &&
+    (former.has(id) || latest.members.some(({ incarnation }) => incarnation === id));
+  removeIn(layout.payloads, (name) =>
+    name.endsWith('.json') ? former.has(stemOf(name)) || isOld(name) : isOver(stemOf(name)),
+  );
+  if (found.job !== null) {
+    const calls = layout.calls(found.job.view.epoch);
+    for (const id of directory.listFresh(calls) ?? [])
+      if (isOver(id) && former.has(id)) plan.remove(`${calls}/${id}`);
+  }
+  // The register goes last, because a later collection may judge the other files by it.
+  removeIn(layout.registers, (name) => name.endsWith('.d') && former.has(stemOf(name)));
+  for (const run of directory.listFresh(layout.rosters) ?? []) {
+    const names = directory.listFresh(layout.roster(run)) ?? [];
+    for (const invitation of invitationsIn(names))
+      if (invitation.view < latest.view) plan.remove(invitationPath(run, invitation));
+    for (const name of names.filter(isBell))
+      if (former.has(incarnationOfBell(name))) plan.remove(`${layout.roster(run)}/${name}`);
+    for (const name of names)
+      if (name.endsWith('.json') && former.has(stemOf(name)))
+        plan.remove(`${layout.roster(run)}/${name}`);
+  }
+  removeIn(layout.registers, (name) => name.endsWith('.json') && former.has(stemOf(name)));
+};
+
+/** Only a master that a newer view has dropped, or that is about to enter it, requests these. */
+const planLocks = (plan: Plan, { epoch, view }: View): void => {
+  for (const name of plan.ports.directory.listFresh(layout.locks(epoch)) ?? []) {
+    const [, older] = /^(?:0|[1-9][0-9]*)\.([1-9][0-9]*)\.(?:lock|held)$/.exec(name) ?? [];
+    if (Number(older) < view) plan.remove(`${layout.locks(epoch)}/${name}`);
+  }
+};
+
+/**
+ * Harmless at any time: a writer that misses its temporary file writes another. Hidden names are
+ * those of a client, or the probes of a `qualify` that may be starting.
+ */
+const planTemporary = (plan: Plan): void => {
+  for (const name of plan.ports.directory.listFresh(layout.temporary) ?? [])
+    if (!name.startsWith('.')) plan.remove(`${layout.temporary}/${name}`);
+};
+
+/**
+ * The removal is the fence: a stalled writer can no longer give the file the name that a record would
+ * hold, and writes another. Whole pickles need the fence of removal.ts: a later call may name one.
+ */
+const planPartialPickles = (plan: Plan, { partialPickles }: Survey): void => {
+  const { output, removeTree } = plan.ports;
+  for (const path of partialPickles.flatMap((each) => output?.hostPath(each) ?? []))
+    plan.add(() => removeTree(path, plan.budget), { kind: 'sweep', path });
+};
+
+/** `retirement` is the view that an earlier step of the plan creates, if any. */
+export const planLeftovers = (plan: Plan, found: Survey, retirement: Latest | null): void => {
+  planMasters(plan, found, retirement ?? found.views.at(-1) ?? { view: 0, members: [] });
+  if (retirement === null && found.job !== null) planLocks(plan, found.job.view);
+  if (found.live.length > 0) return;
+  planTemporary(plan);
+  planPartialPickles(plan, found);
+};

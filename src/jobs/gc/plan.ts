@@ -1,0 +1,54 @@
+/** The ports of a collection, and the list of what it will do. */
+import type { CollectionBudget } from '../../host/fs/collect.ts';
+import type { JobPorts } from '../reader/open.ts';
+import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
+import type { Collection } from '../../base/records/generated/collection.ts';
+
+export interface CollectionPorts extends JobPorts<SharedDirectory> {
+  /** The output directory; null if its stages are to be left alone. */
+  readonly output: Pick<SharedDirectory, 'listFresh' | 'hostPath'> | null;
+  /** Removes a file or a tree by its host path, and notes successes and failures in `budget`. */
+  readonly removeTree: (path: string, budget: CollectionBudget) => Promise<void>;
+}
+
+type Action = Collection['actions'][number];
+
+/** Resolves to 'skipped' if it has left its file alone. */
+type Step = () => Promise<'skipped' | void>;
+
+/** Steps run in order. One that throws ends the collection, so a fence guards all that follow it. */
+export class Plan {
+  readonly ports: CollectionPorts;
+  readonly budget: CollectionBudget;
+  /** The steps that the user is told of. After `perform`, only those that were done. */
+  actions: Action[] = [];
+  readonly #steps: { readonly step: Step; readonly action: Action | undefined }[] = [];
+
+  constructor(ports: CollectionPorts, budget: CollectionBudget) {
+    this.ports = ports;
+    this.budget = budget;
+  }
+
+  add(step: Step, action?: Action): void {
+    this.#steps.push({ step, action });
+    if (action !== undefined) this.actions.push(action);
+  }
+
+  /** Adds the removal of a name of the coordination directory. */
+  remove(shared: SharedPath, kind: Action['kind'] = 'sweep'): void {
+    const path = this.ports.directory.hostPath(shared);
+    this.add(() => this.ports.removeTree(path, this.budget), { kind, path });
+  }
+
+  async perform(): Promise<void> {
+    const { budget } = this;
+    this.actions = [];
+    for (const { step, action } of this.#steps) {
+      const [removed, failures] = [budget.removed, budget.failures.length];
+      const isSkipped = (await step()) === 'skipped';
+      const isCut = budget.ended && action?.kind !== 'retire';
+      const hasFailed = budget.failures.length > failures && budget.removed === removed;
+      if (action !== undefined && !isSkipped && !isCut && !hasFailed) this.actions.push(action);
+    }
+  }
+}

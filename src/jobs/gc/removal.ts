@@ -1,0 +1,218 @@
+/**
+ * Removes results, for `gc --replaced` and `gc --files` [P-280].
+ *
+ * The name of a content is used again by any run that makes the same bytes, and `gc` may stall between
+ * its decision and its call. So it unlinks no such name. It renames the file into a directory of its
+ * own, the bin, and unlinks it there:
+ *
+ *   step                                          what it fences
+ *   1 check that every master that the ledger     no master that wakes publishes a result
+ *     still accepts has ended
+ *   2 remove the previous bin, and make this one  an earlier `gc` removes nothing more
+ *   3 name the bin in the log of requests,        the root of each later view reads the name, and
+ *     directly after the entry that was read      removes the bin before anything is published
+ *   4 list what is freed, durably
+ *   5 rename each file into the bin, unlink it    without the bin, the server refuses the rename
+ *
+ * No bin is made twice. A kill leaves listed results that still have files, which the next `gc` frees.
+ */
+import { dirname } from 'node:path';
+import { StoredSubmission } from '../batch/submission.ts';
+import type { CollectionBudget } from '../../host/fs/collect.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { fsyncDirectory, writeNewFile } from '../../host/fs/durable.ts';
+import { hasEnded } from '../../protocol/members/rules/register.ts';
+import type { JobPorts } from '../reader/open.ts';
+import { readFreedLines } from '../reader/store/freed.ts';
+import { endRemoval, IN_BIN } from '../reader/store/removal-fence.ts';
+import { noteItem } from '../../base/ports/reading-progress.ts';
+import { capabilityMark } from '../../base/records/capabilities.ts';
+import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import {
+  appendRequest,
+  listedPosition,
+  readAt,
+  type Entry,
+  type LogEnd,
+} from '../../protocol/steering/log.ts';
+import type { RequestState } from '../../protocol/steering/rules/state.ts';
+import { plural } from '../../base/strings/words.ts';
+import type { CollectionPorts } from './plan.ts';
+import type { Removable } from './store-survey.ts';
+import type { Survey } from './survey.ts';
+import { addUsage, noUsage, usageOfTree } from './usage.ts';
+
+export interface StorePorts extends JobPorts, Pick<CollectionPorts, 'removeTree'> {
+  readonly output: RealDirectory;
+}
+
+const FILES_PER_LOOK = 256;
+
+const inUse = (text: string): FlockstepError => new FlockstepError('E_IN_USE', text);
+
+const overtaken = (): FlockstepError =>
+  inUse(
+    'a run or another gc has begun meanwhile, so no further result is removed: repeat this afterwards',
+  );
+
+/** Step 1. Resolves to the end of the log, as of which the survey holds. */
+export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEnd> => {
+  const { directory } = ports;
+  if (found.live.length > 0)
+    throw inUse(
+      `${directory.root} is in use by ${plural(found.live.length, 'live master')}: stop the run first`,
+    );
+  if ((await StoredSubmission.open(directory))?.isClosed === false)
+    throw inUse(
+      'the job is submitted and has not ended: wait for it, or end it with `flockstep stop`',
+    );
+  const states = found.ledger?.states ?? [];
+  if ((found.requests?.lastOnItems ?? 0) > (states[0]?.applied ?? 0))
+    throw inUse('a stored request waits for the next run: repeat the line of the job first');
+  const ended = new Set(
+    found.registers.filter(({ frame }) => hasEnded(frame)).map(({ incarnation }) => incarnation),
+  );
+  const latest = found.views.at(-1)?.view ?? 0;
+  const oldest = Math.min(latest, ...states.map(({ view }) => view));
+  const silent = found.views
+    .filter(({ epoch, view }) => epoch === found.job?.view.epoch && view >= oldest)
+    .flatMap(({ members }) => members)
+    .find((member) => !ended.has(member.incarnation) && !ports.isMissing(member));
+  if (silent !== undefined)
+    throw inUse(
+      `the master on ${silent.host} has not ended in order, and could still store results: ` +
+        'repeat the line of the job first; you may stop that run once it has begun',
+    );
+  const end = await readAt(ports, await listedPosition(directory));
+  if (end.state.view > latest) throw overtaken();
+  return end;
+};
+
+export class Removal {
+  readonly freed = noUsage();
+  /** The part of `freed` that was empty folders. */
+  readonly foldersFreed = noUsage();
+  private readonly ports: StorePorts;
+  private readonly budget: CollectionBudget;
+  private readonly name: string;
+  private readonly bin: string;
+  /** The folders that have lost a file. */
+  private readonly folders = new Set<string>();
+
+  constructor(ports: StorePorts, budget: CollectionBudget) {
+    this.ports = ports;
+    this.budget = budget;
+    this.name = ports.random.hex(16);
+    this.bin = outputLayout.bin(this.name);
+  }
+
+  /** Steps 2 to 5. Subtracts what it removes from each part's usage. */
+  async perform(parts: readonly Removable[], end: LogEnd): Promise<void> {
+    const { output, clock } = this.ports;
+    // No run uses these names again. They go first, because the fence needs room on the disk.
+    const needsNoFence = (path: string): boolean =>
+      path.startsWith(outputLayout.history) || path.endsWith('.out');
+    for (const part of parts)
+      for (const entry of part.entries)
+        if (needsNoFence(entry.path)) await this.unlink(entry.path, entry, part);
+    try {
+      await this.fence(end);
+      await this.record(parts.flatMap(({ lines }) => lines));
+      for (const part of parts)
+        for (const [count, entry] of part.entries.entries()) {
+          if (needsNoFence(entry.path) || !this.budget.take()) continue;
+          noteItem('removing results', count, part.entries.length);
+          if (count % FILES_PER_LOOK === 0) this.checkBin();
+          const binned = `${this.bin}/${IN_BIN.file}`;
+          if (await this.move(entry.path, binned)) await this.unlink(binned, entry, part);
+        }
+      await this.removeEmptyFolders();
+      this.checkBin();
+    } finally {
+      await endRemoval(output, clock, this.name).catch((error: unknown) => {
+        if (!isFlockstepError(error)) throw error;
+        this.budget.noteFailure(output.hostPath(this.bin), error);
+      });
+    }
+  }
+
+  private async fence(end: LogEnd): Promise<void> {
+    const { ports, name: removal } = this;
+    await ports.directory.makeDirectory(capabilityMark('freed-results'));
+    await endRemoval(ports.output, ports.clock, end.state.removal);
+    await ports.output.makeDirectory(this.bin);
+    const entry = (state: RequestState): Entry => {
+      if (JSON.stringify(state) !== JSON.stringify(end.state)) throw overtaken();
+      return { request: { kind: 'open' }, facts: { ...state, removal } };
+    };
+    const { record } = await appendRequest(ports, { epoch: null, entry });
+    if (record.position !== end.position + 1) throw overtaken();
+  }
+
+  /** The list passes through the bin too, so that a stalled `gc` cannot replace a later one. */
+  private async record(lines: readonly string[]): Promise<void> {
+    const { output } = this.ports;
+    const before = readFreedLines(output);
+    const all = new Set([...before, ...lines]);
+    if (all.size === before.length) return;
+    const temporary = `${this.bin}/${IN_BIN.list}`;
+    const bytes = Buffer.from([...all].join(''));
+    await writeNewFile(output.hostPath(temporary), bytes, { durable: true, isOwn: true }).catch(
+      (error: unknown) => {
+        this.checkBin();
+        throw error;
+      },
+    );
+    await output.move(temporary, outputLayout.freed);
+    await fsyncDirectory(output.root);
+    if (readFreedLines(output).length !== all.size) throw overtaken();
+  }
+
+  private checkBin(): void {
+    if (this.ports.output.listFresh(this.bin) === null) throw overtaken();
+  }
+
+  /** Resolves to false after a failure, which it notes. */
+  private async move(path: string, target: string): Promise<boolean> {
+    const { output } = this.ports;
+    try {
+      await output.move(path, target);
+      return true;
+    } catch (error) {
+      if (!isFlockstepError(error) || error.code === 'E_NO_SPACE') throw error;
+      this.budget.noteFailure(output.hostPath(path), error);
+      return false;
+    }
+  }
+
+  private async unlink(
+    path: string,
+    entry: Removable['entries'][number],
+    part: Removable,
+  ): Promise<void> {
+    const { budget, ports } = this;
+    const before = budget.removed;
+    await ports.removeTree(ports.output.hostPath(path), budget);
+    if (budget.removed - before < entry.inodes) return;
+    addUsage(this.freed, entry);
+    addUsage(part.usage, entry, -1);
+    this.folders.add(dirname(entry.path));
+  }
+
+  /** A master makes each folder once, so an empty one needs the fence too. */
+  private async removeEmptyFolders(): Promise<void> {
+    const { output } = this.ports;
+    const binned = `${this.bin}/${IN_BIN.folder}`;
+    for (const folder of this.folders) {
+      if (!folder.includes('/') || output.listFresh(folder)?.length !== 0 || !this.budget.take())
+        continue;
+      const usage = usageOfTree(output.hostPath(folder));
+      if (!(await this.move(folder, binned))) continue;
+      if (!(await output.removeDirectory(binned))) return output.move(binned, folder);
+      this.budget.removed += 1;
+      addUsage(this.freed, usage);
+      addUsage(this.foldersFreed, usage);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+/** Decides which items have been replaced by another item, so that `gc --replaced` may remove their results. */
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import type { JobReader } from '../reader/open.ts';
+import { readListing } from '../reader/results/results.ts';
+import { shardOf, type ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import { isSelected } from '../../protocol/ledger/rules/selection.ts';
+import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import type { ItemState } from '../../base/records/items/item.ts';
+import {
+  callKeyOf,
+  generationIn,
+  identityIn,
+  versionIn,
+} from '../../base/records/items/python-call.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { Listing } from '../reader/results/listing.ts';
+import { readStepIn } from '../reader/step-record.ts';
+
+export const shardWith = (states: readonly ShardState[], item: string): ShardState | undefined =>
+  states.length === 0 ? undefined : states[shardOf(item, states.length)];
+
+export const stateIn = (states: readonly ShardState[], item: string): ItemState | undefined =>
+  shardWith(states, item)?.items.get(item);
+
+/** A script whose code was changed back uses the last result of that version, which therefore stays. */
+const olderCalls = (job: JobReader, states: readonly ShardState[]): string[] => {
+  const reused = new Set(job.directory.listFresh(layout.reusedVersions(job.view.epoch)));
+  const latest = new Map<string, number>();
+  const calls: string[] = [];
+  const rivalsOf = (item: string): string =>
+    identityIn(item) + (reused.has(versionIn(item)) ? versionIn(item) : '');
+  for (const { items } of states)
+    for (const [item] of items.doneWhere()) {
+      if (item !== callKeyOf(identityIn(item), versionIn(item), generationIn(item))) continue;
+      calls.push(item);
+      for (const key of [identityIn(item), rivalsOf(item)])
+        latest.set(key, Math.max(latest.get(key) ?? 0, generationIn(item)));
+    }
+  return calls.filter((item) => generationIn(item) < (latest.get(rivalsOf(item)) ?? 0));
+};
+
+/** Each superseded item with its successor, if that is done. Until then the older result is the only one. */
+const successorsIn = (listing: Listing): [item: string, successor: string][] => {
+  const older = new Map<string | null, string[]>();
+  for (const { item, name, origin, superseded } of listing.rows(['done']))
+    if (superseded) older.set(origin ?? name, [...(older.get(origin ?? name) ?? []), item]);
+  const pairs: [string, string][] = [];
+  for (const { item: successor, name, origin, superseded } of listing.rows(['done']))
+    for (const item of superseded ? [] : (older.get(origin ?? name) ?? []))
+      pairs.push([item, successor]);
+  return pairs;
+};
+
+/** Returns a lookup of the jobs that a selection has read. Items of one name from other jobs are other batches. */
+const sourcesIn = ({ directory, view }: JobReader): ((selection: number) => Promise<string>) => {
+  const known = new Map<number, string>();
+  return async (selection) => {
+    if (!known.has(selection)) {
+      const step = await readStepIn(directory, layout.step(view.epoch, selection));
+      known.set(selection, JSON.stringify(step?.from.map(({ relative }) => relative) ?? []));
+    }
+    return known.get(selection) as string;
+  };
+};
+
+/** An item that the last run has merely not named is not replaced. Without a ledger, none is known to be. */
+export const replacedItems = async (
+  job: JobReader | null,
+  output: RealDirectory,
+): Promise<Set<string>> => {
+  if (job === null) return new Set();
+  const { states } = await job.ledger();
+  if (states.every(({ earlier }) => earlier === 0)) return new Set();
+  const selectionOf = (item: string): number => stateIn(states, item)?.selection ?? 0;
+  const replaced = olderCalls(job, states);
+  // The inputs that the last run has not reached may have their earlier content again.
+  if (!(await lastSelection(job.directory, job.view.epoch)).isIncomplete) {
+    const place = { output: output.root, dir: job.directory.root };
+    const listing = await readListing({ ...place, lastLines: false, storedRowsMin: Infinity }, job);
+    const sourcesOf = sourcesIn(job);
+    for (const [item, successor] of successorsIn(listing)) {
+      const [older, newer] = [selectionOf(item), selectionOf(successor)];
+      // A result from before a move of its directory is not superseded, and yet is no successor.
+      if (older <= newer && (await sourcesOf(older)) === (await sourcesOf(newer)))
+        replaced.push(item);
+    }
+  }
+  return new Set(
+    replaced.filter((item) => {
+      const state = stateIn(states, item);
+      return state?.phase === 'done' && !isSelected(state, shardWith(states, item)?.selection ?? 0);
+    }),
+  );
+};

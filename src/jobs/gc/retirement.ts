@@ -1,0 +1,177 @@
+/**
+ * Plans the retirement of a job [P-142, P-143]:
+ *
+ *   step                                        what it fences
+ *   1 add an entry to the log of requests,      no further item is added,
+ *     and revoke all leases                     and a stalled master commits no further result
+ *   2 create the next view, without members     a run that began meanwhile has taken this number,
+ *                                               and one that begins later founds a new job
+ *   3 rename the epoch into `retired/`          no transaction can be linked any more
+ *   4 remove what is in `retired/`
+ *
+ * Views are never removed, so a stalled master or `gc` finds its next number taken for ever. Any
+ * later collection continues after step 2.
+ */
+import { closedSubmissions } from '../batch/submission.ts';
+import { latestView } from '../../protocol/members/stored-view.ts';
+import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import { countsOf } from '../../protocol/ledger/rules/counts.ts';
+import { isRetirement, retirementAfter, type ViewBody } from '../../protocol/members/rules/view.ts';
+import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
+import { sealRecord } from '../../base/records/envelope.ts';
+import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import { plural } from '../../base/strings/words.ts';
+import { appendRequest, type Entry } from '../../protocol/steering/log.ts';
+import type { RequestState } from '../../protocol/steering/rules/state.ts';
+import type { Plan } from './plan.ts';
+import { revoke } from './stages.ts';
+import type { Survey } from './survey.ts';
+
+/** Includes items that are set aside, because a later run may name them again. */
+export const openItems = (states: readonly ShardState[]): number => {
+  const { pending, leased, committing } = countsOf(states);
+  const setAside = states.flatMap(({ setAside: keys, items }) =>
+    [...keys].filter((item) => items.get(item)?.phase === 'pending'),
+  );
+  return pending + leased + committing + setAside.length;
+};
+
+const rootOf = (directory: SharedDirectory): string =>
+  directory.hostPath(layout.marker).slice(0, -layout.marker.length - 1);
+
+const inUse = (text: string): FlockstepError => new FlockstepError('E_IN_USE', text);
+
+const noClobber = (directory: SharedDirectory, path: string): FlockstepError =>
+  new FlockstepError(
+    'E_NO_CLOBBER',
+    `${directory.hostPath(path)} exists already and is not replaced: remove it, or collect it first`,
+    { details: { path } },
+  );
+
+export const noJobToRetire = (directory: SharedDirectory): FlockstepError =>
+  new FlockstepError('E_DIRECTORY', `${rootOf(directory)} holds no job to retire`);
+
+/** Throws the reason why the job may not be retired. */
+const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boolean): void => {
+  const root = rootOf(directory);
+  const states = found.ledger?.states ?? [];
+  if (found.live.length > 0)
+    throw inUse(
+      `${root} is in use by ${plural(found.live.length, 'live master')}: stop the run first`,
+    );
+  const open = openItems(states);
+  const { pending, leased, committing } = countsOf(states);
+  const aside = open - pending - leased - committing;
+  if (open > 0 && !isForced)
+    throw inUse(
+      `the job has ${plural(open, 'item')} left${aside > 0 ? ` (${aside} set aside)` : ''} and can be resumed; ` +
+        'give --unfinished to retire it all the same',
+    );
+  if ((found.requests?.lastOnItems ?? 0) > (states[0]?.applied ?? 0) && !isForced)
+    throw inUse(
+      'a stored request waits for the next run; give --unfinished to retire the job all the same',
+    );
+  if (committing > 0)
+    throw inUse(
+      `${plural(committing, 'result')} of the job can be found only in ${root}: ` +
+        `resume the job first, then stop it if you do not want it to finish`,
+    );
+};
+
+/** Steps 1 and 2. Returns the view that they create, or null without a job. */
+export const planFence = (plan: Plan, found: Survey, isForced: boolean): ViewBody | null => {
+  const { directory, random } = plan.ports;
+  if (found.job === null) return null;
+  checkRetirable(directory, found, isForced);
+  const { epoch } = found.job.view;
+  if (directory.listFresh(layout.retired)?.includes(epoch) === true)
+    throw noClobber(directory, layout.retiredEpoch(epoch));
+  const retirement = retirementAfter(found.job.view, random.hex(16));
+  const held = found.ledger?.held ?? [];
+  const leases = held.map(({ item, state }) => ({ item, token: state.grants }));
+  const overtaken = inUse(`a run or another gc has changed ${rootOf(directory)} meanwhile`);
+  const entry = ({ view, lastOnItems }: RequestState): Entry => {
+    if (view >= retirement.view || (!isForced && lastOnItems !== found.requests?.lastOnItems))
+      throw overtaken;
+    return { request: { kind: 'retire' } };
+  };
+  plan.add(async () => {
+    await appendRequest(plan.ports, { epoch, entry }).catch((error: unknown) => {
+      throw isFlockstepError(error) && error.code === 'E_UNANSWERED' ? overtaken : error;
+    });
+    const revoked = await revoke(found, leases).catch(async (error: unknown) => {
+      throw (await latestView(plan.ports))?.epoch === epoch ? error : overtaken;
+    });
+    if (revoked.size < leases.length) throw overtaken;
+    const path = layout.view(retirement.view);
+    const { outcome } = await directory.createOnce(path, sealRecord(retirement));
+    if (outcome !== 'created') throw overtaken;
+  });
+  return retirement;
+};
+
+/** Whether an epoch that the latest view does not use can never be used again. */
+const isOver = (names: readonly string[], isRetired: boolean, isFenced: boolean): boolean => {
+  // An earlier release moved the views into the epoch, as its first step.
+  if (names.includes(layout.views)) return true;
+  // The founder that made this ledger has lost its view, if this process takes the next number.
+  if (isFenced) return isRetired || names.includes('ledger');
+  return isRetired && names.includes('job.json');
+};
+
+/**
+ * The epochs to move, and those that have no ledger afterwards. Other epochs stay: a founder makes
+ * its epoch before its view, and so does a request to a queued job.
+ */
+const judgeEpochs = (
+  directory: SharedDirectory,
+  found: Survey,
+  { fence, taken }: { readonly fence: ViewBody | null; readonly taken: ReadonlySet<string> },
+): { readonly over: string[]; readonly retired: Set<string> } => {
+  const current = found.job?.view.epoch ?? '';
+  const retired = new Set(found.views.filter(isRetirement).map(({ epoch }) => epoch));
+  retired.delete(current);
+  const over = fence === null ? [] : [current];
+  for (const epoch of found.epochs) {
+    if (epoch === current) continue;
+    const names = directory.listFresh(layout.state(epoch)) ?? [];
+    // While its place in `retired/` is taken, the epoch is left to the next collection.
+    if (isOver(names, retired.has(epoch), fence !== null) && !taken.has(epoch)) over.push(epoch);
+    else if (names.includes('job.json')) retired.delete(epoch);
+  }
+  return { over, retired: new Set([...retired, ...over]) };
+};
+
+/** Steps 3 and 4. Returns the epochs that have no ledger afterwards. */
+export const planRetired = (
+  plan: Plan,
+  found: Survey,
+  wanted: { readonly fence: ViewBody | null; readonly hasSubmissions: boolean },
+): Set<string> => {
+  const { directory } = plan.ports;
+  const { fence } = wanted;
+  const taken = new Set(directory.listFresh(layout.retired));
+  const move = (source: SharedPath, name: string): void => {
+    const target = `${layout.retired}/${name}`;
+    const step = async (): Promise<void> => {
+      await directory.makeDirectory(layout.retired);
+      // The source is absent if another `gc` moved it, or this rename did and its reply was lost.
+      if ((await directory.retire(source, target)) === 'taken') throw noClobber(directory, target);
+    };
+    plan.add(step, { kind: 'retire', path: directory.hostPath(source) });
+    taken.add(name);
+  };
+  const { over, retired } = judgeEpochs(directory, found, { fence, taken });
+  for (const epoch of over) move(layout.state(epoch), epoch);
+  for (const number of wanted.hasSubmissions ? closedSubmissions(directory) : []) {
+    if (taken.has(`submission-${number}`)) continue;
+    plan.add(() => directory.makeDirectory(layout.retiredSubmission(number)));
+    move(layout.submission(number), `submission-${number}`);
+  }
+  for (const name of taken) plan.remove(`${layout.retired}/${name}`, 'collect');
+  const last = (fence ?? found.views.findLast(isRetirement))?.view ?? 0;
+  for (const name of directory.listFresh(layout.aborts) ?? [])
+    if (Number.parseInt(name, 10) < last) plan.remove(`${layout.aborts}/${name}`);
+  return retired;
+};

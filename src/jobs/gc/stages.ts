@@ -1,0 +1,159 @@
+/**
+ * Plans the removal of stages [P-140]. A stage goes only if its token can never commit. The ledger
+ * may be stale, but each state in it is one that the log went through, and tokens only grow:
+ *
+ *   the ledger shows                      the stage
+ *   no such item, or a lower token        stays: its grant is not visible yet
+ *   this token, committing                stays: it may hold a part of a decided result
+ *   this token, leased                    goes once this process has revoked the lease
+ *   this token otherwise, or a higher     goes
+ *
+ * The stages of other jobs stay, unless this directory has retired them. A marked folder of stages,
+ * as one release makes them, goes after the last stage in it.
+ */
+import { basename, dirname } from 'node:path';
+import { hasEnded } from '../../protocol/members/rules/register.ts';
+import { revokeLeases } from '../../protocol/ledger/leases.ts';
+import type { TakenLease } from '../../protocol/ledger/rules/lease.ts';
+import { shardOf } from '../../protocol/ledger/rules/ledger.ts';
+import { isFlockstepError } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import {
+  isOutFolder,
+  markIn,
+  parseStageName,
+  PRINT_DIRECTORY,
+  SHARED_DIRECTORY,
+  STAGE_DIRECTORY,
+  stageOwnerOf,
+} from '../../base/records/output-layout.ts';
+import type { Plan } from './plan.ts';
+import type { Survey } from './survey.ts';
+
+interface LeasedStage extends TakenLease {
+  readonly path: string;
+}
+
+const isFolder = (staged: string): boolean =>
+  dirname(staged) === STAGE_DIRECTORY && isOutFolder(basename(staged));
+
+type Verdict = 'stays' | 'leased' | 'goes';
+
+const verdictOf = ({ ledger }: Survey, { item, token }: TakenLease): Verdict => {
+  const state = ledger?.states[shardOf(item, ledger.shards)]?.items.get(item);
+  if (state === undefined || token > state.grants) return 'stays';
+  if (token < state.grants) return 'goes';
+  return state.phase === 'committing' ? 'stays' : state.phase === 'leased' ? 'leased' : 'goes';
+};
+
+/** Resolves to the items whose lease was revoked. The others may have been committed. */
+export const revoke = async (
+  { job, ledger }: Survey,
+  leases: readonly TakenLease[],
+): Promise<Set<string>> => {
+  if (job === null || ledger === null || leases.length === 0) return new Set();
+  const options = { epoch: job.view.epoch, shards: ledger.shards };
+  const outcomes = await revokeLeases(options, job.ports, leases);
+  return new Set(leases.filter((_, at) => outcomes[at] === 'released').map(({ item }) => item));
+};
+
+/**
+ * A full disk allows no revocation. Resolves to the items that need none: their holder has ended or
+ * its process is gone from this host, and the ledger still shows them as leased afterwards.
+ */
+const ofEndedHolders = async (
+  { job, ledger, registers }: Survey,
+  stages: readonly LeasedStage[],
+): Promise<Set<string>> => {
+  if (job === null || ledger === null) return new Set();
+  const ended = new Set(
+    registers.filter(({ frame }) => hasEnded(frame)).map(({ incarnation }) => incarnation),
+  );
+  for (const member of job.view.members)
+    if (job.ports.isMissing(member)) ended.add(member.incarnation);
+  const { states, shards } = await job.afresh().ledger();
+  const isOfEnded = ({ item, token }: TakenLease): boolean => {
+    const state = states[shardOf(item, shards)]?.items.get(item);
+    return state?.phase === 'leased' && state.grants === token && ended.has(state.owner);
+  };
+  return new Set(stages.filter(isOfEnded).map(({ item }) => item));
+};
+
+const planLeased = (plan: Plan, found: Survey, stages: readonly LeasedStage[]): void => {
+  const { ports, budget } = plan;
+  let revoked = new Set<string>();
+  plan.add(async () => {
+    if (stages.length === 0 || !budget.take()) return;
+    try {
+      revoked = await revoke(found, stages);
+    } catch (error) {
+      if (!isFlockstepError(error) || error.code === 'E_INVARIANT') throw error;
+      if (error.code === 'E_NO_SPACE') revoked = await ofEndedHolders(found, stages);
+      if (revoked.size === stages.length) return;
+      const path = ports.directory.hostPath(layout.ledger(found.job?.view.epoch ?? ''));
+      budget.failures.push({
+        path,
+        text: `the leases in it cannot be revoked, so their stages stay: ${error.message}`,
+      });
+    }
+  });
+  for (const { item, path } of stages) {
+    const remove = async (): Promise<'skipped' | void> =>
+      revoked.has(item) ? ports.removeTree(path, budget) : 'skipped';
+    plan.add(remove, { kind: 'sweep', path });
+  }
+};
+
+/**
+ * A master that wakes may make another {out} in the folder. The mark goes first, so that such an
+ * attempt runs again instead of losing files unnoticed [P-76].
+ */
+const planFolder = (plan: Plan, folder: string): void => {
+  const { output, removeTree } = plan.ports;
+  if (output === null) return;
+  const mark = markIn(folder);
+  plan.add(async () => {
+    if (output.listFresh(folder)?.some((name) => parseStageName(name) !== null) !== false) return;
+    await removeTree(output.hostPath(mark), plan.budget);
+    if (output.listFresh(folder)?.includes(basename(mark)) === false)
+      await removeTree(output.hostPath(folder), plan.budget);
+  });
+};
+
+/**
+ * `retired` are the epochs whose ledger is gone when these steps run. Leased stages come last,
+ * because their revocation needs room on a disk that may be full.
+ */
+export const planStages = (plan: Plan, found: Survey, retired: ReadonlySet<string>): void => {
+  const { output, removeTree } = plan.ports;
+  if (output === null) return;
+  const epoch = found.job?.view.epoch ?? '';
+  const isRetiring = retired.has(epoch);
+  const retiredOwners = new Set([...retired].map(stageOwnerOf));
+  const isOfThisDirectory = (folder: string): boolean => {
+    const owner = stageOwnerOf(basename(folder));
+    return owner === stageOwnerOf(epoch) || retiredOwners.has(owner);
+  };
+  const judge = (staged: string): Verdict => {
+    // No record shows that a process has stopped printing, which may outlast its master.
+    if (dirname(staged) === PRINT_DIRECTORY) return isRetiring ? 'goes' : 'stays';
+    // A master that was only silent fails the attempts that have lost these files.
+    if (dirname(staged) === SHARED_DIRECTORY) return isOfThisDirectory(staged) ? 'goes' : 'stays';
+    const name = parseStageName(basename(staged));
+    if (name === null) return 'stays';
+    if (name.owner !== '' && name.owner !== stageOwnerOf(epoch))
+      return retiredOwners.has(name.owner) ? 'goes' : 'stays';
+    const verdict = verdictOf(found, name);
+    return isRetiring && (name.owner !== '' || verdict === 'leased') ? 'goes' : verdict;
+  };
+  const leased: LeasedStage[] = [];
+  for (const staged of found.staged) {
+    const [verdict, path] = [judge(staged), output.hostPath(staged)];
+    if (verdict === 'goes') plan.add(() => removeTree(path, plan.budget), { kind: 'sweep', path });
+    const name = parseStageName(basename(staged));
+    if (verdict === 'leased' && name !== null) leased.push({ ...name, path });
+  }
+  planLeased(plan, found, leased);
+  for (const staged of found.staged)
+    if (isFolder(staged) && isOfThisDirectory(staged)) planFolder(plan, staged);
+};

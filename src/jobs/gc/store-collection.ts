@@ -1,0 +1,216 @@
+/** The part of a collection that concerns results: it measures them, and frees those that an option names. */
+import { basename, dirname } from 'node:path';
+import type { CollectionBudget } from '../../host/fs/collect.ts';
+import { listNames } from '../../host/fs/read.ts';
+import { replaceBy } from '../../host/fs/user-files.ts';
+import { JobReader } from '../reader/open.ts';
+import { readListing } from '../reader/results/results.ts';
+import { endRemoval } from '../reader/store/removal-fence.ts';
+import { retiredBytes } from '../reader/store/retired.ts';
+import {
+  FlockstepError,
+  isFlockstepError,
+  refuseUsage,
+  wrapFileError,
+} from '../../base/records/errors.ts';
+import type { Collection } from '../../base/records/generated/collection.ts';
+import { layout } from '../../base/records/layout.ts';
+import { RECORD_BYTES_MAX, VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import {
+  outputLayout,
+  parseStageName,
+  STAGE_DIRECTORY,
+  stageOwnerOf,
+} from '../../base/records/output-layout.ts';
+import { plural, shellWords } from '../../base/strings/words.ts';
+import { checkIdle, Removal, type StorePorts } from './removal.ts';
+import { StoreSurvey } from './store-survey.ts';
+import type { Survey } from './survey.ts';
+import { addUsage, noUsage, usageOfTree } from './usage.ts';
+import { linkedFrom } from '../../host/fs/job-links.ts';
+import { checkUnread } from './readers.ts';
+import { writeNewFile } from '../../host/fs/durable.ts';
+
+interface StoreOptions {
+  readonly isDry: boolean;
+  readonly replaced: boolean;
+  readonly files: boolean;
+  readonly retire: boolean;
+  /** Measures the results even if none are to be freed. */
+  readonly measures: boolean;
+  readonly warn: (text: string) => void;
+}
+
+/** No skew of this host's clock makes a run of the last seconds look so old. */
+const SURELY_VISIBLE_MS = 3_600_000;
+
+export class StoreCollection {
+  /** What the options have freed, or would free. */
+  private readonly freed = { ...noUsage(), linkedBytes: 0 };
+  private readonly ports: StorePorts;
+  private readonly options: StoreOptions;
+  private store: StoreSurvey | undefined;
+
+  constructor(ports: StorePorts, options: StoreOptions) {
+    this.ports = ports;
+    this.options = options;
+  }
+
+  /** Call this before the other steps of the collection, which may retire the ledger. */
+  async perform(found: Survey, budget: CollectionBudget): Promise<void> {
+    const { isDry, replaced, files, retire, measures, warn } = this.options;
+    const warnOf =
+      (consequence: string) =>
+      (thrown: unknown): void => {
+        const error = wrapFileError(thrown);
+        if (!isFlockstepError(error) || ['E_NO_SPACE', 'E_INVARIANT'].includes(error.code))
+          throw error;
+        warn(`${consequence}: ${error.message}`);
+      };
+    if (replaced || files) await this.free(found, budget);
+    else if (measures) await this.measure(found).catch(warnOf('the results cannot be measured'));
+    if (retire && !isDry)
+      await this.noteCurrent(found).catch(
+        warnOf('it cannot be recorded which results are current'),
+      );
+  }
+
+  private jobOf({ job, ledger }: Survey): JobReader | null {
+    return job === null || ledger === null ? null : new JobReader(this.ports, job.view);
+  }
+
+  /** An exploration is measured as a whole, because its coverage log names files too. */
+  private async measure(found: Survey): Promise<void> {
+    const store = await StoreSurvey.of(this.jobOf(found), this.ports.output);
+    this.store = store;
+    if (found.job?.explores() !== true) return;
+    for (const { usage } of [store.files, store.replaced]) {
+      addUsage(store.kept, usage);
+      addUsage(usage, usage, -1);
+    }
+  }
+
+  /** Also measures. Throws if results may not be removed now. */
+  private async free(found: Survey, budget: CollectionBudget): Promise<void> {
+    const { ports, options } = this;
+    if (found.job?.explores() === true)
+      refuseUsage(
+        '--replaced and --files do not apply to an exploration, whose files are its corpus',
+      );
+    const end = await checkIdle(ports, found);
+    if (options.files) await checkUnread(ports.directory);
+    if (!options.isDry) await this.awaitVisible(found);
+    const store = await StoreSurvey.of(
+      this.jobOf(found),
+      ports.output,
+      options.files && !options.isDry,
+    );
+    this.store = store;
+    this.checkAlone(found, store);
+    if (options.replaced && store.unreadable > 0)
+      throw new FlockstepError(
+        'E_RECORD',
+        `the record of ${plural(store.unreadable, 'current result')} is missing or damaged, so gc cannot tell ` +
+          'which files are replaced: ' +
+          `run \`${shellWords(['flockstep', 'verify', ports.output.root, '--contents'])}\`, ` +
+          'and then the job with --rerun changed',
+      );
+    const parts = (['replaced', 'files'] as const)
+      .filter((name) => options[name])
+      .map((name) => store[name]);
+    this.freed.linkedBytes = parts.reduce((sum, { linkedBytes }) => sum + linkedBytes, 0);
+    if (options.isDry) return parts.forEach(({ usage }) => addUsage(this.freed, usage));
+    await this.removeOldBins();
+    if (parts.every(({ entries, lines }) => entries.length + lines.length === 0)) return;
+    const removal = new Removal(ports, budget);
+    await removal.perform(parts, end);
+    addUsage(this.freed, removal.freed);
+    addUsage(store.kept, removal.foldersFreed, -1);
+  }
+
+  /** The masters have ended, but this client may not list their last records yet. */
+  private async awaitVisible({ job }: Survey): Promise<void> {
+    const { directory, output, clock, log } = this.ports;
+    if (directory.keepsOwnTime() && output.keepsOwnTime()) return;
+    const isLongOver = job?.view.members.every(({ incarnation }) => {
+      const reading = directory.examine(layout.register(incarnation), RECORD_BYTES_MAX);
+      return reading.kind === 'bytes' && (reading.ageMs ?? 0) > SURELY_VISIBLE_MS;
+    });
+    if (isLongOver === true) return;
+    log.info(
+      { isForPeople: true },
+      `waiting ${VISIBILITY_TIMEOUT_MS / 1000} s, until this host sees all that the last run has stored`,
+    );
+    await clock.sleep(VISIBILITY_TIMEOUT_MS);
+  }
+
+  /** The runs of a job with another coordination directory do not read this job's fence. */
+  private checkAlone({ views, staged }: Survey, store: StoreSurvey): void {
+    const { directory, output } = this.ports;
+    const own = new Set(views.map(({ epoch }) => stageOwnerOf(epoch)));
+    const stage = staged.find((path) => {
+      const owner = parseStageName(basename(path))?.owner;
+      return owner !== undefined && owner !== '' && !own.has(owner);
+    });
+    if (stage !== undefined)
+      throw new FlockstepError(
+        'E_IN_USE',
+        `another job may be running in ${output.root}: if it is over, remove ${output.hostPath(STAGE_DIRECTORY)}`,
+      );
+    // The link file is absent if the last run had its records inside the output directory.
+    const isLinked =
+      dirname(directory.root) !== output.root || linkedFrom(output.root, 'output') !== null;
+    if (isLinked && [...store.epochs].some((epoch) => !own.has(stageOwnerOf(epoch))))
+      throw new FlockstepError(
+        'E_IN_USE',
+        `${output.root} also holds results of a job with another --dir, so gc removes none`,
+      );
+  }
+
+  /** A killed `gc` leaves its bin. Removing a bin is harmless at any time. */
+  private async removeOldBins(): Promise<void> {
+    const { output, clock } = this.ports;
+    for (const name of listNames(output.root) ?? [])
+      if (name === outputLayout.bin(name.slice(-32)))
+        await endRemoval(output, clock, name.slice(-32));
+  }
+
+  private async noteCurrent(found: Survey): Promise<void> {
+    const { directory, output } = this.ports;
+    const job = this.jobOf(found);
+    if (job === null) return;
+    const options = {
+      output: output.root,
+      dir: directory.root,
+      lastLines: false,
+      storedRowsMin: Infinity,
+    };
+    const bytes = retiredBytes(job.view.epoch, (await readListing(options, job)).rows());
+    if (bytes === null) return;
+    await replaceBy(output.hostPath(outputLayout.retired), (temporary) =>
+      writeNewFile(temporary.toString(), bytes, { durable: true, isOwn: true }),
+    );
+  }
+
+  /** What the job takes now, if it was measured, and what was freed. */
+  figures(): Pick<Collection, 'space' | 'freed'> {
+    const { store, ports } = this;
+    if (store === undefined) return {};
+    const { directory, output } = ports;
+    const [logs, current] = [noUsage(), { ...store.kept }];
+    for (const epoch of directory.listFresh(layout.epochs) ?? [])
+      addUsage(logs, usageOfTree(directory.hostPath(layout.logs(epoch))));
+    const bookkeeping = usageOfTree(directory.root, (path) => /^\/epochs\/[^/]+\/logs$/.test(path));
+    addUsage(current, store.files.usage);
+    const attempts = usageOfTree(output.hostPath(STAGE_DIRECTORY));
+    const space = {
+      current,
+      files: store.files.usage,
+      replaced: store.replaced.usage,
+      attempts,
+      logs,
+      bookkeeping,
+    };
+    return { space, freed: this.freed };
+  }
+}

@@ -1,0 +1,257 @@
+/**
+ * Sorts everything in the store by what may free it. The records come first, because they decide about
+ * the contents: one that several results share goes only if all of them allow it. A name that is not
+ * understood stays, and so does whatever the ledger does not show to be replaced.
+ */
+import { lstatSync, type Stats } from 'node:fs';
+import { basename } from 'node:path';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import type { JobReader } from '../reader/open.ts';
+import { InputPickles } from '../reader/results/input-pickles.ts';
+import { readResultFile } from '../reader/results/published.ts';
+import { ResultRecords } from '../reader/results/records.ts';
+import { contentsOf } from '../reader/store/contents.ts';
+import { freedLine } from '../reader/store/freed.ts';
+import { attemptKey, ShortKeys, type Attempt } from '../reader/store/short-keys.ts';
+import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import { isSelected } from '../../protocol/ledger/rules/selection.ts';
+import { noteItem } from '../../base/ports/reading-progress.ts';
+import { callOf, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import { DAMAGED_ENDING, isTableName, outputLayout } from '../../base/records/output-layout.ts';
+import {
+  linesOfTable,
+  openResult,
+  parseInlineResult,
+  TABLE_BYTES_MAX,
+  type Result,
+} from '../../base/records/result.ts';
+import { replacedItems, shardWith, stateIn } from './replaced.ts';
+import { addUsage, noUsage, usageOf, usageOfTree, type Usage } from './usage.ts';
+import { LastLines } from '../reader/logs/last-lines.ts';
+
+/** What one option of `gc` removes. */
+export class Removable {
+  readonly usage = noUsage();
+  /** The bytes of files that have another name, as in an export, and so stay on the disk. */
+  linkedBytes = 0;
+  /** Records precede contents, so that an interrupted removal leaves no record without its files. */
+  readonly entries: (Usage & { readonly path: string })[] = [];
+  /** For the list of freed.ts. */
+  readonly lines: string[] = [];
+
+  add(path: string, usage: Usage, isLinked = false): void {
+    addUsage(this.usage, usage);
+    this.entries.push({ path, bytes: usage.bytes, inodes: usage.inodes });
+    if (isLinked) this.linkedBytes += usage.bytes;
+  }
+}
+
+const RECORD_NAME = /^[0-9a-f]{64}(?:-[0-9a-f]{12}-[0-9]+)?\.json$/;
+const UNLISTED_NAME = /^([0-9a-f]{64})-[0-9a-f]{12}-([0-9]+)\.out$/;
+const CONTENT_NAME = /^(?:[0-9a-f]{32}){1,2}(?:\.damaged)?$/;
+
+export class StoreSurvey {
+  /** What neither option removes. */
+  readonly kept = noUsage();
+  readonly files = new Removable();
+  readonly replaced = new Removable();
+  /** The epochs of all records. */
+  readonly epochs = new Set<string>();
+  /** The current results whose record cannot be read, so that their files are unknown. */
+  unreadable = 0;
+  private readonly output: RealDirectory;
+  private readonly epoch: string | undefined;
+  private readonly states: readonly ShardState[];
+  private readonly replacedItems: ReadonlySet<string>;
+  private readonly pickles: InputPickles;
+  /** The items with a kept result in `results/`. */
+  private readonly published = new ShortKeys();
+  private readonly seen = new ShortKeys();
+  private readonly named = {
+    kept: new ShortKeys(),
+    files: new ShortKeys(),
+    replaced: new ShortKeys(),
+  };
+  private names = 0;
+  private lastLines: LastLines | undefined;
+
+  private constructor(
+    output: RealDirectory,
+    states: readonly ShardState[],
+    replaced: ReadonlySet<string>,
+  ) {
+    this.output = output;
+    this.epoch = states[0]?.epoch;
+    this.states = states;
+    this.replacedItems = replaced;
+    this.pickles = new InputPickles(output.root);
+  }
+
+  /** `job` is null if it was retired. */
+  static async of(
+    job: JobReader | null,
+    output: RealDirectory,
+    freesFiles = false,
+  ): Promise<StoreSurvey> {
+    const replaced = await replacedItems(job, output);
+    const survey = new StoreSurvey(output, (await job?.ledger())?.states ?? [], replaced);
+    if (freesFiles) survey.lastLines = new LastLines(output.root);
+    for (const folder of [outputLayout.results, outputLayout.failures, outputLayout.history])
+      for (const [path, status] of survey.entriesOf(folder)) survey.sortRecords(path, status);
+    survey.noteLedger();
+    for (const folder of [outputLayout.files, PYTHON_FOLDER])
+      for (const [path, status] of survey.entriesOf(folder)) survey.sortContent(path, status);
+    return survey;
+  }
+
+  /** The entries of a folder of the store and of its two-digit folders. */
+  private *entriesOf(path: string, depth = 0): Generator<[string, Stats]> {
+    const status = lstatSync(this.output.hostPath(path), { throwIfNoEntry: false });
+    if (status === undefined) return;
+    noteItem('measuring the results', ++this.names);
+    const isFolder = depth === 0 || (depth === 1 && /\/[0-9a-f]{2}$/.test(path));
+    // Records behind a link are not read, and the check of `unreadable` then protects their files.
+    if (!isFolder || !status.isDirectory()) return yield [path, status];
+    addUsage(this.kept, usageOf(status));
+    for (const name of this.output.listFresh(path) ?? [])
+      yield* this.entriesOf(`${path}/${name}`, depth + 1);
+  }
+
+  private *recordsIn(path: string): Generator<Result | null> {
+    if (!isTableName(basename(path))) return yield readResultFile(this.output, path);
+    for (const line of linesOfTable(
+      this.output.readFresh(path, TABLE_BYTES_MAX) ?? Buffer.alloc(0),
+    )) {
+      const opened = openResult(line);
+      yield opened.ok ? opened.value : null;
+    }
+  }
+
+  private sortRecords(path: string, status: Stats): void {
+    const name = basename(path);
+    if (status.isDirectory()) return this.sortDirectory(path);
+    const isInHistory = path.startsWith(outputLayout.history);
+    const holdsRecords = status.isFile() && (RECORD_NAME.test(name) || isTableName(name));
+    let isKept = !holdsRecords;
+    if (status.isSymbolicLink()) this.unreadable += 1;
+    for (const record of holdsRecords ? this.recordsIn(path) : []) {
+      if (record === null) {
+        isKept ||= !isInHistory;
+        if (this.epoch === undefined && !isInHistory) this.unreadable += 1;
+        continue;
+      }
+      this.epochs.add(record.epoch);
+      if (this.replacedItems.has(record.item)) {
+        if (this.isLatest(record))
+          this.replaced.lines.push(freedLine('replaced', attemptKey(record)));
+      } else if (!this.isReplaced(record, isInHistory)) {
+        if (!isInHistory && record.reason === undefined) this.published.add(record.item);
+        isKept = true;
+        this.keep(record);
+      } else if (this.epoch === undefined)
+        for (const content of contentsOf(record, this.output.root))
+          this.named.replaced.add(basename(content.path));
+    }
+    if (isKept) addUsage(this.kept, usageOf(status));
+    else this.replaced.add(path, usageOf(status));
+  }
+
+  /** A failed attempt with too many files keeps its whole {out}. */
+  private sortDirectory(path: string): void {
+    const usage = usageOfTree(this.output.hostPath(path));
+    const { epoch } = this;
+    const [, item, token] = UNLISTED_NAME.exec(basename(path)) ?? [];
+    if (item === undefined || epoch === undefined) return addUsage(this.kept, usage);
+    const attempt = { epoch, item, token: Number(token) };
+    if (path === outputLayout.unlisted(item, attempt) && this.hasSuccessor(attempt))
+      this.replaced.add(path, usage);
+    else addUsage(this.kept, usage);
+  }
+
+  private isLatest({ epoch, item, token }: Attempt): boolean {
+    return epoch === this.epoch && token >= (stateIn(this.states, item)?.grants ?? 0);
+  }
+
+  /** Only a success replaces a success. */
+  private isReplaced(record: Result, isInHistory: boolean): boolean {
+    if (record.reason !== undefined) return this.hasSuccessor(record);
+    if (this.isLatest(record)) return false;
+    return (
+      stateIn(this.states, record.item)?.phase === 'done' ||
+      (isInHistory && this.published.has(record.item))
+    );
+  }
+
+  private hasSuccessor(attempt: Attempt): boolean {
+    const phase = stateIn(this.states, attempt.item)?.phase;
+    return (phase === 'done' || phase === 'failed') && !this.isLatest(attempt);
+  }
+
+  private keep(record: Result): void {
+    const { item, reason } = record;
+    const isDone =
+      this.epoch === undefined ||
+      (this.isLatest(record) && stateIn(this.states, item)?.phase === 'done');
+    // The files of a Python call are its value, without which it would not be done.
+    const isFreeable = isDone && reason === undefined && callOf(record) === null;
+    const contents = contentsOf(record, this.output.root);
+    // A later step identifies its input by the targets of its links.
+    for (const { path, link } of contents)
+      this.named[isFreeable && link !== true ? 'files' : 'kept'].add(basename(path));
+    for (const name of this.pickles.newIn(record)) this.named.kept.add(name);
+    const key = attemptKey(record);
+    this.seen.add(key);
+    if (isFreeable && contents.some(({ link }) => link !== true))
+      this.files.lines.push(freedLine('files', key, this.lastLines?.toKeep(record)));
+  }
+
+  /** Keeps what unfinished items need, and counts the records that were not found. */
+  private noteLedger(): void {
+    const records = new ResultRecords(this.output);
+    for (const { epoch, items, committing } of this.states)
+      for (const item of committing) {
+        const { sealed, grants: token = 0 } = items.get(item) ?? {};
+        const record =
+          sealed === undefined
+            ? records.ofAttempt({ epoch, item, token })
+            : parseInlineResult(sealed);
+        if (record === null) this.unreadable += 1;
+        else this.keep(record);
+      }
+    for (const { epoch, items, selection } of this.states)
+      for (const [item, state] of items) {
+        for (const name of this.pickles.newIn(state)) this.named.kept.add(name);
+        const isExpected =
+          state.phase === 'done' && state.record !== '' && isSelected(state, selection);
+        if (isExpected && !this.seen.has(attemptKey({ epoch, item, token: state.grants })))
+          this.unreadable += 1;
+      }
+  }
+
+  /**
+   * With `--feedback`, an agent or an exploration, a stored file is the only copy of an input. Without
+   * a ledger, that may be any file that no record names.
+   */
+  private mayBeInput(name: string): boolean {
+    if (this.epoch === undefined)
+      return !this.named.files.has(name) && !this.named.replaced.has(name);
+    // Only such an item matches a name that no input can have.
+    return name.length === 64 && shardWith(this.states, name)?.items.isNamed(name, '\0') === true;
+  }
+
+  private sortContent(path: string, status: Stats): void {
+    const name = basename(path);
+    const isLinked = status.nlink > 1;
+    if (!status.isFile() || !CONTENT_NAME.test(name))
+      addUsage(this.kept, usageOfTree(this.output.hostPath(path)));
+    else if (name.endsWith(DAMAGED_ENDING)) this.replaced.add(path, usageOf(status), isLinked);
+    else if (this.named.kept.has(name) || this.mayBeInput(name))
+      addUsage(this.kept, usageOf(status));
+    else
+      (this.named.files.has(name) ? this.files : this.replaced).add(
+        path,
+        usageOf(status),
+        isLinked,
+      );
+  }
+}

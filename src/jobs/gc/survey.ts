@@ -1,0 +1,94 @@
+/**
+ * Reads everything on which a collection decides. The order matters: names are listed before the
+ * views and the ledger that judge them.
+ */
+import { basename } from 'node:path';
+import { incarnationsIn, isAlive, watchForLife } from '../reader/liveness.ts';
+import { JobReader, type JobLedger } from '../reader/open.ts';
+import { PeerRegister, pollQuietly } from '../../protocol/members/peers.ts';
+import { isRetirement, latestViewNumber } from '../../protocol/members/rules/view.ts';
+import { latestView, memberTtlOf } from '../../protocol/members/stored-view.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { readRecord, readRecordOnce } from '../../base/ports/record-reader.ts';
+import { isToken } from '../../base/records/ids.ts';
+import { isPartialPickle, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import { layout } from '../../base/records/layout.ts';
+import { MEMBERSHIP_DEFAULTS } from '../../protocol/members/options.ts';
+import { isOutFolder, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
+import { VIEW, type View } from '../../base/records/record-kinds.ts';
+import type { RequestState } from '../../protocol/steering/rules/state.ts';
+import type { CollectionPorts } from './plan.ts';
+
+export interface Survey {
+  /** The registers that were watched. */
+  readonly registers: readonly PeerRegister[];
+  /** Incarnations whose register changed, or appeared, during the survey. */
+  readonly live: readonly string[];
+  /** Masters' folders and the paths two levels below the directory of stages, relative to the output directory. */
+  readonly staged: readonly string[];
+  /** The pickles that a Python script or worker had not finished writing, likewise. */
+  readonly partialPickles: readonly string[];
+  readonly epochs: readonly string[];
+  /** The readable views in order, including the latest. */
+  readonly views: readonly View[];
+  /** Null if there is no view, or the latest one has retired its job. */
+  readonly job: JobReader<SharedDirectory> | null;
+  readonly ledger: JobLedger | null;
+  /** The state of the job's requests, read before its ledger. */
+  readonly requests: RequestState | null;
+}
+
+const listStaged = ({ output }: CollectionPorts): string[] => {
+  const entriesOf = (folder: string): string[] =>
+    (output?.listFresh(folder) ?? []).map((name) => `${folder}/${name}`);
+  return entriesOf(STAGE_DIRECTORY).flatMap((folder) =>
+    isOutFolder(basename(folder)) ? [folder, ...entriesOf(folder)] : entriesOf(folder),
+  );
+};
+
+const readViews = async (ports: CollectionPorts): Promise<View[]> => {
+  const latest = latestViewNumber(ports.directory.listFresh(layout.views) ?? []);
+  const views: View[] = [];
+  for (let number = 1; number < latest; number++) {
+    const opened = readRecordOnce(ports.directory, layout.view(number), VIEW);
+    if (opened.ok) views.push(opened.value);
+  }
+  if (latest > 0) views.push(await readRecord(ports, layout.view(latest), VIEW));
+  return views;
+};
+
+const ttlOfJob = async (ports: CollectionPorts): Promise<number> => {
+  const view = await latestView(ports);
+  return view === null ? MEMBERSHIP_DEFAULTS.memberTtlMs : memberTtlOf(ports.directory, view);
+};
+
+/**
+ * Waits up to one TTL, by default the job's; less if every register changes or says that its master
+ * has ended.
+ */
+export const survey = async (
+  ports: CollectionPorts,
+  memberTtlMs: number | null,
+): Promise<Survey> => {
+  const { directory, clock } = ports;
+  const names = new Set(incarnationsIn(directory, layout.registers));
+  const registers = [...names].map((name) => new PeerRegister(directory, clock, name));
+  const partialPickles = (ports.output?.listFresh(PYTHON_FOLDER) ?? [])
+    .filter(isPartialPickle)
+    .map((name) => `${PYTHON_FOLDER}/${name}`);
+  await watchForLife(registers, clock, memberTtlMs ?? (await ttlOfJob(ports)));
+  const staged = listStaged(ports);
+  const epochs = (directory.listFresh(layout.epochs) ?? []).filter(isToken);
+  const views = await readViews(ports);
+  const latest = views.at(-1);
+  const job = latest === undefined || isRetirement(latest) ? null : new JobReader(ports, latest);
+  const requests = (await job?.requests()) ?? null;
+  const ledger = job?.hasLedger() === true ? await job.ledger() : null;
+  // Reading a large ledger takes long, and a run may have begun or woken meanwhile.
+  for (const register of registers) pollQuietly(register);
+  const live = [
+    ...registers.filter(isAlive).map(({ incarnation }) => incarnation),
+    ...incarnationsIn(directory, layout.registers).filter((name) => !names.has(name)),
+  ];
+  return { registers, live, staged, partialPickles, epochs, views, job, ledger, requests };
+};

@@ -1,0 +1,90 @@
+/** Whether a job may still bring results, and whether its ledger shows those of its latest inputs. */
+import { allocationsOf } from '../batch/queue.ts';
+import { StoredSubmission } from '../batch/submission.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { findJob, type JobReader } from '../reader/open.ts';
+import { readState, type JobState } from '../reader/state.ts';
+import { followLink } from '../reader/step-record.ts';
+import { arrivedMasters } from '../reader/why/masters.ts';
+import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { hasEnded } from '../../protocol/members/rules/register.ts';
+
+export interface Activity {
+  /** `stuck`: its batch jobs never start. `missing`: the directory holds no job. */
+  readonly kind: 'running' | 'queued' | 'paused' | 'stuck' | 'ended' | 'missing';
+  /** False while the ledger has the selection of the run before. */
+  readonly isCurrent: boolean;
+  /** Changes with each view, request on items and submission. */
+  readonly position: string;
+  readonly job: JobReader | null;
+  readonly state: JobState | null;
+  readonly submission: StoredSubmission | null;
+}
+
+/** Most ends show in the job's files, so the batch system is seldom asked. */
+const QUEUE_AGE_MS = 30_000;
+
+export const goesOn = ({ kind }: Pick<Activity, 'kind'>): boolean =>
+  kind === 'running' || kind === 'queued' || kind === 'paused';
+
+/** Whether the submission has inputs that no master has begun to list. */
+const isAhead = async (submission: StoredSubmission, job: JobReader | null): Promise<boolean> => {
+  const { checked } = submission.record;
+  if (checked === undefined || job === null) return false;
+  if ((await lastSelection(job.directory, job.view.epoch)).selection > checked.view) return false;
+  if (!submission.isClosed) return true;
+  return submission.isUnlisted || (await submission.readEnd())?.code !== '';
+};
+
+const kindInQueue = async (submission: StoredSubmission): Promise<Activity['kind']> => {
+  if (await submission.isPaused()) return 'paused';
+  const { running, waiting, reasons, trouble } = await allocationsOf(submission, QUEUE_AGE_MS);
+  if (running === 0 && waiting > 0 && reasons.every(({ isStuck }) => isStuck)) return 'stuck';
+  if (running + waiting > 0 || trouble !== undefined || submission.tickets.isSubmitting)
+    return 'queued';
+  if (!(await submission.isOwedNodes())) return 'ended';
+  for (const link of (await submission.step())?.from ?? []) {
+    const earlier = followLink(submission.directory, link);
+    if (earlier !== null && goesOn(await readActivity(earlier))) return 'queued';
+  }
+  return 'ended';
+};
+
+/** A master that stalls before it lists its inputs leaves the ledger as the run before has left it. */
+export const hasUnendedMaster = (state: JobState | null): boolean =>
+  state?.masters.some((master) => master.lifecycle !== null && !hasEnded(master)) === true;
+
+/** The states of jobs at rest, by coordination directory. Each may take the whole ledger to read. */
+const resting = new Map<string, { readonly position: string; readonly state: JobState }>();
+
+const stateAt = async (job: JobReader, position: string): Promise<JobState> => {
+  const known = resting.get(job.directory.root);
+  if (known?.position === position) return known.state;
+  const state = await readState(job.afresh());
+  const haveLeft = state.masters.every(hasEnded);
+  if (haveLeft && !state.isIncomplete) resting.set(job.directory.root, { position, state });
+  return state;
+};
+
+export const readActivity = async (directory: RealDirectory): Promise<Activity> => {
+  const submission = await StoredSubmission.open(directory);
+  const job = await findJob(directory);
+  const request = (await job?.requests())?.lastOnItems ?? 0;
+  const position = `${job?.view.digest ?? 0} ${request} ${submission?.record.digest ?? 0}`;
+  const state = job === null ? null : await stateAt(job, position);
+  const isCurrent = submission === null || !(await isAhead(submission, job));
+  const found = { job, state, submission, position, isCurrent };
+  if (state?.phase === 'running') {
+    // Root begins the selection before it writes its first overview.
+    const isOpen = state.masters.some(({ activity }) => activity !== null);
+    const kind = state.isPaused === true ? 'paused' : 'running';
+    return { ...found, kind, isCurrent: isCurrent && isOpen };
+  }
+  const kind = submission?.isClosed === false ? await kindInQueue(submission) : 'ended';
+  if (kind !== 'ended') return { ...found, kind };
+  const isStarting =
+    (await arrivedMasters(directory, job?.view ?? null)).length > 0 ||
+    (await findJob(directory))?.view.digest !== job?.view.digest;
+  if (isStarting) return { ...found, kind: 'running', isCurrent: false };
+  return { ...found, kind: job === null && submission === null ? 'missing' : 'ended' };
+};

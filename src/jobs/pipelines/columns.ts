@@ -1,0 +1,53 @@
+/** Checks the columns and names of a step before it begins a selection, which would set its results aside. */
+import { QueuedJob } from '../batch/queued-job.ts';
+import { portsOf } from '../reader/open.ts';
+import { LedgerFollower } from '../../protocol/ledger/follower.ts';
+import type { FoundInput } from '../../base/ports/inputs.ts';
+import { goesOn, readActivity } from './activity.ts';
+import { rowOf, type Row } from './earlier-results.ts';
+import { groupsOf, parametersOf } from './items.ts';
+import { Product } from './product.ts';
+import { itemSourcesOf, presentStep, type EarlierJob, type Step } from './step.ts';
+
+type Known = Pick<Row, 'name' | 'origin' | 'parameters'>;
+
+/** None while the job runs, or waits for the items of another, because its new run may have other columns. */
+const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<Known[]> => {
+  const activity = await readActivity(directory);
+  const known: Known[] = [];
+  if (goesOn(activity)) {
+    if (itemSourcesOf(await presentStep(directory)).length > 0) return [];
+    for (const item of (await (await QueuedJob.open(directory))?.items()) ?? []) {
+      const { name, origin, parameters = [] } = item;
+      if (name !== null && known.push({ name, origin: origin ?? name, parameters }) === count)
+        break;
+    }
+  } else if (activity.isCurrent)
+    for await (const change of new LedgerFollower(portsOf(directory)).changes()) {
+      if (change.kind !== 'ended' || !change.isCurrent || change.status !== 'done') continue;
+      if (known.push(rowOf(change)) === count) break;
+    }
+  return known;
+};
+
+/** `rows` are those of the step's own values. Throws E_USAGE. */
+export const checkColumns = async (
+  step: Step,
+  rows: readonly FoundInput[] | null,
+): Promise<void> => {
+  const { from, gathers, groupBy, nameTemplate, shared } = step;
+  if ((groupBy ?? nameTemplate ?? rows ?? shared[0]) === undefined) return;
+  const count = nameTemplate === undefined ? 1 : Infinity;
+  const [first = [], ...others] = await Promise.all(from.map((job) => knownItemsOf(job, count)));
+  const partners = others.map((items) => new Map(items.map((item) => [item.name, item])));
+  const matches = first.flatMap((item): (readonly [Known, ...Known[]])[] => {
+    const found =
+      count === 1 ? others.flat() : partners.flatMap((each) => each.get(item.name) ?? []);
+    return found.length === others.length ? [[item, ...found]] : [];
+  });
+  const bases = gathers
+    ? groupsOf(matches, groupBy, []).map((group) => ({ ...group, origin: group.name }))
+    : matches.map((match) => ({ ...match[0], parameters: parametersOf(match) }));
+  const product = new Product(step, rows);
+  for (const base of bases) product.itemsOf({ ...base, id: '', bytes: 0 });
+};

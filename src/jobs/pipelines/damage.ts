@@ -1,0 +1,118 @@
+/**
+ * Notices that a large stored file of an earlier job no longer has its content, before and after a
+ * command gets it as a link. The file is read only if its size, times or mode give a reason.
+ *
+ * Each link and each removal of one sets the status change time. So that time alone is no reason while
+ * other attempts link the file, and otherwise a reason only once. A write is then missed only if the
+ * command restores the size, the modification time and the mode; `verify --contents` finds it.
+ */
+import type { BigIntStats } from 'node:fs';
+import { changeBetween, freshInputStatus } from '../../host/fs/file-stamp.ts';
+import { faultOfFile, hasStamp, IS_DAMAGED, IS_MISSING } from '../reader/store/damage.ts';
+import type { Attributes } from '../../base/ports/output-files.ts';
+
+interface StoredFile {
+  readonly path: string;
+  readonly size: number;
+  readonly attributes?: Attributes;
+}
+
+const FILES_REMEMBERED = 4096;
+
+/** What the attempts of one master know of a file that they share. */
+class FileHistory {
+  /** Counts the links that these attempts have made. */
+  links = 0;
+  private readonly path: string;
+  private read: { readonly status: BigIntStats; readonly fault: Promise<string | null> } | null =
+    null;
+
+  constructor(path: string) {
+    this.path = path;
+  }
+
+  /** Like `faultOfFile`, but reads an intact file once for each size and modification time. */
+  faultOf(status: BigIntStats | null): Promise<string | null> {
+    if (status === null) return faultOfFile(this.path);
+    if (this.read !== null && changeBetween(this.read.status, status) !== 'written')
+      return this.read.fault;
+    const fault = faultOfFile(this.path);
+    const forget = (): void => void (this.read = null);
+    fault.then((text) => (text === null ? undefined : forget()), forget);
+    this.read = { status, fault };
+    return fault;
+  }
+}
+
+export class FileHistories {
+  private readonly all = new Map<string, FileHistory>();
+
+  of(path: string): FileHistory {
+    if (this.all.size >= FILES_REMEMBERED && !this.all.has(path)) this.all.clear();
+    const history = this.all.get(path) ?? new FileHistory(path);
+    this.all.set(path, history);
+    return history;
+  }
+}
+
+interface Linked {
+  readonly label: string;
+  readonly before: BigIntStats | null;
+  readonly history: FileHistory;
+  /** Those of the history, up to this one. */
+  readonly links: number;
+}
+
+const faultSince = async (
+  path: string,
+  { before, history, links }: Linked,
+): Promise<string | null> => {
+  const now = await freshInputStatus(path);
+  if (before === null || now === null || before.mode !== now.mode) return faultOfFile(path);
+  const change = changeBetween(before, now);
+  const isExplained = before.nlink !== now.nlink || history.links !== links;
+  return change === 'none' || (change === 'touched' && isExplained) ? null : history.faultOf(now);
+};
+
+/** The large files of one attempt. */
+export class DamageCheck {
+  private readonly histories: FileHistories;
+  private readonly whole = new Set<string>();
+  private readonly linked = new Map<string, Linked>();
+
+  constructor(histories: FileHistories) {
+    this.histories = histories;
+  }
+
+  /** Resolves like `faultOfFile`. */
+  async beforeLink({ path, size, attributes }: StoredFile): Promise<string | null> {
+    const status = await freshInputStatus(path);
+    const isAsStored = status !== null && hasStamp(status, { bytes: size, ...attributes });
+    return isAsStored ? null : this.histories.of(path).faultOf(status);
+  }
+
+  async beforeCopy(path: string): Promise<string | null> {
+    const fault = this.whole.has(path) ? null : await faultOfFile(path);
+    if (fault === null) this.whole.add(path);
+    return fault;
+  }
+
+  /** Call this after each link, which sets the file's status change time. */
+  async afterLink(path: string, label: string): Promise<void> {
+    const history = this.histories.of(path);
+    const links = (history.links += 1);
+    this.linked.set(path, { label, history, links, before: await freshInputStatus(path) });
+  }
+
+  /** Resolves to the cause of a failure, or to null. */
+  async afterCommand(): Promise<string | null> {
+    let first: string | null = null;
+    for (const [path, linked] of this.linked) {
+      const fault = await faultSince(path, linked);
+      if (fault === IS_DAMAGED)
+        first ??= `${linked.label} was changed while the command ran (--rerun changed in that step makes it again)`;
+      else if (fault !== null && fault !== IS_MISSING) first ??= `${path} ${fault}`;
+    }
+    return first;
+  }
+}

@@ -1,0 +1,84 @@
+/** Finds the stored files of an earlier result, or says why an item cannot have them and how to remake them. */
+import { basename, join } from 'node:path';
+import { cachedInputStatus } from '../../host/fs/file-stamp.ts';
+import { callsForInput } from '../../host/fs/input-calls.ts';
+import { readWholeFile } from '../../host/fs/read.ts';
+import { findJob } from '../reader/open.ts';
+import type { ResultRecords } from '../reader/results/records.ts';
+import { contentsOf } from '../reader/store/contents.ts';
+import { faultOfFile } from '../reader/store/damage.ts';
+import { Losses } from '../reader/store/lost-results.ts';
+import { noteNeeded } from '../reader/store/needed.ts';
+import { remakeAdvice } from '../reader/store/remake-line.ts';
+import { attemptKey, type Attempt } from '../reader/store/short-keys.ts';
+import { TO_REMAKE, type Loss } from '../../base/ports/store.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import { stagedOf, type Result } from '../../base/records/result.ts';
+import type { LinkTargets } from './output.ts';
+import type { EarlierJob } from './step.ts';
+
+/** A file of a result that ended so long ago is visible on every host, unless it is gone. */
+const SETTLED_MS = 600_000;
+
+export const withRemakeAdvice = async (
+  text: string,
+  job: EarlierJob,
+  state: Loss['state'],
+): Promise<string> =>
+  `${text}${TO_REMAKE}${remakeAdvice(await findJob(job.directory), job.name, state)}`;
+
+/** For a record whose files are not all visible. Null if they may still appear, and `mayWait`. */
+export const lossOf = (job: EarlierJob, record: Result, mayWait: boolean): Loss | null => {
+  const loss = new Losses(job.output).ofRecord(record);
+  const isRecent = Date.now() < (record.startedAt ?? 0) + record.durationMs + SETTLED_MS;
+  const mayAppear = loss?.state === 'lost' && isRecent && !job.directory.keepsOwnTime();
+  return mayWait && mayAppear ? null : loss;
+};
+
+/** Makes those of the job's attempts lost that are freed. Resolves to false if they stay freed. */
+export const askForFreed = async (
+  job: EarlierJob,
+  attempts: readonly Attempt[],
+): Promise<boolean> => {
+  const { files } = new Losses(job.output).freed;
+  const keys = attempts.map(attemptKey).filter((key) => files.has(key));
+  const epoch = attempts[0]?.epoch;
+  return epoch === undefined || keys.length === 0 || noteNeeded(job.directory, epoch, keys);
+};
+
+/** Null unless the stored file is intact and of at most `maxBytes`. `faultOfFile` then tells why. */
+export const readStored = async (path: string, maxBytes: number): Promise<Buffer | null> => {
+  const bytes = await readWholeFile(path, maxBytes, await callsForInput(path)).catch(() => null);
+  if (bytes === null || contentDigest(bytes) !== basename(path)) return null;
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+};
+
+/** The targets of links are part of what identifies a result. Null if one of them is not intact. */
+export const readLinkTargets = async (
+  record: Result,
+  output: string,
+): Promise<LinkTargets | null> => {
+  const targets = new Map<string, Buffer>();
+  for (const { path, link } of contentsOf(record, output)) {
+    if (link !== true) continue;
+    const stored = join(output, path);
+    const target = await readStored(stored, HOST_PATH_BYTES_MAX);
+    if (target !== null) targets.set(stored, target);
+    else if ((await faultOfFile(stored)) !== null) return null;
+  }
+  return targets;
+};
+
+/** Like `isPublished` of the records, which blocks and is asked only about a file that seems absent. */
+export const hasItsFiles = async (
+  records: ResultRecords,
+  record: Result,
+  output: string,
+): Promise<boolean> => {
+  for (const { sha256 } of stagedOf(record))
+    if ((await cachedInputStatus(join(output, outputLayout.file(sha256)))) === null)
+      return records.isPublished(record);
+  return true;
+};

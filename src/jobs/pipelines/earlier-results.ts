@@ -1,0 +1,331 @@
+/** The ended items of one earlier job. A poll reads what is new, and each result once. */
+import { MISSING_MS } from '../batch/rules/queue-plan.ts';
+import { yieldIfDue } from '../../host/fs/listing.ts';
+import { overlapping } from '../../host/inputs/files/overlapping-reads.ts';
+import { isCoordination } from '../reader/locate.ts';
+import { portsOf } from '../reader/open.ts';
+import { ResultRecords } from '../reader/results/records.ts';
+import { ContentIndex } from '../reader/store/content-index.ts';
+import { endedResult } from '../reader/results/rows.ts';
+import { openCount } from '../reader/rules/why.ts';
+import { readStep, type Problem, type StepEnd } from '../reader/step-record.ts';
+import { LedgerFollower } from '../../protocol/ledger/follower.ts';
+import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import type { EndedItem, ItemChange } from '../../protocol/ledger/shard/follower.ts';
+import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import type { MadePath, Parameters } from '../../base/records/items/item.ts';
+import { placeOf } from '../../base/records/items/values.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { MemberWatch } from '../../protocol/steering/member-watch.ts';
+import { plural, shellWords } from '../../base/strings/words.ts';
+import { goesOn, hasUnendedMaster, readActivity, type Activity } from './activity.ts';
+import { readList } from './lists.ts';
+import { isCut } from '../../base/records/result.ts';
+import { REMEDY_FOR_CUT } from './cut-streams.ts';
+import { outputDigest, withMade } from './output.ts';
+import { endingsDigest, namesText, problem, problemsBefore, refusalIn } from './problems.ts';
+import { goneError, type EarlierJob } from './step.ts';
+import { invariant } from '../../base/records/assert.ts';
+import { shardOf } from '../../protocol/ledger/rules/ledger.ts';
+import { hasItsFiles, readLinkTargets } from './earlier-files.ts';
+
+export interface Named {
+  readonly name: string;
+  readonly parameters: Parameters;
+}
+
+export interface Row extends Named {
+  readonly epoch: string;
+  readonly item: string;
+  /** 0 if the command has left nothing, so that there is no record. */
+  readonly token: number;
+  /** Tells items of one name apart. */
+  readonly origin: string;
+  readonly watchedNs: string;
+  readonly isFailed: boolean;
+  /** The paths of `--makes`, which are output as much as the stored files are. */
+  readonly made: readonly MadePath[] | undefined;
+  isCurrent: boolean;
+  /** The digest of its output; null until the whole result was seen. */
+  output: string | null;
+}
+
+export interface Conclusion {
+  readonly read: StepEnd['read'][number];
+  readonly problems: readonly Problem[];
+  /** The items that have no result because of a failure, here or in a step before. */
+  readonly missing: readonly Named[];
+}
+
+/** Its columns are unknown, so it may belong to any group. */
+const REFUSED_INPUT: Named = { name: 'a refused input', parameters: [] };
+
+export const rowOf = (ended: EndedItem): Row => {
+  const { epoch, item, token, state, status, ending, isCurrent } = ended;
+  const { name, origin, parameters } = endedResult(ended);
+  return {
+    epoch,
+    item,
+    token: state.record === '' ? 0 : token,
+    name: name ?? item,
+    // Files that commands have left have no position, and may share a name.
+    origin: origin ?? (name === null || placeOf(parameters) === Infinity ? item : name),
+    parameters,
+    watchedNs: state.watchedNs ?? ending?.result.watchedNs ?? '0',
+    isFailed: status === 'failed',
+    made: ending?.result.made,
+    isCurrent,
+    output: null,
+  };
+};
+
+export class EarlierResults {
+  readonly job: EarlierJob;
+  /** As of the last poll. */
+  activity: Activity | null = null;
+  /** True once nothing more will come. */
+  hasEnded = false;
+  /** The keys that have got a result. The caller removes them. */
+  readonly news = new Set<string>();
+  private readonly keyedBy: 'name' | 'origin';
+  private readonly warn: (text: string) => void;
+  private readonly follower: LedgerFollower;
+  private readonly members: MemberWatch;
+  private readonly records: ResultRecords;
+  private readonly rows = new Map<string, Row>();
+  private readonly byKey = new Map<string, Row[]>();
+  private readonly unread = new Set<Row>();
+  private isCurrent = false;
+  private hasWarnedOfCut = false;
+  private idleSinceMs: number | null = null;
+
+  constructor(job: EarlierJob, keyedBy: 'name' | 'origin', warn: (text: string) => void) {
+    this.job = job;
+    this.keyedBy = keyedBy;
+    this.warn = warn;
+    this.follower = new LedgerFollower(portsOf(job.directory));
+    this.members = new MemberWatch(portsOf(job.directory));
+    this.records = new ResultRecords(job.output);
+  }
+
+  get keys(): Iterable<string> {
+    return this.byKey.keys();
+  }
+
+  /** The current items with this key. Of a watched file, only the last content counts. */
+  rowsOf(key: string): Row[] {
+    const latest = new Map<string, Row>();
+    for (const row of this.isCurrent ? (this.byKey.get(key) ?? []) : []) {
+      const { watchedNs } = latest.get(row.origin) ?? row;
+      if (row.isCurrent && BigInt(row.watchedNs) >= BigInt(watchedNs)) latest.set(row.origin, row);
+    }
+    return [...latest.values()];
+  }
+
+  /** Throws E_EARLIER_GONE. */
+  async poll(signal?: AbortSignal): Promise<void> {
+    const { name, directory } = this.job;
+    try {
+      await this.pollJob(signal);
+    } catch (error) {
+      const gone = isFlockstepError(error) ? error.details['job'] : undefined;
+      if (gone === 'replaced') throw goneError(name, 'was replaced by another job');
+      throw gone === 'removed' || !isCoordination(directory.root) ? goneError(name) : error;
+    }
+  }
+
+  /** The job is looked at before and after its ledger, because a run may end or begin in between. */
+  private async pollJob(signal?: AbortSignal): Promise<void> {
+    const { name, directory } = this.job;
+    const activity = await readActivity(directory);
+    for await (const change of this.follower.changes()) this.apply(change);
+    const { epoch } = this.follower;
+    const selection = epoch === null ? 0 : (await lastSelection(directory, epoch)).selection;
+    const wasCurrent = this.isCurrent;
+    this.isCurrent =
+      activity.isCurrent && this.follower.states().every((shard) => shard.selection >= selection);
+    // Another job's half of a pair may have come while this one could not be trusted.
+    if (this.isCurrent && !wasCurrent) for (const key of this.keys) this.news.add(key);
+    if (this.isCurrent) await this.readOutputs(goesOn(activity), signal);
+    const after = goesOn(activity) ? activity : await readActivity(directory);
+    const isIdle = !goesOn(after) && after.position === activity.position;
+    this.activity = after;
+    this.idleSinceMs = isIdle ? (this.idleSinceMs ?? performance.now()) : null;
+    this.hasEnded =
+      this.idleSinceMs !== null &&
+      this.isEndCertain(activity, performance.now() - this.idleSinceMs);
+    if (this.hasEnded && after.kind === 'missing') throw goneError(name, 'holds no job');
+  }
+
+  private isEndCertain({ kind, job, state, submission }: Activity, idleMs: number): boolean {
+    // An empty queue proves nothing at first, and a `run` or `submit` may just be beginning.
+    if ((kind === 'missing' || submission?.isClosed === false) && idleMs < MISSING_MS) return false;
+    const isOver = (): boolean => job === null || this.members.isOver(job.view);
+    if (state?.phase !== 'done') return isOver();
+    if (hasUnendedMaster(state) && !isOver()) return false;
+    return !this.isCurrent || this.unread.size === 0 || idleMs >= VISIBILITY_TIMEOUT_MS;
+  }
+
+  private apply(change: ItemChange): void {
+    const known = this.rows.get(change.item);
+    if (known !== undefined) {
+      known.isCurrent = change.kind === 'selection' && change.isCurrent;
+      this.note(known);
+    }
+    if (change.kind === 'selection') return;
+    this.rows.delete(change.item);
+    if (change.kind !== 'ended') return;
+    const row = rowOf(change);
+    this.rows.set(row.item, row);
+    const key = row[this.keyedBy];
+    this.byKey.set(key, (this.byKey.get(key) ?? []).concat(row));
+    this.note(row);
+  }
+
+  private note(row: Row): void {
+    if (row.isCurrent && !row.isFailed) this.unread.add(row);
+    else this.unread.delete(row);
+  }
+
+  private async *unreadRows(signal?: AbortSignal): AsyncIterable<Row> {
+    for (const row of this.unread) {
+      await yieldIfDue();
+      if (signal?.aborted === true) return;
+      yield row;
+    }
+  }
+
+  private async readOutputs(isRunning: boolean, signal?: AbortSignal): Promise<void> {
+    this.records.expireTables();
+    const read = async (row: Row): Promise<Row | null> =>
+      (row.output ??= withMade(await this.outputOf(row, isRunning), row.made)) === null
+        ? null
+        : row;
+    for await (const row of overlapping(this.unreadRows(signal), { read })) {
+      this.unread.delete(row);
+      this.news.add(row[this.keyedBy]);
+    }
+  }
+
+  private isDone({ item }: Row): boolean {
+    const states = this.follower.states();
+    return states[shardOf(item, states.length)]?.items.get(item)?.phase === 'done';
+  }
+
+  /** It depends on the recorded digests, so a finished item of this step outlasts the files that it has read. */
+  private async outputOf(row: Row, isRunning: boolean): Promise<string | null> {
+    const { name, output } = this.job;
+    if (row.token === 0) return outputDigest(null, output);
+    const isDone = this.isDone(row);
+    const [published] = await this.records.readFinished([row]);
+    // A running job is about to publish the record, so a search of its other places would not pay.
+    const record = published ?? (isRunning && !isDone ? null : this.records.ofAttempt(row));
+    if (record === null || !(isDone || (await hasItsFiles(this.records, record, output))))
+      return null;
+    const targets = await readLinkTargets(record, output);
+    if (targets === null) return null;
+    if (isCut(record.stdout) && !this.hasWarnedOfCut) {
+      this.hasWarnedOfCut = true;
+      this.warn(
+        `${name} has only a part of the standard output of ${row.name}, ` +
+          `so this step does not get it; if it needs it, ${REMEDY_FOR_CUT}`,
+      );
+    }
+    return outputDigest(record, output, targets);
+  }
+
+  private whyUnfinished(activity: Activity): string {
+    const { kind, state, submission } = activity;
+    if (goesOn(activity)) return `is still ${kind}`;
+    if (kind === 'stuck') return 'has batch jobs that never start';
+    if (!this.isCurrent && submission?.isUnlisted === true)
+      return 'was submitted with other inputs and nothing to run; `flockstep run` with those inputs records them';
+    if (state === null || !this.isCurrent) return 'has stopped before it listed its inputs';
+    if (state.phase === 'done') return '';
+    const left = openCount(state.items);
+    if (left === 0) return 'has stopped before it had all its inputs';
+    const names = this.follower
+      .states()
+      .flatMap(({ items, pending, leased, committing }) =>
+        [leased, committing, pending].flatMap(([first, second]) =>
+          [first, second].flatMap((item) =>
+            item === undefined ? [] : (items.get(item)?.name ?? item),
+          ),
+        ),
+      );
+    return `has stopped with ${plural(left, 'item')} left: ${namesText(names, left)}`;
+  }
+
+  private async missingBefore(): Promise<Iterable<Named>> {
+    const { name, directory } = this.job;
+    const digest = (await readStep(directory))?.end?.missing;
+    if (digest === undefined) return [];
+    const list = await readList<Named>({ directory, epoch: this.follower.epoch ?? '' }, digest);
+    if (list !== null) return list;
+    throw new FlockstepError(
+      'E_RECORD',
+      `${name} has lost the list of the items that it lacks: run it again`,
+    );
+  }
+
+  /** A job may have collected several batches, of which only the last is current. */
+  private warnOfLeftOut(): void {
+    const rows = [...this.rows.values()];
+    const current = new Set(rows.filter((row) => row.isCurrent).map(({ origin }) => origin));
+    const others = rows.filter(({ isFailed, origin }) => !isFailed && !current.has(origin));
+    const names = [...new Map(others.map(({ origin, name }) => [origin, name])).values()];
+    if (names.length > 0)
+      this.warn(
+        `this step leaves out ${plural(names.length, 'done item')} that the last run of ` +
+          `${this.job.name} did not name: ${namesText(names)}`,
+      );
+  }
+
+  /** No listing shows a damaged record, so the advised run finds one only without the job's index. */
+  private async adviceForLost(mayWrite: boolean): Promise<string> {
+    const { name, directory } = this.job;
+    const index = new ContentIndex(directory, this.follower.epoch ?? '');
+    if (mayWrite) await index.discard();
+    const verify = `\`${shellWords(['flockstep', 'verify', name, '--contents'])}\` and then `;
+    return `${index.list().parts.length > 0 ? verify : ''}--rerun changed in that step makes them again`;
+  }
+
+  /** Call this after the last poll. Throws E_EARLIER_GONE. */
+  async conclude({ mayWrite }: { readonly mayWrite: boolean }): Promise<Conclusion> {
+    const { name, directory } = this.job;
+    const { activity } = this;
+    invariant(activity !== null, 'the earlier job was polled');
+    if (activity.kind === 'missing')
+      throw goneError(name, 'holds no job: it was retired, or has never begun');
+    const lacking = [...this.keys].flatMap((key) =>
+      this.rowsOf(key).filter(({ output }) => output === null),
+    );
+    const failed = lacking.filter(({ isFailed }) => isFailed).map((row) => row.name);
+    const lost = lacking.filter(({ isFailed }) => !isFailed).map((row) => row.name);
+    const why = this.whyUnfinished(activity);
+    const problems = this.isCurrent ? await problemsBefore(directory, name) : [];
+    const refusal = await refusalIn(activity);
+    if (refusal !== null) problems.push(problem('failed', `${name} ${refusal}`));
+    if (why === '' && problems.length === 0) this.warnOfLeftOut();
+    if (why !== '') problems.push(problem('unfinished', `${name} ${why}`));
+    else if (lost.length > 0)
+      problems.push(
+        problem(
+          'failed',
+          `${name} has lost the results of ${namesText(lost)} (${await this.adviceForLost(mayWrite)})`,
+        ),
+      );
+    if (failed.length > 0)
+      problems.push(
+        problem(
+          'failed',
+          `${plural(failed.length, 'item')} failed in ${name}: ${namesText(failed)} ` +
+            '(--retry-failed in that step runs them again)',
+        ),
+      );
+    const endings = await endingsDigest(activity, this.follower.states());
+    const refused = refusal === null ? [] : [REFUSED_INPUT];
+    const missing = [...lacking, ...refused, ...(await this.missingBefore())];
+    return { read: { position: activity.position, endings }, problems, missing };
+  }
+}

@@ -1,0 +1,48 @@
+/** Polls earlier jobs until they have ended. */
+import type { EnteredJob, ScanShare } from '../../base/ports/inputs.ts';
+import type { Log } from '../../base/ports/log.ts';
+import { RealClock } from '../../host/process/clock.ts';
+import { goesOn } from './activity.ts';
+import type { EarlierResults } from './earlier-results.ts';
+import type { ListPlace } from './lists.ts';
+import type { Step } from './step.ts';
+
+/** The pause between polls grows while nothing is new. */
+const POLL_MS = { least: 250, most: 4_000 };
+const POLL_GROWTH = 1.25;
+
+export interface ScanContext {
+  readonly step: Step;
+  /** Null in a dry run, which neither waits nor writes. */
+  readonly place: ListPlace | null;
+  readonly job: EnteredJob | null;
+  readonly log: Log;
+  /** Prints each text once, also with --quiet. */
+  readonly warn: (text: string) => void;
+  readonly share: ScanShare;
+  readonly persist: NonNullable<ScanShare['persist']>;
+}
+
+/** Yields after each poll, while the `news` of the jobs are those of that poll. */
+export async function* follow(
+  earlier: readonly EarlierResults[],
+  { place, log, persist, share: { signal } }: ScanContext,
+): AsyncGenerator<void> {
+  const clock = new RealClock();
+  const said = new Set<string>();
+  for (let pauseMs = POLL_MS.least; signal?.aborted !== true;) {
+    for (const each of earlier) await persist(() => each.poll(signal));
+    const hasNews = earlier.some(({ news }) => news.size > 0);
+    yield;
+    for (const { news } of earlier) news.clear();
+    if (place === null || earlier.every(({ hasEnded }) => hasEnded)) return;
+    for (const { job, activity } of earlier) {
+      if (activity === null || !goesOn(activity)) continue;
+      const text = `following ${job.name}, which is ${activity.kind}`;
+      if (!said.has(text)) log.info({ isForPeople: true }, text);
+      said.add(text);
+    }
+    pauseMs = hasNews ? POLL_MS.least : Math.min(POLL_MS.most, POLL_GROWTH * pauseMs);
+    await clock.sleep(pauseMs, signal);
+  }
+}

@@ -1,0 +1,271 @@
+/**
+ * Makes the directory `{}` of one attempt. It lies in the attempt's stage, so it is private and goes
+ * with the stage. Nothing is synced, because each attempt makes its own.
+ */
+import { stat } from 'node:fs/promises';
+import { basename, dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { copyInput } from '../../host/fs/input-calls.ts';
+import { yieldIfDue } from '../../host/fs/listing.ts';
+import { removeGradually } from '../../host/fs/remove-gradually.ts';
+import { isCoordination } from '../reader/locate.ts';
+import { findJob } from '../reader/open.ts';
+import {
+  checked,
+  COPIED_BYTES_MAX,
+  fitsBelow,
+  type Content,
+} from '../reader/results/export-tree.ts';
+import { ResultRecords } from '../reader/results/records.ts';
+import type { LaidOut } from '../../base/ports/inputs.ts';
+import { storeError } from '../../base/records/errors.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { isCut, type Result } from '../../base/records/result.ts';
+import { bytesOfText } from '../../base/strings/bytes.ts';
+import { CutStreams, isPlaceholder } from './cut-streams.ts';
+import { DamageCheck, FileHistories } from './damage.ts';
+import { InputTree } from './input-tree.ts';
+import { labelsOf, type Member, type References } from './items.ts';
+import { clone, LinkedFiles } from './large-files.ts';
+import { readList, type ListPlace } from './lists.ts';
+import { layoutOf, type LinkTargets } from './output.ts';
+import { goneError, type EarlierJob, type Step } from './step.ts';
+import { NEEDED } from '../reader/store/lost-results.ts';
+import { NOT_RUN, type Loss } from '../../base/ports/store.ts';
+import {
+  askForFreed,
+  hasItsFiles,
+  lossOf,
+  readLinkTargets,
+  readStored,
+  withRemakeAdvice,
+} from './earlier-files.ts';
+
+const LOOK_AGAIN_MS = 200;
+
+/** The item cannot run, and the others can. */
+export class Refusal extends Error {}
+
+/** An item needs a result whose files are gone. */
+class LostInput extends Refusal {
+  readonly job: EarlierJob;
+  readonly loss: Loss;
+
+  constructor(name: string, job: EarlierJob, loss: Loss) {
+    super(name);
+    this.job = job;
+    this.loss = loss;
+  }
+}
+
+/** Unlike `findDamage`, `findCutRead` leaves the directory fit for further commands. */
+type Made =
+  | (Exclude<LaidOut, { refusal: string }> & { readonly findCutRead: () => string | null })
+  | { readonly refusal: string };
+
+interface Destination {
+  readonly tree: InputTree;
+  readonly links: LinkedFiles;
+  readonly damage: DamageCheck;
+  readonly cut: CutStreams;
+  readonly files: string[];
+}
+
+/** Another host has seen the file, so this one will soon, unless it was removed. */
+export const awaitVisible = async <T>(
+  what: string,
+  look: (isLast: boolean) => Promise<T | null> | T | null,
+): Promise<T> => {
+  for (let waitedMs = 0; waitedMs < VISIBILITY_TIMEOUT_MS; waitedMs += LOOK_AGAIN_MS) {
+    const found = await look(waitedMs + LOOK_AGAIN_MS >= VISIBILITY_TIMEOUT_MS);
+    if (found !== null) return found;
+    await sleep(LOOK_AGAIN_MS);
+  }
+  throw new Refusal(`${what} is missing or damaged`);
+};
+
+/** A stored file of the earlier job is missing or damaged. */
+class BadFile extends Error {}
+
+/** `label` names the file for the user. */
+const putFile = async (
+  target: Buffer,
+  file: Content & { readonly size: number },
+  label: string,
+  { tree, links, damage }: Destination,
+): Promise<void> => {
+  if ('bytes' in file) return tree.write(target, file.bytes);
+  if ('target' in file) return tree.calls.symlink(bytesOfText(file.target), target);
+  const { path, attributes } = file;
+  const refuseIf = (fault: string | null): void => {
+    if (fault !== null) throw new BadFile(`${label} ${fault}`);
+  };
+  if (file.size <= COPIED_BYTES_MAX) {
+    const bytes = await readStored(path, file.size);
+    if (bytes === null) {
+      refuseIf(await damage.beforeCopy(path));
+      await copyInput(path, target);
+    } else await tree.write(target, bytes);
+  } else {
+    refuseIf(await damage.beforeLink(file));
+    if (!(await clone(path, target))) {
+      const { mode } = await stat(path);
+      // Equal contents are stored once, with the mode of the first.
+      const lacksMode = ((attributes?.mode ?? 0) & ~mode & 0o100) !== 0;
+      if (!lacksMode && (await links.link(path, target, mode)))
+        return damage.afterLink(path, label);
+      refuseIf(await damage.beforeCopy(path));
+      await copyInput(path, target);
+    }
+  }
+  if (attributes !== undefined) await tree.setAttributes(target, attributes);
+};
+
+const linkToPlaceholder = (
+  label: string,
+  { cut }: Destination,
+): Content & { readonly size: number } => {
+  const target = cut.add(label);
+  if (target === null) throw new Refusal(cut.cause);
+  return { target, size: 0 };
+};
+
+/** Only the last search blocks. It is for a record that has moved, or that this client hides. */
+const findRecord = async (
+  records: ResultRecords,
+  attempt: Parameters<ResultRecords['ofAttempt']>[0],
+): Promise<Result | null> => {
+  const [known] = await records.readFinished([attempt]);
+  if (known) return known;
+  records.expireTables();
+  const [appended] = await records.readFinished([attempt]);
+  return appended ?? records.ofAttempt(attempt);
+};
+
+export class InputDirectories {
+  private readonly step: Pick<Step, 'from'>;
+  private readonly place: ListPlace;
+  private readonly labels: readonly string[];
+  private readonly records = new Map<EarlierJob, ResultRecords>();
+  private readonly histories = new FileHistories();
+
+  constructor(step: Pick<Step, 'from'>, place: ListPlace) {
+    this.step = step;
+    this.place = place;
+    this.labels = labelsOf(step);
+  }
+
+  /** Leaves the directory incomplete once `isOver` holds. Throws E_EARLIER_GONE. */
+  async make(path: string, from: References, isOver: () => boolean): Promise<Made> {
+    await removeGradually(path);
+    const target: Destination = {
+      tree: new InputTree(dirname(path)),
+      links: new LinkedFiles(path),
+      damage: new DamageCheck(this.histories),
+      cut: new CutStreams(),
+      files: [],
+    };
+    await target.tree.makeDirectory(basename(path));
+    try {
+      for (const member of await this.membersOf(from))
+        for (const [at, reference] of member.from.entries()) {
+          if (isOver()) return { refusal: 'the command was not started' };
+          const folder = [basename(path), member.folder, this.labels[at]].filter(Boolean).join('/');
+          await this.put(target, folder, this.step.from[at], reference);
+        }
+    } catch (error) {
+      target.cut.end();
+      if (error instanceof Refusal) return { refusal: NOT_RUN + (await this.explain(error, from)) };
+      throw error;
+    }
+    const findDamage = async (): Promise<string | null> => {
+      const cut = target.cut.end();
+      return (await target.damage.afterCommand()) ?? cut;
+    };
+    return {
+      path,
+      files: target.files,
+      prefix: target.links.prefix,
+      findDamage,
+      findCutRead: () => target.cut.findRead(),
+    };
+  }
+
+  /** Asks for every freed result of the item at once, so that one rerun of each job remakes them all. */
+  private async explain(refusal: Refusal, from: References): Promise<string> {
+    if (!(refusal instanceof LostInput)) return refusal.message;
+    const members = [...(await this.membersOf(from))];
+    let { loss } = refusal;
+    for (const [at, job] of this.step.from.entries()) {
+      const attempts = members.flatMap((member) => {
+        const { epoch, item, token } = member.from[at] ?? {};
+        return epoch === undefined || item === undefined || token === undefined
+          ? []
+          : [{ epoch, item, token }];
+      });
+      const isAsked = await askForFreed(job, attempts);
+      if (isAsked && job === refusal.job && loss.state === 'freed') loss = NEEDED;
+    }
+    const text = `${refusal.message} in ${refusal.job.name} is ${loss.state}: ${loss.reason}`;
+    return withRemakeAdvice(text, refusal.job, loss.state);
+  }
+
+  private async membersOf(from: References): Promise<Iterable<Member>> {
+    const list = from[0]?.list;
+    if (list === undefined) return [{ folder: '', from }];
+    return awaitVisible('the list of its group', () => readList<Member>(this.place, list));
+  }
+
+  private async recordOf(
+    job: EarlierJob,
+    { epoch, item, token }: References[number],
+  ): Promise<{ record: Result; targets: LinkTargets } | null> {
+    if (item === undefined || token === undefined) return null;
+    const { name, directory, output } = job;
+    if (!this.records.has(job) && !isCoordination(directory.root)) throw goneError(name);
+    const records = this.records.get(job) ?? new ResultRecords(output);
+    this.records.set(job, records);
+    return awaitVisible(`the result ${item.slice(0, 12)} of ${name}`, async (isLast) => {
+      const record = await findRecord(records, { epoch, item, token });
+      const isWhole = record !== null && (await hasItsFiles(records, record, output));
+      const targets = isWhole ? await readLinkTargets(record, output) : null;
+      if (record !== null && targets !== null) return { record, targets };
+      if (!isCoordination(directory.root)) throw goneError(name);
+      if ((await findJob(directory))?.view.epoch !== epoch)
+        throw goneError(name, 'was replaced by another job');
+      const loss = record && lossOf(job, record, !isLast);
+      if (loss !== null) throw new LostInput(record?.name ?? 'a result', job, loss);
+      return null;
+    });
+  }
+
+  private async put(
+    target: Destination,
+    folder: string,
+    job: EarlierJob | undefined,
+    reference: References[number],
+  ): Promise<void> {
+    if (job === undefined)
+      throw new Refusal('this master has fewer --from than the one that added the item');
+    const { tree } = target;
+    const { record = null, targets } = (await this.recordOf(job, reference)) ?? {};
+    const { files, directories } = layoutOf(record, job.output, folder, targets);
+    if (![...files.keys(), ...directories.keys()].every((path) => fitsBelow(tree.root, path)))
+      throw new Refusal(`a path in its result of ${job.name} is too long`);
+    const cutPath = record !== null && isCut(record.stdout) ? `${folder}/stdout` : null;
+    for (const [path, stored] of files) {
+      await yieldIfDue();
+      await tree.makeDirectory(dirname(checked(path)));
+      target.files.push(path);
+      const label = `the file ${path.slice(folder.length + 1)} of ${record?.name ?? 'an item'} in ${job.name}`;
+      const isWithheld = path === cutPath || ('target' in stored && isPlaceholder(stored.target));
+      const file = isWithheld ? linkToPlaceholder(label, target) : stored;
+      await putFile(tree.hostPath(path), file, label, target).catch(async (error: unknown) => {
+        if (error instanceof BadFile)
+          throw new Refusal(await withRemakeAdvice(error.message, job, 'lost'));
+        throw storeError('write', `${tree.root}/${path}`, error);
+      });
+    }
+    await tree.putDirectories(directories);
+  }
+}

@@ -1,0 +1,79 @@
+/** Writes the files of a new input directory. Its calls block only on a local disk. */
+import { constants } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { writeAllWith } from '../../host/fs/durable.ts';
+import { callsFor, type FileCalls } from '../../host/fs/file-calls.ts';
+import { closeWith, openWith } from '../../host/fs/read.ts';
+import { secondsOf } from '../../host/fs/user-files.ts';
+import { checked, ignoreRefusal } from '../reader/results/export-tree.ts';
+import type { Attributes } from '../../base/ports/output-files.ts';
+import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { bytesOfText } from '../../base/strings/bytes.ts';
+
+const CREATE_FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
+
+export class InputTree {
+  readonly root: string;
+  readonly calls: FileCalls;
+  private readonly made = new Set<string>();
+
+  constructor(root: string) {
+    this.root = root;
+    this.calls = callsFor(root);
+  }
+
+  hostPath(path: string): Buffer {
+    return bytesOfText(join(this.root, path));
+  }
+
+  async makeDirectory(path: string): Promise<void> {
+    if (path === '.' || this.made.has(path)) return;
+    await this.makeDirectory(dirname(checked(path)));
+    await this.make(join(this.root, path));
+    this.made.add(path);
+  }
+
+  private async make(path: string, mayLackParent = true): Promise<void> {
+    try {
+      await this.calls.mkdir(bytesOfText(path));
+    } catch (error) {
+      if (mayLackParent && errnoOf(error) === 'ENOENT') {
+        await this.make(dirname(path));
+        return this.make(path, false);
+      }
+      const found = await this.calls.lstat(bytesOfText(path)).catch(() => null);
+      if (found?.isDirectory() !== true) throw storeError('make', path, error);
+    }
+  }
+
+  async write(target: Buffer, bytes: Uint8Array): Promise<void> {
+    const { calls } = this;
+    const descriptor = await openWith(calls, target, CREATE_FLAGS);
+    try {
+      await writeAllWith(calls, descriptor, bytes);
+    } catch (error) {
+      await closeWith(calls, descriptor);
+      throw error;
+    }
+    await calls.close(descriptor);
+  }
+
+  async setAttributes(target: Buffer, { mode, modifiedUs }: Attributes): Promise<void> {
+    await this.calls.utimes(target, new Date(), secondsOf(modifiedUs)).catch(ignoreRefusal);
+    await this.calls.chmod(target, mode).catch(ignoreRefusal);
+  }
+
+  /** As in an export. Call this when their files are in place. */
+  async putDirectories(directories: ReadonlyMap<string, Attributes>): Promise<void> {
+    for (const path of directories.keys()) await this.makeDirectory(path);
+    for (const [path, { mode, modifiedUs }] of directories) {
+      const target = this.hostPath(path);
+      try {
+        const setgid = Number((await this.calls.lstat(target))?.mode ?? 0) & 0o2000;
+        await this.setAttributes(target, { mode: mode | 0o700 | setgid, modifiedUs });
+      } catch (error) {
+        throw storeError('write', String(target), error);
+      }
+    }
+  }
+}

@@ -1,0 +1,150 @@
+/** Makes the items of a step from earlier results: one for each name, or one for each group. */
+import { createHash, hash } from 'node:crypto';
+import { basename } from 'node:path';
+import { ExportNames } from '../reader/results/export-names.ts';
+import type { FoundInput } from '../../base/ports/inputs.ts';
+import { refuseUsage } from '../../base/records/errors.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
+import { PLACE, valuesOf } from '../../base/records/items/values.ts';
+import { escapeRawBytes } from '../../base/strings/bytes.ts';
+import { shortened } from '../../base/strings/error-text.ts';
+import { compareNames } from '../../base/strings/name-order.ts';
+import type { Named, Row } from './earlier-results.ts';
+import { storeList, type ListPlace } from './lists.ts';
+import type { Step } from './step.ts';
+
+/** The results of one name, one from each earlier job. */
+export type Match = readonly [Row, ...Row[]];
+
+export type References = NonNullable<FoundInput['from']>;
+
+/** A line of a group's list. */
+export interface Member {
+  readonly folder: string;
+  readonly from: References;
+}
+
+type NamedMatch = readonly [Named, ...Named[]];
+
+export interface Group<M = Match> extends Named {
+  readonly matches: M[];
+}
+
+export type StepItem = FoundInput & Named & { readonly origin: string };
+
+/** The limits of the schema. */
+export const PARAMETERS_MAX = 256;
+const NAME_BYTES_MAX = 4000;
+
+/** One level and no hidden name, so that `*` in a shell finds every directory. */
+const flatName = (name: string): string => name.replaceAll('/', '%2F').replace(/^\./, '%2E');
+
+/** The subdirectory for each earlier job. A single job has none. */
+export const labelsOf = ({ from }: Pick<Step, 'from'>): string[] => {
+  if (from.length === 1) return [];
+  const names = new ExportNames(
+    from.map(({ output }, at) => ({ item: `${at + 1}`, name: flatName(basename(output)) })),
+  );
+  return from.map((_, at) => names.folderOf(`${at + 1}`));
+};
+
+/** If the jobs disagree on a parameter, the first one counts. */
+export const parametersOf = (match: NamedMatch): Parameters => {
+  if (match.length === 1) return match[0].parameters;
+  const all = match.flatMap(({ parameters }) => parameters);
+  const first = all.filter((each) => all.find(({ name }) => name === each.name) === each);
+  return first.slice(0, PARAMETERS_MAX);
+};
+
+export const referencesOf = (match: Match): References =>
+  match.map(({ epoch, item, token }) => (token === 0 ? { epoch } : { epoch, item, token }));
+
+/** Covers all that the command gets, except `{#}`. The order of a table's columns does not count. */
+const contentOf = ({ name, parameters }: Named, origin: string, outputs: unknown): string => {
+  const values = valuesOf(parameters).map((each) => JSON.stringify([each.name, each.value]));
+  return hash(
+    'sha256',
+    `flockstep-step-v1\0${JSON.stringify([name, origin, values.toSorted(), outputs])}`,
+  );
+};
+
+const outputsOf = (match: Match, labels: readonly string[]): string =>
+  JSON.stringify(match.map(({ output }, at) => `${labels[at] ?? ''}/${output}`).toSorted());
+
+export const itemOfMatch = (match: Match, labels: readonly string[]): StepItem => {
+  const [{ name, origin }] = match;
+  // The file of an earlier item is only a column here.
+  const parameters = parametersOf(match).map(({ origin: _, ...column }) => column);
+  const named = { name, parameters };
+  const id = contentOf(named, origin, outputsOf(match, labels));
+  return { ...named, origin, id, bytes: 0, from: referencesOf(match) };
+};
+
+export const valueIn = (parameters: Parameters, column: string | undefined): string | undefined =>
+  valuesOf(parameters).find(({ name }) => name === column)?.value;
+
+/** Throws E_USAGE if the item lacks the column. */
+export const groupValueOf = ({ name, parameters }: Named, column: string): string => {
+  const value = valueIn(parameters, column);
+  if (value !== undefined) return value;
+  const columns = [...new Set(valuesOf(parameters).map((each) => each.name))];
+  const has =
+    columns.length === 0 ? 'is a file, which has no columns' : `has only ${columns.join(', ')}`;
+  return refuseUsage(`--group-by ${column}: the earlier item ${name} ${has}`);
+};
+
+/**
+ * In the order of their names. Without a column, there is one group, even if it is empty.
+ * Each value in `lacking` has a group too.
+ */
+export const groupsOf = <M extends NamedMatch>(
+  matches: M[],
+  column: string | undefined,
+  lacking: Iterable<string | undefined>,
+): Group<M>[] => {
+  if (column === undefined)
+    return [{ name: 'all', parameters: [{ name: PLACE, value: '1' }], matches }];
+  const byValue = new Map<string, M[]>();
+  for (const value of lacking) if (value !== undefined) byValue.set(value, []);
+  for (const match of matches) {
+    const value = groupValueOf({ name: match[0].name, parameters: parametersOf(match) }, column);
+    if (!byValue.has(value)) byValue.set(value, []);
+    byValue.get(value)?.push(match);
+  }
+  return [...byValue]
+    .toSorted(([a], [b]) => compareNames(a, b))
+    .map(([value, members], at) => ({
+      name: value === '' ? '""' : shortened(escapeRawBytes(value), NAME_BYTES_MAX, 'beginning'),
+      parameters: [
+        { name: PLACE, value: `${at + 1}` },
+        { name: column, value },
+      ],
+      matches: members,
+    }));
+};
+
+export const itemOfGroup = async (
+  { matches, ...named }: Group,
+  labels: readonly string[],
+  place: ListPlace | null,
+): Promise<StepItem> => {
+  const keyOf = ([{ origin }]: Match): string => hash('sha256', origin);
+  // Sorted, so that neither the folders nor the digest depend on when the items have ended.
+  const sorted = matches.toSorted(([a], [b]) => (a.origin < b.origin ? -1 : 1));
+  const folders = new ExportNames(
+    sorted.map((match) => ({ item: keyOf(match), name: flatName(match[0].name) })),
+  );
+  const outputs = createHash('sha256');
+  function* members(): Generator<Member> {
+    for (const match of sorted) {
+      const folder = folders.folderOf(keyOf(match));
+      outputs.update(`${folder}\0${outputsOf(match, labels)}`);
+      yield { folder, from: referencesOf(match) };
+    }
+  }
+  const list = await storeList(place, members());
+  const { name: origin } = named;
+  const id = contentOf(named, origin, outputs.digest('hex'));
+  const from = sorted[0]?.map(({ epoch }) => ({ epoch, list })) ?? [];
+  return { ...named, origin, id, bytes: 0, from };
+};

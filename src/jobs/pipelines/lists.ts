@@ -1,0 +1,57 @@
+/** Lists that are too long for a record: lines of JSON among the job's inputs, named by their digest. */
+import { dirname } from 'node:path';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { callsFor } from '../../host/fs/file-calls.ts';
+import { readWholeFile } from '../../host/fs/read.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { layout } from '../../base/records/layout.ts';
+import { linesOfTable } from '../../base/records/result.ts';
+
+const LIST_BYTES_MAX = 2 ** 30;
+
+export interface ListPlace {
+  readonly directory: RealDirectory;
+  readonly epoch: string;
+}
+
+/** Resolves to the digest. A dry run has no place, and stores nothing. */
+export const storeList = async (
+  place: ListPlace | null,
+  entries: Iterable<object>,
+): Promise<string> => {
+  const bytes = Buffer.concat(
+    Array.from(entries, (entry) => Buffer.from(`${JSON.stringify(entry)}\n`)),
+  );
+  const digest = contentDigest(bytes);
+  if (place === null) return digest;
+  const path = layout.input(place.epoch, digest);
+  await place.directory.makeDirectory(dirname(path));
+  const create = () => place.directory.createOnce(path, bytes, { maxBytes: LIST_BYTES_MAX });
+  const found = await create();
+  // A damaged list would fail its items in every later run.
+  if (found.outcome === 'exists' && !bytes.equals(found.bytes)) {
+    await place.directory.remove(path);
+    await create();
+  }
+  return digest;
+};
+
+/** Null if the list is not visible here, or is damaged. */
+export const readList = async <T>(
+  { directory, epoch }: ListPlace,
+  digest: string,
+): Promise<Iterable<T> | null> => {
+  const path = layout.input(epoch, digest);
+  // A listing makes the client forget that it has found a name absent.
+  for (const folder of [layout.inputs(epoch), dirname(path)].map((each) =>
+    directory.hostPath(each),
+  ))
+    await callsFor(folder)
+      .readdir(folder)
+      .catch(() => undefined);
+  const bytes = await readWholeFile(directory.hostPath(path), LIST_BYTES_MAX);
+  if (bytes === null || contentDigest(bytes) !== digest) return null;
+  return (function* () {
+    for (const line of linesOfTable(bytes)) yield JSON.parse(Buffer.from(line).toString()) as T;
+  })();
+};

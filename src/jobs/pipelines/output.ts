@@ -1,0 +1,54 @@
+/** What a later step sees of one result. Standard error and times are no part of its identity. */
+import { createHash, hash } from 'node:crypto';
+import { ExportNames } from '../reader/results/export-names.ts';
+import { itemLayout, type ItemLayout } from '../reader/results/item-layout.ts';
+import type { Result } from '../../base/records/result.ts';
+import type { MadePath } from '../../base/records/items/item.ts';
+
+/** The stored contents of a result's links, by their paths. */
+export type LinkTargets = ReadonlyMap<string, Buffer>;
+
+const FOLDER = 'item';
+const NAMES = new ExportNames([{ item: FOLDER, name: FOLDER }]);
+
+/** The layout of an export below `folder`, without `stderr`. */
+export const layoutOf = (
+  record: Result | null,
+  output: string,
+  folder: string,
+  targets?: LinkTargets,
+): ItemLayout => {
+  const pathsOf = (names: readonly string[]): string[] =>
+    NAMES.filesOf(FOLDER, names).map((path) => folder + path.slice(FOLDER.length));
+  const { files, directories } = itemLayout(record, { output, folder, pathsOf, targets });
+  return {
+    files: new Map([...files].filter(([path]) => path !== `${folder}/stderr`)),
+    directories,
+  };
+};
+
+export const outputDigest = (
+  record: Result | null,
+  output: string,
+  targets?: LinkTargets,
+): string => {
+  const { files, directories } = layoutOf(record, output, FOLDER, targets);
+  const lines = [...files].map(([path, file]) => {
+    if ('bytes' in file) return [path, record?.stdout.bytes ? record.stdout.sha256 : ''];
+    if ('path' in file) return [path, file.path.slice(-64), (file.attributes?.mode ?? 0) & 0o100];
+    // What lies behind a link out of the result is unknown, so each attempt counts as other output.
+    return [
+      path,
+      'link',
+      file.target.startsWith('/') ? [record?.epoch, record?.item, record?.token] : file.target,
+    ];
+  });
+  const digest = createHash('sha256');
+  for (const line of [...lines, ...directories.keys()].map((it) => JSON.stringify(it)).toSorted())
+    digest.update(line);
+  return digest.digest('base64');
+};
+
+/** Adds the paths of `--makes`. A command that has written one again may have changed what was not read of it. */
+export const withMade = (digest: string | null, made?: readonly MadePath[]): string | null =>
+  digest === null || made === undefined ? digest : hash('sha256', JSON.stringify([digest, made]));

@@ -1,0 +1,119 @@
+/**
+ * Why a step is incomplete although its own items have ended. A step stores what it has found in the
+ * earlier jobs, and that counts only for as long as their items have not changed.
+ */
+import { hash } from 'node:crypto';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { yieldIfDue } from '../../host/fs/listing.ts';
+import { followLink, readStep, type Problem, type StepEnd } from '../reader/step-record.ts';
+import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import { isSelected } from '../../protocol/ledger/rules/selection.ts';
+import { readRefusal } from '../../protocol/ledger/selection/selections.ts';
+import { boundedText, FlockstepError } from '../../base/records/errors.ts';
+import { shortened } from '../../base/strings/error-text.ts';
+import { compareNames } from '../../base/strings/name-order.ts';
+import { printable } from '../../base/strings/words.ts';
+import { goesOn, hasUnendedMaster, readActivity, type Activity } from './activity.ts';
+
+const NAMES_SHOWN = 5;
+const NAME_BYTES_SHOWN = 60;
+const REFUSAL_BYTES_SHOWN = 200;
+/** The limit of the schema. */
+const PROBLEMS_MAX = 64;
+
+export const problem = (kind: Problem['kind'], text: string): Problem => ({
+  kind,
+  text: boundedText(printable(text)),
+});
+
+/** `count` is the number of all items, of which `names` may have only some. */
+export const namesText = (names: readonly string[], count = names.length): string => {
+  const shown = names.toSorted(compareNames).slice(0, NAMES_SHOWN);
+  const more = count > shown.length ? ` and ${count - shown.length} more` : '';
+  return shown.map((name) => shortened(name, NAME_BYTES_SHOWN, 'beginning')).join(', ') + more;
+};
+
+export const isUnfinished = (problems: readonly Problem[]): boolean =>
+  problems.some(({ kind }) => kind === 'unfinished');
+
+/** In a diamond, the problems of the first step arrive twice. Unfinished work comes first. */
+export const distinct = (problems: readonly Problem[]): Problem[] =>
+  [...new Map(problems.map((each) => [each.text, each])).values()]
+    .toSorted((a, b) => Number(isUnfinished([b])) - Number(isUnfinished([a])))
+    .slice(0, PROBLEMS_MAX);
+
+/** Continues the name of a job. Null unless its latest inputs include one that it has refused. */
+export const refusalIn = async ({ job, isCurrent }: Activity): Promise<string | null> => {
+  const first =
+    job === null || !isCurrent ? null : await readRefusal(job.directory, job.view.epoch);
+  if (first === null) return null;
+  const example = first === '' ? '' : ` (${shortened(first, REFUSAL_BYTES_SHOWN, 'beginning')})`;
+  return `has refused an input${example}; correct or remove each refused input, and repeat its line`;
+};
+
+/** Stays the same over a run that changes no item. It does not depend on the order of the items. */
+export const endingsDigest = async (
+  activity: Activity,
+  states: readonly ShardState[],
+): Promise<string> => {
+  const { job, state, isCurrent } = activity;
+  let sum = 0n;
+  for (const { items, selection } of isCurrent ? states : [])
+    for (const [item, each] of items) {
+      if (isSelected(each, selection) && each.phase !== 'withdrawn')
+        sum ^= BigInt(`0x${hash('sha256', `${item} ${each.grants} ${each.phase}`)}`);
+      await yieldIfDue();
+    }
+  const problems = job === null ? [] : (await readStep(job.directory))?.end?.problems;
+  const refused = (await refusalIn(activity)) === null ? [] : ['refused'];
+  const facts = [job?.view.epoch, state?.phase, `${sum}`, problems, ...refused];
+  return hash('sha256', JSON.stringify(facts));
+};
+
+const hasChanged = async (
+  earlier: RealDirectory,
+  read?: StepEnd['read'][number],
+): Promise<boolean> => {
+  const activity = await readActivity(earlier);
+  const { kind, position, job, state } = activity;
+  if (goesOn(activity)) return true;
+  if (kind === 'missing' || position === read?.position) return false;
+  if (hasUnendedMaster(state)) return true;
+  const states = job?.hasLedger() === true ? (await job.ledger()).states : [];
+  return (await endingsDigest(activity, states)) !== read?.endings;
+};
+
+/** A job that was removed after it had been read is no problem: users free space that way. */
+export const outdatedSteps = async (
+  directory: RealDirectory,
+  name = 'this step',
+  seen = new Set<string>(),
+): Promise<Problem[]> => {
+  const { from = [], end } = (seen.has(directory.root) ? null : await readStep(directory)) ?? {};
+  seen.add(directory.root);
+  const problems: Problem[] = [];
+  for (const [at, link] of from.entries()) {
+    const earlier = followLink(directory, link);
+    if (earlier === null || end === undefined) continue;
+    problems.push(...(await outdatedSteps(earlier, link.name, seen)));
+    if (await hasChanged(earlier, end.read[at]))
+      problems.push(problem('unfinished', `${name} has not read the latest run of ${link.name}`));
+  }
+  return problems;
+};
+
+/** Empty for a job that is no step. */
+export const problemsBefore = async (
+  directory: RealDirectory,
+  name = 'this step',
+): Promise<Problem[]> => {
+  const outdated = await outdatedSteps(directory, name);
+  if (outdated.length > 0) return distinct(outdated);
+  return (await readStep(directory))?.end?.problems ?? [];
+};
+
+export const errorOf = (problems: readonly Problem[]): FlockstepError | null => {
+  if (problems.length === 0) return null;
+  const code = isUnfinished(problems) ? 'E_EARLIER_UNFINISHED' : 'E_EARLIER_FAILED';
+  return new FlockstepError(code, problems.map(({ text }) => text).join('; '));
+};

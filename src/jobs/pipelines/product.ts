@@ -1,0 +1,98 @@
+/** Multiplies the results or groups of a step by the rows of its `:::` or table, and names the items. */
+import { hash } from 'node:crypto';
+import { checkSharedNames } from '../../base/template/expansion.ts';
+import { ItemNames, NAME_CHARACTERS_MAX } from '../../base/template/item-names.ts';
+import type { FoundInput } from '../../base/ports/inputs.ts';
+import { refuseUsage } from '../../base/records/errors.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
+import { PLACE, VALUES_BYTES_MAX, placeOf, valuesOf } from '../../base/records/items/values.ts';
+import { shortened } from '../../base/strings/error-text.ts';
+import type { Named } from './earlier-results.ts';
+import { PARAMETERS_MAX, type StepItem } from './items.ts';
+import type { Step } from './step.ts';
+
+const numberOf = (column: string): number => (/^[1-9][0-9]*$/.test(column) ? Number(column) : 0);
+
+/** Last columns that are called 1, 2 and so on continue the earlier numbers, as another `:::` would. */
+const joinedValues = (earlier: Parameters, row: Parameters): Parameters => {
+  const first = row.length - numberOf(row.at(-1)?.name ?? '');
+  const isNumbered =
+    first >= 0 && row.slice(first).every(({ name }, at) => numberOf(name) === at + 1);
+  const last = Math.max(0, ...earlier.map(({ name }) => numberOf(name)));
+  const added = isNumbered
+    ? row.map(({ name, value }, at) => ({
+        name: at < first ? name : `${last + at - first + 1}`,
+        value,
+      }))
+    : row;
+  for (const { name } of added)
+    if (earlier.some((each) => each.name === name))
+      refuseUsage(
+        `the table and the earlier job both have a column ${name}: rename it in the table`,
+      );
+  const values = [...earlier, ...added];
+  const characters = values.reduce((sum, { value }) => sum + value.length, 0);
+  if (values.length >= PARAMETERS_MAX || characters > VALUES_BYTES_MAX)
+    refuseUsage(
+      `a combined item has more than ${PARAMETERS_MAX - 1} values or ${VALUES_BYTES_MAX} characters`,
+    );
+  return values;
+};
+
+export class Product {
+  private readonly step: Step;
+  /** Null if the step has no source but the earlier jobs. */
+  private readonly rows: readonly FoundInput[] | null;
+  private readonly names: ItemNames | null;
+
+  constructor(step: Step, rows: readonly FoundInput[] | null) {
+    this.step = step;
+    this.rows = rows;
+    this.names = step.nameTemplate === undefined ? null : new ItemNames(step.nameTemplate);
+  }
+
+  /** The number of items that each result or group becomes. */
+  get factor(): number {
+    return this.rows?.length ?? 1;
+  }
+
+  /** Throws E_USAGE. */
+  itemsOf(base: StepItem): StepItem[] {
+    const items = this.rows?.map((row, at) => this.combine(base, row, at)) ?? [base];
+    checkSharedNames(
+      this.step.shared.map(({ name }) => name),
+      items[0]?.parameters.map(({ name }) => name) ?? [],
+    );
+    return items.map((item) => {
+      const name = this.names?.take(base.name, item.parameters, `the item ${item.origin}`);
+      return name === undefined ? item : { ...item, name, origin: name };
+    });
+  }
+
+  /** The items that a missing result would have become. One from a step further back lacks their columns. */
+  missingOf({ name, parameters }: Named): Named[] {
+    const base = { name, parameters, origin: name, id: '', bytes: 0 };
+    const items = valuesOf(parameters).length === 0 ? null : this.rows;
+    return (items?.map((row, at) => this.combine(base, row, at)) ?? [base]).map((item) => ({
+      name: item.name,
+      parameters: item.parameters,
+    }));
+  }
+
+  private combine(base: StepItem, row: FoundInput, at: number): StepItem {
+    const isAll = this.step.gathers && this.step.groupBy === undefined;
+    const joined = (text: string): string => (isAll ? `${row.name}` : `${text} ${row.name}`);
+    const place = (placeOf(base.parameters) - 1) * this.factor + at + 1;
+    return {
+      ...base,
+      id: hash('sha256', `flockstep-product-v1\0${base.id}\0${row.id}\0${row.name}`),
+      name: shortened(joined(base.name), NAME_CHARACTERS_MAX, 'beginning'),
+      // "a b" with "c" must not pass for a later content of "a" with "b c".
+      origin: joined(base.origin.includes(' ') ? JSON.stringify(base.origin) : base.origin),
+      parameters: [
+        ...(place === Infinity ? [] : [{ name: PLACE, value: `${place}` }]),
+        ...joinedValues(valuesOf(base.parameters), valuesOf(row.parameters)),
+      ],
+    };
+  }
+}

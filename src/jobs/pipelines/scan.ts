@@ -1,0 +1,68 @@
+/**
+ * The scan of a step: it waits for the jobs of `--with`, yields the items, and stores what it has found
+ * in the earlier jobs. The items come from `--from`, or else from the job's own files or values.
+ */
+import { storeStep, type Problem, type StepEnd } from '../reader/step-record.ts';
+import type { ScanEntry } from '../../base/ports/inputs.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { ScanContext } from './following.ts';
+import { storeList } from './lists.ts';
+import { distinct } from './problems.ts';
+import { tagOf, type SharedVersions } from './shared/versions.ts';
+import { StepScan, type Findings, type ItemSources } from './step-inputs.ts';
+import { jobsOf, recordOf } from './step.ts';
+import { outdatedAmong, withRemedy } from './outdated.ts';
+
+interface Sources extends ItemSources {
+  /** Null if the scan was ended. */
+  readonly versions: () => Promise<SharedVersions | null>;
+  readonly onProblems: (problems: readonly Problem[]) => void;
+  readonly own: () => AsyncIterable<ScanEntry>;
+}
+
+const NO_FINDINGS: Findings = { read: [], problems: [], missing: [] };
+
+const store = async (
+  { step, place, job, persist }: ScanContext,
+  versions?: SharedVersions,
+  end?: StepEnd,
+): Promise<void> => {
+  if (place === null) return;
+  const folder = layout.step(place.epoch, job?.selection ?? 0);
+  const record = { ...recordOf(step, place.directory, versions?.with), ...(end && { end }) };
+  await persist(() => storeStep(place.directory, folder, record));
+};
+
+const conclude = async (
+  context: ScanContext,
+  versions: SharedVersions,
+  { read, missing, ...findings }: Findings,
+): Promise<Problem[]> => {
+  const { step, place, warn, persist } = context;
+  const problems = distinct([...findings.problems, ...(versions.end?.problems ?? [])]);
+  for (const text of await persist(() => outdatedAmong(jobsOf(step)))) warn(withRemedy(text));
+  const list = missing.length > 0 && { missing: await persist(() => storeList(place, missing)) };
+  await store(context, versions, {
+    read: [...read, ...(versions.end?.read ?? [])],
+    problems,
+    ...list,
+  });
+  return problems;
+};
+
+export async function* scanStep(context: ScanContext, sources: Sources): AsyncGenerator<ScanEntry> {
+  const { step, share } = context;
+  const isRoot = share.rank === 0;
+  if (isRoot) await store(context);
+  else if (step.from.length > 0) return;
+  const versions = await sources.versions();
+  if (versions === null) return;
+  const isBlocked = tagOf(versions) === null;
+  const scan = new StepScan(context, sources);
+  const findings = step.from.length === 0 ? NO_FINDINGS : yield* scan.entries(isBlocked);
+  if (findings === null) return;
+  // A missing item without columns blocks every group of a later step.
+  const missing = isBlocked ? [{ name: 'all', parameters: [] }] : findings.missing;
+  if (isRoot) sources.onProblems(await conclude(context, versions, { ...findings, missing }));
+  if (step.from.length === 0 && !isBlocked) yield* sources.own();
+}

@@ -1,0 +1,162 @@
+/** The content of a file or directory that `--with` names, and whether it still has that content. */
+import { hash } from 'node:crypto';
+import { readdirSync, statSync, type BigIntStats } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import { hashFile } from '../../../host/fs/content.ts';
+import {
+  freshInputStatus,
+  identityKey,
+  isUnchanged,
+  stampOf,
+  statRenewedInput,
+} from '../../../host/fs/file-stamp.ts';
+import { statInput } from '../../../host/fs/input-calls.ts';
+import { listEntries, yieldIfDue } from '../../../host/fs/listing.ts';
+import { overlapping } from '../../../host/inputs/files/overlapping-reads.ts';
+import { IGNORED } from '../../../host/inputs/path-states.ts';
+import { errnoOf, storeError } from '../../../base/records/errors.ts';
+import { isOfFileSystem } from '../../../base/records/file-failure.ts';
+import { matchesStamp, type Stamp } from '../../../base/records/items/stamp.ts';
+import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
+import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
+
+export interface SharedFile {
+  /** Below the shared path, which is "." itself. */
+  readonly name: string;
+  stamp: Stamp;
+  /** Absent if the file was not read. */
+  sha256?: string;
+}
+
+const COMPANIONS_MAX = 32;
+
+/** What the user may not read, no command can. A failing file system says nothing about the files. */
+const throwIfOutage = (path: string, error: unknown): void => {
+  if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('read', path, error);
+};
+
+const statusAt = (path: string, statOf = statInput): Promise<BigIntStats | null> =>
+  statOf(bytesOfText(path)).catch((error: unknown) => {
+    throwIfOutage(path, error);
+    return null;
+  });
+
+const freshStatusAt = async (path: string): Promise<BigIntStats | null> =>
+  (await freshInputStatus(bytesOfText(path))) ?? statusAt(path);
+
+const digestAt = async (
+  path: string,
+  onStatus: (status: BigIntStats) => void = () => undefined,
+): Promise<string | null> => {
+  const found = await hashFile(bytesOfText(path), {
+    maxBytes: HASHED_BYTES_MAX,
+    follow: true,
+    onStatus,
+  });
+  if (found.kind === 'content') return found.sha256;
+  throwIfOutage(path, Object.assign(new Error(found.text), { code: found.errno }));
+  return null;
+};
+
+/**
+ * The regular files in the order of their names. Follows links, except into a circle. Opens no
+ * file, so the stamps may be from this host's cache.
+ */
+export const listFiles = async (root: string): Promise<SharedFile[]> => {
+  const files: SharedFile[] = [];
+  const visit = async (name: string, above: readonly string[]): Promise<void> => {
+    await yieldIfDue();
+    const path = join(root, name);
+    const status = await statusAt(path, statRenewedInput);
+    if (status?.isFile() === true) files.push({ name, stamp: stampOf(status) });
+    if (status?.isDirectory() !== true || above.includes(identityKey(status))) return;
+    const entries = await listEntries(bytesOfText(path)).catch((error: unknown) =>
+      throwIfOutage(path, error),
+    );
+    for (const entry of (entries ?? []).map(({ bytes }) => textOfBytes(bytes)).toSorted())
+      if (!IGNORED.test(entry)) await visit(join(name, entry), [...above, identityKey(status)]);
+  };
+  await visit('.', []);
+  return files;
+};
+
+/**
+ * Reads as many bytes as of one input file, from the smallest file up. The other files count by size
+ * and time, in whole seconds, which any copy can keep.
+ */
+export const readShared = async (
+  root: string,
+): Promise<{ files: SharedFile[]; digest: string }> => {
+  const files = await listFiles(root);
+  let bytes = 0;
+  for (const file of files.toSorted((a, b) => a.stamp.bytes - b.stamp.bytes)) {
+    bytes += file.stamp.bytes;
+    await yieldIfDue();
+    const path = join(root, file.name);
+    const restamp = (status: BigIntStats | null): void => {
+      if (status !== null) file.stamp = stampOf(status);
+    };
+    const sha256 = bytes > HASHED_BYTES_MAX ? null : await digestAt(path, restamp);
+    if (sha256 === null) restamp(await freshStatusAt(path));
+    else file.sha256 = sha256;
+  }
+  const lines = files.map(({ name, stamp, sha256 }) => [
+    name,
+    sha256 ?? `${stamp.bytes} ${BigInt(stamp.modifiedNs) / 1_000_000_000n}`,
+  ]);
+  return { files, digest: hash('sha256', JSON.stringify([basename(root), lines])) };
+};
+
+/** The status of each file at this process's last look, which shows a `cp -p` that keeps size and time. */
+const lastSeen = new WeakMap<SharedFile, BigIntStats>();
+
+/** A file that was only touched gets its new stamp. */
+const hasChanged = async (path: string, file: SharedFile): Promise<boolean> => {
+  const cached = await statusAt(path);
+  const isTouched = file.sha256 !== undefined && !isUnchanged(lastSeen.get(file) ?? cached, cached);
+  if (isTouched && (await digestAt(path)) !== file.sha256) return true;
+  if (cached !== null) lastSeen.set(file, cached);
+  if (cached !== null && matchesStamp(file.stamp, stampOf(cached))) return false;
+  const status = await freshStatusAt(path);
+  if (status === null) return true;
+  const stamp = stampOf(status);
+  if (matchesStamp(file.stamp, stamp)) return false;
+  if (file.sha256 === undefined || (await digestAt(path)) !== file.sha256) return true;
+  file.stamp = stamp;
+  return false;
+};
+
+/** The first file that is gone or has another content. */
+export const firstChanged = async (
+  root: string,
+  files: readonly SharedFile[],
+): Promise<string | null> => {
+  const read = async (file: SharedFile): Promise<string | null> => {
+    await yieldIfDue();
+    return (await hasChanged(join(root, file.name), file)) ? file.name : null;
+  };
+  for await (const name of overlapping(files, { read })) return name;
+  return null;
+};
+
+export const firstAdded = async (
+  root: string,
+  files: readonly SharedFile[],
+): Promise<string | null> => {
+  const known = new Set(files.map(({ name }) => name));
+  return (await listFiles(root)).find(({ name }) => !known.has(name))?.name ?? null;
+};
+
+/** The files `PATH.*`, in which programs look for the index of a file. */
+export const companionsOf = (path: string): string[] => {
+  try {
+    const names = statSync(path).isFile() ? readdirSync(dirname(path)) : [];
+    return names
+      .filter((name) => name.startsWith(`${basename(path)}.`))
+      .slice(0, COMPANIONS_MAX)
+      .map((name) => relative('.', join(dirname(path), name)));
+  } catch {
+    // The directory may be searched but not listed.
+    return [];
+  }
+};

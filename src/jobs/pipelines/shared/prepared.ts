@@ -1,0 +1,161 @@
+/**
+ * Gives the commands of one master their `{NAME}`: the user's own path, or a directory with the
+ * results of a job, which is made before the first command and removed with the master.
+ *
+ * Guarantee: an attempt counts only if a look after its end finds the files that its key stands for.
+ * Commands share the looks, which take at most a tenth of the time.
+ */
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { withText } from '../../../base/records/shared-names.ts';
+import type { LaidOut } from '../../../base/ports/inputs.ts';
+import { realRandom } from '../../../host/process/random.ts';
+import { StageLayout } from '../../../base/records/output-layout.ts';
+import { escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { awaitVisible, InputDirectories, Refusal } from '../input-directory.ts';
+import { readList, type ListPlace } from '../lists.ts';
+import type { EarlierJob, Shared } from '../step.ts';
+import { firstAdded, firstChanged, listFiles, type SharedFile } from './files.ts';
+import { storedVersions, tagOf } from './versions.ts';
+import { NOT_RUN } from '../../../base/ports/store.ts';
+
+const LOOK_MS = 100;
+const PAUSE_PER_LOOK = 9;
+
+interface Prepared {
+  readonly name: string;
+  readonly path: string;
+  readonly prefix: readonly string[];
+  /** Resolves to the cause of a failure. */
+  readonly look: () => Promise<string | null>;
+}
+
+interface Run extends ListPlace {
+  readonly selection: number;
+  readonly output: string;
+  readonly warn: (text: string) => void;
+}
+
+export class PreparedShared {
+  private readonly shared: readonly Shared[];
+  private readonly run: Run;
+  private readonly root: string;
+  private prepared: Promise<readonly Prepared[]> | null = null;
+  private tag: string | null = null;
+  private damage: string | null = null;
+  private nextLook: Promise<string | null> | null = null;
+  private lastLook: Promise<unknown> = Promise.resolve();
+  private lookDueAtMs = 0;
+  private isClosed = false;
+
+  constructor(shared: readonly Shared[], run: Run) {
+    this.shared = shared;
+    this.run = run;
+    this.root = join(run.output, new StageLayout(run.epoch).shared(realRandom.hex(8)));
+  }
+
+  async layOut(item: string): Promise<LaidOut> {
+    try {
+      const all = await (this.prepared ??= this.prepare());
+      if (this.damage !== null) throw new Refusal(this.damage);
+      if (this.tag === null || !item.endsWith(this.tag))
+        throw new Refusal('the item was added with another --with');
+      return {
+        shared: Object.fromEntries(all.map(({ name, path }) => [name, path])),
+        prefix: all.flatMap(({ prefix }) => prefix),
+        findDamage: () => (this.nextLook ??= this.lookWhenDue(all)),
+      };
+    } catch (error) {
+      if (error instanceof Refusal) return { refusal: `${NOT_RUN}${error.message}` };
+      // The caller tries again after an outage.
+      this.prepared = null;
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.isClosed = true;
+    try {
+      rmSync(this.root, { recursive: true, force: true });
+    } catch {
+      // `gc` removes the rest.
+    }
+  }
+
+  private async lookWhenDue(all: readonly Prepared[]): Promise<string | null> {
+    await this.lastLook;
+    await sleep(Math.max(0, this.lookDueAtMs - performance.now()));
+    this.nextLook = null;
+    const look = this.look(all);
+    this.lastLook = look.catch(() => undefined);
+    return look;
+  }
+
+  private async look(all: readonly Prepared[]): Promise<string | null> {
+    const beganMs = performance.now();
+    for (const each of all) this.damage ??= await each.look();
+    const nowMs = performance.now();
+    this.lookDueAtMs = nowMs + Math.max(LOOK_MS, PAUSE_PER_LOOK * (nowMs - beganMs));
+    return this.damage;
+  }
+
+  private async prepare(): Promise<Prepared[]> {
+    const { run } = this;
+    const versions = await awaitVisible('the record of --with', () =>
+      storedVersions(run, run.selection),
+    );
+    this.tag = tagOf(versions);
+    const all: Prepared[] = [];
+    for (const shared of this.shared) {
+      const { name, job } = shared;
+      const list = versions.with?.find((each) => each.name === name)?.version?.list;
+      if (list === undefined) throw new Refusal(`this run has no {${name}}`);
+      all.push(await (job === null ? this.ofPath(shared, list) : this.ofJob(name, job, list)));
+    }
+    await this.look(all);
+    return all;
+  }
+
+  private async ofPath({ name, given, path }: Shared, list: string): Promise<Prepared> {
+    const files = [
+      ...(await awaitVisible(`the list of ${given}`, () => readList<SharedFile>(this.run, list))),
+    ];
+    let looks = 0;
+    const look = async (): Promise<string | null> => {
+      // The first command shows whether the program makes an index there.
+      const added = (looks += 1) === 2 ? await firstAdded(path, files) : null;
+      if (added !== null)
+        this.run.warn(
+          `${escapeRawBytes(join(given, added))} (${withText(name)}) was added during the run, ` +
+            'so the next run repeats every item; make such files first',
+        );
+      const changed = await firstChanged(path, files);
+      if (changed === null) return null;
+      const file = escapeRawBytes(join(given, changed));
+      return `${file} (${withText(name)}) has changed since the run began; run the line again with --rerun changed`;
+    };
+    return { name, path, prefix: [], look };
+  }
+
+  private async ofJob(name: string, job: EarlierJob, list: string): Promise<Prepared> {
+    const path = join(this.root, name);
+    const directories = new InputDirectories({ from: [job] }, this.run);
+    const made = await directories.make(
+      path,
+      [{ epoch: this.run.epoch, list }],
+      () => this.isClosed,
+    );
+    if ('refusal' in made) throw new Refusal(made.refusal.replace(NOT_RUN, ''));
+    const files = await listFiles(path);
+    const look = async (): Promise<string | null> => {
+      const changed = await firstChanged(path, files);
+      if (changed === null) return made.findCutRead();
+      const file = `{${name}}/${escapeRawBytes(changed)}`;
+      return (
+        (await made.findDamage()) ?? `${file} was changed, but all items share it; work on a copy`
+      );
+    };
+    return { name, path, prefix: made.prefix, look };
+  }
+}

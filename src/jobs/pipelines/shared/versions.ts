@@ -1,0 +1,155 @@
+/**
+ * Decides which version of each `--with` a selection has, and makes it a part of the items' keys.
+ *
+ * The first master to know the versions stores them, and all others take that record. So one selection
+ * never has the same input twice, even if a file changes before another master joins.
+ */
+import { hash } from 'node:crypto';
+import {
+  readStepIn,
+  storeFirstStep,
+  type SharedLink,
+  type StepRecord,
+} from '../../reader/step-record.ts';
+import type { EnteredJob, FoundInput } from '../../../base/ports/inputs.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
+import { goesOn } from '../activity.ts';
+import { EarlierResults, type Conclusion } from '../earlier-results.ts';
+import { follow, type ScanContext } from '../following.ts';
+import { itemOfGroup, referencesOf, type Match } from '../items.ts';
+import { storeList, type ListPlace } from '../lists.ts';
+import { distinct, isUnfinished, problem } from '../problems.ts';
+import { recordOf, type Shared } from '../step.ts';
+import { readShared } from './files.ts';
+
+type Version = NonNullable<SharedLink['version']>;
+
+/** `end` covers the jobs of `--with`. One that is incomplete has no version, and then nothing runs. */
+export interface SharedVersions extends Pick<StepRecord, 'end'> {
+  readonly with?: readonly Pick<SharedLink, 'name' | 'version'>[];
+}
+
+/** A dry run counts on other results of a job that goes on. */
+const FUTURE: Version = { digest: '0'.repeat(64) };
+const TAG_DIGITS = 24;
+
+/** The end of the key of each item with these versions. Null if one is lacking. */
+export const tagOf = ({ with: shared = [] }: SharedVersions): string | null => {
+  if (shared.some(({ version }) => version === undefined)) return null;
+  const lines = shared.map(({ name, version }) => `${name} ${version?.digest}`).toSorted();
+  return hash('sha256', lines.join()).slice(0, TAG_DIGITS);
+};
+
+/** An item of values gets an origin, by which its result supersedes those of other versions. */
+export const withTag = (input: FoundInput, tag: string, job: EnteredJob | null): FoundInput => {
+  if (input.isFinished === true) return input;
+  const origin = input.origin ?? input.name ?? input.id;
+  const identity = job?.isNamed === false || input.oncePerContent === true ? null : origin;
+  const digest = hash(
+    'sha256',
+    `flockstep-with-v1\0${JSON.stringify([input.key ?? input.id, identity, tag])}`,
+  );
+  return { ...input, origin, key: digest.slice(TAG_DIGITS) + tag };
+};
+
+/**
+ * An unchanged file is finished only if it has run with the present versions. The keys do not show
+ * that a large file was never hashed, so such a file is identified anew. Only the search for the
+ * original of a copy, which has no inode, finds it.
+ */
+export const jobWithTag = (job: EnteredJob, tagNow: () => string | null): EnteredJob => ({
+  ...job,
+  files: {
+    ...job.files,
+    versionsOf: (identity, now) => {
+      const tag = tagNow();
+      const isOfCopy = now.inode === undefined;
+      if (tag === null || (now.bytes > HASHED_BYTES_MAX && !isOfCopy)) return [];
+      const versions = job.files?.versionsOf(identity, now) ?? [];
+      return versions.filter(({ id, isFinished }) => !isFinished || id.endsWith(tag));
+    },
+  },
+});
+
+const versionOfPath = async ({ path }: Shared, place: ListPlace | null): Promise<Version> => {
+  const { files, digest } = await readShared(path);
+  return { digest, list: await storeList(place, files) };
+};
+
+const versionOfJob = async (
+  results: EarlierResults,
+  { problems, missing }: Conclusion,
+  place: ListPlace | null,
+): Promise<Version | null> => {
+  if (results.activity !== null && goesOn(results.activity)) return FUTURE;
+  if (missing.length > 0 || isUnfinished(problems)) return null;
+  const matches = [...results.keys].flatMap((key) =>
+    results.rowsOf(key).map((row): Match => [row]),
+  );
+  const [only] = matches;
+  if (only !== undefined && matches.length === 1) {
+    const list = await storeList(place, [{ folder: '', from: referencesOf(only) }]);
+    return { digest: hash('sha256', `${only[0].output}`), list };
+  }
+  const { id, from } = await itemOfGroup({ name: 'all', parameters: [], matches }, [], place);
+  return { digest: id, list: from?.[0]?.list ?? (await storeList(place, [])) };
+};
+
+/** Null if the scan was ended. */
+const findVersions = async (context: ScanContext): Promise<Required<SharedVersions> | null> => {
+  const { step, place, persist, share, warn } = context;
+  const earlier = step.shared.map(({ job }) => job && new EarlierResults(job, 'origin', warn));
+  const polls = follow(
+    earlier.filter((each) => each !== null),
+    context,
+  );
+  while ((await polls.next()).done !== true);
+  if (share.signal?.aborted === true) return null;
+  const conclusions: Conclusion[] = [];
+  const versions: Pick<SharedLink, 'name' | 'version'>[] = [];
+  for (const [at, shared] of step.shared.entries()) {
+    const results = earlier[at] ?? null;
+    const conclusion =
+      results && (await persist(() => results.conclude({ mayWrite: place !== null })));
+    const version = await persist(() =>
+      results && conclusion
+        ? versionOfJob(results, conclusion, place)
+        : versionOfPath(shared, place),
+    );
+    if (conclusion !== null) conclusions.push(conclusion);
+    versions.push({ name: shared.name, ...(version && { version }) });
+  }
+  const problems = conclusions.flatMap((each) => each.problems);
+  for (const { name, version } of versions)
+    if (version === undefined)
+      problems.push(problem('failed', `no item can run without {${name}}`));
+  const read = conclusions.map((each) => each.read);
+  return { with: versions, end: { read, problems: distinct(problems) } };
+};
+
+/** Null until a master has stored them, and this host sees that. */
+export const storedVersions = (
+  { directory, epoch }: ListPlace,
+  selection: number,
+): Promise<SharedVersions | null> => {
+  // A listing clears this client's cached absence of the name below it.
+  for (const folder of [layout.state(epoch), layout.steps(epoch), layout.step(epoch, selection)])
+    directory.listFresh(folder);
+  return readStepIn(directory, layout.sharedVersions(epoch, selection));
+};
+
+/** Waits for the jobs of `--with`. Null if the scan was ended. */
+export const agreeOnVersions = async (context: ScanContext): Promise<SharedVersions | null> => {
+  const { step, place, job, persist } = context;
+  if (place === null) return findVersions(context);
+  const selection = job?.selection ?? 0;
+  const stored = await persist(() => storedVersions(place, selection));
+  if (stored !== null) return stored;
+  const found = await findVersions(context);
+  if (found === null) return null;
+  const record = { ...recordOf(step, place.directory, found.with), end: found.end };
+  return persist(() =>
+    storeFirstStep(place.directory, layout.sharedVersions(place.epoch, selection), record),
+  );
+};

@@ -1,0 +1,251 @@
+/** Connects the scan and the input directories of a step to a master's input port. */
+import { withText } from '../../base/records/shared-names.ts';
+import {
+  shellSyntaxWarner,
+  suspectPlaceholders,
+  type NamesFile,
+} from '../../base/template/expansion.ts';
+import type { CommandSource } from '../../base/template/template.ts';
+import { openCoordinationForReading } from '../../host/fs/open.ts';
+import type {
+  EnteredJob,
+  EnteredStep,
+  FoundInput,
+  LaidOut,
+  ResultsToLayOut,
+  ScanEntry,
+  ScanShare,
+  StepPreview,
+  StepSource,
+} from '../../base/ports/inputs.ts';
+import type { Log } from '../../base/ports/log.ts';
+import { NOT_COUNTED } from '../../base/ports/store.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
+import type { ScanContext } from './following.ts';
+import { awaitVisible, InputDirectories } from './input-directory.ts';
+import type { ListPlace } from './lists.ts';
+import { scanStep } from './scan.ts';
+import { PreparedShared } from './shared/prepared.ts';
+import {
+  agreeOnVersions,
+  jobWithTag,
+  storedVersions,
+  tagOf,
+  withTag,
+  type SharedVersions,
+} from './shared/versions.ts';
+import type { Step } from './step.ts';
+import { valuesOf } from '../../base/records/items/values.ts';
+import { invariant } from '../../base/records/assert.ts';
+import { followed, isCoordination } from '../reader/locate.ts';
+import { readStep, type Problem } from '../reader/step-record.ts';
+
+const valuesChecker = (
+  source: CommandSource,
+  log: Log,
+  namesFile: NamesFile,
+): ((parameters: Parameters) => void) => {
+  const warnOfSyntax = shellSyntaxWarner(
+    source,
+    namesFile,
+    (text, fields) => log.warn(fields, text),
+    [],
+  );
+  let hasChecked = source.placeholder !== undefined;
+  return (parameters) => {
+    warnOfSyntax(parameters);
+    if (hasChecked || valuesOf(parameters).length === 0) return;
+    hasChecked = true;
+    const { unknown } = suspectPlaceholders(source.command, [
+      ...parameters.map(({ name }) => name),
+      ...Object.keys(source.shared ?? {}),
+      'rel',
+    ]);
+    for (const word of unknown)
+      log.warn({}, `no column is called ${word}: {${word}} stays as it is`);
+  };
+};
+
+export const allEntries = async (scan: AsyncIterable<ScanEntry>): Promise<ScanEntry[]> => {
+  const entries: ScanEntry[] = [];
+  for await (const entry of scan) entries.push(entry);
+  return entries;
+};
+
+const NOTHING_SHARED: LaidOut = { prefix: [], findDamage: () => Promise.resolve(null) };
+
+type Scan = (share: ScanShare) => AsyncIterable<ScanEntry>;
+
+/** What lasts as long as the process. The directories are the step's own, and need not exist yet. */
+interface Host extends Pick<ScanContext, 'step' | 'log' | 'warn'> {
+  readonly directory: string;
+  readonly output: string;
+  readonly onValues: (parameters: Parameters) => void;
+  /** The shared inputs that are prepared, by epoch and selection. */
+  readonly prepared: Map<string, PreparedShared>;
+  /** Values are read only once. */
+  rows?: readonly ScanEntry[];
+  /** As of the last scan. */
+  problems?: readonly Problem[];
+  versions?: SharedVersions | null;
+}
+
+const previewOf = async ({
+  step,
+  directory,
+  problems = [],
+  versions,
+}: Host): Promise<StepPreview> => {
+  const isCompared = step.shared.length > 0 && isCoordination(directory);
+  const last = isCompared ? await readStep(openCoordinationForReading(followed(directory))) : null;
+  const changed = step.shared.filter(({ name }) => {
+    const [before, now] = [last, versions].map((all) =>
+      all?.with?.find((each) => each.name === name),
+    );
+    return before?.version?.digest !== now?.version?.digest;
+  });
+  return {
+    problems: problems.map(({ text }) => text),
+    changed: changed.map(({ name, given }) => `${given} (${withText(name)})`),
+  };
+};
+
+class StepInJob implements EnteredStep {
+  readonly job: EnteredJob | null;
+  private readonly host: Host;
+  private readonly epoch: string | null;
+  private opened: ListPlace | undefined;
+  private directories: InputDirectories | undefined;
+  private tag: string | null = null;
+
+  constructor(host: Host, job: EnteredJob | null, epoch: string | null) {
+    this.host = host;
+    this.epoch = epoch;
+    this.job = job !== null && this.shares ? jobWithTag(job, () => this.tag) : job;
+  }
+
+  private get shares(): boolean {
+    return this.host.step.shared.length > 0;
+  }
+
+  private get place(): ListPlace {
+    const { epoch, host } = this;
+    invariant(epoch !== null, 'a dry run stores nothing, and starts no command');
+    return (this.opened ??= { directory: openCoordinationForReading(host.directory), epoch });
+  }
+
+  async *scan(share: ScanShare, own: Scan): AsyncGenerator<ScanEntry> {
+    const { host, job } = this;
+    const { persist = (action) => action() } = share;
+    const context = {
+      ...host,
+      job,
+      share,
+      persist,
+      place: this.epoch === null ? null : this.place,
+    };
+    const entries = scanStep(context, {
+      versions: () => this.agree(context),
+      rows: () => this.rows(context, own),
+      own: () => own(share),
+      onValues: host.onValues,
+      onProblems: (problems) => (host.problems = problems),
+    });
+    for await (const entry of entries)
+      yield entry.kind === 'input' ? { ...entry, input: await this.withKey(entry.input) } : entry;
+  }
+
+  /** An input may change under a master whose own scan has not come that far. */
+  async withKey(input: FoundInput): Promise<FoundInput> {
+    if (!this.shares) return input;
+    const stored = () => storedVersions(this.place, this.job?.selection ?? 0);
+    if (this.epoch !== null) this.tag ??= tagOf(await awaitVisible('the record of --with', stored));
+    return this.tag === null ? input : withTag(input, this.tag, this.job);
+  }
+
+  async layOut(
+    item: string,
+    results: ResultsToLayOut | undefined,
+    isOver: () => boolean,
+  ): Promise<LaidOut> {
+    const laidOut = await this.layOutBoth(item, results, isOver);
+    if ('refusal' in laidOut) return laidOut;
+    const findDamage = async (): Promise<string | null> => {
+      const damage = await laidOut.findDamage();
+      return damage === null ? null : NOT_COUNTED + damage;
+    };
+    return { ...laidOut, findDamage };
+  }
+
+  private async layOutBoth(
+    item: string,
+    results: ResultsToLayOut | undefined,
+    isOver: () => boolean,
+  ): Promise<LaidOut> {
+    const shared = this.shares ? await this.prepared().layOut(item) : NOTHING_SHARED;
+    if (results === undefined || 'refusal' in shared) return shared;
+    this.directories ??= new InputDirectories(this.host.step, this.place);
+    const own = await this.directories.make(results.path, results.from, isOver);
+    if ('refusal' in own) return own;
+    return {
+      ...shared,
+      ...own,
+      prefix: [...shared.prefix, ...own.prefix],
+      findDamage: async () => (await own.findDamage()) ?? shared.findDamage(),
+    };
+  }
+
+  private prepared(): PreparedShared {
+    const { prepared, step, output, warn } = this.host;
+    const selection = this.job?.selection ?? 0;
+    const key = `${this.epoch} ${selection}`;
+    const known =
+      prepared.get(key) ??
+      new PreparedShared(step.shared, { ...this.place, selection, output, warn });
+    prepared.set(key, known);
+    return known;
+  }
+
+  private async agree(context: ScanContext): Promise<SharedVersions | null> {
+    if (!this.shares) return {};
+    const versions = await agreeOnVersions(context);
+    this.host.versions = versions;
+    if (versions !== null) this.tag = tagOf(versions);
+    return versions;
+  }
+
+  private async rows(
+    { share: { signal }, persist }: ScanContext,
+    own: Scan,
+  ): Promise<readonly ScanEntry[] | null> {
+    const { host } = this;
+    if (host.step.multiplies !== true) return null;
+    if (host.rows !== undefined) return host.rows;
+    const entries = await allEntries(own({ rank: 0, size: 1, persist, ...(signal && { signal }) }));
+    // A refused row is reported once.
+    if (signal?.aborted !== true) host.rows = entries.filter(({ kind }) => kind === 'input');
+    return entries;
+  }
+}
+
+export const stepSource = (
+  step: Step,
+  own: Pick<Host, 'directory' | 'output'>,
+  source: CommandSource,
+  log: Log,
+  namesFile: NamesFile,
+): StepSource => {
+  const said = new Set<string>();
+  const warn = (text: string): void => {
+    if (!said.has(text)) log.warn({ overridesQuiet: true }, text);
+    said.add(text);
+  };
+  const onValues = valuesChecker(source, log, namesFile);
+  const host: Host = { ...own, step, log, warn, onValues, prepared: new Map() };
+  return {
+    hasResults: step.from.length > 0,
+    enter: (job, epoch) => new StepInJob(host, job, epoch),
+    previewed: () => previewOf(host),
+    close: () => host.prepared.forEach((each) => each.close()),
+  };
+};

@@ -1,0 +1,65 @@
+/**
+ * A script that starts all steps at once, with `&`, may let a step read an earlier job before that
+ * job's new run has stored anything. Only its mark on this host shows such a run.
+ */
+import { realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { openCoordinationForReading } from '../../host/fs/open.ts';
+import { isCoordination, placeOfJob } from '../reader/locate.ts';
+import { goesOn, readActivity } from './activity.ts';
+import { ancestorsOf, realPathOf } from './step.ts';
+import {
+  awaitMark,
+  olderRuns,
+  startedTogether,
+  type MarkedRun,
+} from '../../host/process/start-marks.ts';
+
+const LOOK_AGAIN_MS = 250;
+const SILENT_MS = 2_000;
+
+/** The real path of the coordination directory, where it is or will be by default. */
+const coordinationOf = (output: string): string => {
+  try {
+    return realpathSync(placeOfJob(output).dir);
+  } catch {
+    return realPathOf(resolve(output, '.flockstep'));
+  }
+};
+
+const isStarting = async ({ pid, dir }: MarkedRun): Promise<boolean> => {
+  if (!olderRuns().some((run) => run.pid === pid && run.dir === dir)) return false;
+  if (!isCoordination(dir)) return true;
+  const activity = await readActivity(openCoordinationForReading(dir));
+  const isMember = activity.job?.view.members.some((member) => member.pid === pid) === true;
+  return !isMember && !goesOn(activity);
+};
+
+const awaitBegin = async (run: MarkedRun): Promise<void> => {
+  while (await isStarting(run)) await sleep(LOOK_AGAIN_MS);
+};
+
+/** Resolves once each older run of these jobs, and of the jobs before them, shows in its job or has ended. */
+export const awaitStartingRuns = async (
+  jobs: readonly string[],
+  say: (text: string) => void,
+): Promise<void> => {
+  const announcing = (wait: Promise<void>, text: string): Promise<void> => {
+    const timer = setTimeout(() => say(text), SILENT_MS);
+    return wait.finally(() => clearTimeout(timer));
+  };
+  for (const other of startedTogether())
+    await announcing(
+      awaitMark(other),
+      `waiting for process ${other.pid}, which may be starting an earlier step`,
+    );
+  const earlier = new Set(jobs.map(coordinationOf));
+  for (const dir of [...earlier].filter(isCoordination))
+    for (const { path } of await ancestorsOf(openCoordinationForReading(dir))) earlier.add(path);
+  for (const run of olderRuns().filter(({ dir }) => earlier.has(realPathOf(dir))))
+    await announcing(
+      awaitBegin(run),
+      `waiting for process ${run.pid} to begin its run in ${run.dir}`,
+    );
+};

@@ -1,0 +1,185 @@
+/**
+ * The items of `--from`. Root follows the earlier jobs until they have ended, as does a master that
+ * joins. The selection counts as listed only after that, so the step cannot end before.
+ *
+ * An item cannot leave a selection. If an earlier result is replaced after it has become an item,
+ * the step therefore ends as unfinished, and its next run selects anew.
+ */
+import { yieldIfDue } from '../../host/fs/listing.ts';
+import type { Problem, StepEnd } from '../reader/step-record.ts';
+import type { FoundInput, ScanEntry } from '../../base/ports/inputs.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
+import { plural } from '../../base/strings/words.ts';
+import { EarlierResults, type Conclusion, type Named } from './earlier-results.ts';
+import {
+  groupsOf,
+  groupValueOf,
+  itemOfGroup,
+  itemOfMatch,
+  labelsOf,
+  parametersOf,
+  valueIn,
+  type Group,
+  type Match,
+  type StepItem,
+} from './items.ts';
+import { isUnfinished, namesText, problem } from './problems.ts';
+import { placeOf } from '../../base/records/items/values.ts';
+import { follow, type ScanContext } from './following.ts';
+import { Product } from './product.ts';
+
+export interface ItemSources {
+  /** The entries of the step's own values; null without any. */
+  readonly rows: () => Promise<readonly ScanEntry[] | null>;
+  /** Sees the parameters of each item. */
+  readonly onValues: (parameters: Parameters) => void;
+}
+
+export interface Findings extends Omit<Conclusion, 'read'> {
+  readonly read: StepEnd['read'];
+}
+
+export const inputsAmong = (entries: readonly ScanEntry[]): FoundInput[] =>
+  entries.flatMap((entry) => (entry.kind === 'input' ? [entry.input] : []));
+
+export class StepScan {
+  private readonly context: ScanContext;
+  private readonly sources: ItemSources;
+  private readonly earlier: readonly EarlierResults[];
+  private readonly labels: readonly string[];
+  private readonly offered = new Set<string>();
+  private readonly problems: Problem[] = [];
+  private missing: Named[] = [];
+
+  constructor(context: ScanContext, sources: ItemSources) {
+    const { step, warn } = context;
+    this.context = context;
+    this.sources = sources;
+    this.labels = labelsOf(step);
+    const keyedBy = step.from.length === 1 ? 'origin' : 'name';
+    this.earlier = step.from.map((job) => new EarlierResults(job, keyedBy, warn));
+  }
+
+  /** Yields no item if the step `isBlocked`. Returns null if the scan was ended. */
+  async *entries(isBlocked: boolean): AsyncGenerator<ScanEntry, Findings | null> {
+    const { step, place, job, share, persist } = this.context;
+    const rows = isBlocked ? [] : await this.sources.rows();
+    yield* rows?.filter(({ kind }) => kind === 'refused') ?? [];
+    const product = new Product(step, rows && inputsAmong(rows));
+    for await (const _ of follow(this.earlier, this.context)) {
+      yield* this.offerNews(product);
+      await share.flush?.('all');
+    }
+    if (share.signal?.aborted === true) return null;
+    const read = await this.conclude();
+    const matches = await this.allMatches();
+    const groups = step.gathers ? this.completeGroups(matches) : null;
+    for (const group of groups ?? [])
+      yield* this.offer(await persist(() => itemOfGroup(group, this.labels, place)), product);
+    await share.flush?.('all');
+    const expected = (groups ?? matches).length * product.factor;
+    if (place !== null && ((await job?.countSelected?.()) ?? 0) > expected) {
+      const names = step.from.map(({ name }) => name).join(' or ');
+      this.problems.push(
+        problem('unfinished', `results of ${names} have changed while the next step read them`),
+      );
+    }
+    const missing = this.missing.flatMap((each) => product.missingOf(each));
+    return { read, problems: this.problems, missing };
+  }
+
+  private async *offerNews(product: Product): AsyncGenerator<ScanEntry> {
+    const { gathers, groupBy } = this.context.step;
+    const matches: Match[] = [];
+    for (const { news } of this.earlier) {
+      for (const key of news) {
+        const match = this.matchOf(key);
+        if (match !== null) matches.push(match);
+        await yieldIfDue();
+      }
+    }
+    // A wrong column is refused now, and not when the earlier job has ended.
+    const [first] = matches;
+    if (groupBy !== undefined && first !== undefined)
+      groupValueOf({ name: first[0].name, parameters: parametersOf(first) }, groupBy);
+    if (gathers) return;
+    for (const match of matches.toSorted(
+      ([a], [b]) => placeOf(a.parameters) - placeOf(b.parameters) || 0,
+    ))
+      yield* this.offer(itemOfMatch(match, this.labels), product);
+  }
+
+  private *offer(base: StepItem, product: Product): Generator<ScanEntry> {
+    if (this.offered.has(base.id)) return;
+    this.offered.add(base.id);
+    for (const input of product.itemsOf(base)) {
+      this.sources.onValues(input.parameters);
+      if (this.context.share.only?.(input.name, input.origin) !== false)
+        yield { kind: 'input', input };
+    }
+  }
+
+  /** Null unless each job has exactly one result with this key. */
+  private matchOf(key: string): Match | null {
+    const found = this.earlier.map((each) => each.rowsOf(key));
+    const isWhole = found.every((rows) => rows.length === 1 && rows[0]?.output !== null);
+    return isWhole ? (found.map(([row]) => row) as unknown as Match) : null;
+  }
+
+  private async conclude(): Promise<StepEnd['read']> {
+    const conclusions: Conclusion[] = [];
+    const mayWrite = this.context.place !== null;
+    for (const each of this.earlier)
+      conclusions.push(await this.context.persist(() => each.conclude({ mayWrite })));
+    this.problems.push(...conclusions.flatMap(({ problems }) => problems));
+    this.missing = conclusions.flatMap(({ missing }) => missing);
+    return conclusions.map(({ read }) => read);
+  }
+
+  /** Also notes the results that have no partner, unless a failure or open work explains that. */
+  private async allMatches(): Promise<Match[]> {
+    const explained = new Set(this.missing.map(({ name }) => name));
+    const matches: Match[] = [];
+    const unpaired: Named[] = [];
+    for (const key of new Set(this.earlier.flatMap(({ keys }) => [...keys]))) {
+      const match = this.matchOf(key);
+      if (match !== null) matches.push(match);
+      else
+        unpaired.push(
+          ...this.earlier
+            .flatMap((each) => each.rowsOf(key))
+            .filter(({ name }) => !explained.has(name)),
+        );
+      await yieldIfDue();
+    }
+    if (unpaired.length === 0 || isUnfinished(this.problems)) return matches;
+    const jobs = this.earlier.map(({ job }) => job.name).join(' and ');
+    const names = namesText([...new Set(unpaired.map(({ name }) => name))]);
+    this.problems.push(
+      problem('failed', `${jobs} do not each have one item of these names: ${names}`),
+    );
+    this.missing = this.missing.concat(unpaired);
+    return matches;
+  }
+
+  /** From here on, `missing` has groups. A missing item without the column may belong to any group. */
+  private completeGroups(matches: Match[]): Group[] {
+    const { groupBy, allowsFailed } = this.context.step;
+    const lacking = allowsFailed ? [] : this.missing;
+    const values = new Set(lacking.map(({ parameters }) => valueIn(parameters, groupBy)));
+    if (isUnfinished(this.problems)) return [];
+    const groups = groupsOf(matches, groupBy, values);
+    const isBlocked = ({ parameters }: Group): boolean =>
+      values.has(undefined) || values.has(valueIn(parameters, groupBy));
+    this.missing = groups.filter(isBlocked);
+    const names = this.missing.map(({ name }) => name);
+    const what =
+      groupBy === undefined
+        ? 'nothing is gathered'
+        : `${plural(names.length, 'group')} (${namesText(names)}) cannot run`;
+    if (names.length > 0) this.problems.push(problem('failed', `${what} without --allow-failed`));
+    // With no group at all, later steps must still learn that something is missing.
+    else this.missing = lacking;
+    return groups.filter((group) => !isBlocked(group));
+  }
+}

@@ -1,0 +1,289 @@
+/** Finds the jobs and shared files that a step reads, from its options or from its records. */
+import { accessSync, constants, realpathSync, existsSync, type BigIntStats } from 'node:fs';
+import { resolve, basename, dirname, join, relative } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { StoredSubmission } from '../batch/submission.ts';
+import { isUnnamed } from '../../base/records/shared-names.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { openCoordinationForReading } from '../../host/fs/open.ts';
+import { requireUtf8RealPath } from '../../host/process/raw-bytes.ts';
+import { isCoordination, placeOfJob, placeOfResults } from '../reader/locate.ts';
+import {
+  followLink,
+  linkBetween,
+  mayBeStep,
+  readStep,
+  type Link,
+  type SharedLink,
+  type StepRecord,
+} from '../reader/step-record.ts';
+import {
+  errnoOf,
+  FlockstepError,
+  isFlockstepError,
+  refuseUsage,
+} from '../../base/records/errors.ts';
+import { cachedStatus, existsNow } from '../../host/fs/file-stamp.ts';
+import { listEntries } from '../../host/fs/listing.ts';
+import { isJobDirectory } from '../../host/inputs/files/job-places.ts';
+
+export type Grouping = Omit<StepRecord, 'from' | 'with' | 'tables' | 'end'>;
+
+export interface StepOptions extends Grouping {
+  /** The directories as they were typed. */
+  readonly from: readonly string[];
+  readonly shared?: readonly Pick<Shared, 'name' | 'given'>[];
+}
+
+export interface EarlierJob {
+  readonly name: string;
+  readonly directory: RealDirectory;
+  readonly output: string;
+}
+
+/** One `--with`. */
+export interface Shared {
+  readonly name: string;
+  /** The path as it was typed, and as an absolute one. */
+  readonly given: string;
+  readonly path: string;
+  /** Null for a file, or a directory that holds no job. */
+  readonly job: EarlierJob | null;
+}
+
+export interface Table extends Pick<Shared, 'given' | 'path'> {
+  readonly sha256: string;
+}
+
+export interface Step extends Grouping {
+  readonly tables?: readonly Table[];
+  readonly from: readonly EarlierJob[];
+  readonly shared: readonly Shared[];
+}
+
+/** The jobs of `--from`, and then those of `--with`. */
+export const jobsOf = ({ from, shared }: Step): EarlierJob[] => [
+  ...from,
+  ...shared.flatMap(({ job }) => job ?? []),
+];
+
+/** The jobs of `--from` alone. */
+export const itemSourcesOf = (record: StepRecord | null): Link[] => {
+  const { from = [], with: shared = [] } = record ?? {};
+  return from.slice(0, from.length - shared.filter(({ isJob }) => isJob).length);
+};
+
+/** Steps that a script starts at once, with `&`, make their directories in any order. */
+const START_MS = 3_000;
+const LOOK_AGAIN_MS = 100;
+
+export const goneError = (name: string, what = 'was removed or renamed'): FlockstepError =>
+  new FlockstepError('E_EARLIER_GONE', `the earlier step ${name} ${what}`);
+
+/** The record of an open submission, and otherwise that of the last run. */
+export const presentStep = async (directory: RealDirectory): Promise<StepRecord | null> => {
+  if (!mayBeStep(directory)) return null;
+  const submission = await StoredSubmission.open(directory);
+  return submission?.isClosed === false ? submission.step() : readStep(directory);
+};
+
+export interface Ancestor {
+  /** The names of the steps that lead to it, ending with its own. */
+  readonly names: readonly string[];
+  /** The real path of its coordination directory, where it is or would be. */
+  readonly path: string;
+  /** Null if it is gone. */
+  readonly directory: RealDirectory | null;
+}
+
+/** All jobs before this one, each once and the nearest first. */
+export const ancestorsOf = async (first: RealDirectory): Promise<Ancestor[]> => {
+  const found = new Map<string, Ancestor>([
+    ['', { names: [], path: first.root, directory: first }],
+  ]);
+  for (const { names, directory: later } of found.values()) {
+    if (later === null) continue;
+    for (const link of (await presentStep(later))?.from ?? []) {
+      const directory = followLink(later, link);
+      const path = directory?.root ?? resolve(realpathSync(later.root), link.relative);
+      if (!found.has(path)) found.set(path, { names: [...names, link.name], path, directory });
+    }
+  }
+  return [...found.values()].slice(1);
+};
+
+const earlierJobAt = (name: string, path: string): EarlierJob => {
+  const directory = openCoordinationForReading(realpathSync(placeOfJob(path).dir));
+  return { name, directory, output: placeOfResults(path, {}).output };
+};
+
+const awaitJob = async (name: string): Promise<EarlierJob> => {
+  requireUtf8RealPath('--from', name);
+  for (let waitedMs = 0; ; waitedMs += LOOK_AGAIN_MS) {
+    try {
+      return earlierJobAt(name, name);
+    } catch (error) {
+      if (!isFlockstepError(error) || error.code !== 'E_DIRECTORY') throw error;
+      if (waitedMs >= START_MS)
+        throw new FlockstepError('E_EARLIER_GONE', `--from: ${error.message}`);
+    }
+    await sleep(LOOK_AGAIN_MS);
+  }
+};
+
+/** The path need not exist. */
+export const realPathOf = (path: string): string =>
+  existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path));
+
+/** A new job closes a cycle too, if it takes the place of a removed one. */
+const checkNoCycle = async (
+  { name, directory }: EarlierJob,
+  dir: string,
+  option: string,
+): Promise<void> => {
+  const own = realPathOf(dir);
+  if (directory.root === own) refuseUsage(`${option}: a job cannot read its own results`);
+  const cycle = (await ancestorsOf(directory)).find((each) => each.path === own);
+  if (cycle !== undefined)
+    refuseUsage(`${option} makes a cycle: ${name} reads ${cycle.names.join(', which reads ')}`);
+};
+
+interface OwnDirectories {
+  readonly directory: string;
+  readonly output: string;
+}
+
+const holdsJob = (path: string): boolean => {
+  try {
+    placeOfJob(path);
+    return true;
+  } catch (error) {
+    if (isFlockstepError(error) && error.code === 'E_DIRECTORY') return false;
+    throw error;
+  }
+};
+
+const isWithin = (path: string, directory: string): boolean =>
+  `${realPathOf(path)}/`.startsWith(join(realPathOf(directory), '/'));
+
+/** Does not open a file, which its reading will do. */
+const statusOfShared = (path: string): BigIntStats | null =>
+  existsNow(path) ? cachedStatus(path) : null;
+
+/** Whether the path may be that of a job which is just making its directories. */
+const mayBecomeJob = async (path: string): Promise<boolean> => {
+  const status = statusOfShared(path);
+  if (status?.isDirectory() !== true) return status === null;
+  const entries = await listEntries(path).catch(() => null);
+  return (
+    entries?.every(({ bytes }) => bytes.toString().startsWith('.flockstep')) === true &&
+    !holdsJob(path)
+  );
+};
+
+const openShared = async (
+  { name, given }: Pick<Shared, 'name' | 'given'>,
+  own: OwnDirectories,
+): Promise<Shared> => {
+  const option = isUnnamed(name) ? `--with ${given}` : `--with ${name}=${given}`;
+  requireUtf8RealPath('--with', given);
+  const path = resolve(given);
+  if (isWithin(own.output, path) || isWithin(own.directory, path))
+    refuseUsage(`${option}: this job writes there, and cannot read its own results`);
+  for (
+    let waitedMs = 0;
+    waitedMs < START_MS && (await mayBecomeJob(path));
+    waitedMs += LOOK_AGAIN_MS
+  )
+    await sleep(LOOK_AGAIN_MS);
+  const status = statusOfShared(path);
+  if (status === null) return refuseUsage(`${option}: there is no such file, directory or job`);
+  if (!status.isFile() && !status.isDirectory())
+    refuseUsage(`${option}: all items read it, so it cannot be a pipe or a device`);
+  try {
+    accessSync(path, constants.R_OK);
+  } catch (error) {
+    refuseUsage(`${option}: it cannot be read: ${errnoOf(error)}`);
+  }
+  const job = status.isDirectory() && holdsJob(given) ? earlierJobAt(given, given) : null;
+  if (job !== null && isUnnamed(name))
+    refuseUsage(`${option}: the results of a job need a placeholder, as in --with ref=${given}`);
+  if (job !== null) await checkNoCycle(job, own.directory, option);
+  else if (status.isDirectory() && isJobDirectory(path, await listEntries(path)))
+    throw goneError(given, 'has results, but no longer the records of its job');
+  return { name, given, path, job };
+};
+
+/** `own` has the absolute paths of the step's directories. Throws E_USAGE and E_EARLIER_GONE. */
+export const openStep = async (options: StepOptions, own: OwnDirectories): Promise<Step> => {
+  const from: EarlierJob[] = [];
+  for (const name of options.from) {
+    if (resolve(name) === own.output)
+      refuseUsage(`--from ${name}: a job cannot read its own results`);
+    const job = await awaitJob(name);
+    if (from.some(({ directory }) => directory.root === job.directory.root))
+      refuseUsage(`--from ${name}: this job is named twice`);
+    await checkNoCycle(job, own.directory, `--from ${name}`);
+    from.push(job);
+  }
+  const shared: Shared[] = [];
+  for (const each of options.shared ?? []) shared.push(await openShared(each, own));
+  return { ...options, from, shared };
+};
+
+/** For a run without input options. Null unless the last run in `dir` was a step. */
+export const continuedStep = async (dir: string): Promise<Step | null> => {
+  if (!isCoordination(dir)) return null;
+  const directory = openCoordinationForReading(realpathSync(dir));
+  const record = (await presentStep(directory)) ?? (await readStep(directory));
+  if (record === null) return null;
+  if ((record.with ?? record.multiplies) !== undefined)
+    refuseUsage(
+      'which inputs? They cannot be left out, because the last run had --with, or values beside --from: ' +
+        'give the input options of that run',
+    );
+  if (record.from.length === 0) return null;
+  const from = record.from.map((link) => {
+    const earlier = followLink(directory, link);
+    if (earlier === null) throw goneError(link.name);
+    return earlierJobAt(link.name, earlier.root);
+  });
+  const { gathers, groupBy, allowsFailed, nameTemplate } = record;
+  return {
+    from,
+    shared: [],
+    gathers,
+    allowsFailed,
+    ...(groupBy === undefined ? {} : { groupBy }),
+    ...(nameTemplate === undefined ? {} : { nameTemplate }),
+  };
+};
+
+export const recordOf = (
+  step: Step,
+  own: RealDirectory,
+  versions: readonly Pick<SharedLink, 'name' | 'version'>[] = [],
+): StepRecord => {
+  const { shared, tables = [], ...options } = step;
+  const placeOf = (path: string): string => relative(realpathSync(own.root), path) || '.';
+  const links = shared.map(({ job, ...each }): SharedLink => {
+    const version = versions.find(({ name }) => name === each.name)?.version;
+    return {
+      ...each,
+      relative: placeOf(each.path),
+      isJob: job !== null,
+      ...(version && { version }),
+    };
+  });
+  return {
+    ...options,
+    from: jobsOf(step).map(({ name, directory }) => ({
+      name,
+      ...linkBetween(own.root, directory.root),
+    })),
+    ...(links.length > 0 && { with: links }),
+    ...(tables.length > 0 && {
+      tables: tables.map(({ path, ...table }) => ({ ...table, relative: placeOf(path) })),
+    }),
+  };
+};

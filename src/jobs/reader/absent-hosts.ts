@@ -1,0 +1,121 @@
+/**
+ * Finds the masters that a run lacks: those that its views have dropped as lost, and those that were
+ * refused when they asked to join. A master is left out once its host has joined again.
+ *
+ * File times order these events, which is good enough for display. Not guaranteed: that the list is
+ * complete. Only the latest views are read, and `gc` removes what a refused master has left.
+ */
+import { isFlockstepError } from '../../base/records/errors.ts';
+import { openRecord } from '../../base/records/envelope.ts';
+import { isIncarnation } from '../../base/records/ids.ts';
+import { layout } from '../../base/records/layout.ts';
+import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
+import { FRAME, ROSTER, VIEW, type View } from '../../base/records/record-kinds.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { latestIn } from '../../protocol/members/rules/register.ts';
+import type { AbsentHost } from './rules/why.ts';
+
+const VIEWS_MAX = 32;
+const CANDIDATES_MAX = 64;
+const SHOWN_MAX = 64;
+
+interface DatedView {
+  readonly view: View;
+  readonly agoMs: number;
+}
+
+/** The views of the run, oldest first, back to the one that founded it. */
+const viewsOfRun = (directory: SharedDirectory, latest: number): DatedView[] => {
+  const views: DatedView[] = [];
+  for (let number = latest; number > Math.max(0, latest - VIEWS_MAX); number -= 1) {
+    const reading = directory.examine(layout.view(number), RECORD_BYTES_MAX);
+    if (reading.kind !== 'bytes') break;
+    const opened = openRecord(reading.bytes, VIEW);
+    if (!opened.ok) break;
+    views.unshift({ view: opened.value, agoMs: reading.ageMs ?? 0 });
+    if (opened.value.cause.kind === 'founded') break;
+  }
+  return views;
+};
+
+const joinersOf = ({ members, cause }: View): View['members'] =>
+  members.filter(({ incarnation }) => cause.joined.includes(incarnation));
+
+const lostIn = (views: readonly DatedView[]): AbsentHost[] => {
+  const lost: AbsentHost[] = [];
+  for (const [index, { view, agoMs }] of views.entries()) {
+    for (const { incarnation, host, pid } of views[index - 1]?.view.members ?? [])
+      if (view.cause.evicted.includes(incarnation))
+        lost.push({ host, pid, cause: 'lost', agoMs, said: '' });
+    // A joiner replaces one lost master of its host: its own earlier incarnation, or any other.
+    for (const { host, pid } of joinersOf(view)) {
+      const own = lost.findIndex((each) => each.host === host && each.pid === pid);
+      const replaced = own >= 0 ? own : lost.findIndex((each) => each.host === host);
+      if (replaced >= 0) lost.splice(replaced, 1);
+    }
+  }
+  return lost;
+};
+
+/** Null unless this master gave up before any view named it, and not because it was asked to. */
+const refusalOf = (
+  directory: SharedDirectory,
+  run: string,
+  incarnation: string,
+): AbsentHost | null => {
+  const reading = directory.examine(layout.register(incarnation), RECORD_BYTES_MAX);
+  if (reading.kind !== 'bytes') return null;
+  const frame = latestIn(reading.bytes, FRAME);
+  if (frame?.ok !== true) return null;
+  const { view, failure } = frame.value;
+  if (view !== 0 || failure === null || failure.code === 'E_INTERRUPTED') return null;
+  const roster = readRecordOnce(directory, layout.rosterRecord(run, incarnation), ROSTER);
+  if (!roster.ok) return null;
+  const { host, pid } = roster.value;
+  return { host, pid, cause: 'refused', agoMs: reading.ageMs ?? 0, said: failure.text };
+};
+
+const refusedIn = (
+  directory: SharedDirectory,
+  run: string,
+  candidates: readonly string[],
+  views: readonly DatedView[],
+): AbsentHost[] => {
+  const members = new Set(views.flatMap(({ view }) => view.members.map((it) => it.incarnation)));
+  const isCurrent = ({ host, agoMs }: AbsentHost): boolean =>
+    agoMs <= (views[0]?.agoMs ?? 0) &&
+    !views.some((it) => it.agoMs < agoMs && joinersOf(it.view).some((one) => one.host === host));
+  const refused = candidates
+    .filter((incarnation) => !members.has(incarnation))
+    .slice(0, CANDIDATES_MAX)
+    .flatMap((incarnation) => refusalOf(directory, run, incarnation) ?? [])
+    .filter(isCurrent)
+    .toSorted((a, b) => b.agoMs - a.agoMs);
+  // A host that was started again and again counts once, with its latest cause.
+  return [...new Map(refused.map((each) => [each.host, each])).values()];
+};
+
+const find = (directory: SharedDirectory, latest: View): AbsentHost[] => {
+  const members = new Set(latest.members.map(({ incarnation }) => incarnation));
+  const candidates = (directory.listFresh(layout.roster(latest.run)) ?? [])
+    .map((name) => name.replace(/\.json$/, ''))
+    .filter((name) => isIncarnation(name) && !members.has(name));
+  if (candidates.length === 0 && latest.cause.kind === 'founded') return [];
+  const views = viewsOfRun(directory, latest.view);
+  const refused = refusedIn(directory, latest.run, candidates, views);
+  const lost = lostIn(views).filter(
+    ({ host, pid }) => !refused.some((each) => each.host === host && each.pid === pid),
+  );
+  return [...refused, ...lost].toSorted((a, b) => a.agoMs - b.agoMs).slice(0, SHOWN_MAX);
+};
+
+/** Newest first. Unreadable files yield none, because the state of the job does not rest on them. */
+export const absentHosts = (directory: SharedDirectory, latest: View): AbsentHost[] => {
+  try {
+    return find(directory, latest);
+  } catch (error) {
+    if (isFlockstepError(error)) return [];
+    throw error;
+  }
+};

@@ -1,0 +1,456 @@
+/**
+ * The offline audit of a coordination directory and, optionally, its output directory. It reads and
+ * checks every record and reports each violation. It writes nothing and takes no lock. It does not
+ * use `JobReader`, so that a bug in the normal reader cannot hide a fault.
+ *
+ * Guarantee: a fault hides only what follows it in the same log.
+ *
+ * Not guaranteed: anything about a running job, whose records change while they are read. Published
+ * files are checked for existence and size, not for content; the pickles of Python calls are read.
+ */
+import { dirname } from 'node:path';
+import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { auditShard, auditViews, mustBePublished, resultFault } from './rules/audit.ts';
+import type { Finding } from '../../protocol/ledger/rules/invariants.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { openRecord, type RecordKind } from '../../base/records/envelope.ts';
+import type { ItemState } from '../../base/records/items/item.ts';
+import { layout } from '../../base/records/layout.ts';
+import { shardOf, type ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import { highestNumber, segmentStart, snapshotNumber } from '../../base/records/segment.ts';
+import {
+  RECORD_BYTES_MAX,
+  REQUEST_RECORD_BYTES_MAX,
+  SNAPSHOT_BYTES_MAX,
+  TRANSACTION_BYTES_MAX,
+} from '../../base/records/limits.ts';
+import { isTableName, outputLayout } from '../../base/records/output-layout.ts';
+import {
+  JOB,
+  STORED_REQUEST,
+  TRANSACTION,
+  VIEW,
+  type Job,
+  type View,
+} from '../../base/records/record-kinds.ts';
+import { RESULT, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
+import { atOnce, decodeSnapshot } from '../../protocol/ledger/rules/snapshot.ts';
+import { latestViewNumber } from '../../protocol/members/rules/view.ts';
+import { damagedEndings, isEndingsName } from '../../protocol/ledger/endings.ts';
+import { auditEvidence } from '../../protocol/proof/evidence.ts';
+import { auditCoverage, type KeptFiles } from '../../protocol/explore/audit.ts';
+import { COVERAGE_BYTES_MAX } from '../../base/records/exploration/entry.ts';
+import { COVERAGE } from '../../base/records/generated/coverage.ts';
+import { REQUEST_NAME } from '../../protocol/steering/log.ts';
+import { PickleAudit } from './results/pickles.ts';
+import { latestInTables } from './results/published.ts';
+import { readFreed } from './store/freed.ts';
+import { attemptKey, type Attempt } from './store/short-keys.ts';
+import { isSelected } from '../../protocol/ledger/rules/selection.ts';
+
+export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
+
+interface Output extends Readable {
+  /** Without it, sizes are not checked. */
+  readonly sizeOf?: (path: string) => number | undefined;
+}
+
+export interface AuditSources {
+  readonly directory: SharedDirectory;
+  /** If null, results are not checked. */
+  readonly output: Output | null;
+}
+
+export interface Audit {
+  readonly epoch: string;
+  readonly views: number;
+  /** Number of readable evidence records; `verified` counts those that prove the lock. */
+  readonly evidence: number;
+  readonly verified: number;
+  /** Present if a proof has failed. */
+  readonly failedProofs?: number;
+  /** Present if the last proof has failed. */
+  readonly lastProofError?: string;
+  readonly transactions: number;
+  readonly items: number;
+  /** Entries of the coverage log. Present if the job explores. */
+  readonly coverage?: number;
+  /** Present if the job explores. */
+  readonly kept?: KeptFiles;
+  /** Null if the output directory was not checked. */
+  readonly results: number | null;
+  readonly findings: readonly (Finding & { readonly root: 'dir' | 'output' })[];
+}
+
+/** Returns the record, the reason why it is invalid, or null if it is absent. */
+const openAt = <T extends { digest: string }>(
+  directory: Readable,
+  path: string,
+  kind: RecordKind<T>,
+  bytesMax = RECORD_BYTES_MAX,
+): T | string | null => {
+  try {
+    const bytes = directory.readFresh(path, bytesMax);
+    if (bytes === null) return null;
+    const opened = openRecord(bytes, kind);
+    return opened.ok ? opened.value : opened.reason;
+  } catch (error) {
+    if (isFlockstepError(error) && error.code === 'E_RECORD') return error.message;
+    throw error;
+  }
+};
+
+const isOwnName = (name: string): boolean => !name.startsWith('.');
+
+/** Throws E_DIRECTORY if there is nothing to audit. Errors of the file system pass through. */
+export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
+  const latest = latestViewNumber(directory.listFresh(layout.views) ?? []);
+  if (latest === 0)
+    throw new FlockstepError(
+      'E_DIRECTORY',
+      `${directory.hostPath(layout.views)} holds no view: nothing was ever begun here`,
+    );
+  const chain = auditViews(
+    latest,
+    (view) => openAt(directory, layout.view(view), VIEW),
+    layout.view,
+  );
+  const findings: Finding[] = [...chain.findings];
+  const epoch = chain.views.get(latest)?.epoch ?? [...chain.views.values()].at(-1)?.epoch;
+  if (epoch === undefined && findings.length === 0)
+    throw new FlockstepError(
+      'E_DIRECTORY',
+      `${directory.hostPath(layout.view(latest))}: the job was retired`,
+    );
+  if (epoch === undefined)
+    throw new FlockstepError(
+      'E_RECORD',
+      `${directory.hostPath(layout.view(latest))}: no view can be read`,
+    );
+  const evidence = evidenceOf(directory, epoch);
+  findings.push(...evidence.findings, ...evidenceMemberFindings(evidence.records, chain.views));
+  const ledger = ledgerOf(directory, epoch, chain.views);
+  findings.push(...ledger.findings, ...requestFindings(directory));
+  const coverage = auditCoverage(directory, epoch, (path) =>
+    openAt(directory, path, COVERAGE, COVERAGE_BYTES_MAX),
+  );
+  findings.push(...(coverage?.findings ?? []));
+  const kept = coverage?.contents.keys() ?? [];
+  const results =
+    output === null
+      ? null
+      : resultsOf(output, { epoch, retired: chain.retired }, ledger.items, kept);
+  return {
+    epoch,
+    views: chain.views.size,
+    evidence: evidence.records.length,
+    verified: evidence.records.filter(({ verified }) => verified).length,
+    ...proofFailuresOf(evidence),
+    transactions: ledger.transactions,
+    items: ledger.items.size,
+    ...(coverage === null ? {} : { coverage: coverage.entries, kept: coverage.contents }),
+    results: results?.count ?? null,
+    findings: [
+      ...findings.map((finding) => ({ root: 'dir' as const, ...finding })),
+      ...(results?.findings ?? []).map((finding) => ({ root: 'output' as const, ...finding })),
+    ],
+  };
+};
+
+/** The log of requests has no gap, and each entry is whole and in its place. */
+const requestFindings = (directory: Readable): Finding[] => {
+  const last = highestNumber(directory.listFresh(layout.requests) ?? [], REQUEST_NAME);
+  const findings: Finding[] = [];
+  for (let position = last; position > 0; position--) {
+    const path = layout.request(position);
+    const record = openAt(directory, path, STORED_REQUEST, REQUEST_RECORD_BYTES_MAX);
+    // One finding stands for a gap, which a stray name could make arbitrarily long.
+    if (record === null) return [{ path, text: 'is missing' }, ...findings];
+    if (typeof record === 'string') findings.unshift({ path, text: record });
+    else if (record.position !== position)
+      findings.unshift({ path, text: `says position ${record.position}` });
+  }
+  return findings;
+};
+
+type EvidenceAudit = ReturnType<typeof auditEvidence>;
+
+/** A job whose lock was never proved has no evidence directory. */
+const evidenceOf = (directory: SharedDirectory, epoch: string): EvidenceAudit =>
+  directory.listFresh(layout.evidences(epoch)) === null
+    ? { records: [], findings: [] }
+    : auditEvidence(directory, epoch);
+
+const proofFailuresOf = ({
+  records,
+}: EvidenceAudit): Pick<Audit, 'failedProofs' | 'lastProofError'> => {
+  const failedProofs = records.filter(({ clean }) => !clean).length;
+  const last = records.at(-1);
+  if (last?.clean === false) return { failedProofs, lastProofError: last.error };
+  return failedProofs === 0 ? {} : { failedProofs };
+};
+
+/** Evidence must name the members of its view. */
+const evidenceMemberFindings = (
+  records: EvidenceAudit['records'],
+  views: ReadonlyMap<number, View>,
+): Finding[] =>
+  records.flatMap(({ epoch, view, generation, clean, members }) => {
+    const path = `${layout.evidences(epoch)}/${view}.${generation}.json`;
+    const stated = views.get(view);
+    if (stated === undefined) return [{ path, text: `is of view ${view}, which cannot be read` }];
+    const ranks = new Set(stated.members.map(({ rank }) => rank));
+    // A failed proof may have heard from only some members.
+    const isWhole = !clean || members.length === ranks.size;
+    return isWhole && members.every(({ rank }) => ranks.has(rank))
+      ? []
+      : [{ path, text: `names other members than view ${view} has` }];
+  });
+
+/** The items of all shards. */
+interface Items extends Iterable<readonly [string, ItemState]> {
+  readonly size: number;
+  get(item: string): ItemState | undefined;
+  isSelected(item: string): boolean;
+}
+
+const itemsOf = (states: readonly ShardState[]): Items => ({
+  size: states.reduce((sum, { items }) => sum + items.size, 0),
+  get: (item) =>
+    states.length === 0 ? undefined : states[shardOf(item, states.length)]?.items.get(item),
+  isSelected: (item) => {
+    const shard = states[shardOf(item, states.length)];
+    return isSelected(shard?.items.get(item) ?? {}, shard?.selection ?? 0);
+  },
+  *[Symbol.iterator]() {
+    for (const { items } of states) yield* items;
+  },
+});
+
+interface LedgerAudit {
+  readonly items: Items;
+  readonly transactions: number;
+  readonly findings: readonly Finding[];
+}
+
+const ledgerOf = (
+  directory: SharedDirectory,
+  epoch: string,
+  views: ReadonlyMap<number, View>,
+): LedgerAudit => {
+  const findings: Finding[] = [];
+  const states: ShardState[] = [];
+  const path = layout.job(epoch);
+  const job = openAt(directory, path, JOB);
+  const shardNames = (directory.listFresh(layout.ledger(epoch)) ?? []).filter(isOwnName);
+  if (job === null || typeof job === 'string') {
+    // A directory that only `qualify` has used has no job record.
+    if (job !== null || shardNames.length > 0)
+      findings.push({ path, text: job ?? 'is missing, though there is a ledger' });
+    return { items: itemsOf(states), transactions: 0, findings };
+  }
+  if (job.epoch !== epoch) findings.push({ path, text: `is of epoch ${job.epoch}` });
+  for (const name of shardNames)
+    if (!/^(0|[1-9][0-9]*)$/.test(name) || Number(name) >= job.shards)
+      findings.push({ path: `${layout.ledger(epoch)}/${name}`, text: 'is no shard of this job' });
+  for (let shard = 0; shard < job.shards; shard++) {
+    const found = auditedShard(directory, { ...job, epoch }, { shard, views });
+    findings.push(...found.findings);
+    states.push(found.state);
+  }
+  const transactions = states.reduce((sum, { number }) => sum + number, 0);
+  return { items: itemsOf(states), transactions, findings };
+};
+
+const auditedShard = (
+  directory: SharedDirectory,
+  job: Job,
+  about: { readonly shard: number; readonly views: ReadonlyMap<number, View> },
+): ReturnType<typeof auditShard> => {
+  const { shard, views } = about;
+  const { epoch } = job;
+  const folder = layout.shard(epoch, shard);
+  const foreign: Finding[] = [];
+  const snapshots: number[] = [];
+  for (const name of (directory.listFresh(folder) ?? []).filter(isOwnName)) {
+    const number = snapshotNumber(name);
+    if (number > 0) snapshots.push(number);
+    else if (segmentStart(name.replace(/^retired-/, '')) === 0 && !isEndingsName(name))
+      foreign.push({ path: `${folder}/${name}`, text: 'is neither a segment nor a snapshot' });
+  }
+  const highest = new Map<string, number>();
+  const highestIn = (segment: string): number => {
+    let known = 0;
+    const path = layout.segment(epoch, shard, segment);
+    for (const name of (directory.listFresh(path) ?? []).filter(isOwnName))
+      if (/^[1-9][0-9]{0,15}\.json$/.test(name)) known = Math.max(known, Number.parseInt(name, 10));
+      else foreign.push({ path: `${path}/${name}`, text: 'is no transaction' });
+    highest.set(segment, known);
+    return known;
+  };
+  const transactionPath = (segment: string, number: number): string =>
+    layout.transaction(epoch, { shard, segment }, number);
+  const audited = auditShard(
+    { job, shard },
+    {
+      snapshots: snapshots.toSorted((a, b) => a - b),
+      restore: (number) => restoredAt(directory, job, { shard, number }),
+      highest: (segment) => highest.get(segment) ?? highestIn(segment),
+      read: (segment, number) =>
+        openAt(directory, transactionPath(segment, number), TRANSACTION, TRANSACTION_BYTES_MAX),
+      snapshotPath: (number) => layout.snapshot(epoch, shard, number),
+      transactionPath,
+    },
+    views,
+  );
+  const named = new Set(audited.findings.map(({ path }) => path));
+  // The audit of the log begins at a snapshot, but `results` also reads what lies before it.
+  const older = damagedEndings(directory, { epoch, shard }).filter(({ path }) => !named.has(path));
+  return { state: audited.state, findings: [...foreign, ...audited.findings, ...older] };
+};
+
+const restoredAt = (
+  directory: SharedDirectory,
+  job: Job,
+  about: { readonly shard: number; readonly number: number },
+): ShardState | string => {
+  const { shard, number } = about;
+  const { epoch, shards } = job;
+  try {
+    const bytes = directory.readFresh(layout.snapshot(epoch, shard, number), SNAPSHOT_BYTES_MAX);
+    if (bytes === null) return 'is gone';
+    const restored = atOnce(decodeSnapshot(bytes, { epoch, shard, shards }));
+    if (!restored.ok) return restored.reason;
+    return restored.header.number === number ? restored.state : 'says another number than its name';
+  } catch (error) {
+    if (isFlockstepError(error) && error.code === 'E_RECORD') return error.message;
+    throw error;
+  }
+};
+
+/** Returns a test of whether a content is stored, which lists each folder once. */
+const existenceIn = (output: Output): Expected['exists'] => {
+  const contents = new Map<string, ReadonlySet<string>>();
+  return (sha256: string): boolean => {
+    const path = outputLayout.file(sha256);
+    const folder = path.slice(0, path.lastIndexOf('/'));
+    let names = contents.get(folder);
+    if (names === undefined)
+      contents.set(folder, (names = new Set(output.listFresh(folder) ?? [])));
+    return names.has(sha256);
+  };
+};
+
+/**
+ * Checks each published result against the ledger, and that each done item's result is published.
+ * `kept` are the contents that the coverage log names.
+ */
+const resultsOf = (
+  output: Output,
+  { epoch, retired }: { readonly epoch: string; readonly retired: ReadonlySet<string> },
+  items: Items,
+  kept: Iterable<string>,
+): { readonly count: number; readonly findings: readonly Finding[] } => {
+  const findings: Finding[] = [];
+  const visible = new Set<string>();
+  const exists = existenceIn(output);
+  const sizeOf: Expected['sizeOf'] = (sha256) => output.sizeOf?.(outputLayout.file(sha256));
+  const pickles = new PickleAudit(dirname(output.hostPath(outputLayout.results)));
+  const freed = readFreed(output);
+  const isReplaced = (attempt: Attempt): boolean =>
+    !items.isSelected(attempt.item) && freed.replaced.has(attemptKey(attempt));
+  const isFreed = (attempt: Attempt): boolean =>
+    freed.files.has(attemptKey(attempt)) || isReplaced(attempt);
+  const stored = { exists, sizeOf, pickles, isFreed };
+  for (const [item, { result, bytes, path }] of latestInTables(output, epoch)) {
+    // This row is from an earlier attempt; the item has since ended without a result.
+    if (result.token < (items.get(item)?.grants ?? 0)) continue;
+    visible.add(item);
+    const known = { item, epoch, state: items.get(item), ...stored };
+    for (const text of faultsOf(result, bytes, known)) findings.push({ path, text });
+  }
+  const folders = (output.listFresh(outputLayout.results) ?? []).filter(isOwnName);
+  for (const folder of folders.filter((name) => !isTableName(name)))
+    for (const name of (output.listFresh(`${outputLayout.results}/${folder}`) ?? ['']).filter(
+      isOwnName,
+    )) {
+      const path = `${outputLayout.results}/${folder}/${name}`.replace(/\/$/, '');
+      const item = name.replace(/\.json$/, '');
+      if (!/^[0-9a-f]{64}\.json$/.test(name) || path !== outputLayout.result(item)) {
+        findings.push({ path, text: 'is no result' });
+        continue;
+      }
+      const texts = resultTexts(
+        output,
+        path,
+        { item, epoch, state: items.get(item), ...stored },
+        retired,
+      );
+      if (texts !== null) visible.add(item);
+      for (const text of texts ?? []) findings.push({ path, text });
+    }
+  for (const [item, state] of items) {
+    pickles.noteItem(item, state);
+    if (
+      mustBePublished(state) &&
+      !visible.has(item) &&
+      !isReplaced({ epoch, item, token: state.grants })
+    )
+      findings.push({ path: outputLayout.result(item), text: 'is missing, the ledger says done' });
+  }
+  for (const sha256 of kept)
+    if (!exists(sha256))
+      findings.push({
+        path: outputLayout.file(sha256),
+        text: 'is missing, the coverage log has it',
+      });
+  return { count: visible.size, findings: [...findings, ...pickles.findings()] };
+};
+
+interface Expected {
+  readonly item: string;
+  readonly epoch: string;
+  readonly state: ItemState | undefined;
+  readonly exists: (sha256: string) => boolean;
+  readonly sizeOf: (sha256: string) => number | undefined;
+  readonly pickles: PickleAudit;
+  /** Whether `gc` has removed its files. */
+  readonly isFreed: (attempt: Attempt) => boolean;
+}
+
+/** Ends the finding about a record that any master writes again, without running its item. */
+export const UNFINISHED_RECORD = '; no master has finished writing it, and the next run does that';
+
+/** Null for the result of a retired job, which stays beside those of the next one. */
+const resultTexts = (
+  output: Readable,
+  path: string,
+  known: Expected,
+  retired: ReadonlySet<string>,
+): string[] | null => {
+  const result = openAt(output, path, RESULT, RESULT_BYTES_MAX);
+  if (result === null) return [];
+  if (typeof result === 'string')
+    return [known.state?.phase === 'committing' ? `${result}${UNFINISHED_RECORD}` : result];
+  if (result.epoch !== known.epoch)
+    return retired.has(result.epoch) ? null : [`is a result of epoch ${result.epoch}`];
+  return faultsOf(result, output.readFresh(path, RESULT_BYTES_MAX), known);
+};
+
+const faultsOf = (result: Result, bytes: Uint8Array | null, known: Expected): string[] => {
+  known.pickles.noteResult(result);
+  const sha256 = bytes === null ? '' : contentDigest(bytes);
+  const fault = resultFault(result, { item: known.item, state: known.state, sha256 });
+  const streams = (['stdout', 'stderr'] as const).flatMap((name) => {
+    const { file } = result[name];
+    return file === undefined ? [] : [{ ...file, name }];
+  });
+  const damaged = [...result.files, ...streams].flatMap((file) => {
+    const which = `its file ${JSON.stringify(file.name)} (${file.sha256})`;
+    if (!known.exists(file.sha256)) return known.isFreed(result) ? [] : [`${which} is missing`];
+    const size = known.sizeOf(file.sha256) ?? file.bytes;
+    return size === file.bytes ? [] : [`${which} has ${size} bytes instead of ${file.bytes}`];
+  });
+  return [...(fault === '' ? [] : [fault]), ...damaged];
+};

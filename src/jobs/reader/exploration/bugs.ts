@@ -1,0 +1,97 @@
+/** Reads the bugs of a job that explores from its whole coverage log. */
+import { entriesOf } from '../../../protocol/explore/log.ts';
+import { isFixed, signalGroupOf, type Group } from '../../../protocol/explore/rules/bug-table.ts';
+import type { BugState } from '../../../base/records/exploration/bugs.ts';
+import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { FoundInputs, type FoundInput } from './campaign.ts';
+import type { JobReader } from '../open.ts';
+
+export interface Bug extends Pick<BugState, 'kind' | 'type' | 'frames' | 'isCheck'> {
+  /** 16 hex digits. */
+  readonly id: string;
+  /** How often it was seen: the inputs that were kept, and those that were not. */
+  readonly count: number;
+  /** Unix milliseconds. */
+  readonly foundAt: number;
+  /** When a later build ran all its inputs well; null if none has, or if it has returned. */
+  readonly fixedAt: number | null;
+  /**
+   * Empty unless the bug is neither open nor fixed: no input shows it any more, but some crash or
+   * hang as the bugs with these ids.
+   */
+  readonly movedTo: readonly string[];
+  /** The lines of the first frame at which its inputs crash. Each may be a fault of its own. */
+  readonly lines?: readonly number[];
+  /** Oldest first. Never empty. */
+  readonly inputs: readonly FoundInput[];
+  /** The smallest of the inputs that still show it, or of all if none does. */
+  readonly smallest: FoundInput;
+}
+
+/** An input that has joined another bug has the report of that bug. */
+export const reportPathOf = ({ id, smallest, inputs }: Bug): string | null =>
+  [smallest, ...inputs].find(({ bug, reportPath }) => bug === id && reportPath !== null)
+    ?.reportPath ?? null;
+
+export interface Bugs {
+  /** Oldest first. */
+  readonly bugs: readonly Bug[];
+  /** That of the last run. Null if it had none, or was run by an earlier release. */
+  readonly build: CoverageBuild | null;
+}
+
+interface Collected {
+  readonly foundAt: number;
+  readonly inputs: Set<FoundInput>;
+  /** Stands for the state of findings that an earlier release has stored. */
+  readonly bySignal: Group;
+}
+
+const bugOf = (
+  id: string,
+  { foundAt, inputs: all, bySignal }: Collected,
+  states: ReadonlyMap<string, BugState>,
+): Bug[] => {
+  const state = states.get(id);
+  const inputs = [...all].filter(({ bug }) => state !== undefined || bug === id);
+  if (inputs.length === 0) return [];
+  const showing = inputs.filter(({ bug, fixedAt }) => bug === id && fixedAt === null);
+  const isGone = state === undefined ? showing.length === 0 : state.kept === 0;
+  const isMended = isGone && (state === undefined || isFixed(state, states));
+  const { kind, type, frames, isCheck } = state ?? bySignal;
+  const bug = {
+    ...{ id, kind, type, frames, ...(isCheck && { isCheck }) },
+    count: inputs.length + (state?.discarded ?? 0),
+    foundAt,
+    fixedAt: isMended ? inputs.reduce((last, each) => Math.max(last, each.fixedAt ?? 0), 0) : null,
+    movedTo: isGone && !isMended ? (state?.movedTo ?? []) : [],
+    lines: state?.lines ?? [],
+    inputs,
+    smallest: (showing.length > 0 ? showing : inputs).reduce((a, b) => (b.bytes < a.bytes ? b : a)),
+  };
+  return [bug];
+};
+
+export const bugsOf = async ({ ports, view }: Pick<JobReader, 'ports' | 'view'>): Promise<Bugs> => {
+  const found = new FoundInputs();
+  const collected = new Map<string, Collected>();
+  const states = new Map<string, BugState>();
+  let build: CoverageBuild | null = null;
+  for await (const entry of entriesOf(ports, view.epoch)) {
+    if (entry.build !== undefined || entry.program !== build?.digest) build = entry.build ?? null;
+    for (const state of entry.bugs ?? []) states.set(state.bug, state);
+    for (const input of entry.inputs) {
+      const added = found.add(input, entry.at);
+      if (added === null || input.finding === undefined) continue;
+      const bySignal = signalGroupOf(input.finding);
+      const group = collected.get(added.bug) ?? {
+        foundAt: added.foundAt,
+        inputs: new Set(),
+        bySignal,
+      };
+      group.inputs.add(added);
+      collected.set(added.bug, group);
+    }
+  }
+  return { bugs: [...collected].flatMap(([id, group]) => bugOf(id, group, states)), build };
+};

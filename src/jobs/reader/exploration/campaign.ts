@@ -1,0 +1,91 @@
+/** Reads the whole coverage log of a job that explores: its findings, and its coverage over time. */
+import { entriesOf } from '../../../protocol/explore/log.ts';
+import { idOf, signalGroupOf } from '../../../protocol/explore/rules/bug-table.ts';
+import {
+  folderOf,
+  NO_TOTALS,
+  reportPlaceOf,
+  type KeptInput,
+} from '../../../base/records/exploration/entry.ts';
+import type { JobReader } from '../open.ts';
+
+export interface FoundInput extends Pick<KeptInput, 'name' | 'bytes' | 'parent' | 'source'> {
+  /** SHA-256 of the content. */
+  readonly item: string;
+  readonly kind: 'crash' | 'hang';
+  readonly signal: string | null;
+  readonly signature: string;
+  /** Relative to the output directory. */
+  readonly path: string;
+  /** The path of its report, likewise. Null if there is none. */
+  reportPath: string | null;
+  isOfSanitizerBuild: boolean;
+  /** NAME=VALUE: the variables with which it has crashed, if it was examined. */
+  variables?: readonly string[] | undefined;
+  /** The id of its bug. */
+  bug: string;
+  /** Unix milliseconds. */
+  readonly foundAt: number;
+  /** When a later coverage build ran it well; null if none has, or if it has failed again since. */
+  fixedAt: number | null;
+}
+
+/** The findings that the entries so far add up to. A file that is found again is listed once. */
+export class FoundInputs {
+  /** The inputs by their paths, oldest first. */
+  readonly all = new Map<string, FoundInput>();
+
+  /** Returns the finding that `input` stores or renews, or null. */
+  add(input: KeptInput, at: number): FoundInput | null {
+    const { content: item, name, bytes, parent, source, finding } = input;
+    for (const folder of ['crashes', 'hangs']) {
+      const earlier = this.all.get(`${folder}/${item}`);
+      if (earlier !== undefined)
+        earlier.fixedAt = finding === undefined ? (earlier.fixedAt ?? at) : null;
+    }
+    if (finding?.signature === undefined) return null;
+    const { kind, signal = null, signature } = finding;
+    const path = `${folderOf(input)}/${item}`;
+    const report = reportPlaceOf(input);
+    const latest = {
+      reportPath: report && `${report.folder}/${report.name}`,
+      isOfSanitizerBuild: finding.isOfSanitizerBuild === true,
+      variables: finding.variables,
+      bug: finding.bug ?? idOf(signalGroupOf(finding)),
+    };
+    const first = { item, name, bytes, parent, source, kind, signal, signature, path, foundAt: at };
+    const found = Object.assign(this.all.get(path) ?? { ...first, fixedAt: null }, latest);
+    this.all.set(path, found);
+    return found;
+  }
+}
+
+/** Oldest first. */
+export const findingsOf = async ({ ports, view }: JobReader): Promise<FoundInput[]> => {
+  const found = new FoundInputs();
+  for await (const { inputs, at } of entriesOf(ports, view.epoch))
+    for (const input of inputs) found.add(input, at);
+  return [...found.all.values()];
+};
+
+type Columns = Record<'at' | 'edges' | 'findings', number[]>;
+
+/** The moments at which the edges or the findings changed, and the final counts. */
+export const coverageHistory = async ({
+  ports,
+  view,
+}: JobReader): Promise<Columns & Record<'kept' | 'discarded' | 'imported', number>> => {
+  const columns: Columns = { at: [], edges: [], findings: [] };
+  let last = NO_TOTALS;
+  for await (const { at, totals } of entriesOf(ports, view.epoch)) {
+    const findings = totals.crashes + totals.hangs;
+    const isSame = totals.edges === last.edges && findings === last.crashes + last.hangs;
+    last = totals;
+    if (isSame) continue;
+    // The clocks of hosts differ, and the order of the log is the true one.
+    columns.at.push(Math.max(at, columns.at.at(-1) ?? 0));
+    columns.edges.push(totals.edges);
+    columns.findings.push(findings);
+  }
+  return { ...columns, kept: last.kept, discarded: last.discarded, imported: last.imported };
+};

@@ -1,0 +1,62 @@
+/**
+ * `verify --contents` for the inputs and reports that an exploration has kept. Each is in the store,
+ * and has a copy in a flat directory, from which it can be restored, or the reverse.
+ */
+import { hashFile } from '../../../host/fs/content.ts';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import type { Finding } from '../../../protocol/ledger/rules/invariants.ts';
+import type { KeptFiles } from '../../../protocol/explore/audit.ts';
+import { storeError } from '../../../base/records/errors.ts';
+import { isOfFileSystem } from '../../../base/records/file-failure.ts';
+import { outputLayout } from '../../../base/records/output-layout.ts';
+import { shellWords } from '../../../base/strings/words.ts';
+import { IS_DAMAGED, IS_MISSING } from '../store/damage.ts';
+
+const NO_COPY = 'no run makes it again, so restore it from a backup';
+
+/** Throws if the file system has failed, because that says nothing about the file. */
+const faultOf = async (path: string, sha256: string): Promise<string | null> => {
+  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
+  if (found.kind === 'content') return found.sha256 === sha256 ? null : IS_DAMAGED;
+  if (found.kind === 'absent') return IS_MISSING;
+  const { text, errno } = found;
+  if (errno === undefined || !isOfFileSystem(errno)) return text;
+  throw storeError('read', path, Object.assign(new Error(text), { code: errno }));
+};
+
+/** Each finding has its remedy. */
+export const auditKeptFiles = async (
+  output: RealDirectory,
+  kept: KeptFiles,
+): Promise<Finding[]> => {
+  const findings: Finding[] = [];
+  for (const [sha256, copies] of kept) {
+    const faults = new Map<string, string | null>();
+    for (const path of [outputLayout.file(sha256), ...copies])
+      faults.set(path, await faultOf(output.hostPath(path), sha256));
+    const whole = [...faults.keys()].find((path) => faults.get(path) === null);
+    for (const [path, fault] of faults) {
+      if (fault === null) continue;
+      const to = output.hostPath(path);
+      // `install` also makes the directory, and does not write through a hard link.
+      const remedy =
+        whole === undefined
+          ? NO_COPY
+          : `restore it: ${shellWords(['install', '-D', '-m', '644', output.hostPath(whole), to])}`;
+      findings.push({ path, text: `${fault}; ${remedy}` });
+    }
+  }
+  return findings;
+};
+
+/** A retired job has no log, so only the names of its flat directories say what they must hold. */
+export const auditRetiredCopies = async (output: RealDirectory): Promise<Finding[]> => {
+  const findings: Finding[] = [];
+  for (const folder of ['corpus', 'crashes', 'hangs'])
+    for (const name of output.listFresh(folder) ?? []) {
+      const path = `${folder}/${name}`;
+      const fault = /^[0-9a-f]{64}$/.test(name) ? await faultOf(output.hostPath(path), name) : null;
+      if (fault !== null) findings.push({ path, text: `${fault}; ${NO_COPY}` });
+    }
+  return findings;
+};

@@ -1,0 +1,45 @@
+/** The input that `findings --minimize` has made for a bug. No record of the job knows it. */
+import { existsSync, lstatSync } from 'node:fs';
+import { join } from 'node:path';
+import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { outputLayout } from '../../../base/records/output-layout.ts';
+import type { Bug } from './bugs.ts';
+
+export interface Reproducer {
+  /** Absolute. */
+  readonly input: string;
+  readonly bytes: number;
+  readonly isMinimized: boolean;
+}
+
+export const minimizedPath = (output: string, { id }: Bug, build: CoverageBuild | null): string =>
+  join(
+    output,
+    'bugs',
+    id,
+    `minimized${build?.extension === undefined ? '' : `.${build.extension}`}`,
+  );
+
+/** The smallest kept input: its copy in crashes/ or hangs/, or else the stored file. */
+export const keptPathOf = (output: string, { smallest }: Bug): string => {
+  const copy = join(output, smallest.path);
+  const stored = join(output, outputLayout.file(smallest.item));
+  return !existsSync(copy) && existsSync(stored) ? stored : copy;
+};
+
+/** The smallest input that is known to show the bug. */
+export const reproducerOf = (output: string, bug: Bug, build: CoverageBuild | null): Reproducer => {
+  const { bytes } = bug.smallest;
+  const kept = { input: keptPathOf(output, bug), bytes, isMinimized: false };
+  const input = minimizedPath(output, bug, build);
+  try {
+    const status = lstatSync(input);
+    // A build that has mended only some of the kept inputs may have mended this one too.
+    const isDoubtful =
+      bug.fixedAt === null && bug.inputs.some(({ fixedAt }) => (fixedAt ?? 0) > status.mtimeMs);
+    const isBetter = status.isFile() && status.size < bytes && !isDoubtful;
+    return isBetter ? { input, bytes: status.size, isMinimized: true } : kept;
+  } catch {
+    return kept;
+  }
+};

@@ -1,0 +1,39 @@
+/** Finds the build of an exploration after it was moved together with the output directory. */
+import { existsSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
+import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { bytesOfText } from '../../../base/strings/bytes.ts';
+
+/** A path in an option such as --rules=/a/b, or in a list such as that of LD_LIBRARY_PATH. */
+const INNER_PATH = /(?<=[=:,])\/[^=:,]+|(?<=")\/[^"]+|(?<=')\/[^']+/g;
+
+const exists = (path: string): boolean => existsSync(bytesOfText(path));
+
+/** The programs and the working directory, as far as they are not on this host. */
+export const missingPathsOf = ({ argv, sanitizerArgv, directory }: CoverageBuild): string[] =>
+  [argv[0], sanitizerArgv?.[0], directory].flatMap((path) =>
+    path === undefined || exists(path) ? [] : [path],
+  );
+
+/**
+ * If a program or the working directory is gone, each path that exists at its former position relative
+ * to the output directory is replaced by that one.
+ */
+export const buildBeside = (build: CoverageBuild, output: string): CoverageBuild => {
+  const { argv, sanitizerArgv, directory, variables, output: former } = build;
+  if (former === undefined) return build;
+  const moved = (path: string): string => {
+    const now = resolve(output, relative(former, path)) + (/.\/$/.test(path) ? '/' : '');
+    return exists(now) ? now : path;
+  };
+  if (missingPathsOf(build).every((path) => moved(path) === path)) return build;
+  const movedIn = (word: string): string =>
+    word.startsWith('/') ? moved(word) : word.replaceAll(INNER_PATH, moved);
+  return {
+    ...build,
+    argv: argv.map(movedIn),
+    ...(sanitizerArgv && { sanitizerArgv: sanitizerArgv.map(movedIn) }),
+    ...(directory !== undefined && { directory: moved(directory) }),
+    ...(variables && { variables: variables.map(movedIn) }),
+  };
+};

@@ -1,0 +1,194 @@
+/**
+ * Keeps the state of a job current across new views, a new root, the job's end and the next run.
+ * The number of requests does not depend on the size of the job:
+ *
+ *   stage       what is polled                                    requests
+ *   live        root's overview, when the next one is due         1
+ *   searching   the views, the overview and root's register       4 every 2 s
+ *   ended       the views                                         1 every 3 s
+ *
+ * An exploration adds 3 requests every 2 s until it has ended.
+ *
+ * Lost and refused hosts are looked up in each new view, and twice a minute.
+ *
+ * The full state is read again only when root has ended or has long written no overview.
+ */
+import { campaignOf, type CoverageTotals } from '../../base/records/exploration/entry.ts';
+import { layout } from '../../base/records/layout.ts';
+import { latestViewNumber } from '../../protocol/members/rules/view.ts';
+import { PeerRegister, pollQuietly } from '../../protocol/members/peers.ts';
+import {
+  overviewPauseMs,
+  readOverview,
+  readOverviewAgain,
+  type SeenOverview,
+} from '../../protocol/master/overview.ts';
+import { absentHosts } from './absent-hosts.ts';
+import { livenessFromOverview } from './liveness.ts';
+import { hasEnded } from '../../protocol/members/rules/register.ts';
+import { openJob, type JobReader } from './open.ts';
+import { readState, stateFromOverview, type JobState } from './state.ts';
+import { notesOf } from './why/logs.ts';
+
+/** How long an overview may be overdue before the follower starts searching. */
+const OVERDUE_MS = 5_000;
+const POLL_MS = { live: 1_000, searching: 2_000, ended: 3_000 };
+/** Time without a new overview after which the full state is read. It doubles with each read. */
+const RECHECK_MS = 10_000;
+const ABSENT_MS = 30_000;
+const COVERAGE_MS = 2_000;
+
+export class JobFollower {
+  private hasSuspended = false;
+  private job: JobReader;
+  private latest: JobState;
+  private latestAtMs: number;
+  private stage: keyof typeof POLL_MS;
+  private overview: SeenOverview | null = null;
+  /** When root wrote `overview`, as far as is known. */
+  private overviewAtMs: number;
+  private root: PeerRegister | null = null;
+  private polledAtMs = Number.NEGATIVE_INFINITY;
+  private absentAtMs = performance.now();
+  private recheckMs = RECHECK_MS;
+  /** When the full state was last read; null if a new overview or view has appeared since. */
+  private recheckedAtMs: number | null = null;
+  private coverage: CoverageTotals | null = null;
+  private coverageAtMs = Number.NEGATIVE_INFINITY;
+
+  private constructor(job: JobReader, state: JobState) {
+    this.job = job;
+    this.latest = state;
+    this.overviewAtMs = performance.now();
+    this.latestAtMs = this.overviewAtMs;
+    this.hasSuspended = this.mayContinue();
+    this.stage = state.phase === 'running' || this.hasSuspended ? 'searching' : 'ended';
+  }
+
+  static async open(dir: string): Promise<JobFollower> {
+    const job = await openJob(dir, 'status');
+    return new JobFollower(job, await readState(job));
+  }
+
+  /** The latest state, with the age of its failures and absent hosts brought up to date. */
+  get state(): JobState {
+    const sinceMs = performance.now() - this.latestAtMs;
+    const failures = this.latest.failures.map((each) => ({ ...each, agoMs: each.agoMs + sinceMs }));
+    const campaign =
+      this.coverage === null ? this.latest.campaign : campaignOf(this.coverage, Date.now());
+    const absentMs = performance.now() - this.absentAtMs;
+    const absent = this.latest.absent.map((each) => ({ ...each, agoMs: each.agoMs + absentMs }));
+    return { ...this.latest, failures, absent, ...(campaign === undefined ? {} : { campaign }) };
+  }
+
+  /** No master gives a sign of life, but one may only be suspended, as by Ctrl-Z. */
+  get isSuspended(): boolean {
+    return this.hasSuspended && this.latest.phase !== 'running';
+  }
+
+  /** Whether a master is stopped on this host, or silent for less than its TTL and not known to be gone. */
+  private mayContinue(): boolean {
+    const { phase, view, masters } = this.latest;
+    if (phase === 'running' || phase === 'failed') return false;
+    const job = { root: this.job.directory.root, epoch: view.epoch };
+    return masters.some(({ rank, incarnation, lifecycle, silentMs, isStopped }) => {
+      if (isStopped === true) return true;
+      const member = view.members[rank];
+      if (lifecycle === null || hasEnded({ lifecycle })) return false;
+      if (member === undefined || this.job.ports.isMissing(member)) return false;
+      const begun = notesOf(job, incarnation).find(({ kind }) => kind === 'begins');
+      return Math.max(silentMs ?? 0, this.overviewAgeMs) < (begun?.memberTtlMs ?? 0);
+    });
+  }
+
+  /** May be called at any rate: it makes requests only when they are due. */
+  async poll(): Promise<void> {
+    const now = performance.now();
+    const wasEnded = this.stage === 'ended';
+    if (now - this.polledAtMs >= this.pauseMs) {
+      this.polledAtMs = now;
+      if (this.stage === 'live') this.accept(readOverviewAgain(this.job.directory, this.job.view));
+      else await this.search();
+    }
+    if (this.stage !== 'ended') this.applyOverview();
+    const isFinal = this.stage === 'ended' && (!wasEnded || this.coverage === null);
+    const isDue = this.stage !== 'ended' && now - this.coverageAtMs >= COVERAGE_MS;
+    if (!isFinal && !isDue) return;
+    this.coverageAtMs = now;
+    this.coverage = await this.job.coverage();
+  }
+
+  private get pauseMs(): number {
+    if (this.stage !== 'live' || this.overview === null) return POLL_MS[this.stage];
+    const dueMs = this.overviewAtMs + 0.9 * overviewPauseMs(this.overview.overview.beatMs);
+    return Math.max(POLL_MS.live, dueMs - this.polledAtMs);
+  }
+
+  private get overviewAgeMs(): number {
+    return performance.now() - this.overviewAtMs;
+  }
+
+  private accept(read: SeenOverview | null): void {
+    const { sequence = 0, beatMs = 0 } = this.overview?.overview ?? {};
+    if (read !== null && read.overview.sequence !== sequence) {
+      // The first overview may be old. Later ones are read soon after they are written.
+      const ageMs = this.overview === null ? Math.max(0, read.ageMs ?? 0) : 0;
+      this.overviewAtMs = performance.now() - ageMs;
+      this.overview = read;
+      this.recheckedAtMs = null;
+      this.recheckMs = RECHECK_MS;
+      this.stage = 'live';
+    } else if (read === null || this.overviewAgeMs > overviewPauseMs(beatMs) + OVERDUE_MS)
+      this.stage = 'searching';
+  }
+
+  /** Checks for a new view, then for a new overview, then for the end of the job. */
+  private async search(): Promise<void> {
+    const { directory, ports } = this.job;
+    if (latestViewNumber(directory.listFresh(layout.views) ?? []) > this.job.view.view) {
+      this.job = await openJob(directory, 'status');
+      this.root = null;
+      this.overview = null;
+      this.overviewAtMs = performance.now();
+      this.recheckedAtMs = null;
+      this.stage = 'searching';
+    }
+    if (this.stage === 'ended') return;
+    const { view } = this.job;
+    this.accept(readOverview(directory, view));
+    if (this.stage === 'live') return;
+    this.root ??= new PeerRegister(directory, ports.clock, view.members[0]?.incarnation ?? '');
+    pollQuietly(this.root);
+    const quietMs = performance.now() - (this.recheckedAtMs ?? this.overviewAtMs);
+    if (hasEnded(this.root.frame) || quietMs > this.recheckMs) await this.recheck();
+  }
+
+  private async recheck(): Promise<void> {
+    this.latest = await readState(this.job.afresh());
+    this.latestAtMs = performance.now();
+    this.recheckedAtMs = this.latestAtMs;
+    this.absentAtMs = this.latestAtMs;
+    this.hasSuspended = this.mayContinue();
+    if (this.hasSuspended) return;
+    this.recheckMs *= 2;
+    if (this.latest.phase !== 'running') this.stage = 'ended';
+  }
+
+  /** Rebuilds the state from the last overview at its present age, unless a full read is newer. */
+  private applyOverview(): void {
+    if (this.overview === null || this.recheckedAtMs !== null) return;
+    const { job, latest, overviewAgeMs: ageMs } = this;
+    const { overview } = this.overview;
+    const members = livenessFromOverview({ overview, ageMs });
+    const isSameView = latest.view.view === job.view.view;
+    const records = isSameView
+      ? latest
+      : { view: job.view, proof: job.proof(), abort: job.abort() };
+    const isDue = !isSameView || performance.now() - this.absentAtMs >= ABSENT_MS;
+    if (isDue) this.absentAtMs = performance.now();
+    const absent = isDue ? absentHosts(job.directory, job.view) : latest.absent;
+    const liveness = { members, ageMs, watchedMs: 0 };
+    this.latest = stateFromOverview(overview, liveness, { ...records, absent });
+    this.latestAtMs = performance.now();
+  }
+}

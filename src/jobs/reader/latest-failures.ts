@@ -1,0 +1,65 @@
+/** The latest failures of a job without a live root, from the end of its ledger backwards. */
+import { searchEnded, type FoundEnding } from '../../protocol/ledger/ended-items.ts';
+import type { Ending } from '../../protocol/ledger/endings.ts';
+import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import { FLAG } from '../../protocol/ledger/rules/pack.ts';
+import type { LedgerPorts } from '../../protocol/ledger/types.ts';
+import type { Overview } from '../../base/records/record-kinds.ts';
+import { displayFailure, displayHost } from '../../protocol/scheduler/work-status.ts';
+
+type Ports = Pick<LedgerPorts, 'directory' | 'clock'>;
+
+export type Failure = Pick<
+  Overview['failures'][number],
+  'host' | 'item' | 'name' | 'reason' | 'said' | 'agoMs'
+>;
+
+const FAILURES_MAX = 10;
+/** The search begins with so many transactions, and then takes so many times more in each step. */
+const FIRST_TRANSACTIONS = 64;
+const GROWTH = 4;
+
+/** A cancelled item has no ending, so a search for it would read the whole log. */
+const countExpected = ({ items, selection }: ShardState): number => {
+  const rows = items.packed.where(
+    FLAG.failed,
+    (pack, row) => pack.selection(row) >= selection && (pack.flags(row) & FLAG.cancelled) === 0,
+  );
+  let count = 0;
+  for (const _ of rows) if (++count === FAILURES_MAX) break;
+  return count;
+};
+
+const failureOf = ({ ending, state }: FoundEnding, nowMs: number): Failure | null => {
+  const { item, result } = ending;
+  const { startedAt, durationMs, host = '' } = result;
+  if (state === null || startedAt === undefined) return null;
+  const { reason = state.reason, last = '' } = ending;
+  const shown = displayFailure({ item, name: state.name }, { reason, said: last });
+  return { ...shown, host: displayHost(host), agoMs: Math.max(0, nowMs - startedAt - durationMs) };
+};
+
+const failuresIn = ({ directory }: Ports, shard: ShardState, nowMs: number): Failure[] => {
+  const expected = countExpected(shard);
+  const found = new Map<string, Failure>();
+  const isWanted = ({ item }: Ending): boolean => shard.failed.has(item);
+  let until = shard.number;
+  for (let count = FIRST_TRANSACTIONS; until > 0 && found.size < expected; count *= GROWTH) {
+    const after = Math.max(0, until - count);
+    for (const ended of searchEnded(directory, shard, { after, until, mentioning: [], isWanted })) {
+      const failure = failureOf(ended, nowMs);
+      if (failure !== null) found.set(ended.ending.item, failure);
+    }
+    until = after;
+  }
+  return [...found.values()];
+};
+
+/** Newest last. Omits items that failed because their masters died, since no command of theirs has ended. */
+export const latestFailures = (ports: Ports, states: readonly ShardState[]): Failure[] => {
+  const nowMs = ports.clock.wall();
+  return states
+    .flatMap((shard) => failuresIn(ports, shard, nowMs))
+    .toSorted((a, b) => b.agoMs - a.agoMs)
+    .slice(-FAILURES_MAX);
+};

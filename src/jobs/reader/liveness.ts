@@ -1,0 +1,174 @@
+/**
+ * The liveness of a job's masters for displays: from root's overview if root is alive, and otherwise
+ * from a watch of each register.
+ *
+ * Not guaranteed: that a master which is not `alive` is dead; `MemberWatch` decides that. With
+ * heartbeats seconds apart, a recent overview is enough, so a killed master is alive for one interval.
+ */
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { layout } from '../../base/records/layout.ts';
+import { BEAT_MS_MAX } from '../../protocol/members/rules/pace.ts';
+import type { Frame, Overview, View } from '../../base/records/record-kinds.ts';
+import {
+  overviewPauseMs,
+  readOverview,
+  readOverviewAgain,
+  type SeenOverview,
+} from '../../protocol/master/overview.ts';
+import { pollQuietly, type PeerRegister } from '../../protocol/members/peers.ts';
+import { isIncarnation } from '../../base/records/ids.ts';
+import {
+  BUSY_MS,
+  RegisterWatch,
+  watchUntil,
+  type LivenessPorts,
+} from '../../protocol/steering/register-watch.ts';
+import { hasEnded } from '../../protocol/members/rules/register.ts';
+
+/** With heartbeats at least this frequent, the reader waits for the next one. */
+const FREQUENT_BEAT_MS = 500;
+/** How long an overview may be overdue and still count as recent. */
+const OVERDUE_MS = 2_000;
+/** Root alone is watched for this long, because its overview spares reading the other registers. */
+const ROOT_ALONE_MS = 1_000;
+/** A member is dead if root has not seen it for this many heartbeats, and for `BUSY_MS`. */
+const SILENT_BEATS = 3;
+
+export const incarnationsIn = (directory: SharedDirectory, path: string): string[] =>
+  (directory.listFresh(path) ?? [])
+    .filter((name) => name.endsWith('.json'))
+    .map((name) => name.slice(0, -5))
+    .filter(isIncarnation);
+
+export const isAlive = (register: PeerRegister): boolean =>
+  register.hasMoved && !hasEnded(register.frame);
+
+/**
+ * Polls until every register has changed or says that its master has ended, for at most `limitMs`.
+ */
+export const watchForLife = async (
+  registers: readonly PeerRegister[],
+  clock: Clock,
+  limitMs: number,
+): Promise<void> => {
+  const poll = (): void => registers.forEach(pollQuietly);
+  const isDecided = ({ frame, hasMoved }: PeerRegister): boolean => hasEnded(frame) || hasMoved;
+  poll();
+  await watchUntil(clock, poll, () => registers.every(isDecided), limitMs);
+};
+
+export interface MemberLiveness {
+  readonly alive: boolean;
+  /** From its latest frame; null without a register. */
+  readonly lifecycle: Frame['lifecycle'] | null;
+  /** Time since its last sign of life; null if unknown. */
+  readonly silentMs: number | null;
+  /** Its process is on this host, and a signal has stopped it. */
+  readonly isStopped?: boolean;
+}
+
+export const NO_REGISTER: MemberLiveness = { alive: false, lifecycle: null, silentMs: null };
+
+export interface ViewLiveness {
+  /** The index is the rank. */
+  readonly members: readonly MemberLiveness[];
+  /** Null unless root is alive and has written one. */
+  readonly overview: Overview | null;
+  /** Age of the overview; 0 if unknown. */
+  readonly ageMs: number;
+  /** Root's latest frame; null if there is an overview. */
+  readonly root: Frame | null;
+  readonly watchedMs: number;
+}
+
+type Member = View['members'][number];
+
+/** The liveness of each member according to root's overview. */
+export const livenessFromOverview = ({ overview, ageMs }: SeenOverview): MemberLiveness[] => {
+  const mostMs = Math.max(BUSY_MS, SILENT_BEATS * overview.beatMs);
+  return overview.members.map(({ lifecycle, silentMs }) => ({
+    alive: lifecycle !== '' && !hasEnded({ lifecycle }) && silentMs <= mostMs,
+    lifecycle: lifecycle === '' ? null : (lifecycle as Frame['lifecycle']),
+    silentMs: silentMs + Math.max(0, ageMs ?? 0),
+  }));
+};
+
+/**
+ * True if heartbeats are seconds apart and, by the file's age, the next overview is not due yet.
+ */
+export const isRecent = ({ overview, ageMs }: SeenOverview): boolean =>
+  overview.beatMs > FREQUENT_BEAT_MS &&
+  ageMs !== null &&
+  // A modification time in the future means that the clocks disagree.
+  ageMs > -FREQUENT_BEAT_MS &&
+  ageMs <= overviewPauseMs(overview.beatMs) + OVERDUE_MS;
+
+const livenessOf = (watch: RegisterWatch | undefined): MemberLiveness => {
+  if (watch === undefined) return NO_REGISTER;
+  const { liveness, register, silentMs, isStopped } = watch;
+  const lifecycle = register.frame?.lifecycle ?? null;
+  if (liveness === 'alive') return { alive: true, lifecycle, silentMs: 0 };
+  return {
+    alive: false,
+    lifecycle,
+    silentMs,
+    ...(isStopped && liveness !== 'ended' && { isStopped }),
+  };
+};
+
+/** Uses root's overview if root is alive, and otherwise watches each member's register. */
+export const checkLiveness = async (
+  ports: LivenessPorts,
+  view: Pick<View, 'epoch' | 'view' | 'members'>,
+  { isOverviewListed = false } = {},
+): Promise<ViewLiveness> => {
+  const { directory, clock } = ports;
+  const fromMs = clock.now();
+  const overviewRead = (isOverviewListed ? readOverviewAgain : readOverview)(directory, view);
+  const fromOverview = (seen: SeenOverview): ViewLiveness => ({
+    members: livenessFromOverview(seen),
+    overview: seen.overview,
+    root: null,
+    ageMs: Math.max(0, seen.ageMs ?? 0),
+    watchedMs: clock.now() - fromMs,
+  });
+  const [root] = view.members;
+  const isMissing =
+    root !== undefined && (ports.isMissing?.(root) === true || ports.isStopped?.(root) === true);
+  if (overviewRead !== null && isRecent(overviewRead) && !isMissing)
+    return fromOverview(overviewRead);
+  const names = new Set(directory.listFresh(layout.registers) ?? []);
+  const watched = new Map<string, RegisterWatch>();
+  const watch = async (
+    members: readonly Member[],
+    beatMs: number,
+    isEnough: (waitedMs: number) => boolean = () => false,
+  ): Promise<void> => {
+    for (const member of members) {
+      const { incarnation } = member;
+      if (names.has(`${incarnation}.json`) && !watched.has(incarnation))
+        watched.set(incarnation, new RegisterWatch(ports, member, { beatMs }));
+    }
+    const undecided = (): RegisterWatch[] =>
+      [...watched.values()].filter(({ liveness }) => liveness === 'unknown');
+    const poll = (): void => undecided().forEach((each) => each.poll());
+    await watchUntil(clock, poll, (waitedMs) => undecided().length === 0 || isEnough(waitedMs));
+  };
+  const first = root?.incarnation ?? '';
+  if (overviewRead !== null) {
+    const isRootAlive = (): boolean => watched.get(first)?.liveness === 'alive';
+    await watch(view.members.slice(0, 1), overviewRead.overview.beatMs, (ms) => ms > ROOT_ALONE_MS);
+    if (!isRootAlive()) await watch(view.members, BEAT_MS_MAX, isRootAlive);
+    const again = isRootAlive() ? readOverviewAgain(directory, view) : null;
+    if (again !== null) return fromOverview(again);
+  }
+  await watch(view.members, BEAT_MS_MAX);
+  return {
+    members: view.members.map(({ incarnation }) => livenessOf(watched.get(incarnation))),
+    overview: null,
+    ageMs: 0,
+    root: watched.get(first)?.register.frame ?? null,
+    watchedMs: clock.now() - fromMs,
+  };
+};

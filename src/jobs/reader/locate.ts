@@ -1,0 +1,236 @@
+/**
+ * Resolves the operands of a command to a job. The user may name the output directory, the
+ * coordination directory, or nothing. The file system decides whether an operand is a directory or
+ * an item. Every reader, in the command line and in the library, finds its job here.
+ */
+import { accessSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { existsNow, freshStatus } from '../../host/fs/file-stamp.ts';
+import { errnoOf, FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { linkedFrom } from '../../host/fs/job-links.ts';
+import { layout } from '../../base/records/layout.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import { purgeError, purgeSeenIn } from './store/purge.ts';
+
+/** The last component of each path is no symbolic link. */
+export interface JobPlace {
+  /** Coordination directory. */
+  readonly dir: string;
+  /** Null if only the coordination directory is known and it has no link to an output directory. */
+  readonly output: string | null;
+  /** The user named only the coordination directory; `output` was derived from it. */
+  readonly isDirNamed: boolean;
+}
+
+export interface NamedPlace {
+  readonly dir?: string | undefined;
+  readonly output?: string | undefined;
+  /** The options that came from the environment. They yield to an operand that names another job. */
+  readonly inherited?: readonly ('dir' | 'output')[];
+  /** Called if the place is not quite what the user asked for. */
+  readonly warn?: (text: string) => void;
+}
+
+export interface ResultsPlace {
+  readonly output: string;
+  /** Null if the coordination directory was removed, or this user may not read it. */
+  readonly dir: string | null;
+}
+
+const WITHIN_OUTPUT = '.flockstep';
+export const OUTPUT_DEFAULT = 'flockstep-out';
+
+export const isCoordination = (path: string): boolean => existsNow(join(path, layout.marker));
+
+export const hasResults = (output: string): boolean =>
+  [outputLayout.results, outputLayout.failures].some((folder) => existsNow(join(output, folder)));
+
+/** The path itself if it leads nowhere. Whoever opens it then reports the cause. */
+const realPathOf = (path: string): string => {
+  try {
+    return realpathSync(path);
+  } catch {
+    return path;
+  }
+};
+
+const isLink = (path: string): boolean => {
+  try {
+    return lstatSync(path).isSymbolicLink();
+  } catch {
+    return false;
+  }
+};
+
+/** The absolute path, or the target if it is a symbolic link. Links above it keep their spelling. */
+export const followed = (typed: string): string => {
+  const path = resolve(typed);
+  return isLink(path) ? realPathOf(path) : path;
+};
+
+const isSame = (one: string | null, other: string | null): boolean =>
+  one !== null && other !== null && realPathOf(one) === realPathOf(other);
+
+/** A link file holds a path between real directories, so its `..` must not be taken from an alias. */
+const linkedAt = (path: string, side: 'output' | 'coordination'): string | null =>
+  linkedFrom(realPathOf(path), side);
+
+const outputOf = (dir: string): string | null => {
+  const output = basename(dir) === WITHIN_OUTPUT ? dirname(dir) : linkedAt(dir, 'coordination');
+  return output === null ? null : followed(output);
+};
+
+const placeOfDir = (typed: string): JobPlace => {
+  const dir = followed(typed);
+  // A `.flockstep` that is a link to a moved directory still lies in its output directory.
+  return { dir, output: outputOf(dir) ?? outputOf(resolve(typed)), isDirNamed: true };
+};
+
+const placeAt = (typed: string): JobPlace | null => {
+  // This look comes first, so that no link to or in the directory is still cached as absent.
+  if (freshStatus(resolve(typed)) === null) return null;
+  const path = followed(typed);
+  for (const dir of [linkedAt(path, 'output'), join(path, WITHIN_OUTPUT)])
+    if (dir !== null && isCoordination(dir))
+      return { dir: followed(dir), output: path, isDirNamed: false };
+  return isCoordination(path) ? placeOfDir(typed) : null;
+};
+
+/** Where the coordination directory of an output directory is, or was. */
+export const coordinationOf = (output: string): string =>
+  linkedAt(output, 'output') ?? resolve(output, WITHIN_OUTPUT);
+
+const placeHere = (): JobPlace | null => placeAt('.') ?? placeAt(OUTPUT_DEFAULT);
+
+/** The first directory on the path to a job that this user may not search, or null. */
+const deniedAt = (path: string): string | null => {
+  const linked = linkedAt(path, 'output');
+  for (const dir of [path, join(path, WITHIN_OUTPUT), ...(linked === null ? [] : [linked])])
+    try {
+      accessSync(join(dir, layout.marker));
+    } catch (error) {
+      if (errnoOf(error) === 'EACCES') return dir;
+    }
+  return null;
+};
+
+const DIRECTORIES_SEARCHED = 100;
+const JOBS_NAMED = 3;
+
+/** Names some jobs in the working directory, because advised commands often lack their directory. */
+const examplesText = (): string => {
+  try {
+    const names = readdirSync('.', { withFileTypes: true })
+      .filter((entry) => entry.isDirectory())
+      .slice(0, DIRECTORIES_SEARCHED)
+      .map(({ name }) => name)
+      .filter((name) => isCoordination(join(name, WITHIN_OUTPUT)));
+    return names.length === 0 ? '' : `, such as ${names.slice(0, JOBS_NAMED).join(' or ')}`;
+  } catch {
+    return '';
+  }
+};
+
+const ADVICE = 'name the output directory of a run, or its coordination directory';
+
+const noJob = (typed: string | undefined, advice = ADVICE): FlockstepError => {
+  const denied =
+    typed === undefined
+      ? (deniedAt(resolve('.')) ?? deniedAt(resolve(OUTPUT_DEFAULT)))
+      : deniedAt(resolve(typed));
+  if (denied !== null)
+    return new FlockstepError(
+      'E_DIRECTORY',
+      `permission denied: this user may not look into ${denied}`,
+      { details: { path: denied } },
+    );
+  const purge = (typed === undefined ? ['.', OUTPUT_DEFAULT] : [typed])
+    .map((path) => purgeSeenIn(coordinationOf(path)))
+    .find((text) => text !== null);
+  if (purge !== undefined) return purgeError(purge);
+  if (typed === undefined)
+    return new FlockstepError(
+      'E_DIRECTORY',
+      `there is no job here, nor in ${OUTPUT_DEFAULT}: name the output directory of a run${examplesText()}`,
+    );
+  const absence = isLink(resolve(typed)) ? 'is a symbolic link to nothing' : 'does not exist';
+  const why = existsNow(typed) ? 'holds no job' : absence;
+  return new FlockstepError('E_DIRECTORY', `${typed} ${why}: ${advice}`);
+};
+
+const fromFlags = (typed: string | undefined, { dir, output }: NamedPlace): JobPlace => {
+  const own = output === undefined ? {} : { output: followed(output), isDirNamed: false };
+  if (dir !== undefined) {
+    if (!isCoordination(dir)) throw noJob(dir, '--dir names the coordination directory of a run');
+    return { ...placeOfDir(dir), ...own };
+  }
+  const given = typed ?? output;
+  const place = given === undefined ? placeHere() : placeAt(given);
+  if (place === null) throw noJob(given);
+  return { ...place, ...own };
+};
+
+/** Drops what the environment says about a job other than the one at `typed`. */
+const beside = (typed: string, named: NamedPlace): NamedPlace => {
+  const { dir, output, inherited = [] } = named;
+  const place = inherited.length === 0 ? null : placeAt(typed);
+  if (place === null) return named;
+  const isOtherDir =
+    dir !== undefined && !isSame(dir, place.dir) && !isSame(placeOfDir(dir).output, typed);
+  const isOtherOutput =
+    output !== undefined && place.output !== null && !isSame(output, place.output);
+  return {
+    ...named,
+    ...(isOtherDir && inherited.includes('dir') ? { dir: undefined } : {}),
+    ...(isOtherOutput && inherited.includes('output') ? { output: undefined } : {}),
+  };
+};
+
+/** The flags in `named` override the operand `typed`. Throws E_DIRECTORY without a job. */
+export const placeOfJob = (typed: string | undefined, named: NamedPlace = {}): JobPlace => {
+  if (typed === undefined) return fromFlags(typed, named);
+  const flags = beside(typed, named);
+  const place = fromFlags(typed, flags);
+  if (flags.dir === undefined || isSame(typed, place.dir)) return place;
+  if (isSame(typed, place.output)) return { ...place, isDirNamed: false };
+  named.warn?.(`${typed} is not used: the job is the one in ${flags.dir} (--dir)`);
+  return place;
+};
+
+/** Like `placeOfJob`, but also accepts an output directory whose coordination directory is gone. */
+export const placeOfResults = (typed: string | undefined, named: NamedPlace): ResultsPlace => {
+  try {
+    const { dir, output } = placeOfJob(typed, named);
+    if (output !== null) return { dir, output };
+  } catch (error) {
+    if (!isFlockstepError(error) || named.dir !== undefined) throw error;
+    const isInherited = named.inherited?.includes('output') === true;
+    const asked = isInherited ? (typed ?? named.output) : (named.output ?? typed);
+    const left = (asked === undefined ? ['.', OUTPUT_DEFAULT] : [asked]).find(hasResults);
+    if (left === undefined) throw error;
+    const denied = deniedAt(resolve(left));
+    if (denied !== null)
+      named.warn?.(`this user may not look into ${denied}, so items without output are missing`);
+    return { dir: null, output: followed(left) };
+  }
+  throw new FlockstepError('E_USAGE', 'where are its results? Give --output with the directory');
+};
+
+/**
+ * Like `placeOfJob`, for commands that also take an item. The first of two operands is the
+ * directory. A single operand is the directory if it holds a job, and otherwise the item.
+ */
+export const placeAmong = (
+  operands: readonly string[],
+  named: NamedPlace,
+): { readonly place: JobPlace; readonly rest: readonly string[] } => {
+  const [first, ...others] = operands;
+  if (first === undefined) return { place: placeOfJob(undefined, named), rest: [] };
+  const isPlace = placeAt(first) !== null;
+  if (others.length > 0 && !isPlace) throw noJob(first);
+  if (isPlace) return { place: placeOfJob(first, named), rest: others };
+  const isNamed = named.dir !== undefined || named.output !== undefined;
+  const place = isNamed ? placeOfJob(undefined, named) : placeHere();
+  if (place === null) throw noJob(first);
+  return { place, rest: operands };
+};

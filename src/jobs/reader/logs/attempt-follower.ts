@@ -1,0 +1,180 @@
+/**
+ * Follows the output of one item through its attempts. The ledger says which master has an attempt,
+ * and only that master's log is read. Masters do nothing for a follower.
+ *
+ * Guarantee: each record is yielded once, and those of an attempt in order. A log may lag behind the
+ * ledger, so the next attempt waits a bounded time for the end of the one before. What arrives after
+ * that time is still yielded, as a continuation.
+ */
+import type { LogRecord } from '../../../base/records/generated/log-record.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
+import type { Transaction } from '../../../base/records/record-kinds.ts';
+import { entryOf, headOf, incarnationOf, listLogs, type LogEntry } from './log-reader.ts';
+import { LogTail } from './log-tail.ts';
+
+/** A master of an older release keeps its log open, and Linux writes a changed page back within 35 s. */
+const WRITE_BACK_MS = 45_000;
+/** A master collects records for up to 1.25 s before it writes them. */
+const WRITE_MS = 3_000;
+
+export type FollowedEntry = LogEntry & { readonly isContinued?: true };
+
+export interface Moment {
+  readonly nowMs: number;
+  readonly state: Pick<ItemState, 'phase' | 'grants' | 'owner'>;
+  /** The incarnations of the masters that are alive. */
+  readonly alive: ReadonlySet<string>;
+  /** No master will continue an attempt, whatever the ledger says. */
+  readonly isStopped: boolean;
+}
+
+interface Attempt {
+  readonly token: number;
+  readonly file: string;
+  /** The ledger has a result of its command, so the log should have one. */
+  hasRun: boolean;
+  /** It had no living master when following began, so its log is complete. */
+  isPast: boolean;
+  started?: { readonly record: Extract<LogRecord, { kind: 'start' }>; readonly tail: LogTail };
+  /** Since when the ledger says that it is over. */
+  overAtMs?: number;
+  /** An 'overdue' attempt no longer holds up the others. */
+  stage: 'open' | 'overdue' | 'ended';
+  isShown?: true;
+}
+
+export class AttemptFollower {
+  private readonly logs: string;
+  private readonly item: string;
+  private readonly attempts = new Map<number, Attempt>();
+  /** The searches for the starts of attempts, by the name of the log. */
+  private readonly searches = new Map<string, LogTail>();
+  /** The last token that is accounted for. Null before the first read. */
+  private grants: number | null = null;
+  private files: readonly string[] = [];
+  /** The attempt whose heading came last, unless it has been closed. */
+  private current: Attempt | null = null;
+
+  /** `logs` is the folder of the logs on this host. */
+  constructor(logs: string, item: string) {
+    this.logs = logs;
+    this.item = item;
+  }
+
+  /** Whether every attempt that is known has ended or is overdue. */
+  get isIdle(): boolean {
+    return [...this.attempts.values()].every(({ stage }) => stage !== 'open');
+  }
+
+  /** Call this for each transaction of the item's shard. */
+  note({ incarnation, operations }: Pick<Transaction, 'incarnation' | 'operations'>): void {
+    for (const operation of operations) {
+      if (!('item' in operation) || operation.item !== this.item) continue;
+      const hasRun = 'result' in operation;
+      if (hasRun || operation.kind === 'claim')
+        this.attemptOf(operation.token, `${incarnation}.ndjson`).hasRun ||= hasRun;
+    }
+  }
+
+  /** Yields what is new. `moment` must be older than this call. */
+  *read(moment: Moment): Iterable<FollowedEntry> {
+    this.search(moment);
+    const attempts = [...this.attempts.values()].sort((a, b) => a.token - b.token);
+    for (const attempt of attempts) {
+      if (attempt.stage === 'ended') continue;
+      const isLast = !attempts.some(({ token, started }) => token > attempt.token && started);
+      const isOverdue = this.isOverdue(attempt, moment);
+      for (const entry of this.entriesOf(attempt, !isOverdue)) {
+        // A cancelled command may write for as long as its grace lasts.
+        if (isLast && attempt.overAtMs !== undefined) attempt.overAtMs = moment.nowMs;
+        yield entry;
+      }
+      if (attempt.stage !== 'open') continue;
+      if (!this.isOverdue(attempt, moment)) return;
+      attempt.stage = 'overdue';
+      if (attempt === this.current) yield* this.turnTo(null);
+    }
+  }
+
+  private attemptOf(token: number, file: string): Attempt {
+    const attempt = this.attempts.get(token) ?? {
+      token,
+      file,
+      hasRun: false,
+      isPast: false,
+      stage: 'open',
+    };
+    this.attempts.set(token, attempt);
+    return attempt;
+  }
+
+  /** Searches all logs only if a snapshot, or a cancellation, hides who had a token. */
+  private search({ state, alive }: Moment): void {
+    const isFirst = this.grants === null;
+    if (['leased', 'committing', 'done'].includes(state.phase))
+      this.attemptOf(state.grants, `${state.owner}.ndjson`).hasRun ||= state.phase !== 'leased';
+    let isHidden = false;
+    for (let token = (this.grants ?? 0) + 1; token <= state.grants; token += 1)
+      isHidden ||= !this.attempts.has(token);
+    this.grants = state.grants;
+    const awaited = [...this.attempts.values()]
+      .filter(({ started, stage }) => started === undefined && stage === 'open')
+      .map(({ file }) => file);
+    if (isHidden || awaited.some((file) => !this.files.includes(file)))
+      this.files = listLogs(this.logs);
+    for (const file of this.files)
+      if (isHidden || awaited.includes(file)) this.searchIn(file, alive.has(incarnationOf(file)));
+    if (!isFirst) return;
+    for (const attempt of this.attempts.values())
+      attempt.isPast = !alive.has(incarnationOf(attempt.file));
+  }
+
+  private searchIn(file: string, isAlive: boolean): void {
+    const path = `${this.logs}/${file}`;
+    const search = this.searches.get(file) ?? new LogTail(path, this.item);
+    this.searches.set(file, search);
+    for (const { record, offset } of search.read(isAlive))
+      if (record.kind === 'start')
+        this.attemptOf(record.token, file).started ??= {
+          record,
+          tail: new LogTail(path, this.item, offset),
+        };
+  }
+
+  private isOverdue(attempt: Attempt, { nowMs, state, alive, isStopped }: Moment): boolean {
+    // A token above the ledger's is that of an attempt which began since the ledger was read.
+    const isHeld = attempt.token > state.grants || state.phase === 'leased';
+    if (attempt.token >= state.grants && isHeld && !isStopped) return false;
+    attempt.overAtMs ??= nowMs;
+    const { hasRun, started, file } = attempt;
+    const isAlive = alive.has(incarnationOf(file));
+    if (attempt.isPast && !isAlive) return true;
+    const isExpected = this.files.includes(file) && (hasRun || (isAlive && started !== undefined));
+    const patienceMs = isExpected ? (isAlive ? WRITE_BACK_MS : VISIBILITY_TIMEOUT_MS) : WRITE_MS;
+    return nowMs - attempt.overAtMs >= patienceMs;
+  }
+
+  private *entriesOf(attempt: Attempt, awaitsPages: boolean): Iterable<FollowedEntry> {
+    for (const { record } of attempt.started?.tail.read(awaitsPages) ?? []) {
+      if (record.token !== attempt.token) continue;
+      yield* this.turnTo(attempt);
+      if (record.kind === 'start') continue;
+      yield entryOf(record);
+      if (record.kind !== 'end') continue;
+      attempt.stage = 'ended';
+      this.current = null;
+      return;
+    }
+  }
+
+  private *turnTo(attempt: Attempt | null): Iterable<FollowedEntry> {
+    if (attempt === this.current) return;
+    if (attempt === null) yield { kind: 'unfinished' };
+    this.current = attempt;
+    if (attempt?.started === undefined) return;
+    const head = headOf(attempt.file, attempt.started.record);
+    yield attempt.isShown === true ? { ...head, isContinued: true } : head;
+    attempt.isShown = true;
+  }
+}

@@ -1,0 +1,181 @@
+/** Finds the last line of a command's output in its published result. */
+import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+import { join } from 'node:path';
+import { lastLine } from '../../../base/strings/error-text.ts';
+import {
+  MARKER_BYTES_MAX,
+  TAIL_BYTES_MAX,
+  lastLineOfCut,
+  lastLineOfTail,
+  tailOf,
+} from '../../../base/records/output-cut.ts';
+import { isFlockstepError } from '../../../base/records/errors.ts';
+import { openForReading } from '../../../host/fs/open.ts';
+import { outputLayout } from '../../../base/records/output-layout.ts';
+import {
+  lastLineOfResult,
+  summaryStreamOf,
+  inlineBytesOf,
+  type KeptStream,
+  type Result,
+} from '../../../base/records/result.ts';
+import { fieldsOf } from '../results/fields.ts';
+import type { ResultField } from '../results/item-result.ts';
+import { readResultFile } from '../results/published.ts';
+import { readTables } from '../results/table-index.ts';
+import { isWholeStream } from '../store/damage.ts';
+import { readKeptLines, type KeptLine } from '../store/freed.ts';
+import { attemptKey } from '../store/short-keys.ts';
+
+const TAIL_BYTES = TAIL_BYTES_MAX + MARKER_BYTES_MAX;
+
+/** The longest last line whose fields are read. */
+const OBJECT_BYTES_MAX = 1024 * 1024;
+
+interface End {
+  readonly bytes: Uint8Array;
+  /** Nothing precedes these bytes. */
+  readonly isAll: boolean;
+}
+
+/** Reads only the end of the file. Null if it cannot be opened. */
+const endOf = (path: string, bytesMax: number): End | null => {
+  let descriptor: number;
+  try {
+    descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
+  } catch {
+    return null;
+  }
+  try {
+    const bytes = Buffer.alloc(bytesMax);
+    const from = Math.max(0, fstatSync(descriptor).size - bytesMax);
+    const read = readSync(descriptor, bytes, 0, bytesMax, from);
+    return { bytes: bytes.subarray(0, read), isAll: from === 0 };
+  } finally {
+    closeSync(descriptor);
+  }
+};
+
+type ReadEnd = (sha256: string, bytesMax: number) => End;
+
+const lastLineIn = ({ bytes, isAll }: End, isWhole: boolean): string => {
+  if (!isWhole) return lastLineOfCut(bytes);
+  return isAll ? lastLine(Buffer.from(bytes).toString('utf8')) : lastLineOfTail(bytes);
+};
+
+/** The uncut last line; null if it may have begun before `bytes`. */
+const wholeLineOf = ({ bytes, isAll }: End): string | null => {
+  const text = Buffer.from(bytes).toString('utf8').trimEnd();
+  return isAll || /[\r\n]/.test(text) ? lastLine(text, Infinity) : null;
+};
+
+const wholeLineOfCut = (kept: Uint8Array): string | null =>
+  wholeLineOf({ bytes: tailOf(kept) ?? new Uint8Array(), isAll: false });
+
+/** The uncut last line of standard output; null if it was not kept whole, or is too long. */
+const wholeLastLine = (readEnd: ReadEnd, { stdout }: Result): string | null => {
+  const { file, sha256, truncated } = stdout;
+  if (file === undefined) {
+    const bytes = inlineBytesOf(stdout);
+    return truncated ? wholeLineOfCut(bytes) : wholeLineOf({ bytes, isAll: true });
+  }
+  const end = readEnd(file.sha256, TAIL_BYTES);
+  if (file.sha256 !== sha256) return wholeLineOfCut(end.bytes);
+  return wholeLineOf(end) ?? wholeLineOf(readEnd(file.sha256, OBJECT_BYTES_MAX));
+};
+
+/**
+ * Takes the line from the record, or from the end of the separate file that holds a long output.
+ */
+export class LastLines {
+  /** Whether a line was taken as empty because its file could not be opened. */
+  hasMissedFile = false;
+  private readonly root: string;
+  private readonly readsFiles: boolean;
+  private readonly readsFields: boolean;
+  /** The stream that was last found whole. */
+  private checked: KeptStream | undefined;
+  private kept: Map<string, KeptLine> | undefined;
+
+  private readonly readEnd: ReadEnd = (sha256, bytesMax) => {
+    const end = endOf(join(this.root, outputLayout.file(sha256)), bytesMax);
+    this.hasMissedFile ||= end === null;
+    return end ?? { bytes: new Uint8Array(), isAll: true };
+  };
+
+  constructor(root: string, readsFiles = true, readsFields = false) {
+    this.root = root;
+    this.readsFiles = readsFiles;
+    this.readsFields = readsFields;
+  }
+
+  of(result: Result): string {
+    const { file, sha256 } = summaryStreamOf(result);
+    if (!this.readsFiles || file === undefined) return lastLineOfResult(result);
+    if (!this.isWhole(result, file)) return this.keptOf(result)[0];
+    return lastLineIn(this.readEnd(file.sha256, TAIL_BYTES), file.sha256 === sha256);
+  }
+
+  fieldsOf(result: Result): readonly ResultField[] {
+    return this.readsFields ? fieldsOf(this.uncutOf(result) ?? '') : [];
+  }
+
+  /** What must outlast the file of a long standard output. Undefined if there is no such file. */
+  toKeep(result: Result): KeptLine | undefined {
+    const { file } = result.stdout;
+    if (file === undefined || !this.isWhole(result, file)) return undefined;
+    const uncut = this.uncutOf(result);
+    return [this.of(result), uncut !== null && fieldsOf(uncut).length > 0 ? uncut : null];
+  }
+
+  private uncutOf(result: Result): string | null {
+    const { file } = result.stdout;
+    const isGone = file !== undefined && !this.isWhole(result, file);
+    return isGone ? this.keptOf(result)[1] : wholeLastLine(this.readEnd, result);
+  }
+
+  private isWhole(result: Result, file: KeptStream): boolean {
+    if (file !== this.checked && !isWholeStream(this.root, result, file)) return false;
+    this.checked = file;
+    return true;
+  }
+
+  private keptOf(result: Result): KeptLine {
+    const kept = (this.kept ??= readKeptLines(openForReading(this.root))).get(attemptKey(result));
+    this.hasMissedFile ||= kept === undefined;
+    return kept ?? ['', null];
+  }
+}
+
+interface Failures {
+  readonly output: string;
+  readonly epoch: string;
+  readonly items: readonly string[];
+}
+
+const recordsOf = function* ({ output, epoch, items }: Failures): Generator<Result> {
+  const directory = openForReading(output);
+  const missing = new Set(items);
+  for (const item of items) {
+    const result = readResultFile(directory, outputLayout.failure(item));
+    if (result === null) continue;
+    missing.delete(item);
+    yield result;
+  }
+  if (missing.size === 0) return;
+  for (const { result } of readTables(directory, epoch, 'failures'))
+    if (missing.has(result.item)) yield result;
+};
+
+/** The last lines of failed items, by item. Omits items without output or a readable record. */
+export const lastLines = (failures: Failures): ReadonlyMap<string, string> => {
+  const lines = new Map<string, string>();
+  try {
+    const reader = new LastLines(failures.output);
+    for (const record of recordsOf(failures)) lines.set(record.item, reader.of(record));
+  } catch (error) {
+    // The final report must be printed even if the last lines cannot be read.
+    if (!isFlockstepError(error)) throw error;
+  }
+  return lines;
+};

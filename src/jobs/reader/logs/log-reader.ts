@@ -1,0 +1,382 @@
+/**
+ * Reads the logs of all masters of one epoch, and finds the executions of an item.
+ *
+ * Guarantee: every complete record is found, whatever surrounds it. A damaged line is reported with
+ * its file and number, except a last line without a newline, which is being written or was cut off
+ * by its master's death. Memory is bounded by the number of matching executions, not by their
+ * output. Not guaranteed: that all output was logged (see `truncated` in the end record), or that a
+ * growing log is read to its last byte.
+ */
+import { closeSync, constants, openSync, readSync, readdirSync, statSync } from 'node:fs';
+import { errnoOf, isFlockstepError, storeError } from '../../../base/records/errors.ts';
+import { layout } from '../../../base/records/layout.ts';
+import {
+  isLogRecord,
+  whyLogRecord,
+  type LogRecord,
+} from '../../../base/records/generated/log-record.ts';
+import { LineSplitter } from '../../../base/strings/lines.ts';
+import {
+  indexPathOf,
+  parseIndex,
+  queryOfItem,
+  type IndexQuery,
+  UNINDEXED_BYTES,
+  type ByteRange,
+  type ParsedIndex,
+} from '../../../base/records/log-index.ts';
+import { readingProgress } from '../../../base/ports/reading-progress.ts';
+
+type StartRecord = Extract<LogRecord, { kind: 'start' }>;
+type EndRecord = Extract<LogRecord, { kind: 'end' }>;
+
+export type LogEntry =
+  /**
+   * Starts an execution. Executions are sorted by item and token, so an item's oldest comes first.
+   */
+  | ({ readonly kind: 'execution'; readonly incarnation: string } & Pick<
+      StartRecord,
+      'item' | 'token' | 'worker' | 'name' | 'startedAt' | 'host'
+    >)
+  | {
+      readonly kind: 'output';
+      readonly stream: 'stdout' | 'stderr';
+      /** Milliseconds since the command started. */
+      readonly at: number;
+      readonly bytes: Buffer;
+    }
+  /** Output that is stored as a file, which long-output.ts reads. */
+  | ({ readonly kind: 'reference' } & Omit<Extract<LogRecord, { offset: number }>, 'kind'>)
+  | ({ readonly kind: 'end' } & Pick<
+      EndRecord,
+      'at' | 'exitStatus' | 'signal' | 'timedOut' | 'startError' | 'stdout' | 'stderr'
+    >)
+  /** The execution has no end record, because it is still running or its master died. */
+  | { readonly kind: 'unfinished' }
+  | {
+      readonly kind: 'damaged';
+      readonly file: string;
+      /** Counted from 1, within the part of the log that was searched. */
+      readonly line: number;
+      readonly reason: string;
+    };
+
+/** A log record is below 0.2 MiB, or below 0.4 MiB if every character of its text is escaped. */
+const LINE_BYTES_MAX = 1024 * 1024;
+const READ_BYTES = 256 * 1024;
+
+interface Line {
+  readonly number: number;
+  /** The offset of its first byte in the file. */
+  readonly offset: number;
+  /** Without its newline. */
+  readonly bytes: number;
+  /** Null if the line is longer than any record. */
+  readonly text: string | null;
+}
+
+interface Execution {
+  readonly file: string;
+  readonly offset: number;
+  readonly start: StartRecord;
+  /** The parts of the file that may hold its records. */
+  readonly ranges: readonly ByteRange[];
+}
+
+/** The parts to search, by the name of the log. */
+type Parts = ReadonlyMap<string, readonly ByteRange[]>;
+
+const WHOLE: readonly ByteRange[] = [{ from: 0, to: Infinity }];
+
+/** Yields the damaged lines of all logs, and appends the matching executions to `found`. */
+function* findExecutions(
+  logs: string,
+  matches: (start: StartRecord) => boolean,
+  found: Execution[],
+  parts: Parts = new Map(listLogs(logs).map((file) => [file, WHOLE])),
+): Iterable<LogEntry> {
+  for (const [file, ranges] of parts) {
+    for (const { number, offset, text } of readLines(`${logs}/${file}`, ranges)) {
+      const record = parseRecord(text);
+      if (typeof record === 'string') yield { kind: 'damaged', file, line: number, reason: record };
+      else if (record.kind === 'start' && matches(record))
+        found.push({ file, offset, start: record, ranges });
+    }
+  }
+}
+
+/**
+ * Yields the damaged lines of all logs, then the executions that match `query`: a prefix of an
+ * item's id, an item's name, or a predicate. `directory` is the coordination directory on this
+ * host.
+ */
+export function* extractLog(
+  directory: string,
+  epoch: string,
+  query: string | ((start: StartRecord) => boolean),
+): Iterable<LogEntry> {
+  const logs = `${directory}/${layout.logs(epoch)}`;
+  const isPrefix = typeof query === 'string' && /^[0-9a-f]{1,64}$/.test(query);
+  const executions: Execution[] = [];
+  const matches = (start: StartRecord): boolean =>
+    typeof query === 'string'
+      ? (isPrefix && start.item.startsWith(query)) || start.name === query
+      : query(start);
+  yield* findExecutions(logs, matches, executions);
+  executions.sort(byItemAndToken);
+  for (const execution of executions) yield* readExecution(logs, execution);
+}
+
+/**
+ * Like `extractLog`, for the last `most` of the executions that `tokens` names by item, in order of
+ * their start.
+ */
+export function* extractLatest(
+  { directory, epoch }: { readonly directory: string; readonly epoch: string },
+  tokens: ReadonlyMap<string, number>,
+  most: number,
+): Iterable<LogEntry> {
+  const logs = `${directory}/${layout.logs(epoch)}`;
+  const executions: Execution[] = [];
+  const matches = ({ item, token }: StartRecord): boolean => tokens.get(item) === token;
+  yield* findExecutions(logs, matches, executions);
+  executions.sort((a, b) => a.start.startedAt - b.start.startedAt);
+  for (const execution of executions.slice(-most)) yield* readExecution(logs, execution);
+}
+
+/** A log without a readable index is one gap. */
+export const readIndex = (
+  logPath: string,
+  query: IndexQuery,
+  lines = readLines(indexPathOf(logPath), WHOLE),
+): ParsedIndex => {
+  try {
+    return parseIndex(lines, query);
+  } catch (error) {
+    if (!isFlockstepError(error)) throw error;
+    return parseIndex([], query);
+  }
+};
+
+const sizeOf = (path: string): number => {
+  try {
+    return statSync(path).size;
+  } catch (error) {
+    throw storeError('read', path, error);
+  }
+};
+
+/** Indexes are searched for a name and then for its key. Beyond this size they are read twice. */
+const KEPT_INDEX_BYTES_MAX = 32 * 1024 * 1024;
+
+/** Reads single items through the indexes of the logs. It reports only damage in the parts it reads. */
+export class IndexedLogs {
+  private readonly logs: string;
+  private readonly keptLines = new Map<string, readonly Line[]>();
+  private readBytes = 0;
+  /** The indexes for the item that was asked for last. */
+  private last: { item: string; indexes: ReadonlyMap<string, ParsedIndex> } | null = null;
+
+  constructor(directory: string, epoch: string) {
+    this.logs = `${directory}/${layout.logs(epoch)}`;
+  }
+
+  private read(query: IndexQuery): Map<string, ParsedIndex> {
+    const indexOf = (path: string): ParsedIndex =>
+      readIndex(path, query, this.keptLines.get(path) ?? this.linesOfIndex(path));
+    return new Map(listLogs(this.logs).map((file) => [file, indexOf(`${this.logs}/${file}`)]));
+  }
+
+  private *linesOfIndex(logPath: string): Iterable<Line> {
+    const kept: Line[] = [];
+    for (const line of readLines(indexPathOf(logPath), WHOLE)) {
+      this.readBytes += line.bytes;
+      if (this.readBytes <= KEPT_INDEX_BYTES_MAX) kept.push(line);
+      yield line;
+    }
+    if (this.readBytes <= KEPT_INDEX_BYTES_MAX) this.keptLines.set(logPath, kept);
+  }
+
+  private indexesOf(item: string): ReadonlyMap<string, ParsedIndex> {
+    if (this.last?.item !== item) this.last = { item, indexes: this.read(queryOfItem(item)) };
+    return this.last.indexes;
+  }
+
+  /** False if all logs are too small for an index, or if a larger one has none. */
+  private areIndexed(indexes: ReadonlyMap<string, ParsedIndex>): boolean {
+    const without = [...indexes].filter(([, { gaps }]) => gaps.at(-1)?.from === 0);
+    return (
+      without.length < indexes.size &&
+      without.every(([file]) => sizeOf(`${this.logs}/${file}`) <= UNINDEXED_BYTES)
+    );
+  }
+
+  /** The wanted items that were started, with the masters that ran them. Null without indexes. */
+  started(query: IndexQuery): Map<string, { name: string | null; incarnations: string[] }> | null {
+    const indexes = this.read(query);
+    if (!this.areIndexed(indexes)) return null;
+    const started = new Map<string, { name: string | null; incarnations: string[] }>();
+    for (const [file, { items, gaps }] of indexes) {
+      const note = (item: string, name: string | null): void => {
+        if (!query.isWanted(item, name)) return;
+        const known = started.get(item) ?? { name, incarnations: [] };
+        known.name ??= name;
+        known.incarnations.push(incarnationOf(file));
+        started.set(item, known);
+      };
+      for (const [item, { name }] of items) note(item, name);
+      for (const { text } of readLines(`${this.logs}/${file}`, gaps)) {
+        const record = parseRecord(text);
+        if (typeof record !== 'string' && record.kind === 'start') note(record.item, record.name);
+      }
+    }
+    return started;
+  }
+
+  hadLeftovers({ item, token }: Pick<StartRecord, 'item' | 'token'>): boolean {
+    return [...this.indexesOf(item).values()].some(
+      ({ items }) => items.get(item)?.leftoversKilled.includes(token) === true,
+    );
+  }
+
+  /** Like `extractLog`, for the item with this key. */
+  *entriesOf(item: string): Iterable<LogEntry> {
+    const parts = new Map<string, readonly ByteRange[]>();
+    for (const [file, { items, gaps }] of this.indexesOf(item)) {
+      const own = items.get(item)?.ranges ?? [];
+      const ranges = [...own, ...gaps].toSorted((a, b) => a.from - b.from);
+      parts.set(file, this.holds(file, own, item) ? ranges : WHOLE);
+    }
+    const executions: Execution[] = [];
+    yield* findExecutions(this.logs, (start) => start.item === item, executions, parts);
+    executions.sort(byItemAndToken);
+    for (const execution of executions) yield* readExecution(this.logs, execution);
+  }
+
+  /** False if the log was changed, so that the ranges are not exactly lines of the item. */
+  private holds(file: string, ranges: readonly ByteRange[], item: string): boolean {
+    let left = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+    if (left === 0) return true;
+    for (const { text } of readLines(`${this.logs}/${file}`, ranges)) {
+      const record = parseRecord(text);
+      if (typeof record === 'string' || record.item !== item) return false;
+      left -= Buffer.byteLength(text ?? '') + 1;
+    }
+    return left === 0;
+  }
+}
+
+export const incarnationOf = (file: string): string => file.slice(0, -'.ndjson'.length);
+
+const byItemAndToken = (a: Execution, b: Execution): number =>
+  a.start.item < b.start.item
+    ? -1
+    : a.start.item > b.start.item
+      ? 1
+      : a.start.token - b.start.token;
+
+export const headOf = (file: string, start: StartRecord): LogEntry => {
+  const { schema: _schema, kind: _kind, ...execution } = start;
+  return { kind: 'execution', incarnation: incarnationOf(file), ...execution };
+};
+
+export const entryOf = (record: Exclude<LogRecord, StartRecord>): LogEntry => {
+  if (record.kind === 'end') {
+    const { at, exitStatus, signal, timedOut, startError, stdout, stderr } = record;
+    return { kind: 'end', at, exitStatus, signal, timedOut, startError, stdout, stderr };
+  }
+  if ('offset' in record) return { ...record, kind: 'reference' };
+  const bytes =
+    'text' in record ? Buffer.from(record.text, 'utf8') : Buffer.from(record.base64, 'base64');
+  return { kind: 'output', stream: record.stream, at: record.at, bytes };
+};
+
+function* readExecution(
+  logs: string,
+  { file, offset, start, ranges }: Execution,
+): Iterable<LogEntry> {
+  const { item, token } = start;
+  yield headOf(file, start);
+  const rest = ranges
+    .filter(({ to }) => to > offset)
+    .map(({ from, to }) => ({ from: Math.max(from, offset), to }));
+  for (const { text } of readLines(`${logs}/${file}`, rest)) {
+    // Most lines belong to other items, and searching is cheaper than parsing.
+    if (text === null || !text.includes(item)) continue;
+    const record = parseRecord(text);
+    if (typeof record === 'string' || record.item !== item || record.token !== token) continue;
+    if (record.kind !== 'start') yield entryOf(record);
+    if (record.kind === 'end') return;
+  }
+  yield { kind: 'unfinished' };
+}
+
+/** Returns the record, or the reason why the line is invalid. */
+export const parseRecord = (text: string | null): LogRecord | string => {
+  if (text === null) return 'longer than any record';
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return text === '' ? 'empty' : 'not whole JSON';
+  }
+  return isLogRecord(value) ? value : `malformed: ${whyLogRecord()}`;
+};
+
+export const listLogs = (path: string): string[] => {
+  try {
+    return readdirSync(path)
+      .filter((name) => name.endsWith('.ndjson'))
+      .sort();
+  } catch (error) {
+    if (errnoOf(error) === 'ENOENT') return [];
+    throw storeError('list', path, error);
+  }
+};
+
+/** Yields the lines of each range, without the text after its last newline. */
+export function* readLines(path: string, ranges: readonly ByteRange[]): Iterable<Line> {
+  let descriptor: number;
+  try {
+    descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
+  } catch (error) {
+    throw storeError('open', path, error);
+  }
+  try {
+    for (const range of ranges) yield* splitLines(descriptor, path, range);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+function* splitLines(descriptor: number, path: string, { from, to }: ByteRange): Iterable<Line> {
+  const chunk = Buffer.allocUnsafe(READ_BYTES);
+  const lines: Line[] = [];
+  let lineOffset = from;
+  let number = 1;
+  const splitter = new LineSplitter((text, bytes) => {
+    lines.push({ number: number++, offset: lineOffset, bytes, text });
+    lineOffset += bytes + 1;
+  }, LINE_BYTES_MAX);
+  for (let position = from; position < to;) {
+    const count = readChunk(
+      descriptor,
+      chunk.subarray(0, Math.min(READ_BYTES, to - position)),
+      position,
+      path,
+    );
+    if (count === 0) return;
+    readingProgress.listener?.onRead(path, count);
+    position += count;
+    splitter.push(chunk.subarray(0, count));
+    yield* lines.splice(0);
+  }
+}
+
+const readChunk = (descriptor: number, chunk: Buffer, position: number, path: string): number => {
+  try {
+    return readSync(descriptor, chunk, 0, chunk.length, position);
+  } catch (error) {
+    throw storeError('read', path, error);
+  }
+};

@@ -1,0 +1,50 @@
+/**
+ * Reads the records of one item from a log that grows.
+ *
+ * Guarantee: each complete record is yielded once, in order. Each read opens the file anew, because
+ * an NFS client asks the server for the size only then, and it never asks for the size itself.
+ */
+import type { LogRecord } from '../../../base/records/generated/log-record.ts';
+import { parseRecord, readIndex, readLines } from './log-reader.ts';
+import { queryOfItem } from '../../../base/records/log-index.ts';
+
+export class LogTail {
+  private readonly path: string;
+  private readonly item: string;
+  /** The offset after the last line that was read. */
+  private offset: number;
+  /** False once lines have been read. */
+  private usesIndex = true;
+
+  constructor(path: string, item: string, offset = 0) {
+    this.path = path;
+    this.item = item;
+    this.offset = offset;
+  }
+
+  /**
+   * Yields the new records with their offsets. The pages of a write may reach a file server in any
+   * order, and a missing one reads as NULs, which no record has. With `awaitsPages`, reading stops
+   * there until the next call.
+   */
+  *read(awaitsPages: boolean): Iterable<{ readonly record: LogRecord; readonly offset: number }> {
+    for (const { text, offset, bytes } of readLines(this.path, this.ranges())) {
+      if (awaitsPages && (text === null || text.includes('\0'))) return;
+      this.offset = offset + bytes + 1;
+      this.usesIndex = false;
+      // Most lines belong to other items, and searching is cheaper than parsing.
+      if (text?.includes(this.item) !== true) continue;
+      const record = parseRecord(text);
+      if (typeof record !== 'string' && record.item === this.item) yield { record, offset };
+    }
+  }
+
+  private ranges(): { from: number; to: number }[] {
+    if (!this.usesIndex) return [{ from: this.offset, to: Infinity }];
+    const { items, gaps } = readIndex(this.path, queryOfItem(this.item));
+    return [...(items.get(this.item)?.ranges ?? []), ...gaps]
+      .filter(({ to }) => to > this.offset)
+      .map(({ from, to }) => ({ from: Math.max(from, this.offset), to }))
+      .sort((a, b) => a.from - b.from);
+  }
+}

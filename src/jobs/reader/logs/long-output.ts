@@ -1,0 +1,110 @@
+/**
+ * Reads the output that a log only refers to. A long stream is in the stage of its attempt while the
+ * command runs, and afterwards in `files/` or, if the attempt has no record, beside the log.
+ */
+import { join } from 'node:path';
+import { hashFile } from '../../../host/fs/content.ts';
+import { existsNow } from '../../../host/fs/file-stamp.ts';
+import { readFilePart } from '../../../host/fs/read.ts';
+import { layout } from '../../../base/records/layout.ts';
+import {
+  failedStreamName,
+  outputLayout,
+  StageLayout,
+} from '../../../base/records/output-layout.ts';
+import { ResultRecords } from '../results/records.ts';
+import type { LogEntry } from './log-reader.ts';
+
+const READ_BYTES = 64 * 1024;
+
+type Reference = Extract<LogEntry, { kind: 'reference' }>;
+type Output = Extract<LogEntry, { kind: 'output' }>;
+
+interface LoggedJob {
+  readonly directory: string;
+  readonly epoch: string;
+  /** Null if the output directory is unknown. */
+  readonly output: string | null;
+}
+
+class LongStream {
+  private readonly job: LoggedJob;
+  private last: Reference;
+  private position: number;
+  /** The file that the last bytes came from. */
+  private path: string | null = null;
+  /** Undefined until the record of the attempt is found. */
+  private stored: string | null | undefined;
+  private records: ResultRecords | undefined;
+
+  constructor(job: LoggedJob, first: Reference) {
+    this.job = job;
+    this.last = first;
+    this.position = first.offset;
+  }
+
+  /** A file may lag behind the log, so this also yields what earlier calls could not read. */
+  async *readUpTo(reference = this.last): AsyncIterable<Output> {
+    this.last = reference;
+    const { stream, at, offset, length } = reference;
+    while (this.position < offset + length) {
+      const bytes = await this.read(Math.min(READ_BYTES, offset + length - this.position));
+      if (bytes === null) return;
+      this.position += bytes.length;
+      yield { kind: 'output', stream, at, bytes };
+    }
+  }
+
+  private async read(length: number): Promise<Buffer | null> {
+    for await (const path of this.places()) {
+      const bytes = path === null ? null : readFilePart(path, this.position, length);
+      if (bytes === null || bytes.length === 0) continue;
+      this.path = path;
+      return Buffer.from(bytes);
+    }
+    return null;
+  }
+
+  /** In the order in which a stream moves, so that no move between two reads hides it. */
+  private async *places(): AsyncIterable<string | null> {
+    const { directory, epoch, output } = this.job;
+    const { item, token, stream } = this.last;
+    yield this.path;
+    if (output !== null) yield join(output, new StageLayout(epoch).stream(item, token, stream));
+    yield join(directory, layout.logs(epoch), failedStreamName(item, token, stream));
+    // Logs that are kept elsewhere outlast the output directory.
+    if (output !== null && existsNow(output)) yield await this.storedIn(output);
+  }
+
+  /** Null if the file is missing or damaged. */
+  private async storedIn(output: string): Promise<string | null> {
+    if (this.stored !== undefined) return this.stored;
+    const { item, token, stream } = this.last;
+    const attempt = { epoch: this.job.epoch, item, token };
+    const records = (this.records ??= new ResultRecords(output));
+    const record = records.ofAttempt(attempt) ?? records.ofAttempt(attempt, 'failed');
+    const file = record?.[stream].file;
+    if (file === undefined) return null;
+    const path = join(output, outputLayout.file(file.sha256));
+    const found = await hashFile(path, { maxBytes: file.bytes });
+    this.stored = found.kind === 'content' && found.sha256 === file.sha256 ? path : null;
+    return this.stored;
+  }
+}
+
+/** Adds to each reference the output that it stands for, as far as that is still stored. */
+export async function* withLongOutput<Entry extends LogEntry>(
+  entries: Iterable<Entry> | AsyncIterable<Entry>,
+  job: LoggedJob,
+): AsyncIterable<Entry | Output> {
+  const streams = new Map<Reference['stream'], LongStream>();
+  for await (const entry of entries) {
+    if (entry.kind === 'execution') streams.clear();
+    if (entry.kind === 'end') for (const stream of streams.values()) yield* stream.readUpTo();
+    yield entry;
+    if (entry.kind !== 'reference') continue;
+    const stream = streams.get(entry.stream) ?? new LongStream(job, entry);
+    streams.set(entry.stream, stream);
+    yield* stream.readUpTo(entry);
+  }
+}

@@ -1,0 +1,59 @@
+/**
+ * Resolves the query of `logs` from the indexes of the logs. The ledger is the complete source, but
+ * it holds most results, so it is about as large as the logs.
+ */
+import { isFlockstepError } from '../../../base/records/errors.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { VIEW } from '../../../base/records/record-kinds.ts';
+import { readRecordOnce } from '../../../base/ports/record-reader.ts';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import { latestViewNumber } from '../../../protocol/members/rules/view.ts';
+import { isSelected } from '../../../protocol/ledger/rules/selection.ts';
+import { lastSelection } from '../../../protocol/ledger/selection/selections.ts';
+import { findAmong } from '../results/item-query.ts';
+import { readItemState } from '../open.ts';
+
+export interface StartedItem {
+  readonly name: string | null;
+  /** The masters that ran it. */
+  readonly incarnations: readonly string[];
+}
+
+const isCurrent = async (
+  directory: RealDirectory,
+  epoch: string,
+  [item, { incarnations }]: readonly [string, StartedItem],
+): Promise<boolean> => {
+  const { selection } = await lastSelection(directory, epoch);
+  if (selection === 0) return true;
+  // A selection has the number of its first view, and masters start only selected items.
+  const latest = latestViewNumber(directory.listFresh(layout.views) ?? []);
+  for (let view = selection; view <= latest; view++) {
+    const opened = readRecordOnce(directory, layout.view(view), VIEW);
+    const members = opened.ok ? opened.value.members : [];
+    if (members.some(({ incarnation }) => incarnations.includes(incarnation))) return true;
+  }
+  const state = await readItemState(directory, epoch, item);
+  return state !== undefined && isSelected(state, selection);
+};
+
+/** The one started item that the query means; null if only the ledger can tell. */
+export const findStarted = async (
+  { directory, epoch }: { readonly directory: RealDirectory; readonly epoch: string },
+  started: ReadonlyMap<string, StartedItem>,
+  query: string,
+): Promise<string | null> => {
+  const [found, ...more] = findAmong([...started], query);
+  if (found === undefined || more.length > 0) return null;
+  const { item, state } = found;
+  // Origins, positions and values take precedence over the last part of a name, and no log has them.
+  if (state.name !== query && /[/#=]/.test(query)) return null;
+  if (state.name !== query && item.startsWith(query)) return /^\d+$/.test(query) ? null : item;
+  try {
+    // An item of an earlier run must not hide a current one of the same name that has not started.
+    return (await isCurrent(directory, epoch, [item, state])) ? item : null;
+  } catch (error) {
+    if (isFlockstepError(error)) return null;
+    throw error;
+  }
+};

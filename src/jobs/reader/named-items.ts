@@ -1,0 +1,127 @@
+/** Reads the rows among which `findResults` chooses for some queries, and decodes few other items. */
+import { basename } from 'node:path';
+import { searchEnded } from '../../protocol/ledger/ended-items.ts';
+import type { Ending } from '../../protocol/ledger/endings.ts';
+import {
+  maybeMentioning,
+  maybeNamed,
+  maybeWithLastPart,
+} from '../../protocol/ledger/rules/item-search.ts';
+import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import { hasResult } from '../../protocol/ledger/rules/selection.ts';
+import { readRepublished } from '../../protocol/ledger/selection/published-names.ts';
+import { readSources } from '../../protocol/ledger/selection/source-catalog.ts';
+import type { LedgerPorts } from '../../protocol/ledger/types.ts';
+import { nameDigest } from '../../base/records/items/item-key.ts';
+import type { ItemState } from '../../base/records/items/item.ts';
+import {
+  findAmong,
+  fitsQuery,
+  isIdPrefix,
+  mentionOf,
+  type Searchable,
+} from './results/item-query.ts';
+import type { ItemResult } from './results/item-result.ts';
+import { ListingBuilder } from './results/listing.ts';
+import { mayHaveNamesakes } from './results/namesakes.ts';
+import { resultOf } from './results/rows.ts';
+
+type Test = (item: string, known: Searchable) => boolean;
+
+class Search {
+  readonly builder = new ListingBuilder();
+  readonly rows = new Map<string, ItemResult>();
+  readonly #ports: LedgerPorts;
+  readonly #states: readonly ShardState[];
+
+  constructor(ports: LedgerPorts, states: readonly ShardState[]) {
+    this.#ports = ports;
+    this.#states = states;
+  }
+
+  /**
+   * Returns the queries that are the name of an item which is not done, and adds all items with those
+   * names. `hasFiles` says that some inputs of the job have an origin as their identity.
+   */
+  addNamed(queries: readonly string[], hasFiles: boolean): ReadonlySet<string> {
+    const wanted = new Set<unknown>(queries);
+    const test: Test = (_, { name }) => wanted.has(name);
+    for (const shard of this.#states) this.#addAll(shard, maybeNamed(shard.items, queries), test);
+    const rows = [...this.rows.values()];
+    const names = new Set(rows.flatMap(({ name }) => name ?? []));
+    const areIdentities = !hasFiles && !rows.some(mayHaveNamesakes);
+    for (const shard of names.size === 0 ? [] : this.#states)
+      if (!areIdentities || shard.items.mayHaveDone(Array.from(names, nameDigest)))
+        this.#addDone(shard, [...names], test);
+    return names;
+  }
+
+  addFitting(queries: readonly string[]): void {
+    const test: Test = (item, known) => queries.some((query) => fitsQuery(query, item, known));
+    const texts = queries.map(mentionOf);
+    for (const shard of this.#states) {
+      const { items } = shard;
+      this.#addAll(shard, maybeMentioning(items, texts), test);
+      this.#addDone(shard, texts, test);
+      // Old releases kept no endings, so that only the key of a done item may be known.
+      for (const prefix of queries.filter(isIdPrefix)) {
+        const start = Number.parseInt(prefix.slice(0, 4), 16);
+        const done = items.doneWhere((entry) => items.done.keyStart(entry) >>> 16 === start);
+        this.#addAll(shard, done, test);
+      }
+    }
+  }
+
+  /** Other contents of the same files decide which rows are current. */
+  addNamesakes(): void {
+    const partsOf = ({ name, origin }: Searchable): string[] =>
+      [name, origin].flatMap((path) => (typeof path === 'string' ? [basename(path)] : []));
+    const parts = new Set([...this.rows.values()].filter(mayHaveNamesakes).flatMap(partsOf));
+    const test: Test = (_, known) => partsOf(known).some((part) => parts.has(part));
+    for (const shard of parts.size === 0 ? [] : this.#states) {
+      this.#addAll(shard, maybeWithLastPart(shard.items, parts), test);
+      this.#addDone(shard, [...parts], test);
+    }
+  }
+
+  #addAll(shard: ShardState, entries: Iterable<[string, ItemState]>, test: Test): void {
+    for (const [item, state] of entries)
+      if (state.phase !== 'withdrawn' && test(item, state)) this.#add(shard, item, state);
+  }
+
+  /** Only its ending has the name of a done item. */
+  #addDone(shard: ShardState, texts: readonly string[], test: Test): void {
+    if (shard.items.done.count === 0) return;
+    const query = { mentioning: texts, isWanted: ({ item, result }: Ending) => test(item, result) };
+    for (const { ending, state } of searchEnded(this.#ports.directory, shard, query))
+      if (state?.phase === 'done') this.#add(shard, ending.item, state, ending);
+  }
+
+  #add({ shard, selection }: ShardState, item: string, state: ItemState, ending?: Ending): void {
+    if (this.rows.has(item)) return;
+    const status = hasResult(state) ? 'done' : state.phase === 'failed' ? 'failed' : 'waiting';
+    const row = resultOf(item, { status, path: null, state, ending, selection });
+    const watchedNs = state.watchedNs ?? ending?.result.watchedNs ?? null;
+    const rank = shard * 2 ** 32 + this.rows.size;
+    this.rows.set(item, row);
+    this.builder.add({ row, rank, selection: state.selection ?? 0, watchedNs });
+  }
+}
+
+/** The rows identify their items, but lack most facts of attempts. A running item counts as waiting. */
+export const rowsForQueries = async (
+  ports: LedgerPorts,
+  { epoch, states }: { readonly epoch: string; readonly states: readonly ShardState[] },
+  queries: readonly string[],
+): Promise<ItemResult[]> => {
+  const { roots } = await readSources(ports, epoch);
+  const search = new Search(ports, states);
+  // A name has precedence over everything else that a query can mean.
+  const names = search.addNamed(queries, roots.length > 0);
+  const others = queries.filter((query) => !names.has(query));
+  if (others.length > 0) search.addFitting(others);
+  const rows = [...search.rows];
+  if (queries.some((query) => findAmong(rows, query).length > 1)) search.addNamesakes();
+  const republished = await readRepublished(ports.directory, epoch);
+  return [...search.builder.finish(false, roots, republished).rows()];
+};

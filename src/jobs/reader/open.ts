@@ -1,0 +1,231 @@
+/**
+ * Opens the job of a coordination directory for reading, without being one of its masters. Every
+ * command that shows a job reads it through `JobReader`; only the audit has its own reader.
+ *
+ * Reading takes no lock, and writes nothing but the probe of file-clock.ts. The job may be running,
+ * so the parts are not from a single moment, and each may be stale as soon as it is read.
+ */
+import { lastEntry } from '../../protocol/explore/log.ts';
+import { hostname } from 'node:os';
+import { NO_TOTALS, type CoverageTotals } from '../../base/records/exploration/entry.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import { ABORT, type Abort, type Evidence, type View } from '../../base/records/record-kinds.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { silentLog } from '../../base/ports/log.ts';
+import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { FileLocks } from '../../host/fs/locks/locks.ts';
+import { isMissingHere } from '../../host/fs/mount/identity.ts';
+import { RealClock } from '../../host/process/clock.ts';
+import { processFacts } from '../../host/process/process-facts.ts';
+import { realRandom } from '../../host/process/random.ts';
+import { openCoordinationForReading } from '../../host/fs/open.ts';
+import { latestView } from '../../protocol/members/stored-view.ts';
+import { newestEvidence } from '../../protocol/proof/evidence.ts';
+import { surveyLeases, type LeaseSurvey } from '../../protocol/ledger/leases.ts';
+import { readItem } from '../../protocol/ledger/reader.ts';
+import type { ItemState } from '../../base/records/items/item.ts';
+import { readJob } from '../../protocol/ledger/selection/job-record.ts';
+import type { LedgerPorts } from '../../protocol/ledger/types.ts';
+import { readLogEnd } from '../../protocol/steering/log.ts';
+import type { RequestState } from '../../protocol/steering/rules/state.ts';
+import { clockLeadMs } from './file-clock.ts';
+import { checkLiveness, type ViewLiveness } from './liveness.ts';
+import { locksOfKind } from '../../base/ports/locks.ts';
+import type { LockKind } from '../../base/records/lock-kinds.ts';
+import { purgeError, purgeSeenIn } from './store/purge.ts';
+
+export interface JobLedger extends LeaseSurvey {
+  readonly shards: number;
+}
+
+type Member = View['members'][number];
+
+/** What a reader uses of its host. `portsOf` gives the real ones; a simulation supplies its own. */
+export interface JobPorts<D extends SharedDirectory = RealDirectory> extends LedgerPorts {
+  readonly directory: D;
+  /** Whether a member's process is known to be gone. */
+  readonly isMissing: (member: Member) => boolean;
+  /** Whether a signal has stopped a member's process on this host. */
+  readonly isStopped: (member: Member) => boolean;
+  /** How far this host's clock is ahead of the one that sets file times; null if unknown. */
+  readonly clockLeadMs: () => number | null;
+}
+
+export interface JobReaderOptions {
+  /** Called before each part is read, so that a caller can name the step that hangs. */
+  readonly onStep?: (description: string) => void;
+}
+
+const isStopped = ({ host, pid }: Member): boolean =>
+  host === hostname() && processFacts(pid).state === 'stopped';
+
+const followedLedgers = new Map<string, LedgerPorts['knownStates']>();
+
+/** For a process that follows one job all its life: its later readers of that job begin from these states. */
+export const shareLedger = ({ root }: RealDirectory, states: LedgerPorts['knownStates']): void =>
+  void followedLedgers.set(root, states);
+
+export const portsOf = (directory: RealDirectory): JobPorts => ({
+  directory,
+  knownStates: followedLedgers.get(directory.root),
+  clock: new RealClock(),
+  locks: new FileLocks(directory.root),
+  random: realRandom,
+  log: silentLog,
+  isMissing: isMissingHere,
+  isStopped,
+  clockLeadMs: () => clockLeadMs(directory),
+});
+
+/** Reads the whole ledger of an epoch, which need not be that of the latest view. */
+export const readJobLedger = async (ports: LedgerPorts, epoch: string): Promise<JobLedger> => {
+  const { shards } = await readJob(ports, epoch);
+  return { ...(await surveyLeases({ epoch, shards, deltasUntil: Infinity }, ports)), shards };
+};
+
+/** Reads only the shard of the item. */
+export const readItemState = async (
+  directory: RealDirectory,
+  epoch: string,
+  item: string,
+): Promise<ItemState | undefined> => {
+  const ports = portsOf(directory);
+  const { shards } = await readJob(ports, epoch);
+  return readItem({ epoch, shards, deltasUntil: Infinity }, ports, item);
+};
+
+/**
+ * A job as of one view. The members and the ledger are read on first use and then cached, so a
+ * command pays only for the parts that it shows. Make a new reader to see later changes.
+ */
+export class JobReader<D extends SharedDirectory = RealDirectory> {
+  readonly directory: D;
+  readonly ports: JobPorts<D>;
+  readonly view: View;
+  readonly #given: JobPorts<D>;
+  readonly #options: JobReaderOptions;
+  #names: readonly string[] | undefined;
+  #members: Promise<ViewLiveness> | undefined;
+  #ledger: Promise<JobLedger> | undefined;
+
+  constructor(ports: JobPorts<D>, view: View, options: JobReaderOptions = {}) {
+    const { directory } = ports;
+    this.directory = directory;
+    // A writer from outside, such as `leases release`, locks as the masters do.
+    const kindInUse = (): LockKind => newestEvidence(directory, view.epoch)?.lock ?? 'flock';
+    this.ports = { ...ports, locks: locksOfKind(ports.locks, kindInUse) };
+    this.#given = ports;
+    this.view = view;
+    this.#options = options;
+  }
+
+  /** The job as of the latest view now, over the same ports. Null if it has no view any more. */
+  reopen(): Promise<JobReader<D> | null> {
+    return findJobOver(this.#given, this.#options);
+  }
+
+  /** A reader of the same view that has nothing cached. */
+  afresh(): JobReader<D> {
+    return new JobReader(this.#given, this.view, this.#options);
+  }
+
+  /** False if the masters have formed a view but have not created the job record. */
+  hasLedger(): boolean {
+    return this.#has('job.json');
+  }
+
+  explores(): boolean {
+    return this.#has('coverage');
+  }
+
+  /** The totals of an exploration, read anew with each call. Null for any other job. */
+  async coverage(): Promise<CoverageTotals | null> {
+    if (!this.explores()) return null;
+    return (await lastEntry(this.ports, this.view.epoch))?.totals ?? NO_TOTALS;
+  }
+
+  /** What the stored requests amount to, read anew with each call. */
+  async requests(): Promise<RequestState> {
+    return (await readLogEnd(this.ports, this.view.epoch)).state;
+  }
+
+  hasAdditions(): boolean {
+    return this.#has('additions');
+  }
+
+  #has(name: string): boolean {
+    this.#names ??= this.directory.listFresh(layout.state(this.view.epoch)) ?? [];
+    return this.#names.includes(name);
+  }
+
+  /** Which members are alive. Takes several seconds if one has stopped without saying so. */
+  members(): Promise<ViewLiveness> {
+    this.#step('watching for signs of life', layout.registers);
+    let leadMs: number | null | undefined;
+    const lead = (): number | null => (leadMs ??= this.ports.clockLeadMs());
+    const ports = { ...this.ports, clockLeadMs: lead };
+    const overview = layout.overview(this.view.epoch, this.view.view);
+    const isOverviewListed = this.#names?.some((name) => overview.endsWith(`/${name}`)) === true;
+    return (this.#members ??= checkLiveness(ports, this.view, { isOverviewListed }));
+  }
+
+  /** Decodes no packed item. */
+  ledger(): Promise<JobLedger> {
+    const { epoch } = this.view;
+    this.#step('reading the ledger', layout.ledger(epoch));
+    return (this.#ledger ??= readJobLedger(this.ports, epoch));
+  }
+
+  /** The newest readable evidence of a proof of the lock. */
+  proof(): Evidence | null {
+    this.#step('reading the evidence', layout.evidences(this.view.epoch));
+    return newestEvidence(this.directory, this.view.epoch);
+  }
+
+  /** The failure that ended this view, if any. */
+  abort(): Abort | null {
+    const { view } = this.view;
+    if (this.directory.listFresh(layout.aborts)?.includes(`${view}.json`) !== true) return null;
+    const opened = readRecordOnce(this.directory, layout.abort(view), ABORT);
+    return opened.ok ? opened.value : null;
+  }
+
+  #step(action: string, path: string): void {
+    this.#options.onStep?.(`${action} in ${this.directory.hostPath(path)}`);
+  }
+}
+
+/** The job as of the latest view, or null if there is no view. It may have no ledger yet. */
+export const findJobOver = async <D extends SharedDirectory>(
+  ports: JobPorts<D>,
+  options?: JobReaderOptions,
+): Promise<JobReader<D> | null> => {
+  const view = await latestView(ports);
+  return view === null ? null : new JobReader(ports, view, options);
+};
+
+const opened = (dir: string | RealDirectory): RealDirectory =>
+  typeof dir === 'string' ? openCoordinationForReading(dir) : dir;
+
+/** `findJobOver` with the ports of this host. */
+export const findJob = async (
+  dir: string | RealDirectory,
+  options?: JobReaderOptions,
+): Promise<JobReader | null> => findJobOver(portsOf(opened(dir)), options);
+
+/** Throws E_DIRECTORY unless the job found in `dir` has a ledger. The message names what was `wanted`. */
+export const requireJob = (job: JobReader | null, dir: string, wanted: string): JobReader => {
+  if (job?.hasLedger() === true) return job;
+  const purge = purgeSeenIn(dir);
+  if (purge !== null) throw purgeError(purge);
+  const why = job === null ? '' : ': masters have met there, but there is no record of their job';
+  throw new FlockstepError('E_DIRECTORY', `${dir} holds no job, so no ${wanted}${why}`);
+};
+
+/** `findJob`, then `requireJob`. */
+export const openJob = async (dir: string | RealDirectory, wanted: string): Promise<JobReader> => {
+  const directory = opened(dir);
+  return requireJob(await findJob(directory), directory.root, wanted);
+};

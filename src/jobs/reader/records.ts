@@ -1,0 +1,89 @@
+/** Reads a job's past views, proofs, aborts and commands for the HTML report. */
+import { statSync } from 'node:fs';
+import { isFlockstepError } from '../../base/records/errors.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { evidenceName } from '../../protocol/proof/rules/evidence.ts';
+import { layout } from '../../base/records/layout.ts';
+import {
+  ABORT,
+  ROUND,
+  VIEW,
+  type Evidence,
+  type Abort,
+  type View,
+} from '../../base/records/record-kinds.ts';
+import type { RecordKind } from '../../base/records/envelope.ts';
+import { auditEvidence } from '../../protocol/proof/evidence.ts';
+import { readRecordOnce } from '../../base/ports/record-reader.ts';
+
+/** Records have no timestamps, so this uses the file's, which is by the file system's clock. */
+const writtenAt = (directory: RealDirectory, path: string): number | null => {
+  try {
+    return Math.round(statSync(directory.hostPath(path)).mtimeMs);
+  } catch {
+    return null;
+  }
+};
+
+/** The readable records of one epoch in a folder, in numerical order. */
+const numbered = <T extends { digest: string; epoch: string }>(
+  directory: RealDirectory,
+  epoch: string,
+  folder: string,
+  kind: RecordKind<T>,
+): Dated<T>[] =>
+  (directory.listFresh(folder) ?? [])
+    .flatMap((name) => (/^[1-9][0-9]{0,15}\.json$/.test(name) ? [Number.parseInt(name, 10)] : []))
+    .toSorted((a, b) => a - b)
+    .flatMap((number) => {
+      const path = `${folder}/${number}.json`;
+      const opened = readRecordOnce(directory, path, kind);
+      if (!opened.ok || opened.value.epoch !== epoch) return [];
+      return [{ record: opened.value, at: writtenAt(directory, path) }];
+    });
+
+const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] => {
+  try {
+    return auditEvidence(directory, epoch).records.map((record) => {
+      const place = { view: record.view, generation: BigInt(record.generation) };
+      const path = layout.evidence(epoch, evidenceName(place));
+      return { record, at: writtenAt(directory, path) };
+    });
+  } catch (error) {
+    // The evidence is missing or unreadable. Reporting that is the job of `verify`.
+    if (isFlockstepError(error)) return [];
+    throw error;
+  }
+};
+
+/** True also for a job that was retired, because its views stay. */
+export const hasViewsOf = (directory: RealDirectory, epoch: string): boolean =>
+  numbered(directory, epoch, layout.views, VIEW).length > 0;
+
+/** `commands` has one entry per round, oldest first. */
+export const recordsOf = (
+  directory: RealDirectory,
+  epoch: string,
+): Omit<JobRecords, 'losses'> & { readonly commands: readonly string[] } => ({
+  views: numbered(directory, epoch, layout.views, VIEW),
+  aborts: numbered(directory, epoch, layout.aborts, ABORT),
+  evidence: evidenceOf(directory, epoch),
+  commands: numbered(directory, epoch, layout.rounds(epoch), ROUND).map(
+    ({ record }) => record.command,
+  ),
+});
+
+/** A record with the modification time of its file; null if unknown. */
+export interface Dated<T> {
+  readonly record: T;
+  readonly at: number | null;
+}
+
+export interface JobRecords {
+  /** Oldest first, like the other lists. */
+  readonly views: readonly Dated<View>[];
+  readonly evidence: readonly Dated<Evidence>[];
+  readonly aborts: readonly Dated<Abort>[];
+  /** Number of leases lost with a master, by view and incarnation. */
+  readonly losses: ReadonlyMap<number, ReadonlyMap<string, number>>;
+}

@@ -1,0 +1,135 @@
+/** Finds the items that a user's query means: by name or its last part, values, position or id. */
+import { maybeMentioning } from '../../../protocol/ledger/rules/item-search.ts';
+import type { ShardState } from '../../../protocol/ledger/rules/ledger.ts';
+import type { ItemState, Parameters } from '../../../base/records/items/item.ts';
+import { refuseUsage } from '../../../base/records/errors.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { hashFile } from '../../../host/fs/content.ts';
+import type { ItemResult } from './item-result.ts';
+
+export const ID_CHARACTERS_MIN = 4;
+
+/** Name of the parameter that holds an item's position among the inputs. */
+const POSITION = '#';
+
+export const isIdPrefix = (query: string): boolean =>
+  /^[0-9a-f]{1,64}$/.test(query) && query.length >= ID_CHARACTERS_MIN;
+
+/** Both `a=1 b=2` and `1 2` match the item with these values. */
+const hasValues = (query: string, parameters: Parameters): boolean => {
+  const own = parameters.filter(({ name }) => name !== POSITION);
+  const pairs = own.map(({ name, value }) => `${name}=${value}`);
+  return (
+    own.length > 0 &&
+    (own.map(({ value }) => value).join(' ') === query || pairs.join(' ') === query)
+  );
+};
+
+/** The first values of a row, which often name it: `hang`, `hang 1` or `name=hang`. */
+const hasFirstValues = (query: string, parameters: Parameters): boolean => {
+  let values = '';
+  let pairs = '';
+  for (const { name, value } of parameters) {
+    if (name === POSITION) continue;
+    values += ` ${value}`;
+    pairs += ` ${name}=${value}`;
+    if (values.slice(1) === query || pairs.slice(1) === query) return true;
+  }
+  return false;
+};
+
+/** The searchable fields. The ledger drops several once an item is done; its result keeps them. */
+export type Searchable = Partial<
+  Pick<ItemState, 'name' | 'content' | 'parameters'> & Pick<ItemResult, 'origin'>
+>;
+
+type Matcher = (query: string, item: string, known: Searchable) => boolean;
+
+/** In order of precedence: the first matcher that matches any item decides. */
+const MATCHERS: readonly Matcher[] = [
+  (query, _item, { name }) => name === query,
+  (query, _item, { origin }) => origin === query,
+  // An item of a queued job has an empty key.
+  (query, item, { content }) => query !== '' && (item === query || content === query),
+  (query, _item, { parameters = [] }) =>
+    parameters.some(({ name, value }) => name === POSITION && `${POSITION}${value}` === query),
+  (query, _item, { parameters = [] }) => hasValues(query, parameters),
+  (query, _item, { name }) => name?.endsWith(`/${query}`) === true,
+  (query, item) => isIdPrefix(query) && item.startsWith(query),
+  // An empty first or last cell leaves a blank in the name, which no listing shows.
+  (query, _item, { name }) => query !== '' && name?.trim() === query,
+  (query, _item, { parameters = [] }) => query !== '' && hasFirstValues(query, parameters),
+];
+
+/** Whether the query can mean this item, if it means no other item better. */
+export const fitsQuery = (query: string, item: string, known: Searchable): boolean =>
+  MATCHERS.some((matches) => matches(query, item, known));
+
+/** A text that every item which fits the query has in its key, its name or a value. */
+export const mentionOf = (query: string): string =>
+  query.split(/[\s=#]/).reduce((longest, word) => (word.length < longest.length ? longest : word));
+
+export interface FoundItem<T extends Searchable = ItemState> {
+  readonly item: string;
+  readonly state: T;
+}
+
+/** Returns several items if the query is ambiguous. */
+export const findAmong = <T extends Searchable>(
+  items: readonly (readonly [string, T])[],
+  query: string,
+): readonly FoundItem<T>[] => {
+  for (const matches of MATCHERS) {
+    const found = items.filter(([item, state]) => matches(query, item, state));
+    if (found.length > 0) return found.map(([item, state]) => ({ item, state }));
+  }
+  return [];
+};
+
+/** The row of a done item has only its key, so no other query can fit it. */
+function* candidatesIn({ items }: ShardState, query: string): Generator<[string, ItemState]> {
+  yield* maybeMentioning(items, [mentionOf(query)]);
+  const firstByte = Number.parseInt(query.slice(0, 2), 16);
+  if (isIdPrefix(query))
+    yield* items.doneWhere((entry) => items.done.row(entry).id[0] === firstByte);
+}
+
+export const findItems = (states: readonly ShardState[], query: string): readonly FoundItem[] => {
+  const fitting: [string, ItemState][] = [];
+  for (const shard of states)
+    for (const [item, state] of candidatesIn(shard, query))
+      if (state.phase !== 'withdrawn' && fitsQuery(query, item, state)) fitting.push([item, state]);
+  return findAmong(fitting, query);
+};
+
+/** If a query fits several results, those of the last run come first, then the latest contents. */
+export const findResults = (
+  results: Iterable<ItemResult>,
+  query: string,
+): readonly FoundItem<ItemResult>[] => {
+  const fitting: [string, ItemResult][] = [];
+  for (const result of results)
+    if (fitsQuery(query, result.item, result)) fitting.push([result.item, result]);
+  const found = findAmong(fitting, query);
+  const preferred = [
+    found.filter(({ state }) => state.current),
+    found.filter(({ state }) => !state.superseded),
+  ];
+  return preferred.find(({ length }) => length > 0) ?? found;
+};
+
+/** The content digest of the file at `path`; null if it is not a readable file. */
+export const idOfFile = async (path: string): Promise<string | null> => {
+  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
+  return found.kind === 'content' ? found.sha256 : null;
+};
+
+const NAMES_SHOWN = 3;
+
+/** `names` has one entry for each item that the quoted query fits. */
+export function refuseAmbiguous(quoted: string, names: readonly string[]): never {
+  const shown = names.slice(0, NAMES_SHOWN).map(printable).join(', ');
+  refuseUsage(
+    `${names.length} items fit ${quoted}: ${shown}${names.length > NAMES_SHOWN ? ' …' : ''}`,
+  );
+}

@@ -1,0 +1,80 @@
+/** The public types of `readResults`: its options, and the outcome of one item. */
+import type { Parameters } from '../../../base/records/items/item.ts';
+import type { Measured } from './measures.ts';
+
+/** One value of the JSON object that a command printed as its last line. */
+export interface ResultField {
+  /** Its key. The keys of nested objects are joined by dots. */
+  readonly name: string;
+  /** A string without quotes, a number as it was printed, '' for null, and otherwise JSON. */
+  readonly text: string;
+  /** The value as JSON, with the digits that were printed. NaN and Infinity are strings. */
+  readonly json: string;
+}
+
+/** What became of one item. `readResults` yields it. */
+export interface ItemResult extends Measured {
+  /** Key of the item, under which its result is published. '' while a submitted job has not listed it. */
+  readonly item: string;
+  /** SHA-256 of the content, unless the input was identified by its size and time. */
+  readonly content: string;
+  /** Name of the input; null for an adopted file, or if the name was not stored. */
+  readonly name: string | null;
+  /**
+   * Distinguishes files with equal names: the name of the input directory as the job first saw it,
+   * then the path below it. Null if the item is not an input file, and in jobs of older formats.
+   */
+  readonly origin: string | null;
+  /** The last run with input options named it. Also true if the coordination directory is gone. */
+  readonly current: boolean;
+  /** Its file now has other content, which is a different item. */
+  readonly superseded: boolean;
+  /** The values that define the item; "#" is its position among the inputs, from 1. */
+  readonly parameters: Parameters;
+  /** `running` means that a live master holds its lease. */
+  readonly status: 'done' | 'failed' | 'running' | 'waiting';
+  /** Why it failed, or that it is an executor that exceeded its memory; else ''. */
+  readonly reason: string;
+  /** Only from `readResults`, for a done item that is not up to date. */
+  readonly state?: 'outdated' | 'lost' | 'freed';
+  readonly stateReason?: string;
+  readonly exitStatus: number | null;
+  readonly signal: string | null;
+  readonly timedOut: boolean;
+  /** How the last attempt failed: 'exit', 'signal', 'timeout' or 'memory'; else null. */
+  readonly cause: string | null;
+  /** The memory and the time limit that the last attempt had; null if it had none. */
+  readonly memoryPerItemBytes: number | null;
+  readonly timeoutMs: number | null;
+  readonly finding: 'crash' | null;
+  /** Unix milliseconds, by the clock of the host that ran it. */
+  readonly startedAt: number | null;
+  readonly durationMs: number | null;
+  readonly attempts: number | null;
+  readonly host: string | null;
+  readonly worker: number | null;
+  readonly stdoutBytes: number | null;
+  readonly stderrBytes: number | null;
+  /** From standard output, or standard error if it failed. At most 200 characters; '' if none. */
+  readonly lastLine: string;
+  /** Only with the option `fields`. Empty unless standard output ends with a line that is a JSON object. */
+  readonly fields?: readonly ResultField[];
+  /**
+   * Path of its record, or of the table that holds it; null if it left neither output nor files.
+   */
+  readonly path: string | null;
+}
+
+/** Which job `readResults` reads, and how much of it. */
+export interface ResultsOptions {
+  /** Output directory of the job. */
+  readonly output: string;
+  /** Coordination directory. Default: that of the last job that published in `output`. */
+  readonly dir?: string;
+  /** Also return the items that have not ended. */
+  readonly unfinished?: boolean;
+  /** If false, the ends of long outputs are not read, and their `lastLine` is ''. */
+  readonly lastLines?: boolean;
+  /** Also return `fields`, which costs reading the results. */
+  readonly fields?: boolean;
+}

@@ -1,0 +1,229 @@
+/** Makes the listing of a job from its ledger, or takes the one that an earlier reader has stored. */
+import { basename } from 'node:path';
+import { LedgerFollower, type FollowPosition } from '../../../protocol/ledger/follower.ts';
+import { replayLedger } from '../../../protocol/ledger/reader.ts';
+import { maybeMentioning, maybeWithLastPart } from '../../../protocol/ledger/rules/item-search.ts';
+import type { ItemTable } from '../../../protocol/ledger/rules/item-table.ts';
+import type { ShardState } from '../../../protocol/ledger/rules/ledger.ts';
+import {
+  ledgerDigests,
+  shardDigests,
+  type ShardDigests,
+} from '../../../protocol/ledger/rules/state-digest.ts';
+import { readJob } from '../../../protocol/ledger/selection/job-record.ts';
+import { readRepublished } from '../../../protocol/ledger/selection/published-names.ts';
+import { readSources } from '../../../protocol/ledger/selection/source-catalog.ts';
+import { hasEnded, type EndedItem } from '../../../protocol/ledger/shard/follower.ts';
+import { noteItem } from '../../../base/ports/reading-progress.ts';
+import type { StoredListing } from '../../../base/records/generated/stored-listing.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import type { Transaction } from '../../../base/records/record-kinds.ts';
+import type { ResultsPlace } from '../locate.ts';
+import type { JobReader } from '../open.ts';
+import type { ItemResult, ResultsOptions } from './item-result.ts';
+import { Listing, ListingBuilder } from './listing.ts';
+import { mayHaveNamesakes } from './namesakes.ts';
+import { endedResult, resultOf, ResultRows } from './rows.ts';
+import { outlineOf, readStoredListing, storeListing } from './stored-listing.ts';
+
+type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
+
+/**
+ * The options of `readResults`, for a job that `placeOfResults` has found. A listing has at least the
+ * rows that they ask for.
+ */
+export interface ListOptions extends ResultsPlace, Omit<ResultsOptions, keyof ResultsPlace> {
+  /** The caller needs no done items. */
+  readonly failedOnly?: boolean;
+  /** Only items with one of these texts in a name, value or key are needed, without `path`. */
+  readonly mentioning?: readonly string[];
+  /** Without `unfinished`: given the ended rows, chooses open items that are needed all the same. */
+  readonly alsoOpen?: (ended: Iterable<ItemResult>) => Choice;
+  /** Called for each transaction after the newest snapshots. */
+  readonly onTransaction?: (transaction: Transaction) => void;
+  /** A stored listing has every last line, so it is not used if some must be empty. */
+  readonly ignoresStored?: boolean;
+  /** A listing with fewer rows is not stored. */
+  readonly storedRowsMin?: number;
+}
+
+/** The ledger of a smaller job is read in a second or two. */
+export const STORED_ROWS_MIN = 20_000;
+/** Searching the endings for more names than this costs more than parsing them. */
+const MENTIONS_MAX = 32;
+
+/** The hosts of the live masters, by incarnation. */
+const liveHosts = async (job: JobReader): Promise<ReadonlyMap<string, string>> => {
+  const { members } = await job.members();
+  const live = job.view.members.filter((_, rank) => members[rank]?.alive === true);
+  return new Map(live.map(({ incarnation, host }) => [incarnation, host]));
+};
+
+const mayHaveOpen = ({ pending, leased, setAside }: ShardState): boolean =>
+  pending.size + leased.size + setAside.size > 0;
+
+/** The last parts of the names and origins of files. Every namesake has one of them too. */
+const fileNamesOf = (rows: Iterable<ItemResult>): Set<string> => {
+  const names = new Set<string>();
+  for (const row of rows)
+    for (const text of mayHaveNamesakes(row) ? [row.name, row.origin] : [])
+      if (text !== null) names.add(basename(text));
+  return names;
+};
+
+/** One pass over the ledger. */
+class Reading {
+  readonly builder = new ListingBuilder();
+  readonly rows: ResultRows;
+  /** The shards that may have open items. */
+  states: ShardState[] = [];
+  /** How far each shard was read. */
+  readonly ends: StoredListing['shards'] = [];
+  /** Empty unless every ended item was read. */
+  readonly digests: ShardDigests[] = [];
+  isCommitting = false;
+  #total: number | undefined;
+  readonly #job: JobReader;
+  readonly #options: ListOptions;
+
+  constructor(job: JobReader, options: ListOptions) {
+    this.#job = job;
+    this.#options = options;
+    this.rows = new ResultRows(options);
+  }
+
+  /** Each shard has a follower of its own, so that its state can be freed. */
+  async addEnded(mentioning: readonly string[] | undefined): Promise<this> {
+    const { onTransaction: applied } = this.#options;
+    const options = { mentioning, applied, replays: applied !== undefined };
+    let from: FollowPosition | undefined;
+    for (let index = 0; index < (from?.shards.length ?? 1); index++) {
+      const follower = new LedgerFollower(this.#job.ports, { ...options, from, only: () => index });
+      let shard: ShardState | undefined;
+      this.rows.records.expireTables();
+      for await (const change of follower.changes()) {
+        shard ??= follower.states()[0] as ShardState;
+        if (change.kind === 'ended') this.#addEnding(shard, change, mentioning === undefined);
+      }
+      shard = follower.states()[0];
+      if (shard === undefined) break;
+      this.ends.push({ segment: shard.segment, number: shard.number, last: shard.last });
+      if (mentioning === undefined) this.digests.push(shardDigests(shard));
+      this.isCommitting ||= shard.committing.size > 0;
+      if (mayHaveOpen(shard)) this.states.push(shard);
+      from = follower.position;
+    }
+    return this;
+  }
+
+  #addEnding(shard: ShardState, ended: EndedItem, isOneOfAll: boolean): void {
+    const isBare = this.#options.mentioning !== undefined;
+    const row = isBare ? endedResult(ended) : this.rows.ofIndexed(ended);
+    this.#add(shard, row, ended.state, ended.ending?.result.watchedNs);
+    // Keys are digests, so the shards are about equally full.
+    if (isOneOfAll) this.#total ??= shard.shards * (shard.items.done.items + shard.failed.size);
+    noteItem('reading the job', this.builder.count, this.#total);
+  }
+
+  /** Adds the open items that are asked for, and those that can change what another row says. */
+  async addOpen(): Promise<void> {
+    const { builder, states } = this;
+    const { unfinished = false, mentioning, alsoOpen } = this.#options;
+    if (states.length === 0) return;
+    const isHeld = unfinished && states.some(({ leased }) => leased.size > 0);
+    const hosts = isHeld ? await liveHosts(this.#job) : null;
+    const added = new Set<string>();
+    const add = (choose: Choice): void => {
+      for (const shard of states)
+        for (const [item, state] of choose(shard.items)) {
+          if (hasEnded(state) || state.phase === 'withdrawn' || added.has(item)) continue;
+          if (!unfinished) added.add(item);
+          // An item whose master is dead waits for another master.
+          const host = state.phase === 'leased' ? hosts?.get(state.owner) : undefined;
+          const status = host === undefined ? 'waiting' : 'running';
+          const { selection } = shard;
+          this.#add(shard, resultOf(item, { status, host, path: null, state, selection }), state);
+          noteItem('reading the job', builder.count);
+        }
+    };
+    if (unfinished)
+      return add((items) => (mentioning ? maybeMentioning(items, mentioning) : items));
+    if (alsoOpen !== undefined) add(alsoOpen(builder.rows()));
+    if (!builder.mayHaveNamesakes) return;
+    const names = fileNamesOf(builder.rows());
+    add((items) => maybeWithLastPart(items, names));
+  }
+
+  #add({ shard, items }: ShardState, row: ItemResult, state: ItemState, watchedNs?: string): void {
+    // Equal rows are in the order of the ledger: by shard, and there the done items last.
+    const within =
+      state.phase === 'done' ? 2 ** 32 + items.done.find(row.item) : this.builder.count;
+    this.builder.add({
+      row,
+      rank: shard * 2 ** 33 + within,
+      selection: state.selection ?? 0,
+      watchedNs: state.watchedNs ?? watchedNs ?? null,
+    });
+  }
+}
+
+/** The failed items, and the done items that may be their namesakes. */
+const readFailed = async (job: JobReader, options: ListOptions): Promise<Reading> => {
+  const failed = await new Reading(job, options).addEnded([]);
+  if (!failed.builder.mayHaveNamesakes) return failed;
+  failed.states = [];
+  const names = [...fileNamesOf(failed.builder.rows())];
+  return new Reading(job, options).addEnded(names.length > MENTIONS_MAX ? undefined : names);
+};
+
+export const listingOfJob = async (job: JobReader, options: ListOptions): Promise<Listing> => {
+  const { fields = false, unfinished = false, mentioning } = options;
+  const { roots } = await readSources(job.ports, job.view.epoch);
+  const outline = outlineOf(options.output);
+  const needed = {
+    roots,
+    outline,
+    output: options.output,
+    fields,
+    unfinished: unfinished || options.alsoOpen !== undefined,
+  };
+  const usesStored = options.ignoresStored !== true;
+  // These change without a transaction, which a stored listing would not notice.
+  const republished = await readRepublished(job.directory, job.view.epoch);
+  const stored = usesStored && republished.size === 0 ? await readStoredListing(job, needed) : null;
+  if (stored !== null) {
+    const { onTransaction: applied } = options;
+    if (applied !== undefined)
+      await replayLedger({ ...(await readJob(job.ports, job.view.epoch)), applied }, job.ports);
+    return stored;
+  }
+  // The columns of fields come from all items.
+  const skipsDone = options.failedOnly === true && !fields && !needed.unfinished;
+  const reading = skipsDone
+    ? await readFailed(job, options)
+    : await new Reading(job, options).addEnded(mentioning);
+  await reading.addOpen();
+  const { builder, rows, states } = reading;
+  const digests = reading.digests.length === 0 ? null : ledgerDigests(reading.digests);
+  const { parts } = builder.finish(fields, roots, republished);
+  const listing = new Listing({ ...parts, ...(digests && { digests }) });
+  const isWhole = !skipsDone && digests !== null && !rows.omitted.has('lastLines');
+  // Without a new transaction, a record can still be published, and a running item can lose its master.
+  const isFinal =
+    republished.size === 0 &&
+    !rows.omitted.has('record') &&
+    !reading.isCommitting &&
+    !(unfinished && states.some(({ leased }) => leased.size > 0));
+  const isLarge = builder.count >= (options.storedRowsMin ?? STORED_ROWS_MIN);
+  if (isWhole && isFinal && isLarge && outline === outlineOf(options.output))
+    await storeListing(job, listing, {
+      roots,
+      outline,
+      output: options.output,
+      shards: reading.ends,
+      digests,
+      fields: !rows.omitted.has('fields'),
+      unfinished: unfinished || states.length === 0,
+    });
+  return listing;
+};

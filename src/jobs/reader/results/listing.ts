@@ -1,0 +1,113 @@
+/** The rows of a job in the order of its inputs. They are stored compactly, and can be read many times. */
+import { withProgress } from '../../../base/ports/reading-progress.ts';
+import type { Sources } from '../../../base/records/record-kinds.ts';
+import type { ItemResult } from './item-result.ts';
+import { Namesakes, type Marks } from './namesakes.ts';
+import { samplesOf } from './samples.ts';
+import { mergeRuns, RowSorter, type Entry, type Run, type Status } from './sorted-rows.ts';
+import type { LedgerDigests } from '../../../protocol/ledger/rules/state-digest.ts';
+import type { Publications } from '../../../protocol/ledger/selection/published-names.ts';
+import type { Loss } from '../../../base/ports/store.ts';
+
+const ENDED: readonly Status[] = ['done', 'failed'];
+const EVERY_STATUS: readonly Status[] = [...ENDED, 'running', 'waiting'];
+
+export const statusesOf = ({ unfinished }: { readonly unfinished?: boolean }): readonly Status[] =>
+  unfinished === true ? EVERY_STATUS : ENDED;
+
+export interface ListingParts {
+  readonly runs: readonly Run[];
+  readonly marks: Marks;
+  readonly hasFields: boolean;
+  readonly samples?: readonly ItemResult[];
+  /** Of the ledger that the rows were read from. Absent unless they include every ended item. */
+  readonly digests?: LedgerDigests;
+  /** Present if the rows were read without a ledger. */
+  readonly unrecorded?: {
+    readonly lost: ReadonlyMap<string, Loss>;
+    /** Why results are missing from the rows, if that is known. */
+    readonly gap: string | null;
+    readonly knowsCurrent: boolean;
+  };
+}
+
+export class Listing {
+  readonly parts: ListingParts;
+  #samples: readonly ItemResult[] | undefined;
+
+  constructor(parts: ListingParts) {
+    this.parts = parts;
+    this.#samples = parts.samples;
+  }
+
+  *rows(statuses = EVERY_STATUS): Generator<ItemResult> {
+    const { runs, marks, hasFields, unrecorded } = this.parts;
+    const [superseded, rewritten] = [new Set(marks.superseded), new Set(marks.rewritten)];
+    const wanted = runs.filter(({ status }) => statuses.includes(status));
+    for (const { row } of mergeRuns(wanted, hasFields)) {
+      const loss = unrecorded?.lost.get(row.item);
+      if (loss !== undefined) Object.assign(row, { state: loss.state, stateReason: loss.reason });
+      if (superseded.has(row.item)) yield { ...row, current: false, superseded: true };
+      else yield rewritten.has(row.item) ? { ...row, current: false } : row;
+    }
+  }
+
+  /** Drops superseded contents, and replaces a name that several files share by the file's origin. */
+  *latest(statuses = EVERY_STATUS): Generator<ItemResult> {
+    const shared = new Set<string | null>(this.parts.marks.sharedNames);
+    for (const row of this.rows(statuses))
+      if (!row.superseded)
+        yield row.origin !== null && shared.has(row.name) ? { ...row, name: row.origin } : row;
+  }
+
+  /** The samples (samples.ts) of `latest`. */
+  samples(): readonly ItemResult[] {
+    return (this.#samples ??= samplesOf(withProgress('sorting', this.latest())));
+  }
+}
+
+export class ListingBuilder {
+  count = 0;
+  readonly #sorter = new RowSorter();
+  readonly #namesakes = new Namesakes();
+
+  /** Whether an item that is not added yet can change what a row says. */
+  get mayHaveNamesakes(): boolean {
+    return !this.#namesakes.isEmpty;
+  }
+
+  add(entry: Entry): void {
+    this.count += 1;
+    this.#sorter.add(entry);
+    this.#namesakes.note(entry.row);
+  }
+
+  /** The rows so far, unmarked. */
+  *rows(): Generator<ItemResult> {
+    for (const { row } of mergeRuns(this.#sorter.runs())) yield row;
+  }
+
+  finish(
+    hasFields: boolean,
+    roots: Sources['roots'] = [],
+    republished: Publications = new Map(),
+  ): Listing {
+    const runs = this.#sorter.runs();
+    return new Listing({
+      runs,
+      hasFields,
+      marks: this.#namesakes.marks(mergeRuns(runs), roots, republished),
+    });
+  }
+}
+
+/** With `areMarked`, the rows already say whether they are superseded. */
+export const listingOf = (
+  rows: Iterable<ItemResult>,
+  { fields = false, areMarked }: { readonly fields?: boolean; readonly areMarked: boolean },
+): Listing => {
+  const builder = new ListingBuilder();
+  for (const row of rows)
+    builder.add({ row, rank: builder.count, selection: areMarked ? null : 0, watchedNs: null });
+  return builder.finish(fields);
+};

@@ -1,0 +1,116 @@
+/**
+ * What a row says because of other rows: that its file has a later content, or that another file has
+ * its name. Only rows that share a name or an origin are compared, and digests find those.
+ */
+import {
+  keyOfName,
+  type Publications,
+} from '../../../protocol/ledger/selection/published-names.ts';
+import { supersededAmong, type FileVersion } from '../../../base/records/items/superseded.ts';
+import { placeOf, valuesOf } from '../../../base/records/items/values.ts';
+import type { Sources } from '../../../base/records/record-kinds.ts';
+import type { ItemResult } from './item-result.ts';
+import type { Entry } from './sorted-rows.ts';
+
+export interface Marks {
+  /** The items whose file has a later content. */
+  readonly superseded: readonly string[];
+  /** The items of watched files and published names that are selected, but are not the last content. */
+  readonly rewritten: readonly string[];
+  /** The names that belong to files of different origins. */
+  readonly sharedNames: readonly string[];
+}
+
+/** An item of values has a name of its own, unless it comes from another job. */
+export const mayHaveNamesakes = ({ name, origin, parameters }: ItemResult): boolean =>
+  name !== null && (origin !== null || valuesOf(parameters).length === 0);
+
+/** 52 bits from two multiplicative hashes. A collision costs only a needless comparison. */
+const digestOf = (text: string): number => {
+  let [low, high] = [0x811c_9dc5, text.length];
+  for (let at = 0; at < text.length; at++) {
+    low = Math.imul(low ^ text.charCodeAt(at), 0x0100_0193);
+    high = Math.imul(high ^ (high >>> 15) ^ text.charCodeAt(at), 0x9e37_79b1);
+  }
+  return (high >>> 12) * 2 ** 32 + (low >>> 0);
+};
+
+const digestsOf = (row: ItemResult): number[] => {
+  const { name, origin } = row;
+  if (name === null || !mayHaveNamesakes(row)) return [];
+  return (origin === null || origin === name ? [name] : [name, origin]).map(digestOf);
+};
+
+interface Namesake extends FileVersion, Pick<ItemResult, 'item' | 'origin' | 'current'> {
+  readonly name: string;
+  /** False for watched files and for files that commands left, which are never superseded. */
+  readonly isVersion: boolean;
+  readonly watchedNs: bigint;
+}
+
+const namesakeOf = ({ row, selection, watchedNs }: Entry): Namesake => ({
+  item: row.item,
+  name: row.name ?? '',
+  origin: row.origin,
+  file: row.origin ?? row.name ?? '',
+  current: row.current,
+  selection: selection ?? 0,
+  startedAt: row.startedAt,
+  isVersion: selection !== null && placeOf(row.parameters) !== Infinity,
+  watchedNs: BigInt(watchedNs ?? 0),
+});
+
+const rewrittenAmong = (files: readonly Namesake[], republished: Publications): string[] => {
+  const latest = new Map<string, bigint>();
+  for (const { file, current, watchedNs } of files)
+    if (current && watchedNs > (latest.get(file) ?? 0n)) latest.set(file, watchedNs);
+  const isRewritten = ({ item, file, origin, watchedNs }: Namesake): boolean => {
+    const lastNs = latest.get(file) ?? 0n;
+    const again = origin === null ? republished.get(keyOfName(file)) : undefined;
+    return again !== undefined && again.atNs > lastNs ? item !== again.item : watchedNs < lastNs;
+  };
+  return files.filter(isRewritten).map(({ item }) => item);
+};
+
+const sharedNamesAmong = (files: readonly Namesake[]): string[] => {
+  const origins = new Map<string, string>();
+  const shared = new Set<string>();
+  for (const { name, origin } of files) {
+    if (origin === null) continue;
+    if ((origins.get(name) ?? origin) !== origin) shared.add(name);
+    origins.set(name, origin);
+  }
+  return [...shared];
+};
+
+export class Namesakes {
+  readonly #digests: number[] = [];
+
+  get isEmpty(): boolean {
+    return this.#digests.length === 0;
+  }
+
+  note(row: ItemResult): void {
+    this.#digests.push(...digestsOf(row));
+  }
+
+  /** `entries` are those of the noted rows. They are read only if two of them share a name. */
+  marks(entries: Iterable<Entry>, roots: Sources['roots'], republished: Publications): Marks {
+    const sorted = Float64Array.from(this.#digests).sort();
+    const repeated = new Set(sorted.filter((digest, at) => digest === sorted[at - 1]));
+    const files: Namesake[] = [];
+    const isCompared = (row: ItemResult): boolean =>
+      digestsOf(row).some((digest) => repeated.has(digest)) ||
+      (republished.size > 0 && republished.has(keyOfName(row.name ?? '')));
+    for (const entry of repeated.size + republished.size === 0 ? [] : entries)
+      if (!entry.row.superseded && isCompared(entry.row)) files.push(namesakeOf(entry));
+    const versions = files.filter(({ isVersion }) => isVersion);
+    const superseded = new Set(supersededAmong(versions, roots));
+    const latest = files.filter((file) => !superseded.has(file));
+    return {
+      superseded: [...superseded].map(({ item }) => item),
+      rewritten: rewrittenAmong(latest, republished),
+      sharedNames: sharedNamesAmong(latest),
+    };
+  }
+}

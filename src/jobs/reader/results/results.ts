@@ -1,0 +1,86 @@
+/**
+ * The outcome of every item of a job, from the ledger and the output directory. Writes only
+ * derived data, takes no lock, and works while the job runs. If the coordination directory is gone,
+ * the output directory alone is used.
+ *
+ * Limits:
+ * - If a release that kept no endings has retired an item's log segment, only the item's key and
+ *   the path of its result are known.
+ * - Without the coordination directory, items that left neither output nor files are missing.
+ */
+import { openForReading } from '../../../host/fs/open.ts';
+import { attemptIn } from '../../../base/records/result.ts';
+import { readAllResults, latestOf } from './published.ts';
+import { LastLines } from '../logs/last-lines.ts';
+import { coordinationOf, hasResults, type ResultsPlace } from '../locate.ts';
+import { findJob, requireJob, type JobReader } from '../open.ts';
+import { listingOfJob, type ListOptions } from './job-listing.ts';
+import { Listing, ListingBuilder } from './listing.ts';
+import { resultOf } from './rows.ts';
+import { Losses } from '../store/lost-results.ts';
+import { readRetired } from '../store/retired.ts';
+import { findPurge, purgeSeenIn } from '../store/purge.ts';
+import type { Loss } from '../../../base/ports/store.ts';
+import { plural } from '../../../base/strings/words.ts';
+
+/** The latest attempt of each item, from `results/` and `failures/` and the note of a retirement. */
+const readOutput = (options: ListOptions): Listing => {
+  const output = openForReading(options.output);
+  const lastLines = new LastLines(options.output, options.lastLines, options.fields);
+  const losses = new Losses(options.output);
+  const retired = readRetired(output);
+  const [superseded, earlier] = [new Set(retired?.superseded), new Set(retired?.earlier)];
+  const latest = latestOf(readAllResults(output), ({ result, path }) => {
+    const { item, reason, epoch } = result;
+    const about = { ...(reason === undefined ? {} : { reason }), last: lastLines.of(result) };
+    const status = reason === undefined ? 'done' : 'failed';
+    const ending = { result: attemptIn(result), ...about };
+    // Jobs that were retired before have left their results here too.
+    const isOfLastJob = retired === null || epoch === retired.epoch;
+    const row = {
+      ...resultOf(item, { status, path, ending, fields: lastLines.fieldsOf(result) }),
+      current: isOfLastJob && !superseded.has(item) && !earlier.has(item),
+      superseded: superseded.has(item),
+    };
+    return { row, epoch, loss: status === 'done' ? losses.ofRecord(result) : null };
+  });
+  const builder = new ListingBuilder();
+  const lost = new Map<string, Loss>();
+  let missing = retired?.current ?? 0;
+  for (const { row, epoch, loss } of latest.values()) {
+    const wasCurrent = epoch === retired?.epoch && row.current;
+    if (wasCurrent && row.status === 'done') missing -= 1;
+    if (loss !== null) lost.set(row.item, loss);
+    builder.add({ row, rank: builder.count, selection: wasCurrent ? 1 : 0, watchedNs: null });
+  }
+  const { parts } = builder.finish(options.fields ?? false);
+  // By names alone, another batch of inputs would pass for a later content. The record of the
+  // retirement says which results of its job were superseded.
+  const isUnnoted = (item: string): boolean => latest.get(item)?.epoch !== retired?.epoch;
+  const marks = { ...parts.marks, superseded: parts.marks.superseded.filter(isUnnoted) };
+  const gap =
+    missing > 0
+      ? `the job has lost the record of ${plural(missing, 'result')}`
+      : purgeSeenIn(options.dir ?? coordinationOf(options.output));
+  return new Listing({
+    ...parts,
+    marks,
+    unrecorded: { lost, gap, knowsCurrent: retired !== null },
+  });
+};
+
+/** Null if only the results are left: the records were removed or purged, or the job was retired. */
+export const jobOfResults = async ({ output, dir }: ResultsPlace): Promise<JobReader | null> => {
+  if (dir === null || ((await findPurge(dir)) !== null && hasResults(output))) return null;
+  const job = await findJob(dir);
+  return job === null && hasResults(output) ? null : requireJob(job, dir, 'results');
+};
+
+/** `opened` is the job, if the caller has opened it already. */
+export const readListing = async (
+  options: ListOptions,
+  opened?: JobReader | null,
+): Promise<Listing> => {
+  const job = opened === undefined ? await jobOfResults(options) : opened;
+  return job === null ? readOutput(options) : listingOfJob(job, options);
+};

@@ -1,0 +1,175 @@
+/** Makes the row of `readResults` for one item, and reads its record only if the ledger says too little. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Ending } from '../../../protocol/ledger/endings.ts';
+import { lossesAlone } from '../../../protocol/ledger/rules/lease.ts';
+import { isSelected } from '../../../protocol/ledger/rules/selection.ts';
+import type { EndedItem } from '../../../protocol/ledger/shard/follower.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import { outputLayout } from '../../../base/records/output-layout.ts';
+import { summaryStreamOf, type Result } from '../../../base/records/result.ts';
+import { LastLines } from '../logs/last-lines.ts';
+import type { ItemResult, ResultField, ResultsOptions } from './item-result.ts';
+import { NOT_MEASURED } from './measures.ts';
+import { ResultRecords } from './records.ts';
+
+interface ItemFacts {
+  readonly status: ItemResult['status'];
+  readonly path: string | null;
+  readonly state?: ItemState;
+  readonly ending?: Pick<Ending, 'result' | 'reason' | 'last'> | undefined;
+  /** Host of the master that holds the lease. */
+  readonly host?: string | undefined;
+  /** Current selection of the item's shard. */
+  readonly selection?: number;
+  readonly fields?: readonly ResultField[];
+}
+
+/** For an item that has failed without a command: its next value of memory fitted no host. */
+const hasOutgrownHosts = (state: ItemState | undefined): boolean =>
+  state?.phase === 'failed' &&
+  state.exhausted?.memory !== undefined &&
+  (state.cancelled ?? state.losses ?? state.unseenBy) === undefined;
+
+export const resultOf = (
+  item: string,
+  { status, path, state, ending, host, selection = 0, fields = [] }: ItemFacts,
+): ItemResult => {
+  const attempt = ending?.result;
+  const why =
+    status === 'done' && attempt?.cause === 'memory' ? 'exceeded its memory (--memory-limit)' : '';
+  return {
+    item,
+    content: state?.content ?? attempt?.content ?? item,
+    name: state?.name ?? attempt?.name ?? null,
+    origin: (state?.byName === true ? undefined : state?.origin) ?? attempt?.origin ?? null,
+    current: state === undefined || isSelected(state, selection),
+    superseded: false,
+    parameters: state?.parameters ?? attempt?.parameters ?? [],
+    status,
+    reason: status === 'failed' ? (ending?.reason ?? state?.reason ?? '') : why,
+    exitStatus: attempt?.exitStatus ?? null,
+    signal: attempt?.signal ?? null,
+    timedOut: attempt?.timedOut ?? false,
+    cause: attempt?.cause ?? (attempt === undefined && hasOutgrownHosts(state) ? 'memory' : null),
+    memoryPerItemBytes: attempt?.resources?.memoryBytes ?? null,
+    timeoutMs: attempt?.resources?.timeoutMs ?? null,
+    finding: attempt?.finding ?? null,
+    startedAt: attempt?.startedAt ?? null,
+    durationMs: attempt?.durationMs ?? null,
+    ...NOT_MEASURED,
+    ...attempt?.usage,
+    attempts: attempt?.attempts ?? null,
+    host: attempt?.host ?? host ?? null,
+    worker: attempt?.worker ?? null,
+    stdoutBytes: attempt?.stdout.bytes ?? null,
+    stderrBytes: attempt?.stderr.bytes ?? null,
+    lastLine: ending?.last ?? '',
+    ...(fields.length === 0 ? {} : { fields }),
+    path,
+  };
+};
+
+/** What the ledger alone says of an item. `path` is null. */
+export const endedResult = ({ item, status, state, ending, isCurrent }: EndedItem): ItemResult =>
+  resultOf(item, { status, state, ending, path: null, selection: isCurrent ? 0 : Infinity });
+
+/** A line of a table that exists only to supersede older lines. */
+const isEmpty = (record: Result | null): boolean =>
+  record !== null &&
+  record.stdout.bytes + record.files.length === 0 &&
+  (record.finding ?? record.directories) === undefined;
+
+/** Where an attempt's record is. `read` reads it at most once. */
+interface Source {
+  readonly table: string | undefined;
+  readonly read: () => Result | null;
+}
+
+export class ResultRows {
+  readonly records: ResultRecords;
+  /** What some row lacks: because an option was off, or because a file was not visible. */
+  readonly omitted = new Set<'lastLines' | 'fields' | 'record'>();
+  readonly #options: ResultsOptions;
+  readonly #lastLines: LastLines;
+
+  constructor(options: Pick<ResultsOptions, 'output' | 'lastLines' | 'fields'>) {
+    this.#options = options;
+    this.records = new ResultRecords(options.output);
+    this.#lastLines = new LastLines(options.output, options.lastLines, options.fields);
+  }
+
+  /** For an item that may have ended since the last call. */
+  of(ended: EndedItem): ItemResult {
+    if (this.records.linesOf(ended, ended.status).length === 0) this.records.expireTables();
+    return this.#rowOf(ended, true);
+  }
+
+  /** For an item that had ended before the last `records.expireTables()`. */
+  ofIndexed(ended: EndedItem): ItemResult {
+    return this.#rowOf(ended, ended.state.phase === 'committing');
+  }
+
+  #rowOf(ended: EndedItem, isThorough: boolean): ItemResult {
+    let record: ReturnType<ResultRecords['ofEnded']> | undefined;
+    const source: Source = {
+      table: this.records.linesOf(ended, ended.status)[0]?.path,
+      read: () => {
+        if (record === undefined) record = this.records.ofEnded(ended, isThorough);
+        if (record === 'unseen') this.omitted.add('record');
+        return record === 'unseen' ? null : record;
+      },
+    };
+    const path = this.#pathOf(ended, source);
+    const row = endedResult(ended);
+    const lastLine = path === null ? row.lastLine : this.#lastLineOf(ended, source);
+    const fields = path === null ? [] : this.#fieldsOf(ended, source);
+    const lacksEnding = ended.status === 'done' && ended.ending === undefined;
+    if (lacksEnding || this.#lastLines.hasMissedFile) this.omitted.add('record');
+    Object.assign(row, { lastLine, path });
+    return this.#options.fields === true ? { fields, ...row } : row;
+  }
+
+  #pathOf({ item, status, state, ending }: EndedItem, { table, read }: Source): string | null {
+    const { stdout, stderr } = ending?.result ?? {};
+    if (status === 'done') {
+      if (state.record === '') return null;
+      if (table === undefined) return outputLayout.result(item);
+      return (stdout?.bytes ?? 0) === 0 && isEmpty(read()) ? null : table;
+    }
+    const failure = table ?? outputLayout.failure(item);
+    // If the item failed because its masters died, it has a record although no attempt has ended.
+    if (ending === undefined) return (lossesAlone(state) ?? 0) > 0 ? failure : null;
+    if (stdout?.bytes !== 0 || stderr?.bytes !== 0) return failure;
+    // The ledger does not say whether a failed command has left files.
+    const hasFiles =
+      table === undefined ? existsSync(join(this.#options.output, failure)) : !isEmpty(read());
+    return hasFiles ? failure : null;
+  }
+
+  /**
+   * Prefers the ledger's line to the record's, except for failures with truncated output: earlier
+   * releases took the ledger's line for those from the beginning of the output.
+   */
+  #lastLineOf({ status, ending }: EndedItem, { table, read }: Source): string {
+    if (ending === undefined) return '';
+    const { last: noted, result } = ending;
+    const isSilent = result.stdout.bytes === 0 && (status === 'done' || result.stderr.bytes === 0);
+    const isKnown = isSilent || (noted !== undefined && status === 'done');
+    if (!isKnown && this.#options.lastLines === false) this.omitted.add('lastLines');
+    const mayRead = this.#options.lastLines !== false || table !== undefined;
+    const record = !isKnown && mayRead ? read() : null;
+    if (record === null) return noted ?? '';
+    const isTruncated = summaryStreamOf(record).truncated === true;
+    return noted === undefined || isTruncated ? this.#lastLines.of(record) : noted;
+  }
+
+  /** The ledger's line is cut, but its beginning often shows that the record need not be read. */
+  #fieldsOf({ status, ending }: EndedItem, { read }: Source): readonly ResultField[] {
+    const isText = status === 'done' && /^\s*[^\s{]/.test(ending?.last ?? '');
+    if (isText || ending?.result.stdout.bytes === 0) return [];
+    if (this.#options.fields !== true) this.omitted.add('fields');
+    const record = this.#options.fields === true ? read() : null;
+    return record === null ? [] : this.#lastLines.fieldsOf(record);
+  }
+}

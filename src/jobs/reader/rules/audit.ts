@@ -1,0 +1,228 @@
+/**
+ * The invariants that `verify` checks among the records of an epoch: the chain of views, the log of
+ * each shard, and the published results against the ledger.
+ *
+ * Guarantee: each violation is reported once, with the path of its record.
+ *
+ * Not guaranteed: that consistent records are authentic, because no digest is keyed.
+ */
+import type { Job, Transaction, View } from '../../../base/records/record-kinds.ts';
+import type { Result } from '../../../base/records/generated/result.ts';
+import { checkState, type Finding } from '../../../protocol/ledger/rules/invariants.ts';
+import {
+  applyTransaction,
+  emptyShard,
+  needsNoMember,
+  type ShardState,
+} from '../../../protocol/ledger/rules/ledger.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import { difference } from '../../../protocol/ledger/rules/snapshot.ts';
+import { transitionFault } from '../../../protocol/members/rules/view-change.ts';
+import { isRetirement, viewFault } from '../../../protocol/members/rules/view.ts';
+
+/** Returns the record with a number, the reason why it is invalid, or null if it is absent. */
+export type Numbered<T> = (number: number) => T | string | null;
+
+/** Checks the views up to `latest`, from the first one after the last retirement. */
+export const auditViews = (
+  latest: number,
+  read: Numbered<View>,
+  pathOf: (view: number) => string,
+): {
+  readonly views: ReadonlyMap<number, View>;
+  readonly retired: ReadonlySet<string>;
+  readonly findings: readonly Finding[];
+} => {
+  const retired = new Set<string>();
+  const views = new Map<number, View>();
+  const findings: Finding[] = [];
+  const lastViews = new Map<string, number>();
+  let prior: View | null = null;
+  let first = 1;
+  for (let number = 1; number <= latest; number++) {
+    const report = (text: string): void => void findings.push({ path: pathOf(number), text });
+    const view = read(number);
+    if (view === null || typeof view === 'string') {
+      report(view ?? 'is missing, though a later view exists');
+      prior = null;
+      continue;
+    }
+    if (isRetirement(view)) {
+      [prior, first, findings.length] = [null, number + 1, 0];
+      views.clear();
+      retired.add(view.epoch);
+      continue;
+    }
+    const fault = viewFault(view, number);
+    if (fault !== '') report(fault);
+    if (number === first && view.previous !== '')
+      report('is the first view, yet names a previous one');
+    if (prior !== null && view.previous !== prior.digest)
+      report(
+        `follows a view of digest ${view.previous || '(none)'}, view ${number - 1} has another`,
+      );
+    else if (prior !== null && view.epoch !== prior.epoch)
+      report(`is of epoch ${view.epoch}, view ${number - 1} of another`);
+    else if (prior !== null && fault === '') {
+      const wrong = transitionFault(prior, view);
+      if (wrong !== '') report(wrong);
+    }
+    for (const { incarnation } of view.members) {
+      const earlier = lastViews.get(incarnation);
+      // A dropped master never returns under the same incarnation.
+      if (earlier !== undefined && earlier < number - 1)
+        report(`names incarnation ${incarnation}, which was a member of view ${earlier}`);
+      lastViews.set(incarnation, number);
+    }
+    views.set(number, view);
+    prior = view;
+  }
+  return { views, retired, findings };
+};
+
+/** Checks a transaction's writer and member list against the view that it names. */
+const viewRefusal = (transaction: Transaction, views: ReadonlyMap<number, View>): string | null => {
+  const view = views.get(transaction.view);
+  if (view === undefined) return `is of view ${transaction.view}, which cannot be read`;
+  const members = view.members.map(({ incarnation }) => incarnation);
+  if (!members.includes(transaction.incarnation) && !needsNoMember(transaction))
+    return `is written by ${transaction.incarnation}, no member of view ${transaction.view}`;
+  const [first] = transaction.operations;
+  if (first?.kind !== 'view') return null;
+  const isSame =
+    first.members.length === members.length && first.members.every((one) => members.includes(one));
+  return isSame ? null : `states other members than view ${transaction.view} has`;
+};
+
+/** The files in a shard's directory. */
+export interface ShardFiles {
+  /** Numbers of its snapshots, ascending. */
+  readonly snapshots: readonly number[];
+  /** Returns the state in a snapshot, or the reason why it is invalid. */
+  readonly restore: (number: number) => ShardState | string;
+  /** Highest transaction number in a segment; 0 if the segment is empty or missing. */
+  readonly highest: (segment: string) => number;
+  readonly read: (segment: string, number: number) => Transaction | string | null;
+  readonly snapshotPath: (number: number) => string;
+  readonly transactionPath: (segment: string, number: number) => string;
+}
+
+/** One pass over the log of a shard. */
+class ShardAudit {
+  readonly findings: Finding[] = [];
+  state: ShardState;
+  private readonly files: ShardFiles;
+  private readonly views: ReadonlyMap<number, View>;
+
+  constructor(state: ShardState, files: ShardFiles, views: ReadonlyMap<number, View>) {
+    this.state = state;
+    this.files = files;
+    this.views = views;
+  }
+
+  private report(path: string, text: string): void {
+    this.findings.push({ path, text });
+  }
+
+  /** Starts from the oldest snapshot if the first segment has been retired. */
+  begin(): void {
+    if (this.files.highest(this.state.segment) > 0) return;
+    this.skipToSnapshot(null);
+  }
+
+  /**
+   * Jumps to the next readable snapshot; returns false if there is none. Reports `fault` for the
+   * skipped transactions, unless a later snapshot also covers them: they may then have been retired
+   * by a compaction that was interrupted before it removed the older snapshot.
+   */
+  private skipToSnapshot(fault: string | null): boolean {
+    for (const number of this.files.snapshots) {
+      if (number <= this.state.number) continue;
+      const path = this.files.snapshotPath(number);
+      const restored = this.files.restore(number);
+      if (typeof restored === 'string') this.report(path, restored);
+      else {
+        const isCoveredTwice = this.files.snapshots.some((other) => other > number);
+        if (fault !== null && !isCoveredTwice) this.report(path, fault);
+        this.state = restored;
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Applies the next transaction; returns false if the log cannot be followed any further. */
+  private step(): boolean {
+    const { segment, number } = this.state;
+    const path = this.files.transactionPath(segment, number + 1);
+    const transaction = this.files.read(segment, number + 1);
+    if (transaction === null || typeof transaction === 'string') {
+      this.report(path, transaction ?? 'is missing, though a later transaction exists');
+      return false;
+    }
+    const applied = applyTransaction(this.state, transaction);
+    if (!applied.ok) {
+      this.report(path, applied.invalid);
+      return false;
+    }
+    const refusal = viewRefusal(transaction, this.views);
+    if (refusal !== null) this.report(path, refusal);
+    this.compare();
+    return true;
+  }
+
+  /** A snapshot must equal the state that the transactions before it produce. */
+  private compare(): void {
+    const { number } = this.state;
+    if (!this.files.snapshots.includes(number)) return;
+    const restored = this.files.restore(number);
+    const fault = typeof restored === 'string' ? restored : difference(this.state, restored);
+    if (fault !== null) this.report(this.files.snapshotPath(number), fault);
+  }
+
+  walk(): void {
+    do while (this.state.number < this.files.highest(this.state.segment)) if (!this.step()) return;
+    while (
+      this.skipToSnapshot('covers transactions that are missing, though no later one covers them')
+    );
+    const broken = checkState(this.state);
+    const { segment, number } = this.state;
+    if (broken !== null) this.report(this.files.transactionPath(segment, number), broken);
+  }
+}
+
+/**
+ * Replays what remains of a shard's log and compares each snapshot with the replayed state. Stops
+ * at the first invalid transaction, because later ones cannot be judged.
+ */
+export const auditShard = (
+  about: { readonly job: Job; readonly shard: number },
+  files: ShardFiles,
+  views: ReadonlyMap<number, View>,
+): { readonly state: ShardState; readonly findings: readonly Finding[] } => {
+  const { job, shard } = about;
+  const state = emptyShard(job.epoch, shard, job.shards, job.incarnation);
+  const audit = new ShardAudit(state, files, views);
+  audit.begin();
+  audit.walk();
+  return audit;
+};
+
+/** How a published result contradicts the ledger's state of its item; '' if it does not. */
+export const resultFault = (
+  result: Result,
+  known: { readonly item: string; readonly state: ItemState | undefined; readonly sha256: string },
+): string => {
+  const { item, state, sha256 } = known;
+  if (result.item !== item) return `is about item ${result.item}`;
+  if (state === undefined) return 'is published, yet the ledger does not know its item';
+  if (state.record === '')
+    return `is published, yet the ledger says ${state.phase} without a result`;
+  if (state.record !== sha256) return `is not the result that the ledger decided on`;
+  if (result.token !== state.grants)
+    return `is of token ${result.token}, the ledger decided on ${state.grants}`;
+  return '';
+};
+
+export const mustBePublished = ({ phase, record }: ItemState): boolean =>
+  phase === 'done' && record !== '';

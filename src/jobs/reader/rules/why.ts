@@ -1,0 +1,464 @@
+/**
+ * Derives from the gathered facts why a job is stuck or slow.
+ *
+ * Guarantee: each cause rests on an observed fact and claims no more than that fact shows.
+ *
+ * Not guaranteed: that the list is complete. Causes that cannot be observed from outside are
+ * missing.
+ */
+import type { LedgerCounts } from '../../../base/records/items/item.ts';
+import { ERRORS, knownCode } from '../../../base/records/errors.ts';
+import type { LockKind } from '../../../base/records/lock-kinds.ts';
+import { slowClientsOf, type MeasuredDelays, type SlowClients } from './slow-clients.ts';
+import { hasEnded } from '../../../protocol/members/rules/register.ts';
+
+/** State of a master's process; `unknown` if it runs on another host or may not be inspected. */
+export type ProcessState = 'absent' | 'stopped' | 'in-call' | 'there' | 'unknown';
+
+export interface MasterFacts {
+  readonly rank: number;
+  readonly host: string;
+  readonly pid: number;
+  /** It gave a sign of life while it was watched. */
+  readonly isAlive: boolean;
+  /** From its latest frame. */
+  readonly lifecycle: string | null;
+  /** Time since its last sign of life. */
+  readonly silentMs: number;
+  /** Number of items that it has leased. */
+  readonly held: number;
+  readonly process: ProcessState;
+  /** The kernel function in which its process is blocked; '' if unknown. */
+  readonly waitsIn: string;
+  /**
+   * A lock file of this job that its processes hold, according to this host's kernel; '' if none.
+   */
+  readonly locks: string;
+  /** All its commands fail immediately. */
+  readonly isFailing: boolean;
+  /** How its last command failed. */
+  readonly lastFailure: string;
+  readonly failure: { readonly code: string; readonly text: string } | null;
+}
+
+/** A master that the run lacks. */
+export interface AbsentHost {
+  readonly host: string;
+  readonly pid: number;
+  readonly cause: 'lost' | 'refused';
+  readonly agoMs: number;
+  /** The message of a refused master. */
+  readonly said: string;
+}
+
+export interface NoteFacts {
+  readonly rank: number;
+  readonly host: string;
+  readonly kind: string;
+  readonly text: string;
+  readonly agoMs: number;
+  readonly code: string;
+}
+
+export interface RunningItem {
+  readonly name: string;
+  /** The argument by which `logs` finds the item. */
+  readonly word: string;
+  readonly rank: number;
+  readonly host: string;
+  readonly runsMs: number;
+}
+
+/** An item that has failed and waits for another attempt. */
+export interface DelayedItem {
+  readonly name: string;
+  readonly word: string;
+  readonly reason: string;
+  readonly delayMs: number;
+  /** Null if the attempt failed on another host, whose clock says nothing here. */
+  readonly leftMs: number | null;
+}
+
+export interface ProofFacts {
+  readonly elapsedMs: number;
+  readonly clients: number;
+  /** It opened its view. Only renewals recur, so only they can slow the job down now. */
+  readonly isFirst?: boolean;
+  readonly error: string;
+}
+
+export interface FailedProof {
+  readonly generation: string;
+  /** The distinct hosts of its masters. */
+  readonly hosts: readonly string[];
+  readonly lock: LockKind;
+  /** The path of its evidence record on this host. */
+  readonly evidence: string;
+}
+
+export interface FreeSpace {
+  readonly path: string;
+  readonly freeBytes: number;
+  /** Null if the file system does not count inodes. */
+  readonly freeFiles: number | null;
+}
+
+export interface JobDiagnosis {
+  readonly masters: readonly MasterFacts[];
+  /** Newest first. */
+  readonly absent?: readonly AbsentHost[];
+  /** Null if the masters have not created the ledger yet. */
+  readonly items: LedgerCounts | null;
+  /** A master is still listing inputs. */
+  readonly isImporting: boolean;
+  readonly isWatching: boolean;
+  readonly isPaused?: boolean;
+  /** As of its latest frame, root had neither listed all inputs nor ended normally. */
+  readonly isCutShort: boolean;
+  readonly memberTtlMs: number | null;
+  /** Items that ended in the last minute or less. */
+  readonly recent: { readonly ended: number; readonly ms: number } | null;
+  /** Running commands, longest first. */
+  readonly running: readonly RunningItem[];
+  /** One of the `items.delayed`, the earliest of its shard. */
+  readonly delayed?: DelayedItem;
+  /** Median duration of recent commands; null if none has ended. */
+  readonly usualMs: number | null;
+  /** Newest first. */
+  readonly notes: readonly NoteFacts[];
+  readonly proof: ProofFacts | null;
+  /** Of the recent proofs of the latest view, newest first. */
+  readonly delays?: readonly MeasuredDelays[];
+  /** Present if the last proof of the latest view has failed. */
+  readonly failedProof?: FailedProof;
+  readonly abort: { readonly rank: number; readonly code: string; readonly text: string } | null;
+}
+
+export interface WhyFacts {
+  /** Median time of several small reads in the coordination directory. */
+  readonly readMs: number;
+  readonly spaces: readonly FreeSpace[];
+  /** Live masters that are waiting to join a view. */
+  readonly arrived: readonly { readonly host: string; readonly size: number }[];
+  readonly job: JobDiagnosis | null;
+}
+
+/** Distributes over `K`, so that each kind is a separate member of `Cause`. */
+type MasterTrouble<K extends string> = K extends string
+  ? {
+      readonly kind: K;
+      readonly master: MasterFacts;
+      /** Time until its items are given to other masters; null if unknown. */
+      readonly backMs: number | null;
+    }
+  : never;
+
+export type Cause =
+  | { readonly kind: 'finished'; readonly done: number; readonly failed: number }
+  | { readonly kind: 'disk-full'; readonly path: string; readonly said: string }
+  | {
+      readonly kind: 'nobody-works';
+      readonly left: number;
+      readonly code: string;
+      readonly said: string;
+      /** Masters whose process is gone although their register does not say that they ended. */
+      readonly gone: readonly MasterFacts[];
+      readonly isCutShort: boolean;
+      /** The ledger has no item at all, as that of a group whose programs only communicate. */
+      readonly hasNoItems?: boolean;
+      /** Present if this proof has ended the run. */
+      readonly failedProof?: FailedProof;
+    }
+  | { readonly kind: 'masters-missing'; readonly arrived: number; readonly size: number }
+  | { readonly kind: 'earlier-run'; readonly arrived: number }
+  | MasterTrouble<'dead-master' | 'silent-master' | 'sleeping-master' | 'hanging-master'>
+  | { readonly kind: 'hanging-call'; readonly note: NoteFacts }
+  | { readonly kind: 'lock-held'; readonly note: NoteFacts }
+  | {
+      readonly kind: 'slow-proof';
+      readonly proof: ProofFacts | null;
+      readonly forMs: number | null;
+    }
+  | ({ readonly kind: 'slow-client'; readonly masters: readonly MasterFacts[] } & SlowClients)
+  | { readonly kind: 'failing-host'; readonly master: MasterFacts; readonly isOnly: boolean }
+  | {
+      readonly kind: 'long-item';
+      readonly item: RunningItem;
+      readonly others: number;
+      readonly usualMs: number | null;
+    }
+  | { readonly kind: 'retry-delay'; readonly item: DelayedItem; readonly count: number }
+  | { readonly kind: 'lost-hosts'; readonly hosts: readonly AbsentHost[] }
+  | { readonly kind: 'refused-hosts'; readonly hosts: readonly AbsentHost[] }
+  | { readonly kind: 'slow-files'; readonly readMs: number }
+  | { readonly kind: 'no-new-files'; readonly done: number }
+  | { readonly kind: 'waits-for-inputs'; readonly items: number }
+  /** `stop` is present if the masters were told to stop before the work is done. */
+  | { readonly kind: 'ending'; readonly stop?: { readonly running: number } }
+  | { readonly kind: 'paused'; readonly running: number }
+  | {
+      readonly kind: 'goes-well';
+      readonly left: number;
+      readonly running: number;
+      readonly perMinute: number | null;
+      readonly leftMs: number | null;
+      /** The job has not run long enough to have a rate. */
+      readonly isYoung: boolean;
+    };
+
+export type CauseKind = Cause['kind'] | 'hanging-files';
+
+/** Causes that need no action: the job is done, is working, or waits as the user asked. */
+const HARMLESS: ReadonlySet<CauseKind> = new Set([
+  'finished',
+  'goes-well',
+  'long-item',
+  'retry-delay',
+  'no-new-files',
+  'ending',
+  'paused',
+  'waits-for-inputs',
+]);
+
+export const needsAction = (kind: CauseKind): boolean => !HARMLESS.has(kind);
+
+/** A disk with less free space than this cannot hold a few results and a transaction. */
+const BYTES_MIN = 64 * 1024;
+/** A job may have no rate before this time. */
+const RECENT_MS = 60_000;
+/**
+ * A master repeats these notes while the problem lasts: for a file call after two heartbeats at the
+ * latest, and for a lock at each transaction. An older note is of a problem that is over.
+ */
+const NOTE_VALID_MS = { 'late-call': 12_000, 'lock-held': 5_000 };
+/** A rate over less time shows a burst, as when results have waited for a proof. */
+const RATE_MS_MIN = 5_000;
+const SLOW_READ_MS = 50;
+/** A command is long if it has run for `LONG_MS` and for `LONG_TIMES` the median duration. */
+const LONG_MS = 10_000;
+const LONG_TIMES = 5;
+/** The threshold if no command has ended yet. */
+const LONG_ALONE_MS = 600_000;
+/** A proof normally takes from a fraction of a second to a few seconds. */
+const SLOW_PROOF_MS = 5_000;
+
+export const openCount = ({ pending, leased, committing }: LedgerCounts): number =>
+  pending + leased + committing;
+
+const fullDisks = ({ spaces, job }: WhyFacts): Cause[] => {
+  const said =
+    job?.masters.find(({ failure }) => failure?.code === 'E_NO_SPACE')?.failure?.text ??
+    job?.notes.find(({ code }) => code === 'E_NO_SPACE')?.text ??
+    '';
+  const full = spaces.find(
+    ({ freeBytes, freeFiles }) => freeBytes < BYTES_MIN || (freeFiles !== null && freeFiles < 1),
+  );
+  if (full !== undefined) return [{ kind: 'disk-full', path: full.path, said }];
+  const isOver = job !== null && !job.masters.some(({ isAlive }) => isAlive);
+  return isOver && said !== '' ? [{ kind: 'disk-full', path: '', said }] : [];
+};
+
+const arrivals = ({ arrived, job }: WhyFacts): Cause[] => {
+  const [first] = arrived;
+  const isRunning = job?.masters.some(({ isAlive }) => isAlive) ?? false;
+  if (first === undefined || isRunning) return [];
+  return arrived.length < first.size
+    ? [{ kind: 'masters-missing', arrived: arrived.length, size: first.size }]
+    : [{ kind: 'earlier-run', arrived: arrived.length }];
+};
+
+const KINDS = {
+  absent: 'dead-master',
+  stopped: 'sleeping-master',
+  'in-call': 'hanging-master',
+  there: 'silent-master',
+  unknown: 'silent-master',
+} as const;
+
+/** Masters that give no sign of life although they have not ended. */
+const silentMasters = ({ masters, memberTtlMs }: JobDiagnosis): Cause[] =>
+  masters
+    .filter((master) => !master.isAlive && !hasEnded(master))
+    .toSorted((a, b) => b.held - a.held || Number(b.locks !== '') - Number(a.locks !== ''))
+    .map((master) => ({
+      kind: KINDS[master.process],
+      master,
+      backMs: memberTtlMs === null ? null : Math.max(0, memberTtlMs - master.silentMs),
+    }));
+
+const NEVER_STARTED = { left: 0, code: '', said: '', gone: [], isCutShort: false };
+
+/** Whether an error ends a run with 70. Running again does not remove its cause. */
+export const isFatal = (code: string): boolean =>
+  code !== '' && ERRORS[knownCode(code)].exitCode === ERRORS.E_CONTROL.exitCode;
+
+/** With any other code, the failed proof was a timeout that the run has survived. */
+const PROOF_CODES: ReadonlySet<string> = new Set(['E_CONTROL', 'E_LOCK', 'E_NOT_QUALIFIED']);
+
+/**
+ * Whether a run has failed although no item is open. The programs of a group may have no items, or
+ * more to do than those, so only their abort record shows it.
+ */
+export const hasRunFailed = (
+  abort: { readonly code: string } | null,
+  items: LedgerCounts | null,
+): boolean =>
+  abort !== null && (isFatal(abort.code) || PROOF_CODES.has(abort.code) || items?.items === 0);
+
+const noLiveMaster = (job: JobDiagnosis, left: number): Cause => {
+  const ended = job.notes.find(({ kind }) => kind === 'ended');
+  const failed = job.masters.find(({ failure }) => failure !== null)?.failure;
+  const { code = '', text = '' } = job.abort ?? failed ?? ended ?? {};
+  const gone = job.masters.filter((master) => master.process === 'absent' && !hasEnded(master));
+  const { isCutShort, failedProof } = job;
+  const isOfProof = failedProof !== undefined && PROOF_CODES.has(code);
+  const known = { left, code, said: text, gone, isCutShort, hasNoItems: job.items?.items === 0 };
+  const cause = { kind: 'nobody-works', ...known } as const;
+  return isOfProof ? { ...cause, failedProof } : cause;
+};
+
+const lateCalls = (notes: readonly NoteFacts[]): Cause[] => {
+  const present = (wanted: keyof typeof NOTE_VALID_MS): NoteFacts | undefined =>
+    notes.find(({ kind, agoMs }) => kind === wanted && agoMs < NOTE_VALID_MS[wanted]);
+  const note = present('late-call');
+  const held = present('lock-held');
+  return [
+    ...(note === undefined ? [] : [{ kind: 'hanging-call' as const, note }]),
+    ...(held === undefined ? [] : [{ kind: 'lock-held' as const, note: held }]),
+  ];
+};
+
+/** No result is published while all masters are proving the lock. */
+const firstProof = ({ masters, notes }: JobDiagnosis): Cause[] => {
+  const alive = masters.filter(({ isAlive }) => isAlive);
+  const isProving = ({ lifecycle }: MasterFacts): boolean =>
+    lifecycle === 'qualifying' || lifecycle === 'suspended';
+  if (!alive.every(isProving)) return [];
+  const began = notes.find(({ kind }) => kind === 'begins' || kind === 'view');
+  return [{ kind: 'slow-proof', proof: null, forMs: began?.agoMs ?? null }];
+};
+
+/** A renewal of the proof blocks no master, but is worth reporting if it is slow. */
+const slowProofs = ({ proof }: JobDiagnosis): Cause[] =>
+  proof !== null && proof.isFirst !== true && proof.elapsedMs >= SLOW_PROOF_MS
+    ? [{ kind: 'slow-proof', proof, forMs: null }]
+    : [];
+
+const slowClients = ({ delays = [], masters }: JobDiagnosis): Cause[] => {
+  const slow = slowClientsOf(delays);
+  return slow === null ? [] : [{ kind: 'slow-client', masters, ...slow }];
+};
+
+const failingHosts = ({ masters }: JobDiagnosis): Cause[] => {
+  const alive = masters.filter(({ isAlive }) => isAlive);
+  const failing = alive.filter(({ isFailing }) => isFailing);
+  const isOnly = failing.length < alive.length;
+  return failing.slice(0, 1).map((master) => ({ kind: 'failing-host', master, isOnly }));
+};
+
+/** A long command holds up the job only if no item is pending. */
+const longItems = ({ running, usualMs, items }: JobDiagnosis): Cause[] => {
+  const [item] = running;
+  if (item === undefined || items === null || items.pending > 0) return [];
+  const isLong =
+    usualMs === null
+      ? item.runsMs >= LONG_ALONE_MS
+      : item.runsMs >= Math.max(LONG_MS, LONG_TIMES * usualMs);
+  return isLong ? [{ kind: 'long-item', item, others: items.leased - 1, usualMs }] : [];
+};
+
+/** Waits hold up the job only if no other item is pending. */
+const retryDelays = ({ delayed: item, items }: JobDiagnosis): Cause[] =>
+  item !== undefined && items !== null && items.delayed === items.pending
+    ? [{ kind: 'retry-delay', item, count: items.pending }]
+    : [];
+
+const pauses = ({ isPaused }: JobDiagnosis, running = 0): Cause[] =>
+  isPaused === true ? [{ kind: 'paused', running }] : [];
+
+const stops = ({ masters, running }: JobDiagnosis): Cause[] =>
+  masters.some(({ isAlive, lifecycle }) => isAlive && lifecycle === 'draining')
+    ? [{ kind: 'ending', stop: { running: running.length } }]
+    : [];
+
+const goesWell = ({ items, recent, running }: JobDiagnosis): Cause => {
+  // Committing items count as done.
+  const left = items === null ? 0 : items.pending + items.leased;
+  const hasRate = recent !== null && recent.ended > 0 && recent.ms >= RATE_MS_MIN;
+  const rate = hasRate ? recent.ended / recent.ms : null;
+  return {
+    kind: 'goes-well',
+    left,
+    running: Math.max(running.length, items?.leased ?? 0),
+    perMinute: rate === null ? null : rate * 60_000,
+    leftMs: rate === null ? null : left / rate,
+    isYoung: recent === null || recent.ms < RECENT_MS,
+  };
+};
+
+const untroubled = (job: JobDiagnosis): Cause => {
+  const { items, isImporting, isWatching } = job;
+  if (items === null) return { kind: 'waits-for-inputs', items: 0 };
+  if (openCount(items) > 0) return goesWell(job);
+  if (isWatching) return { kind: 'no-new-files', done: items.done + items.failed };
+  return isImporting ? { kind: 'waits-for-inputs', items: items.items } : { kind: 'ending' };
+};
+
+/** These come last, because the job goes on without those hosts. */
+const absences = ({ absent = [] }: JobDiagnosis): Cause[] =>
+  (['refused', 'lost'] as const).flatMap((wanted) => {
+    const hosts = absent.filter(({ cause }) => cause === wanted);
+    return hosts.length === 0 ? [] : { kind: `${wanted}-hosts` as const, hosts };
+  });
+
+const causesWhileRunning = (facts: WhyFacts, job: JobDiagnosis): Cause[] => {
+  const silent = silentMasters(job);
+  const isSure = ({ kind }: Cause): boolean => kind !== 'silent-master';
+  const proof = firstProof(job);
+  const slow = proof.length === 0 ? slowProofs(job) : [];
+  const troubles = [
+    ...silent.filter(isSure),
+    ...proof,
+    ...lateCalls(job.notes),
+    // These come after the late calls, which may explain the silence.
+    ...silent.filter((cause) => !isSure(cause)),
+    // A slow client explains a slow proof. Otherwise it does not hold up the job, and comes later.
+    ...(slow.length > 0 ? [...slowClients(job), ...slow] : []),
+    ...failingHosts(job),
+    ...stops(job),
+    ...pauses(job, job.running.length),
+    ...longItems(job),
+    ...retryDelays(job),
+    ...(facts.readMs >= SLOW_READ_MS
+      ? [{ kind: 'slow-files' as const, readMs: facts.readMs }]
+      : []),
+  ];
+  const main = troubles.length > 0 ? troubles : [untroubled(job)];
+  return [...main, ...(slow.length > 0 ? [] : slowClients(job)), ...absences(job)];
+};
+
+/** Returns at least one cause, the main one first. */
+export const causesOf = (facts: WhyFacts): readonly Cause[] => {
+  const { job } = facts;
+  const first = [...fullDisks(facts), ...arrivals(facts)];
+  if (job === null) return first.length > 0 ? first : [{ kind: 'nobody-works', ...NEVER_STARTED }];
+  const { items, masters } = job;
+  if (masters.some(({ isAlive }) => isAlive)) return [...first, ...causesWhileRunning(facts, job)];
+  const isAborted = hasRunFailed(job.abort, items);
+  const isOver = items !== null && openCount(items) === 0 && !job.isCutShort && !isAborted;
+  if (isOver && arrivals(facts).length === 0)
+    return [{ kind: 'finished', done: items.done - (items.earlier ?? 0), failed: items.failed }];
+  const asleep = silentMasters(job).filter(({ kind }) => kind !== 'dead-master');
+  if (first.length > 0) return [...first, ...asleep];
+  // A master whose process is still there can go on, so a new run is not the remedy.
+  const mayGoOn = masters.some(
+    (it) => !hasEnded(it) && !['absent', 'unknown'].includes(it.process),
+  );
+  return [
+    ...asleep,
+    ...(mayGoOn ? [] : [noLiveMaster(job, items === null ? 0 : items.pending + items.leased)]),
+    ...(isAborted ? slowClients(job) : []),
+    ...pauses(job),
+    ...absences(job),
+  ];
+};

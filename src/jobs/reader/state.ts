@@ -1,0 +1,189 @@
+/**
+ * `JobState`, the one record of what a job is doing. `status`, `top`, `why` and `report` render it,
+ * and `--metrics` renders its `JobProgress` part, which a running master fills from memory.
+ *
+ * The counts come from the cheapest source that is current:
+ *
+ *   root is alive                         its overview, one small file
+ *   root has left with every item done    the totals in its register
+ *   otherwise                             the ledger's snapshots, summaries and last transactions
+ */
+import { campaignOf, type Campaign } from '../../base/records/exploration/entry.ts';
+import { isFlockstepError } from '../../base/records/errors.ts';
+import type { LedgerCounts } from '../../base/records/items/item.ts';
+import type { Abort, Evidence, Frame, Overview, View } from '../../base/records/record-kinds.ts';
+import { diedWhileListing } from '../../protocol/ledger/rules/shard-owners.ts';
+import { countsOf, publicCounts } from '../../protocol/ledger/rules/counts.ts';
+import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { absentHosts } from './absent-hosts.ts';
+import { latestFailures, type Failure } from './latest-failures.ts';
+import { NO_REGISTER, type MemberLiveness, type ViewLiveness } from './liveness.ts';
+import type { JobReader } from './open.ts';
+import { hasRunFailed, openCount, type AbsentHost } from './rules/why.ts';
+
+export type MasterState = View['members'][number] &
+  MemberLiveness & {
+    /** Number of items that it has leased. */
+    readonly held: number;
+    /** Its row in the overview; null unless root is alive. */
+    readonly activity: Overview['members'][number] | null;
+  };
+
+export interface JobProgress {
+  readonly items: LedgerCounts;
+  /** Items that ended in the last minute or less; null if no master is counting. */
+  readonly recent: Overview['recent'] | null;
+  /** Present if the job explores. */
+  readonly campaign?: Campaign;
+}
+
+export interface JobState extends JobProgress {
+  readonly view: View;
+  readonly phase: 'running' | 'done' | 'failed' | 'resumable';
+  /** The index is the rank. */
+  readonly masters: readonly MasterState[];
+  /** Newest first; none once the job is done. */
+  readonly absent: readonly AbsentHost[];
+  /** Not all inputs have been listed, or a stored request waits, so the job may have more items than are counted. */
+  readonly isIncomplete: boolean;
+  /** No command starts, in this run or the next. */
+  readonly isPaused?: boolean;
+  /** Root's estimate of the remaining time. */
+  readonly leftMs: number | null;
+  /** The latest ones, newest last. */
+  readonly failures: readonly Failure[];
+  readonly proof: Evidence | null;
+  readonly abort: Abort | null;
+  /** Age of the overview that `activity`, `leftMs` and `failures` come from; 0 without one. */
+  readonly ageMs: number;
+  /** How long the reader waited for signs of life. */
+  readonly watchedMs: number;
+}
+
+const phaseOf = ({
+  masters,
+  items,
+  abort,
+}: Pick<JobState, 'masters' | 'items' | 'abort'>): JobState['phase'] => {
+  if (masters.some(({ alive }) => alive)) return 'running';
+  if (openCount(items) === 0 && !hasRunFailed(abort, items)) return 'done';
+  return abort === null ? 'resumable' : 'failed';
+};
+
+/** The state according to the overview of a live root. Makes no request. */
+export const stateFromOverview = (
+  overview: Overview,
+  { members, ageMs, watchedMs }: Pick<ViewLiveness, 'members' | 'ageMs' | 'watchedMs'>,
+  { view, proof, abort, absent }: Pick<JobState, 'view' | 'proof' | 'abort' | 'absent'>,
+): JobState => {
+  const { recent, leftMs, failures } = overview;
+  const items = publicCounts(overview.totals);
+  const masters = view.members.flatMap((member, rank) => {
+    const [activity, liveness] = [overview.members[rank], members[rank]];
+    if (activity === undefined || liveness === undefined) return [];
+    return [{ ...member, ...liveness, held: activity.held, activity }];
+  });
+  return {
+    view,
+    phase: phaseOf({ masters, items, abort }),
+    masters,
+    absent,
+    items,
+    recent,
+    isIncomplete: overview.incomplete === true,
+    isPaused: overview.paused === true,
+    leftMs: overview.paused === true ? null : leftMs,
+    failures,
+    proof,
+    abort,
+    ageMs,
+    watchedMs,
+  };
+};
+
+/** If root left with every item done, the ledger has not changed since, and its totals are final. */
+const finalTotals = (root: Frame | null): LedgerCounts | null => {
+  const totals = root?.lifecycle === 'left' ? root.work?.totals : undefined;
+  return totals === undefined || openCount(totals) + totals.failed > 0 ? null : totals;
+};
+
+/**
+ * An exploration without open items may wait for its fuzzers, or have kept files that are no items
+ * yet. So it is done only if its masters have agreed on that.
+ */
+const isUnfinishedExploration = (job: JobReader, root: Frame | null): boolean =>
+  root !== null && (root.lifecycle !== 'left' || root.stop !== null) && job.explores();
+
+const proofIfReadable = (job: JobReader): Evidence | null => {
+  try {
+    return job.proof();
+  } catch (error) {
+    if (isFlockstepError(error)) return null;
+    throw error;
+  }
+};
+
+/**
+ * Reads the members before the ledger: if none is alive, the counts are then final.
+ *
+ * `isDiagnosis` is for a job that may be in trouble. The counts then always come from the ledger,
+ * failures are not read, and unreadable evidence counts as absent.
+ */
+export const readState = async (
+  job: JobReader,
+  { isDiagnosis = false } = {},
+): Promise<JobState> => {
+  const state = await readProgress(job, isDiagnosis);
+  const totals = isDiagnosis ? null : await job.coverage();
+  if (totals === null) return state;
+  return { ...state, campaign: campaignOf(totals, job.ports.clock.wall()) };
+};
+
+const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobState> => {
+  const { view } = job;
+  const liveness = await job.members();
+  const { members, overview, root, watchedMs } = liveness;
+  const proof = isDiagnosis ? proofIfReadable(job) : job.proof();
+  const abort = job.abort();
+  const absent = (): AbsentHost[] => absentHosts(job.directory, view);
+  if (overview !== null && !isDiagnosis)
+    return stateFromOverview(overview, liveness, { view, proof, abort, absent: absent() });
+  const { paused, lastOnItems } = await job.requests();
+  // `add` changes the ledger without a master.
+  const mayHaveChanged = job.hasAdditions() || lastOnItems > (root?.steering?.applied ?? 0);
+  const totals = isDiagnosis || mayHaveChanged ? null : finalTotals(root);
+  const ledger = totals === null && job.hasLedger() ? await job.ledger() : null;
+  const items = publicCounts(totals ?? countsOf(ledger?.states ?? []));
+  const held = new Map<string, number>();
+  for (const { state } of ledger?.held ?? [])
+    held.set(state.owner, (held.get(state.owner) ?? 0) + 1);
+  const masters = view.members.map((member, rank) => ({
+    ...member,
+    ...(members[rank] ?? NO_REGISTER),
+    held: held.get(member.incarnation) ?? 0,
+    activity: null,
+  }));
+  const hasWaitingRequests = ledger?.states.every(({ applied }) => applied < lastOnItems) === true;
+  const isIncomplete =
+    hasWaitingRequests || (await lastSelection(job.directory, view.epoch)).isIncomplete;
+  const phase = phaseOf({ masters, items, abort });
+  const wasNeverOpened = ledger?.states.every((state) => state.view === 0) === true;
+  const mayGrow =
+    isIncomplete || wasNeverOpened || diedWhileListing(root) || isUnfinishedExploration(job, root);
+  return {
+    view,
+    phase: phase === 'done' && mayGrow ? 'resumable' : phase,
+    masters,
+    absent: phase === 'done' ? [] : absent(),
+    items,
+    recent: overview?.recent ?? null,
+    isIncomplete,
+    isPaused: paused,
+    leftMs: null,
+    failures: ledger === null || isDiagnosis ? [] : latestFailures(job.ports, ledger.states),
+    proof,
+    abort,
+    ageMs: 0,
+    watchedMs,
+  };
+};

@@ -1,0 +1,82 @@
+/** Renders a job's state as the record of `status --json`, which `status` and `top` also display. */
+import type { Status } from '../../base/records/generated/status.ts';
+import { printable } from '../../base/strings/words.ts';
+import type { JobState, MasterState } from './state.ts';
+
+const seconds = (ms: number): number => Math.round(Math.max(0, ms)) / 1000;
+
+const masterOf = (master: MasterState, ageMs: number): Status['masters'][number] => {
+  const { rank, host, pid, incarnation, lifecycle, alive, held, silentMs, activity } = master;
+  const stopped = master.isStopped === true ? { stopped: true } : {};
+  const identity = {
+    rank,
+    host: printable(host),
+    pid,
+    incarnation,
+    lifecycle,
+    alive,
+    held,
+    ...stopped,
+  };
+  const known = silentMs === null ? identity : { ...identity, silentSeconds: seconds(silentMs) };
+  if (activity === null) return known;
+  const { workers, busy, published, failed, slowest } = activity;
+  const active = { ...known, workers, busy, done: published, failed };
+  if (slowest === undefined) return active;
+  const { item, name, ranMs } = slowest;
+  return { ...active, slowest: { item, name: printable(name), seconds: seconds(ranMs + ageMs) } };
+};
+
+const absentOf = ({ absent }: JobState): NonNullable<Status['absent']> =>
+  absent.map(({ host, pid, cause, agoMs, said }) => ({
+    host: printable(host),
+    pid,
+    cause,
+    secondsAgo: seconds(agoMs),
+    text: printable(said),
+  }));
+
+const proofOf = ({ proof }: JobState): Status['proof'] => {
+  if (proof === null) return null;
+  const { view, generation, verified, clients, error, lock = 'flock' } = proof;
+  return { view, generation, verified, clients, error: printable(error), lock };
+};
+
+export const statusOf = (state: JobState): Status => {
+  const { view, phase, recent, leftMs, abort, ageMs } = state;
+  return {
+    schema: 'flockstep-status-v1',
+    exitCode: phase === 'running' || phase === 'done' ? 0 : 1,
+    state: phase,
+    epoch: view.epoch,
+    run: view.run,
+    view: view.view,
+    watchedSeconds: seconds(state.watchedMs),
+    masters: state.masters.map((master) => masterOf(master, ageMs)),
+    ...(state.absent.length === 0 ? {} : { absent: absentOf(state) }),
+    items: state.items,
+    proof: proofOf(state),
+    abort:
+      abort === null
+        ? null
+        : { view: abort.view, rank: abort.rank, code: abort.code, text: printable(abort.text) },
+    ...(state.isPaused === true ? { paused: true } : {}),
+    ...(state.isIncomplete ? { incomplete: true } : {}),
+    ...(recent === null || recent.ms === 0
+      ? {}
+      : { itemsPerSecond: (1000 * recent.ended) / recent.ms }),
+    ...(state.campaign === undefined ? {} : { campaign: state.campaign }),
+    // An exploration adds items all the time, so an estimate would mislead.
+    ...(leftMs === null || state.campaign !== undefined
+      ? {}
+      : { secondsLeft: seconds(leftMs - ageMs) }),
+    failures: state.failures.map(({ host, item, name, reason, said, agoMs }) => ({
+      host: printable(host),
+      item,
+      name: printable(name),
+      reason: printable(reason),
+      lastLine: printable(said),
+      secondsAgo: seconds(agoMs + ageMs),
+    })),
+  };
+};

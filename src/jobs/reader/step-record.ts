@@ -1,0 +1,91 @@
+/** The records that say which jobs a step of a pipeline reads, and what it has found there. */
+import { realpathSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { openCoordinationForReading } from '../../host/fs/open.ts';
+import { RealClock } from '../../host/process/clock.ts';
+import { listNames } from '../../host/fs/read.ts';
+import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { latestView } from '../../protocol/members/stored-view.ts';
+import { readRecord } from '../../base/ports/record-reader.ts';
+import { capabilityMark } from '../../base/records/capabilities.ts';
+import { sealRecord } from '../../base/records/envelope.ts';
+import { PIPELINE_STEP, type PipelineStep } from '../../base/records/generated/pipeline-step.ts';
+import { layout } from '../../base/records/layout.ts';
+import { highestNumber } from '../../base/records/segment.ts';
+import { isCoordination } from './locate.ts';
+
+export type StepRecord = Omit<PipelineStep, 'schema' | 'digest'>;
+export type StepEnd = NonNullable<StepRecord['end']>;
+export type Problem = StepEnd['problems'][number];
+export type Link = StepRecord['from'][number];
+export type SharedLink = NonNullable<StepRecord['with']>[number];
+
+const lastNumberIn = (directory: RealDirectory, folder: string): number =>
+  highestNumber(directory.listFresh(folder) ?? [], /^[1-9][0-9]{0,14}\.json$/);
+
+export const readStepIn = async (
+  directory: RealDirectory,
+  folder: string,
+): Promise<StepRecord | null> => {
+  const number = lastNumberIn(directory, folder);
+  if (number === 0) return null;
+  const ports = { directory, clock: new RealClock() };
+  return readRecord(ports, `${folder}/${number}.json`, PIPELINE_STEP);
+};
+
+/** A record without an end never follows another one, so a master that comes late hides no end. */
+export const storeStep = async (
+  directory: RealDirectory,
+  folder: string,
+  step: StepRecord,
+  isFirst = step.end === undefined,
+): Promise<void> => {
+  if ((step.with ?? step.nameTemplate ?? step.multiplies) !== undefined)
+    await directory.makeDirectory(capabilityMark('sources'));
+  await directory.makeDirectory(capabilityMark('pipelines'));
+  await directory.makeDirectory(folder);
+  const bytes = sealRecord({ schema: PIPELINE_STEP.schema, ...step });
+  for (let number = isFirst ? 1 : lastNumberIn(directory, folder); ; number += 1) {
+    const { outcome } = await directory.createOnce(`${folder}/${Math.max(1, number)}.json`, bytes);
+    if (outcome === 'created' || isFirst) return;
+  }
+};
+
+/** Resolves to the record that was stored first, by this master or by another. */
+export const storeFirstStep = async (
+  directory: RealDirectory,
+  folder: string,
+  step: StepRecord,
+): Promise<StepRecord> => {
+  await storeStep(directory, folder, step, true);
+  return readRecord({ directory, clock: new RealClock() }, `${folder}/1.json`, PIPELINE_STEP);
+};
+
+export const mayBeStep = ({ root }: RealDirectory): boolean =>
+  listNames(root)?.includes(capabilityMark('pipelines')) === true;
+
+/** The record of the job's last selection. Null if that has other inputs. */
+export const readStep = async (directory: RealDirectory): Promise<StepRecord | null> => {
+  const view = mayBeStep(directory)
+    ? await latestView({ directory, clock: new RealClock() })
+    : null;
+  if (view === null) return null;
+  const { selection } = await lastSelection(directory, view.epoch);
+  // A listing clears this client's cached absence of the name below it.
+  directory.listFresh(layout.state(view.epoch));
+  if (directory.listFresh(layout.steps(view.epoch))?.includes(`${selection}`) !== true) return null;
+  return readStepIn(directory, layout.step(view.epoch, selection));
+};
+
+/** Both are coordination directories that exist. */
+export const linkBetween = (own: string, other: string): Omit<Link, 'name'> => {
+  const path = realpathSync(other);
+  return { path, relative: relative(realpathSync(own), path) };
+};
+
+/** The relative path comes first, so that a pipeline can be copied, moved or mounted elsewhere. */
+export const followLink = (own: RealDirectory, link: Omit<Link, 'name'>): RealDirectory | null => {
+  const dir = [resolve(realpathSync(own.root), link.relative), link.path].find(isCoordination);
+  return dir === undefined ? null : openCoordinationForReading(realpathSync(dir));
+};

@@ -1,0 +1,49 @@
+/** Reads the last command line of a job, which library/api/status/command-line.ts stores. */
+import { existsSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { readRegularFile } from '../../host/fs/read.ts';
+import { openRecord } from '../../base/records/envelope.ts';
+import { COMMAND_LINE, type CommandLine } from '../../base/records/generated/command-line.ts';
+import { layout } from '../../base/records/layout.ts';
+import { highestNumber } from '../../base/records/segment.ts';
+import type { JobReader } from './open.ts';
+
+/** Linux allows 6 MiB of arguments, and quoting adds to them. */
+const BYTES_MAX = 64 * 2 ** 20;
+
+const readIn = (directory: RealDirectory, folder: string): CommandLine | null => {
+  try {
+    const bytes = readRegularFile(directory.hostPath(layout.commandLine(folder)), BYTES_MAX);
+    const opened = bytes === null ? null : openRecord(bytes, COMMAND_LINE);
+    return opened?.ok === true ? opened.value : null;
+  } catch {
+    return null;
+  }
+};
+
+/** `submission` is the number of the last one, or 0. */
+export const readStoredLine = (
+  directory: RealDirectory,
+  epoch: string | null,
+  submission = highestNumber(directory.listFresh(layout.submissions) ?? [], /^[0-9]{1,10}$/),
+): CommandLine | null => {
+  const ofRun = epoch === null ? null : readIn(directory, layout.state(epoch));
+  // A submission that flockstep has made to continue another has no line of its own.
+  for (let number = submission; number > (ofRun?.submission ?? 0); number--) {
+    const submitted = readIn(directory, layout.submission(number));
+    if (submitted !== null) return submitted;
+  }
+  return ofRun;
+};
+
+/** Where the job's commands have run, or that place in a moved project. Null if it is unknown on this host. */
+export const workingDirectoryOfJob = ({ directory, view }: JobReader): string | null => {
+  const line = readStoredLine(directory, view.epoch)?.line;
+  if (line === undefined) return null;
+  const hasMovedAlong = directory.root.endsWith(`/${relative(line.directory, line.job)}`);
+  const path = hasMovedAlong
+    ? resolve(directory.root, relative(line.job, line.directory))
+    : line.directory;
+  return existsSync(path) ? path : null;
+};

@@ -1,0 +1,216 @@
+/**
+ * Gathers the facts for `why`: the job's state, plus the masters' processes, notes and logs, free
+ * space and read latency. Takes no lock. The facts are not from a single moment.
+ *
+ * Guarantee: `onStep` is called before each step begins, so the caller can name a step that hangs.
+ */
+import { hostname } from 'node:os';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import { spaceOf } from '../../../host/fs/mount/facts.ts';
+import { openCoordinationForReading } from '../../../host/fs/open.ts';
+import { itemWord, printable } from '../../../base/strings/words.ts';
+import type { Note } from '../../../base/records/generated/note.ts';
+import { diedWhileListing } from '../../../protocol/ledger/rules/shard-owners.ts';
+import { delayLeftMs } from '../../../protocol/ledger/rules/retry-waits.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
+import type { View } from '../../../base/records/record-kinds.ts';
+import type {
+  DelayedItem,
+  RunningItem,
+  JobDiagnosis,
+  NoteFacts,
+  FreeSpace,
+  WhyFacts,
+} from '../rules/why.ts';
+import type { LeaseSurvey } from '../../../protocol/ledger/leases.ts';
+import { findJobOver, portsOf, type JobReader } from '../open.ts';
+import type { JobPlace } from '../locate.ts';
+import { commandsOf, notesOf, type RecentCommands } from './logs.ts';
+import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters.ts';
+import { recentDelays } from '../../../protocol/proof/delays.ts';
+import { evidenceName } from '../../../protocol/proof/rules/evidence.ts';
+import { readState, type JobState } from '../state.ts';
+
+const READS = 9;
+/** The logs of at most this many masters are read, starting with those that hold the most items. */
+const LOGS_MAX = 64;
+const NOTES_KEPT = 200;
+/** Above 64 clients they take turns, so a client's last delay may be several proofs old. */
+const PROOFS_READ = 16;
+
+export interface Diagnosis {
+  /** Coordination directory. */
+  readonly dir: string;
+  readonly run: string | null;
+  readonly epoch: string | null;
+  readonly facts: WhyFacts;
+}
+
+export type OnStep = (what: string) => void;
+
+const medianOf = (values: readonly number[]): number | null =>
+  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? null;
+
+const measureReadMs = (directory: RealDirectory): number => {
+  const times = Array.from({ length: READS }, () => {
+    const beganMs = performance.now();
+    directory.readFresh(layout.marker, RECORD_BYTES_MAX);
+    return performance.now() - beganMs;
+  });
+  return medianOf(times) ?? 0;
+};
+
+const spacesOf = ({ dir, output }: JobPlace): FreeSpace[] =>
+  [dir, output].flatMap((path) => {
+    if (path === null) return [];
+    const { bytesFree, inodesFree } = spaceOf(path);
+    return [{ path, freeBytes: bytesFree, freeFiles: inodesFree }];
+  });
+
+interface Logs {
+  readonly notes: ReadonlyMap<string, readonly Note[]>;
+  readonly commands: ReadonlyMap<string, RecentCommands>;
+}
+
+const readLogs = (root: string, { view, masters }: JobState): Logs => {
+  const job = { root, epoch: view.epoch };
+  const first = masters
+    .toSorted((a, b) => b.held - a.held)
+    .slice(0, LOGS_MAX)
+    .map(({ incarnation }) => incarnation);
+  return {
+    notes: new Map(first.map((each) => [each, notesOf(job, each)])),
+    commands: new Map(first.map((each) => [each, commandsOf(job, each)])),
+  };
+};
+
+const recentNotes = ({ members }: View, { notes }: Logs): NoteFacts[] =>
+  members
+    .flatMap(({ rank, host, incarnation }) =>
+      (notes.get(incarnation) ?? []).map(({ at, kind, text, code = '' }) => ({
+        rank,
+        host: printable(host),
+        kind,
+        text: printable(text),
+        code,
+        agoMs: Math.max(0, Date.now() - at),
+      })),
+    )
+    .toSorted((a, b) => a.agoMs - b.agoMs)
+    .slice(0, NOTES_KEPT);
+
+/** Running commands whose master still holds the lease, longest first. */
+const runningItems = ({ members }: View, logs: Logs, survey: LeaseSurvey | null): RunningItem[] => {
+  const held = new Map((survey?.held ?? []).map(({ item, state }) => [item, state]));
+  return members
+    .flatMap(({ rank, host, incarnation }) =>
+      (logs.commands.get(incarnation)?.running ?? []).flatMap((command) => {
+        const state = held.get(command.item);
+        if (state?.owner !== incarnation || state.grants !== command.token) return [];
+        const sinceMs = command.startedAt === null ? 0 : Date.now() - command.startedAt;
+        const name = printable(state.name ?? command.item.slice(0, 12));
+        const word = itemWord(state.name, command.item);
+        const runsMs = Math.max(sinceMs, command.atLeastMs);
+        return [{ name, word, rank, host: printable(host), runsMs }];
+      }),
+    )
+    .toSorted((a, b) => b.runsMs - a.runsMs);
+};
+
+const delayedItem = (survey: LeaseSurvey | null): { delayed?: DelayedItem } => {
+  for (const { pending, items } of survey?.states ?? [])
+    for (const item of pending.delayed) {
+      const { name = null, reason = '', delay } = items.get(item) ?? {};
+      if (delay === undefined) continue;
+      const delayed = {
+        name: printable(name ?? item.slice(0, 12)),
+        word: itemWord(name, item),
+        reason: printable(reason),
+        delayMs: delay.ms,
+        leftMs: delay.host === hostname() ? delayLeftMs(delay, hostname(), Date.now()) : null,
+      };
+      return { delayed };
+    }
+  return {};
+};
+
+const failedProofOf = (
+  directory: RealDirectory,
+  { view, proof }: JobState,
+): Pick<JobDiagnosis, 'failedProof'> => {
+  if (proof === null || proof.clean || proof.view !== view.view) return {};
+  const hosts = [...new Set(view.members.map(({ host }) => printable(host)))];
+  const { generation, lock = 'flock' } = proof;
+  const name = evidenceName({ view: view.view, generation: BigInt(generation) });
+  const evidence = directory.hostPath(layout.evidence(view.epoch, name));
+  return { failedProof: { generation, hosts, lock, evidence } };
+};
+
+const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> => {
+  const { directory, view } = job;
+  const watched = await watchMembers(job);
+  const ledger = job.hasLedger() ? await job.ledger() : null;
+  const state = await readState(job, { isDiagnosis: true });
+  const { proof, abort } = state;
+  onStep(`reading the logs in ${directory.hostPath(layout.logs(view.epoch))}`);
+  const logs = readLogs(directory.root, state);
+  const begun = [...logs.notes.values()].flat().filter(({ kind }) => kind === 'begins');
+  const root = watched.registers[0]?.frame ?? null;
+  const work = root?.work;
+  const durations = [...logs.commands.values()].flatMap((commands) => commands.durations);
+  const lastFailure = (each: string): string => logs.commands.get(each)?.lastFailure ?? '';
+  return {
+    masters: masterFacts(directory, state, watched, lastFailure),
+    absent: state.absent.map((it) => ({
+      ...it,
+      host: printable(it.host),
+      said: printable(it.said),
+    })),
+    items: ledger === null ? null : state.items,
+    isImporting: !(work?.all?.imported ?? work?.imported ?? false),
+    isWatching: begun.some(({ isWatching }) => isWatching === true),
+    isPaused: state.isPaused === true,
+    isCutShort: state.isIncomplete || diedWhileListing(root),
+    memberTtlMs: begun.at(-1)?.memberTtlMs ?? null,
+    recent: state.recent,
+    running: runningItems(view, logs, ledger),
+    ...delayedItem(ledger),
+    usualMs: medianOf(durations),
+    notes: recentNotes(view, logs),
+    proof: proof && {
+      elapsedMs: proof.elapsedMs,
+      clients: proof.clients,
+      isFirst: proof.generation === '0',
+      error: printable(proof.error),
+    },
+    delays: recentDelays(directory, view, PROOFS_READ),
+    ...failedProofOf(directory, state),
+    abort: abort && { rank: abort.rank, code: abort.code, text: printable(abort.text) },
+  };
+};
+
+/** `onJob` gets the job's reader, which has read the ledger by the time that this resolves. */
+export const gatherFacts = async (
+  place: JobPlace,
+  onStep: OnStep,
+  onJob?: (job: JobReader) => void,
+): Promise<Diagnosis> => {
+  onStep(`reading ${place.dir}`);
+  const directory = openCoordinationForReading(place.dir);
+  const readMs = measureReadMs(directory);
+  const spaces = spacesOf(place);
+  const reader = await findJobOver({ ...portsOf(directory), isMissing: isGoneHere }, { onStep });
+  if (reader !== null) onJob?.(reader);
+  const view = reader?.view ?? null;
+  const [arrived, job] = await Promise.all([
+    arrivedMasters(directory, view),
+    reader === null ? null : jobFacts(reader, onStep),
+  ]);
+  return {
+    dir: place.dir,
+    run: view?.run ?? null,
+    epoch: view?.epoch ?? null,
+    facts: { readMs, spaces, arrived, job },
+  };
+};

@@ -1,0 +1,80 @@
+/**
+ * Reads the end of a master's notes and log for `why`: running commands, and how recent ones ended.
+ */
+import { lastLinesOf } from '../../../host/fs/tail.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { isLogRecord, type LogRecord } from '../../../base/records/generated/log-record.ts';
+import { isNote, type Note } from '../../../base/records/generated/note.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { lastLine } from '../../../base/strings/error-text.ts';
+import { parseJson } from '../../../base/strings/json.ts';
+
+const NOTES_BYTES = 64 * 1024;
+const LOG_BYTES = 1024 * 1024;
+const ENDS_MAX = 200;
+
+type End = Extract<LogRecord, { kind: 'end' }>;
+
+export interface RunningCommand {
+  readonly item: string;
+  readonly token: number;
+  /** Null if the start lies before the part that was read; `atLeastMs` then bounds the run time. */
+  readonly startedAt: number | null;
+  readonly atLeastMs: number;
+}
+
+export interface RecentCommands {
+  readonly running: readonly RunningCommand[];
+  readonly durations: readonly number[];
+  /** How the last command failed; '' if it did not. */
+  readonly lastFailure: string;
+}
+
+/** Skips a line that is damaged, or whose master died while writing it. */
+const recordsIn = <T>(lines: readonly string[], is: (value: unknown) => value is T): T[] =>
+  lines.map(parseJson).filter((value) => is(value));
+
+interface Job {
+  readonly root: string;
+  readonly epoch: string;
+}
+
+export const notesOf = ({ root, epoch }: Job, incarnation: string): Note[] =>
+  recordsIn(lastLinesOf(`${root}/${layout.notes(epoch, incarnation)}`, NOTES_BYTES), isNote);
+
+const failureOf = (end: End | undefined, lastError: string): string => {
+  if (end === undefined) return '';
+  if (end.startError !== null) return printable(end.startError);
+  if (end.exitStatus === 0) return '';
+  const how = end.signal ?? `exit status ${end.exitStatus}`;
+  return printable(lastError === '' ? how : `${how}: ${lastError}`);
+};
+
+export const commandsOf = ({ root, epoch }: Job, incarnation: string): RecentCommands => {
+  const path = `${root}/${layout.log(epoch, incarnation)}`;
+  const running = new Map<string, RunningCommand>();
+  const ends: End[] = [];
+  const lastErrors = new Map<string, string>();
+  for (const record of recordsIn(lastLinesOf(path, LOG_BYTES), isLogRecord)) {
+    const { item, token } = record;
+    const key = `${item}-${token}`;
+    if (record.kind === 'start')
+      running.set(key, { item, token, startedAt: record.startedAt, atLeastMs: 0 });
+    else if (record.kind === 'output') {
+      const { startedAt = null } = running.get(key) ?? {};
+      running.set(key, { item, token, startedAt, atLeastMs: record.at });
+      if (record.stream === 'stderr' && 'text' in record)
+        lastErrors.set(key, lastLine(record.text, Infinity));
+      else if (record.stream === 'stderr') lastErrors.delete(key);
+    } else {
+      running.delete(key);
+      ends.push(record);
+    }
+  }
+  const last = ends.at(-1);
+  return {
+    running: [...running.values()],
+    durations: ends.slice(-ENDS_MAX).map(({ at }) => at),
+    lastFailure: failureOf(last, lastErrors.get(`${last?.item}-${last?.token}`) ?? ''),
+  };
+};

@@ -1,0 +1,154 @@
+/** The facts about masters that `why` needs: which are alive, and what blocks the others. */
+import { readdirSync, statSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { lockedBy, processFacts, type ProcessFacts } from '../../../host/process/process-facts.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { layout } from '../../../base/records/layout.ts';
+import {
+  ROSTER,
+  type Frame,
+  type Overview,
+  type View,
+} from '../../../base/records/record-kinds.ts';
+import type { MasterFacts, WhyFacts } from '../rules/why.ts';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import { RealClock } from '../../../host/process/clock.ts';
+import { PeerRegister, pollQuietly } from '../../../protocol/members/peers.ts';
+import { readRecordOnce } from '../../../base/ports/record-reader.ts';
+import { isAlive, watchForLife, incarnationsIn } from '../liveness.ts';
+import type { JobReader } from '../open.ts';
+import type { JobState } from '../state.ts';
+import { hasEnded } from '../../../protocol/members/rules/register.ts';
+
+/** A master is silent if root has not seen it for the longer of this time and `SILENT_BEATS`. */
+const SILENT_MS = 1_500;
+const SILENT_BEATS = 3;
+const BEATS_WATCHED = 1.5;
+const ARRIVED_MAX = 256;
+
+export interface Watched {
+  readonly registers: readonly PeerRegister[];
+  /** Null unless root is alive. */
+  readonly overview: Overview | null;
+  /** The kernel's facts about the masters that run on this host, by rank. */
+  readonly processes: ReadonlyMap<number, ProcessFacts>;
+}
+
+const isRecentlySeen = (overview: Overview | null, rank: number): boolean => {
+  const silentMs = overview?.members[rank]?.silentMs ?? Number.POSITIVE_INFINITY;
+  return silentMs <= Math.max(SILENT_MS, SILENT_BEATS * (overview?.beatMs ?? 0));
+};
+
+const isGone = (process: ProcessFacts | undefined): boolean =>
+  process?.state === 'absent' || process?.state === 'stopped';
+
+const isHere = ({ host }: View['members'][number]): boolean => host === hostname();
+
+/** Unlike the default of `JobReader`, this also covers a stopped process. */
+export const isGoneHere = (member: View['members'][number]): boolean =>
+  isHere(member) && isGone(processFacts(member.pid));
+
+/**
+ * Combines root's overview with this host's process table, which shows a dead master sooner. The
+ * pids may belong to another container, though. So if none of them is found, the registers are
+ * watched, and one that still changes overrules the process table.
+ */
+export const watchMembers = async (job: JobReader): Promise<Watched> => {
+  const { directory, clock } = job.ports;
+  const { view } = job;
+  const { overview } = await job.members();
+  const registers = view.members.map(
+    ({ incarnation }) => new PeerRegister(directory, clock, incarnation),
+  );
+  for (const register of registers) pollQuietly(register);
+  const here = view.members.filter(isHere);
+  const processes = new Map(here.map(({ rank, pid }) => [rank, processFacts(pid)]));
+  if (overview !== null && ![...processes.values()].some((each) => !isGone(each))) {
+    const unconfirmed = registers.filter((_, rank) => processes.get(rank)?.state === 'absent');
+    await watchForLife(unconfirmed, clock, BEATS_WATCHED * overview.beatMs);
+  }
+  return { registers, overview, processes };
+};
+
+/** Time since the file was last modified, by this host's clock. */
+const silenceOfFile = (path: string): number => {
+  const status = statSync(path, { throwIfNoEntry: false });
+  return status === undefined ? 0 : Math.max(0, Date.now() - status.mtimeMs);
+};
+
+const lockFiles = (directory: RealDirectory, epoch: string): string[] => {
+  const path = directory.hostPath(layout.locks(epoch));
+  try {
+    return readdirSync(path).map((name) => `${path}/${name}`);
+  } catch {
+    return [];
+  }
+};
+
+const isFailing = (frames: readonly (Frame | null)[], rank: number): boolean =>
+  frames[rank]?.work?.failing === true || frames[0]?.work?.all?.failing.includes(rank) === true;
+
+/** `lastFailure` says how the last command of a master failed. */
+export const masterFacts = (
+  directory: RealDirectory,
+  { view, masters }: JobState,
+  watched: Watched,
+  lastFailure: (incarnation: string) => string,
+): MasterFacts[] => {
+  const { registers, overview, processes } = watched;
+  const frames = registers.map(({ frame }) => frame);
+  return masters.map(({ rank, host, pid, incarnation, alive, held }) => {
+    const register = registers[rank];
+    const frame = frames[rank] ?? null;
+    const row = overview?.members[rank];
+    const hasLeft = hasEnded(frame);
+    const hasMoved = register !== undefined && isAlive(register);
+    const isSeenAlive =
+      overview === null ? alive : isRecentlySeen(overview, rank) && !isGone(processes.get(rank));
+    const isLive = !hasLeft && (hasMoved || isSeenAlive);
+    const path = directory.hostPath(layout.register(incarnation));
+    const facts = isLive || hasLeft ? undefined : processes.get(rank);
+    const { state, waitsIn } = facts ?? { state: 'unknown' as const, waitsIn: '' };
+    const isHolding = facts !== undefined && state !== 'absent';
+    const locked = isHolding ? lockedBy(pid, lockFiles(directory, view.epoch)) : '';
+    const failure = frame?.failure ?? null;
+    const fails = isFailing(frames, rank);
+    return {
+      rank,
+      host: printable(host),
+      pid,
+      isAlive: isLive,
+      lifecycle: frame?.lifecycle ?? null,
+      silentMs: isLive ? 0 : Math.max(row?.silentMs ?? 0, silenceOfFile(path)),
+      held,
+      process: state,
+      waitsIn,
+      locks: locked,
+      isFailing: fails,
+      lastFailure: fails ? lastFailure(incarnation) : '',
+      failure: failure === null ? null : { code: failure.code, text: printable(failure.text) },
+    };
+  });
+};
+
+/** Live masters that are waiting to join a view. */
+export const arrivedMasters = async (
+  directory: RealDirectory,
+  view: View | null,
+): Promise<WhyFacts['arrived']> => {
+  const clock = new RealClock();
+  const members = new Set((view?.members ?? []).map(({ incarnation }) => incarnation));
+  const registers = incarnationsIn(directory, layout.registers)
+    .filter((incarnation) => !members.has(incarnation))
+    .slice(0, ARRIVED_MAX)
+    .map((incarnation) => new PeerRegister(directory, clock, incarnation));
+  for (const register of registers) pollQuietly(register);
+  const joining = registers.filter(({ frame }) => (frame?.lifecycle ?? 'joining') === 'joining');
+  await watchForLife(joining, clock, SILENT_MS);
+  return joining.flatMap((register) => {
+    const { frame, incarnation } = register;
+    if (!isAlive(register) || frame?.lifecycle !== 'joining') return [];
+    const roster = readRecordOnce(directory, layout.rosterRecord(frame.run, incarnation), ROSTER);
+    return roster.ok ? [{ host: printable(roster.value.host), size: roster.value.size }] : [];
+  });
+};

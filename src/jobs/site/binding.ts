@@ -1,0 +1,50 @@
+/**
+ * The processors to which an MPI launcher has bound this master. Open MPI binds by default, to one core
+ * if there are one or two tasks, and commands inherit that. Version 4 passes its options on in variables,
+ * so its default can be told from the user's choice, and is undone. Version 5 does not, and gets a warning.
+ */
+import { spawnSync } from 'node:child_process';
+import { availableParallelism } from 'node:os';
+import { affinityOf } from '../../host/process/affinity.ts';
+import { locateProgram } from '../../host/process/locate-program.ts';
+import { variablesOf } from '../../host/process/process-group.ts';
+import { processState } from '../../host/process/process-table.ts';
+import type { Environment } from './environment.ts';
+import { LAUNCHERS, type Launched } from './launcher.ts';
+
+const CHOICE = /^OMPI_MCA_(hwloc_base_(bind|cpu_|slot_)|orte_rankfile|rmaps_(?!.*oversubscribe))/;
+
+/** The affinity of the launcher's process on this host: the nearest ancestor that has no rank. */
+const ofLauncher = (launched: Launched): readonly number[] => {
+  if (launched.kind !== 'task' || launched.placement.localSize === null) return [];
+  const rank = LAUNCHERS.find(({ name }) => name === launched.placement.launcher)?.rank;
+  let pid = process.ppid;
+  while (variablesOf(pid).some((variable) => variable.startsWith(`${rank}=`)))
+    pid = processState(pid)?.parent ?? 0;
+  return affinityOf(pid);
+};
+
+/** The processors that the masters of this host can use together, if they are bound alike. */
+export const boundProcessors = (launched: Launched): number => {
+  const own = availableParallelism();
+  const masters = launched.kind === 'task' ? (launched.placement.localSize ?? 1) : 1;
+  return masters === 1 ? own : Math.max(own, Math.min(own * masters, ofLauncher(launched).length));
+};
+
+/** Returns a warning if a binding stays that leaves processors unused, and otherwise ''. */
+export const undoDefaultBinding = (environment: Environment, launched: Launched): string => {
+  if (launched.kind !== 'task' || launched.placement.launcher !== 'Open MPI') return '';
+  const isVersion4 = environment['OMPI_MCA_orte_bound_at_launch'] !== undefined;
+  if (!isVersion4 && environment['PRTE_LAUNCHED'] === undefined) return '';
+  if (Object.keys(environment).some((name) => CHOICE.test(name))) return '';
+  const all = ofLauncher(launched);
+  if (all.length <= availableParallelism()) return '';
+  const taskset = isVersion4 ? locateProgram('taskset').file : null;
+  if (taskset !== null)
+    spawnSync(taskset, ['-a', '-c', '-p', all.join(), `${process.pid}`], { stdio: 'ignore' });
+  const bound = boundProcessors(launched);
+  return bound >= all.length
+    ? ''
+    : `mpirun has bound the masters of this host and their commands to ${bound} of ${all.length} ` +
+        'processors; `mpirun --bind-to none` gives them all';
+};

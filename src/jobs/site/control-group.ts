@@ -1,0 +1,54 @@
+/**
+ * Reads the limits of this process's control group and its ancestors, which all apply. See
+ * cgroups(7) for /proc/self/cgroup, and the kernel's cgroup-v2.rst, sched-bwc.rst and
+ * cgroup-v1/memory.rst for the files.
+ */
+import { textOrEmpty } from '../../host/process/small-file.ts';
+
+/** Returns '' for a file that cannot be read. */
+export type ReadFile = (path: string) => string;
+
+const ROOT = '/sys/fs/cgroup';
+
+/**
+ * The directories of the group and its ancestors, in version 2 and in the controller's hierarchy of
+ * version 1. Some do not exist: a container sees its own group at the root.
+ */
+const directoriesOf = (controller: string, read: ReadFile): string[] =>
+  [...read('/proc/self/cgroup').matchAll(/^[0-9]+:([^:\n]*):(\/.*)$/gm)].flatMap(
+    ([, controllers = '', path = '']) => {
+      if (controllers !== '' && !controllers.split(',').includes(controller)) return [];
+      const root = controllers === '' ? ROOT : `${ROOT}/${controller}`;
+      const parts = path.split('/').filter((part) => part !== '');
+      return [root, ...parts.map((_, index) => [root, ...parts.slice(0, index + 1)].join('/'))];
+    },
+  );
+
+/** Parses "150000 100000" into whole processors, at least one. "max" and -1 mean no quota: null. */
+export const quotaIn = (text: string): number | null => {
+  const [, quota, period] = /^([0-9]+)\s+([0-9]+)/.exec(text) ?? [];
+  if (quota === undefined || period === undefined) return null;
+  return Math.max(1, Math.floor(Number(quota) / Number(period)));
+};
+
+/** In whole processors. Infinity without a quota. */
+export const processorQuota = (read: ReadFile = textOrEmpty): number => {
+  const quotas = directoriesOf('cpu', read).map((directory) =>
+    quotaIn(
+      read(`${directory}/cpu.max`) ||
+        `${read(`${directory}/cpu.cfs_quota_us`)} ${read(`${directory}/cpu.cfs_period_us`)}`,
+    ),
+  );
+  return Math.min(...quotas.filter((quota) => quota !== null));
+};
+
+/** Version 1 writes "no limit" as a number above this. */
+const LIMIT_BYTES_MAX = 2 ** 60;
+
+/** In bytes. Infinity without a limit. */
+export const memoryLimit = (read: ReadFile = textOrEmpty): number => {
+  const limits = directoriesOf('memory', read).map((directory) =>
+    Number.parseInt(read(`${directory}/memory.max`) || read(`${directory}/memory.limit_in_bytes`)),
+  );
+  return Math.min(...limits.filter((bytes) => bytes < LIMIT_BYTES_MAX));
+};

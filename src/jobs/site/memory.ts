@@ -1,0 +1,34 @@
+/**
+ * The memory that commands may use: what is available on the host, limited by the batch job and the
+ * control group.
+ */
+import { condorSlot } from './condor-slot.ts';
+import { memoryLimit } from './control-group.ts';
+import { textOrEmpty } from '../../host/process/small-file.ts';
+import type { Environment } from './environment.ts';
+
+const MEGABYTE = 2 ** 20;
+
+const megabytes = (text: string | undefined): number | null =>
+  text !== undefined && /^[1-9][0-9]{0,9}$/.test(text) ? Number(text) * MEGABYTE : null;
+
+/**
+ * The memory of all the batch job's tasks on this host, or null if the environment does not say.
+ */
+export const memoryGiven = (environment: Environment, read = textOrEmpty): number | null => {
+  const ofSlot = condorSlot(environment, 'Memory', read);
+  if (ofSlot !== null) return ofSlot * MEGABYTE;
+  if (environment['SLURM_JOB_ID'] === undefined) return null;
+  const ofNode = megabytes(environment['SLURM_MEM_PER_NODE']);
+  const perProcessor = megabytes(environment['SLURM_MEM_PER_CPU']);
+  const processors = Number(environment['SLURM_CPUS_ON_NODE'] ?? 1);
+  return ofNode ?? (perProcessor && perProcessor * processors);
+};
+
+const available = (): number => {
+  const kilobytes = /^MemAvailable: +([0-9]+) kB$/m.exec(textOrEmpty('/proc/meminfo'))?.[1];
+  return kilobytes === undefined ? Infinity : Number(kilobytes) * 1024;
+};
+
+export const memoryHere = (environment: Environment): number =>
+  Math.min(available(), memoryLimit(), memoryGiven(environment) ?? Infinity);

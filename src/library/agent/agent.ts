@@ -1,0 +1,443 @@
+/**
+ * An agent is a master whose items are processed by a client program, written in any language.
+ *
+ * The client sends one request per line (`receive`) and gets messages back (`send`); both are
+ * defined by schemas/agent-*.json. The order is `hello`, any number of `serve`, `join`, then all
+ * other requests. The last message is `ended`.
+ *
+ * Each request with an id is answered once, at the latest when the master ends. Answers to
+ * different requests may come in any order. An invalid line causes one `error` message. If the
+ * client disconnects, the master leaves. The items of a client that has died have failed an attempt,
+ * and those of any other are released.
+ */
+import {
+  FlockstepError,
+  boundedText,
+  isFlockstepError,
+  messageOf,
+} from '../../base/records/errors.ts';
+import type { Calls } from '../../protocol/rpc/index.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { WorkerPool } from '../../base/ports/workers.ts';
+import { Lifetime } from '../../base/ports/lifetime.ts';
+import type { MemberHooks } from '../../protocol/master/member-link.ts';
+import type { MasterControl } from '../../protocol/master/membership.ts';
+import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
+import { failedRenewalOf, messageOfEvent } from './events.ts';
+import { Group, type GroupOperation } from './group/group.ts';
+import { Served } from './group/served.ts';
+import { OpenMaps } from './map/open-maps.ts';
+import {
+  AGENT_VERSION,
+  BAD_LINES_MAX,
+  OPEN_REQUESTS_MAX,
+  parseRequest,
+  type AgentMessage,
+  type AgentRequest,
+  type AgentRequestOf,
+} from './messages.ts';
+import { ClientPool } from './pool.ts';
+import { deferred } from '../../base/ports/queues.ts';
+import type { WriteFile } from './completion.ts';
+import { whyInexact } from './exact-json.ts';
+import { Wait, type FailureReason } from './wait.ts';
+
+export interface AgentWorld {
+  readonly clock: Clock;
+  /** The version and pid are reported in `hello`. */
+  readonly version: string;
+  readonly pid: number;
+  /** Limit on open claims plus held items. */
+  readonly workers: number;
+  readonly send: (message: AgentMessage) => void;
+  readonly writeFile: WriteFile;
+  /** Asked when a client disconnects with items. Left out: it has not. */
+  readonly hasClientDied?: () => Promise<boolean>;
+  /** Opens the ports and runs the master. Rejects only if the master could not start. */
+  readonly run: (pool: WorkerPool, control: MasterControl) => Promise<MasterOutcome>;
+  /** Aborted to make the master leave. */
+  readonly leave: AbortSignal;
+  readonly now: AbortSignal;
+  /** Builds the `report` field of `ended`. */
+  readonly reportOf?: (outcome: MasterOutcome) => object | null;
+}
+
+type OpenRequest = AgentRequestOf<'publish' | 'map-wait'> | GroupOperation;
+
+/** Finds a collective in a line that is no valid request. */
+const EXCHANGE_HEAD = /^\s*\{[^{]*"type"\s*:\s*"exchange"/;
+/** How long an agent that ends waits for the removal of its files. */
+const CLOSE_MS = 1_000;
+const DIED = 'its program died while it held the item';
+
+const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', text);
+
+const bytesOf = (text = '', base64?: string): Buffer =>
+  base64 === undefined ? Buffer.from(text, 'utf8') : Buffer.from(base64, 'base64');
+
+/**
+ * Throws E_USAGE if a number in the data would change. A response fails its call and a contribution its
+ * round instead, because other members wait for them.
+ */
+const checkedNumbers = (request: AgentRequest, line: string): AgentRequest => {
+  const hasData = ['call', 'respond', 'exchange', 'send'].includes(request.type);
+  const why = hasData ? whyInexact(line) : '';
+  if (why === '') return request;
+  if (request.type === 'respond') return { type: 'respond', id: request.id, ok: false, text: why };
+  if (request.type === 'exchange') return { ...request, refused: `exchange: ${why}` };
+  throw usage(`${request.type}: ${why}`);
+};
+
+export class Agent {
+  /** Resolves to the exit status once `ended` has been sent. */
+  readonly ended: Promise<number>;
+  private readonly world: AgentWorld;
+  private readonly lifetime = new Lifetime();
+  private readonly pool: ClientPool;
+  private readonly maps: OpenMaps;
+  private readonly served: Served;
+  /** Null until the master has met the others. */
+  private group: Group | null = null;
+  private readonly joined = deferred<Group>();
+  private readonly drain = new AbortController();
+  private readonly leaving = new AbortController();
+  private readonly now = new AbortController();
+  private readonly openRequests = new Map<number, Wait>();
+  private calls: Calls | null = null;
+  /** Resolves when the next view's `Calls` is there. */
+  private nextCalls = deferred();
+  private state: 'new' | 'greeted' | 'running' | 'ended' = 'new';
+  private line = 0;
+  private badLines = 0;
+  private failed = false;
+  private isClientGone = false;
+  private readsPacked = false;
+  /** Null until the client asks to leave. Resolves once the master has been told. */
+  private askedToLeave: Promise<void> | null = null;
+  /** A `leave` without `finished` is an interruption, and keeps the exit status of one. */
+  private isProgramOver = false;
+  private readonly ending = deferred<number>();
+  private onRoom = (): void => {};
+
+  constructor(world: AgentWorld) {
+    this.world = { ...world, clock: this.lifetime.clock(world.clock) };
+    const { clock, send, workers, writeFile } = this.world;
+    this.pool = new ClientPool({ size: workers, clock, send, writeFile });
+    this.maps = new OpenMaps(this.pool, send);
+    this.served = new Served((request) => {
+      send(request);
+      this.onRoom();
+    });
+    this.ended = this.ending.promise;
+  }
+
+  /**
+   * False while too many requests are open. The caller should then stop reading lines. If the agent waits
+   * for a line of the client, the open requests may depend on it, so there is room.
+   */
+  get hasRoom(): boolean {
+    const awaitsClient = this.served.isAwaited || this.group?.store.isAwaited === true;
+    return awaitsClient || this.openRequests.size < OPEN_REQUESTS_MAX;
+  }
+
+  /** Sets the listener that is called when `hasRoom` becomes true again. */
+  set room(listener: () => void) {
+    this.onRoom = listener;
+  }
+
+  /** Handles one line from the client. Null means that the line, which began with `head`, was too long. */
+  receive(line: string | null, head = ''): void {
+    this.line += 1;
+    if (this.state === 'ended') return;
+    const parsed = parseRequest(line);
+    if (!parsed.ok) return this.refuseLine(parsed.reason, line ?? head);
+    const { request } = parsed;
+    try {
+      this.dispatch(checkedNumbers(request, line ?? ''));
+    } catch (error) {
+      if (!isFlockstepError(error) || error.code === 'E_INVARIANT') throw error;
+      if ('id' in request && !this.openRequests.has(request.id)) this.refuse(request.id, error);
+      else this.sendError(error);
+    }
+  }
+
+  /** Handles a disconnect. */
+  clientGone(): void {
+    if (this.state === 'ended' || this.isClientGone) return;
+    this.isClientGone = true;
+    if (this.state !== 'running')
+      return this.end({ exitCode: 0, error: null, rank: null, summary: null });
+    const { hasClientDied, leave } = this.world;
+    const wasLeaving = this.askedToLeave !== null || this.drain.signal.aborted || this.failed;
+    const hasItems = this.pool.disconnect();
+    const left = this.askedToLeave ?? Promise.resolve(this.leaving.abort('the client is gone'));
+    const endItems = (hasDied: boolean): void => {
+      // A batch system signals the program and the agent together, which is no fault of an item.
+      this.pool.endHeld(hasDied && !leave.aborted ? DIED : undefined);
+      // Before this master is leaving, `now` would stop the whole job.
+      void left.then(() => this.now.abort('the client is gone'));
+    };
+    if (hasItems && !wasLeaving && hasClientDied !== undefined) void hasClientDied().then(endItems);
+    else endItems(false);
+  }
+
+  // --- Requests ---
+
+  private dispatch(request: AgentRequest): void {
+    if (request.type === 'hello') return this.greet(request);
+    if (this.state === 'new') throw usage('the first line must be hello');
+    if (request.type === 'serve' || request.type === 'join') {
+      if (this.state !== 'greeted') throw usage(`${request.type} comes before the master runs`);
+      if (request.type === 'join') this.join();
+      else this.served.declare(request);
+      return;
+    }
+    if (this.state !== 'running') throw usage(`${request.type} comes after join`);
+    switch (request.type) {
+      case 'claim':
+        return this.pool.claim(request.count);
+      case 'complete':
+        return this.complete(request);
+      case 'release':
+        return this.pool.release(request.item, request.token);
+      case 'abandon':
+        return this.pool.abandon(request.item, request.token);
+      case 'map-add':
+      case 'map-claim':
+      case 'map-end':
+        return this.maps.handle(request);
+      case 'hold':
+        return this.pool.setHold(request.on);
+      case 'respond':
+        if (!this.served.respond(request))
+          this.group?.store.discard([{ json: null, packed: request.packed }]);
+        return;
+      case 'read':
+        return this.group?.store.noteRead(request.receipt, request.ok);
+      case 'cancel':
+        return this.openRequests.get(request.id)?.cancel();
+      case 'leave':
+        this.askedToLeave ??= this.leave(request);
+        return;
+      case 'stop':
+        this.drain.abort('asked to stop');
+        if (request.kind === 'now') this.now.abort('asked to stop now');
+        return;
+      default:
+        return this.begin(request);
+    }
+  }
+
+  private greet({ readsPacked = false }: AgentRequestOf<'hello'>): void {
+    if (this.state !== 'new') throw usage('hello comes once');
+    this.state = 'greeted';
+    this.readsPacked = readsPacked;
+    const { send, version, pid } = this.world;
+    send({ type: 'hello', v: AGENT_VERSION, version, pid });
+  }
+
+  private join(): void {
+    this.state = 'running';
+    const control: MasterControl = {
+      drain: this.drain.signal,
+      leave: AbortSignal.any([this.world.leave, this.leaving.signal]),
+      now: AbortSignal.any([this.world.now, this.now.signal]),
+      onEvent: (event) => this.forwardEvent(event),
+      calls: { onOpen: (calls) => this.onCallsOpen(calls) },
+      member: this.memberHooks(),
+    };
+    this.world.run(this.pool, control).then(
+      async (outcome) => {
+        await Promise.race([this.group?.close(), this.world.clock.sleep(CLOSE_MS)]);
+        this.end(outcome);
+      },
+      (error: unknown) => {
+        const known = isFlockstepError(error) ? error : null;
+        const code = known?.code ?? 'E_INVARIANT';
+        this.end({
+          exitCode: known?.exitCode ?? 70,
+          error: { code, message: messageOf(error) },
+          rank: null,
+          summary: null,
+        });
+      },
+    );
+  }
+
+  private memberHooks(): MemberHooks {
+    return {
+      onJoined: (link, view) => {
+        this.group = new Group(link, view, {
+          clock: this.world.clock,
+          served: this.served,
+          readsPacked: this.readsPacked,
+          isLeaving: () => this.askedToLeave !== null || this.isClientGone,
+          callBuiltIn: async (procedure, args) => {
+            const calls = await this.openCalls();
+            return calls.call(calls.endpoint, procedure, args);
+          },
+        });
+        this.joined.resolve(this.group);
+        return this.group.procedures;
+      },
+      onView: (view) => this.group?.enter(view),
+      hasLeft: async () => {
+        const { link, finished, rosters } = await this.joined.promise;
+        if (this.drain.signal.aborted) return false;
+        // With a fixed membership, the first member that finishes ends the others.
+        return (
+          this.isProgramOver ||
+          (link.isFailFast && (await finished.includeAny(rosters.current.ids)))
+        );
+      },
+    };
+  }
+
+  private async leave({ finished }: AgentRequestOf<'leave'>): Promise<void> {
+    const { group } = this;
+    this.isProgramOver = finished !== undefined;
+    if (finished === true && group !== null && group.rosters.current.ids.length > 1)
+      await group.finished.add(group.link.id);
+    this.leaving.abort('asked to leave');
+  }
+
+  private complete(request: AgentRequestOf<'complete'>): void {
+    const { item, token, exitStatus = 0, stdout, stdoutBase64, stderr, failed } = request;
+    if (stdout !== undefined && stdoutBase64 !== undefined)
+      throw usage('complete: stdout and stdoutBase64 exclude each other');
+    const bytes = bytesOf(stdout, stdoutBase64);
+    this.pool.complete(item, token, { exitStatus, stdout: bytes, stderr, failed });
+  }
+
+  // --- Requests that are answered asynchronously ---
+
+  private begin(request: OpenRequest): void {
+    const { id } = request;
+    if (this.openRequests.has(id)) throw usage(`id ${id} is in use`);
+    // A call has a deadline of its own, which also says whether it was sent.
+    const deadlineMs =
+      'deadlineMs' in request && request.type !== 'call' ? request.deadlineMs : undefined;
+    const what = request.type === 'exchange' ? request.kind : request.type;
+    const wait = new Wait(what, this.world.clock, deadlineMs);
+    this.openRequests.set(id, wait);
+    void this.answer(request, wait).then(
+      (message) => this.close(id, () => this.world.send(message)),
+      (error: unknown) => this.close(id, () => this.refuse(id, error)),
+    );
+  }
+
+  private async answer(request: OpenRequest, wait: Wait): Promise<AgentMessage> {
+    if (request.type === 'publish') return this.publish(request);
+    if (request.type === 'map-wait') return this.maps.wait(request, wait.signal);
+    return (this.group ?? (await this.joined.promise)).answer(request, wait);
+  }
+
+  private close(id: number, sendAnswer: () => void): void {
+    this.openRequests.get(id)?.end();
+    if (!this.openRequests.delete(id)) return;
+    sendAnswer();
+    if (this.openRequests.size >= OPEN_REQUESTS_MAX - 1) this.onRoom();
+  }
+
+  private async publish(request: AgentRequestOf<'publish'>): Promise<AgentMessage> {
+    const { id, name, content, contentBase64, path } = request;
+    const given = [content, contentBase64, path].filter((each) => each !== undefined);
+    if (given.length !== 1)
+      throw usage('publish needs exactly one of content, contentBase64 and path');
+    const bytes = bytesOf(content, contentBase64);
+    await this.openCalls();
+    const brought = await this.pool.bring({
+      name,
+      content: path === undefined ? { bytes } : { path },
+    });
+    if (brought.kind === 'refused') throw usage(`publish ${name ?? path ?? ''}: ${brought.text}`);
+    return { type: 'published', id, item: brought.item, added: brought.kind === 'added' };
+  }
+
+  /** Waits for the current view's `Calls`; there is none during a view change. */
+  private async openCalls(): Promise<Calls> {
+    while (this.calls === null || this.calls.isClosed) await this.nextCalls.promise;
+    return this.calls;
+  }
+
+  // --- Events from the master ---
+
+  private onCallsOpen(calls: Calls): void {
+    this.calls = calls;
+    this.nextCalls.resolve();
+    this.nextCalls = deferred();
+    this.world.send({ type: 'open', valuePrefix: this.group?.store.prefix ?? '' });
+  }
+
+  private forwardEvent(event: MasterEvent): void {
+    const message = messageOfEvent(event, this.group?.rosters.current.ids ?? []);
+    if (message !== null) this.world.send(message);
+  }
+
+  private end(outcome: MasterOutcome): void {
+    if (this.state === 'ended') return;
+    this.state = 'ended';
+    const isByOther =
+      outcome.error?.code === 'E_INTERRUPTED' &&
+      this.group?.link.isFailFast === true &&
+      this.askedToLeave === null;
+    const hint = isByOther
+      ? ' (with fail-fast, a member whose program ends or dies stops all)'
+      : '';
+    const cause = outcome.error === null ? '' : `: ${outcome.error.message}${hint}`;
+    const code = outcome.error?.code ?? 'E_INTERRUPTED';
+    const gone = new FlockstepError(code, `the master has ended${cause}`);
+    for (const id of this.openRequests.keys()) this.refuse(id, gone);
+    this.openRequests.clear();
+    this.maps.close();
+    this.lifetime.end();
+    const error = this.failed
+      ? { code: 'E_USAGE', message: `${BAD_LINES_MAX} lines were not valid requests` }
+      : outcome.error;
+    const exitCode = this.failed ? 2 : outcome.exitCode;
+    const report = this.world.reportOf?.(outcome) ?? null;
+    const boundedError = error === null ? null : { ...error, message: boundedText(error.message) };
+    const ended = { type: 'ended', exitCode, error: boundedError, report };
+    this.world.send({ ...ended, ...failedRenewalOf(outcome) } as AgentMessage);
+    this.ending.resolve(exitCode);
+  }
+
+  // --- Refusals ---
+
+  private refuseLine(reason: string, line: string): void {
+    this.sendError(usage(reason));
+    if (EXCHANGE_HEAD.test(line)) {
+      // The other members must not pair this round with the client's next one.
+      const round = {
+        type: 'exchange',
+        id: 0,
+        kind: 'exchange',
+        payload: {},
+        refused: reason,
+      } as const;
+      this.group
+        ?.answer(round, new Wait(round.kind, this.world.clock, undefined))
+        .catch(() => undefined);
+    }
+    this.badLines += 1;
+    if (this.badLines < BAD_LINES_MAX) return;
+    this.failed = true;
+    this.clientGone();
+  }
+
+  private sendError({ code, message: text }: FlockstepError): void {
+    this.world.send({ type: 'error', line: this.line, code, text: boundedText(text) });
+  }
+
+  private refuse(id: number, error: unknown): void {
+    const known = isFlockstepError(error) ? error : null;
+    const reason = known?.details['reason'] as FailureReason | undefined;
+    this.world.send({
+      type: 'refused',
+      id,
+      code: known?.code ?? 'E_INVARIANT',
+      text: boundedText(messageOf(error)),
+      ...(reason === undefined ? {} : { reason }),
+    });
+  }
+}

@@ -1,0 +1,559 @@
+/** The client API of one cluster member. The coordination itself runs in an agent, behind an `AgentChannel`. */
+import { FlockstepError, refuseUsage } from '../../base/records/errors.ts';
+import type { CallOptions, CallResult } from '../../protocol/rpc/index.ts';
+import type { AgentChannel, ItemFiles } from './channel.ts';
+import { Communicator } from './communicator.ts';
+import { GroupClient } from './group-client.ts';
+import type { AgentMessage, AgentMessageOf } from './messages.ts';
+import { Item } from './item.ts';
+import { Lines, errorOfEnd } from './lines.ts';
+import { Maps, type MapOptions } from './map/maps.ts';
+import { deferred, type Deferred } from '../../base/ports/queues.ts';
+import { checkProcedureName, serve } from './procedures.ts';
+import type { ArgumentsOf, Procedures, ResultOf } from './procedures.ts';
+import { Transfer } from './values/transfer.ts';
+import type { WaitOptions } from './wait.ts';
+
+const EVENTS = [
+  'waiting',
+  'joined',
+  'view',
+  'qualified',
+  'renewed',
+  'revoked',
+  'settled',
+  'stopping',
+  'notice',
+  'progress',
+  'ended',
+] as const;
+
+/**
+ * The agent's messages that are not answers to requests. Their fields are in
+ * schemas/agent-message.json.
+ */
+export type ClusterEvent = AgentMessageOf<(typeof EVENTS)[number]>;
+
+/** The options of a member that do not concern the job. */
+export interface MemberOptions<P = Procedures> {
+  /** What the other members may call, by name. Their types become those of `Cluster.call`. */
+  readonly procedures?: P;
+  /** Gets every event, from the first on. */
+  readonly onEvent?: (event: ClusterEvent) => void;
+  /** Aborting this signal makes the member leave. */
+  readonly signal?: AbortSignal;
+}
+
+/** How a member has ended: 0 if no item is left, 1 if some have failed, or else the status of `error`. */
+export interface ClusterEnd {
+  readonly exitCode: number;
+  readonly error: { readonly code: string; readonly message: string } | null;
+  /** Present if the last proof of the lock has failed. The counts are those of the last view. */
+  readonly failedRenewal?: {
+    readonly generation: string;
+    readonly attempts: number;
+    readonly successes: number;
+    readonly failures: number;
+  };
+}
+
+/** An input for `Cluster.publish`: its content or the path of a file, and optionally a name. */
+export type NewInput = { readonly name?: string | null } & (
+  { readonly content: string | Uint8Array } | { readonly path: string }
+);
+
+/** The group that `Cluster.recover` has formed, and how it differs from the one before. */
+export interface Recovery {
+  /** This member's new rank. */
+  readonly rank: number;
+  readonly size: number;
+  /** The ids of the members, by rank. */
+  readonly members: readonly string[];
+  /** The members that took part in the last completed operation and are gone, with their former ranks. */
+  readonly gone: readonly { readonly id: string; readonly rank: number; readonly host: string }[];
+  /** The ids of the members that did not take part in it. They have none of the program's state. */
+  readonly joined: readonly string[];
+}
+
+/**
+ * One member of a group of programs that share a directory. `join` makes one.
+ *
+ * All members must call the collectives (`barrier`, `broadcast`, `scatter`, `gather`, `exchange` and
+ * `allreduce`) in the same order. A collective returns a value only if exactly the expected members have
+ * taken part in it. Otherwise it rejects with E_EXCHANGE, and the survivors go on with `recover`.
+ *
+ * Values arrive as they were sent: JSON, typed arrays and `Buffer`s, also within objects, up to 2 GiB.
+ * Whatever would change, such as a `Date`, a `Map` or `NaN`, is refused with E_USAGE.
+ *
+ * `P` is the type of the procedures, which `call` follows. A `Cluster` without it takes any member.
+ *
+ * Every promise settles, at the latest when the member ends. Errors are FlockstepErrors. An aborted signal
+ * rejects with its reason, except that `call` still resolves to an outcome.
+ *
+ * @example
+ * await using cluster = await join({ dir: 'job', output: 'out', create: true });
+ * const largest = await cluster.allreduce(cluster.rank, Math.max);
+ */
+// oxlint-disable-next-line typescript/no-explicit-any -- Only `any` lets every typed member be a `Cluster`.
+export class Cluster<P = any> {
+  /** This member's position among the current members. It shifts when one of a lower rank is gone. */
+  rank = 0;
+  /** The current number of members. */
+  size = 1;
+  /** This member's identity, which never changes. Calls and messages take it in place of a rank. */
+  id = '';
+  /** The ids of the current members, by rank. */
+  members: readonly string[] = [];
+  /** The view number, which increases with each change of members. */
+  view = 0;
+  /** The id of the job, which is the same in all its runs. */
+  epoch = '';
+  /** Generation of the latest proof of the lock, or null before the first proof. */
+  generation: string | null = null;
+  /** Resolves when this member has ended. Rejects if its agent exited without sending `ended`. */
+  readonly ended: Promise<ClusterEnd>;
+  private readonly channel: AgentChannel;
+  private readonly transfer: Transfer;
+  private readonly group: GroupClient;
+  private readonly maps: Maps;
+  private readonly lines: Lines;
+  private readonly files: ItemFiles;
+  private readonly options: MemberOptions;
+  private readonly claimants: Deferred<Item | null>[] = [];
+  private readonly items = new Map<string, Item>();
+  private readonly listeners = new Set<(event: ClusterEvent) => void>();
+  /** Number of claims that were sent to the agent and whose callers have since aborted. */
+  private spareClaims = 0;
+  private end: ClusterEnd | null = null;
+  /** Why this member has ended, unless the job was finished, left or stopped on request. */
+  private failure: FlockstepError | null = null;
+  private isFailureReported = false;
+  /** Until then, `join` reports a failure. */
+  private isOpen = false;
+  private readonly opened = deferred();
+  private readonly ending = deferred<ClusterEnd>();
+  private readonly gone = deferred();
+
+  private constructor(channel: AgentChannel, files: ItemFiles, options: MemberOptions) {
+    this.channel = channel;
+    this.files = files;
+    this.options = options;
+    if (options.onEvent !== undefined) this.listeners.add(options.onEvent);
+    this.ended = this.ending.promise;
+    this.lines = new Lines(
+      channel,
+      (message) => this.receive(message),
+      (error) => this.channelEnded(error),
+    );
+    this.transfer = new Transfer(files);
+    this.group = new GroupClient(this.lines, this.transfer, () => this.view);
+    this.maps = new Maps(this.lines, files, this.ended);
+    channel.onProgramExit?.((failure) => this.abandon(failure));
+  }
+
+  /**
+   * @internal Use `join`. Resolves once the job is open. On failure it waits for the agent to exit,
+   * then rejects with the cause.
+   */
+  static async enter<P = Procedures>(
+    channel: AgentChannel,
+    files: ItemFiles,
+    options: MemberOptions<P> = {},
+  ): Promise<Cluster<P>> {
+    const cluster = new Cluster<P>(channel, files, options as MemberOptions);
+    try {
+      await cluster.join();
+      return cluster;
+    } catch (error) {
+      cluster.lines.close();
+      await cluster.gone.promise;
+      throw error;
+    }
+  }
+
+  /**
+   * Resolves to this member's next item, or to null once the job is over or the member has left.
+   */
+  async claim({ signal }: { readonly signal?: AbortSignal } = {}): Promise<Item | null> {
+    signal?.throwIfAborted();
+    if (this.end !== null || this.failure !== null) return this.claimAfterEnd();
+    const claimant = deferred<Item | null>();
+    const withdraw = (error: unknown): void => {
+      const at = this.claimants.indexOf(claimant);
+      if (at >= 0) this.claimants.splice(at, 1);
+      claimant.reject(error);
+    };
+    const abandon = (): void => {
+      if (!this.claimants.includes(claimant)) return;
+      this.spareClaims += 1;
+      withdraw(signal?.reason);
+    };
+    this.claimants.push(claimant);
+    signal?.addEventListener('abort', abandon, { once: true });
+    try {
+      if (this.spareClaims > 0) this.spareClaims -= 1;
+      else this.lines.send({ type: 'claim', count: 1 }, withdraw);
+      return await claimant.promise;
+    } finally {
+      signal?.removeEventListener('abort', abandon);
+    }
+  }
+
+  /**
+   * Yields items until the job is over. If the loop is left by an exception or `break`, its last item
+   * fails an attempt unless it is ended within 5 s. To keep an item for longer, take it with `claim`.
+   */
+  async *work(options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<Item, void, void> {
+    for (;;) {
+      const item = await this.claim(options);
+      if (item === null) return;
+      let isLeft = true;
+      try {
+        yield item;
+        isLeft = false;
+      } finally {
+        if (isLeft) item.abandon();
+      }
+    }
+  }
+
+  /** `for await (const item of cluster)` is `work()`. */
+  [Symbol.asyncIterator](): AsyncGenerator<Item, void, void> {
+    return this.work();
+  }
+
+  /**
+   * Calls `fn` once for each value, and resolves to all results in order. The members that run the same
+   * map share the calls, and a dead member's calls move to the others. A call that throws gets
+   * `maxAttempts` attempts, and then rejects the map with a `MapError`.
+   *
+   * The same program again uses the stored results. It compares the value and its index, the text of
+   * `fn`, `version`, and the earlier maps with what they have returned. **It compares no variable, function
+   * or file that `fn` uses.** After a change of those, give another `version`.
+   *
+   * @example
+   * const scores = await cluster.map(seeds, (seed) => simulate(seed, steps), { version: steps });
+   */
+  map<T, R>(
+    values: Iterable<T>,
+    fn: (value: T, index: number) => R,
+    options: MapOptions = {},
+  ): Promise<Awaited<R>[]> {
+    return this.maps.run(values, fn, options);
+  }
+
+  /** Adds an input to the job. `added` is false if an item with the same content exists. */
+  async publish(input: NewInput): Promise<{ item: string; added: boolean }> {
+    const { name = null } = input;
+    const source =
+      'path' in input
+        ? { path: input.path }
+        : typeof input.content === 'string'
+          ? { content: input.content }
+          : { contentBase64: Buffer.from(input.content).toString('base64') };
+    const answer = await this.lines.ask({ type: 'publish', name, ...source });
+    const { item, added } = answer as AgentMessageOf<'published'>;
+    return { item, added };
+  }
+
+  /**
+   * Controls when the job may end: true keeps it open, false lets it end at any time, and null lets
+   * it end only while a claim is waiting.
+   */
+  hold(on: boolean | null): void {
+    this.lines.send({ type: 'hold', on });
+  }
+
+  /**
+   * Runs a procedure on the member with this rank or id. The procedure runs at most once, and the call
+   * outlives the joining and leaving of other members. It rejects only on misuse: every failure is an outcome.
+   *
+   * The first call of a rank that has passed to another member is refused with the status VIEW.
+   *
+   * @example
+   * const procedures = { square: { effect: 'none', run: ({ x }: { x: number }) => x * x } } as const;
+   * const cluster = await join({ dir: 'job', output: 'out', create: true, procedures });
+   * const answer = await cluster.call(0, 'square', { x: 7 }, { deadlineMs: 5_000 });
+   * if (answer.kind === 'replied' && answer.ok) console.log(answer.result + 1);
+   */
+  call<Name extends (keyof P & string) | (string & {})>(
+    peer: number | string,
+    procedure: Name,
+    args: ArgumentsOf<P, Name>,
+    options: CallOptions = {},
+  ): Promise<CallResult<ResultOf<P, Name>>> {
+    const answer = this.group.call({ peer, procedure }, args, options);
+    return answer as Promise<CallResult<ResultOf<P, Name>>>;
+  }
+
+  /** Contributes a payload and resolves to the payloads of all members, indexed by rank. */
+  exchange<T = unknown>(payload: unknown, options: WaitOptions = {}): Promise<T[]> {
+    return this.collect('exchange', payload, options);
+  }
+
+  /** Resolves when all members have called it. */
+  async barrier(options: WaitOptions = {}): Promise<void> {
+    await this.collect('barrier', null, options);
+  }
+
+  /** Resolves to the value of the member `root`, on every member. The others' `value` is ignored. */
+  async broadcast<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T> {
+    const isRoot = this.rank === root;
+    // The root gets a copy too, so that the members stay alike if they change what they get.
+    let own: unknown = null;
+    const contribution = (): { value: unknown } => {
+      if (isRoot) own = this.transfer.copy(value ?? null);
+      return { value: own };
+    };
+    const values = await this.group.exchange({ kind: 'broadcast', root, contribution }, options);
+    return (isRoot ? own : values[root]) as T;
+  }
+
+  /**
+   * Resolves to `values[rank]` of the member `root`, which gives one value for each member. The others'
+   * `values` are ignored.
+   */
+  async scatter<T>(values: readonly T[] | null, root = 0, options: WaitOptions = {}): Promise<T> {
+    const contribution = (): { value: null } | { shares: readonly T[] } => {
+      if (this.rank !== root) return { value: null };
+      if (!Array.isArray(values)) refuseUsage('scatter: the root must give an array of values');
+      return { shares: values };
+    };
+    return (await this.group.exchange({ kind: 'scatter', root, contribution }, options))[root] as T;
+  }
+
+  /** Resolves to all values, indexed by rank, on the member `root`, and to null on the others. */
+  async gather<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T[] | null> {
+    const isRoot = this.rank === root;
+    const values = await this.collect<T>('gather', value, options, root);
+    return isRoot ? values : null;
+  }
+
+  /**
+   * Reduces all members' values in rank order. With a pure reducer, every member gets the same
+   * result. The reducer gets copies, so it may add `right` to `left` in place.
+   *
+   * @example
+   * const total = await cluster.allreduce(count, (left, right) => left + right);
+   */
+  async allreduce<T>(
+    value: T,
+    reducer: (left: T, right: T) => T,
+    options: WaitOptions = {},
+  ): Promise<T> {
+    const values = await this.collect<T>('allreduce', value, options);
+    // `reduce` also passes an index and the array, which a function such as Math.max would use.
+    return values.reduce((left, right) => reducer(left, right));
+  }
+
+  /**
+   * Forms the group anew after a collective has failed. It resolves when all current members have called
+   * it, and outlives further deaths. All survivors have failed in the same collective, so they can repeat it.
+   *
+   * The exception is a member that has given up a collective at the moment when the others completed it.
+   * `recover` then rejects with the reason `mismatch`. Call it again, and take one member's state.
+   *
+   * @example
+   * try {
+   *   sums = await cluster.allreduce(sumsOfShare(cluster.rank, cluster.size), add);
+   * } catch (error) {
+   *   if (!isFlockstepError(error) || error.code !== 'E_EXCHANGE') throw error;
+   *   const { gone, joined } = await cluster.recover();
+   *   if (joined.length > 0) throw new Error('a new member lacks the state of the others');
+   * }
+   */
+  recover(options: WaitOptions = {}): Promise<Recovery> {
+    return this.group.recover(options);
+  }
+
+  /** Returns a communicator for point-to-point messages, with the current members and their ranks. */
+  communicator(): Communicator {
+    return new Communicator(this.group, this);
+  }
+
+  /** Subscribes to future events and returns a function that unsubscribes. */
+  onEvent(listener: (event: ClusterEvent) => void): () => void {
+    this.listeners.add(listener);
+    return () => void this.listeners.delete(listener);
+  }
+
+  /**
+   * Says that this member has done its part, and leaves once its items are completed or released. The
+   * exit code is 0 if the job has no item left, and 75 if it has. If the member has failed, this still
+   * resolves, to the exit code and the error of that failure.
+   */
+  leave(): Promise<ClusterEnd> {
+    return this.depart({ finished: true });
+  }
+
+  /**
+   * `await using` ends the member with its block. The items that it still holds fail an attempt. An
+   * exception may have ended the block, so only `leave` tells the others that the member has done its part.
+   */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.abandon('its member was disposed of while it held the item');
+    await this.depart({ finished: false }).catch(() => this.warnIfUnreported());
+  }
+
+  /** Stops the whole job. `now` also revokes the items that members hold. */
+  stop(kind: 'drain' | 'now' = 'drain'): Promise<ClusterEnd> {
+    this.lines.send({ type: 'stop', kind });
+    return this.ended;
+  }
+
+  private async join(): Promise<void> {
+    const { procedures = {}, signal } = this.options;
+    signal?.throwIfAborted();
+    const abort = (): void => void this.lines.send({ type: 'leave' });
+    signal?.addEventListener('abort', abort, { once: true });
+    void this.ended
+      .catch(() => undefined)
+      .finally(() => signal?.removeEventListener('abort', abort));
+    const refused = (error: Error): void => {
+      this.opened.reject(error);
+      this.lines.close();
+    };
+    this.lines.greet();
+    for (const [procedure, served] of Object.entries(procedures)) {
+      checkProcedureName(procedure);
+      const { effect, deadlineMs } = { deadlineMs: undefined, ...served };
+      this.lines.send(
+        { type: 'serve', procedure, effect, ...(deadlineMs === undefined ? {} : { deadlineMs }) },
+        refused,
+      );
+    }
+    this.lines.send({ type: 'join' }, refused);
+    await this.opened.promise;
+  }
+
+  private depart({ finished }: { readonly finished: boolean }): Promise<ClusterEnd> {
+    void this.group.inOrder(() => this.lines.send({ type: 'leave', finished }));
+    return this.ended;
+  }
+
+  private collect<T>(
+    kind: string,
+    value: unknown,
+    options: WaitOptions,
+    root?: number,
+  ): Promise<T[]> {
+    const collective = {
+      kind,
+      ...(root === undefined ? {} : { root }),
+      contribution: () => ({ value }),
+    };
+    return this.group.exchange(collective, options) as Promise<T[]>;
+  }
+
+  private receive(message: AgentMessage): void {
+    switch (message.type) {
+      case 'item':
+        return this.deliverItem(message);
+      case 'settled':
+        this.items.get(keyOf(message))?.settle(message.outcome);
+        this.items.delete(keyOf(message));
+        break;
+      case 'revoked':
+        this.items.get(keyOf(message))?.revoke(message.reason);
+        break;
+      case 'request':
+        return void serve(message, this.options.procedures ?? {}, {
+          lines: this.lines,
+          transfer: this.transfer,
+        });
+      case 'open':
+        this.transfer.prefix = message.valuePrefix;
+        this.isOpen = true;
+        return this.opened.resolve();
+      case 'joined':
+      case 'view':
+        this.rank = message.rank;
+        this.size = message.size;
+        this.view = message.view;
+        this.members = message.members;
+        this.id = message.members[message.rank] ?? '';
+        if (message.type === 'joined') this.epoch = message.epoch;
+        break;
+      case 'qualified':
+      case 'renewed':
+        this.generation = message.generation;
+        break;
+      case 'ended':
+        this.finish(message);
+        break;
+      default:
+        break;
+    }
+    if (isEvent(message)) for (const listener of this.listeners) listener(message);
+  }
+
+  private deliverItem(message: AgentMessageOf<'item'>): void {
+    const item = new Item(message, { lines: this.lines, files: this.files });
+    this.items.set(keyOf(message), item);
+    if (this.maps.take(item)) return;
+    const claimant = this.claimants.shift();
+    if (claimant !== undefined) return claimant.resolve(item);
+    this.spareClaims -= 1;
+    void item.release().catch(() => undefined);
+  }
+
+  private finish(ended: AgentMessageOf<'ended'>): void {
+    const { exitCode, error, failedRenewal } = ended;
+    this.end = { exitCode, error, ...(failedRenewal && { failedRenewal }) };
+    const cause = errorOfEnd(ended);
+    this.opened.reject(cause ?? new FlockstepError('E_INTERRUPTED', 'it has ended'));
+    if (cause?.code !== 'E_INTERRUPTED') this.failure = cause;
+    for (const { resolve, reject } of this.claimants.splice(0))
+      this.claimAfterEnd().then(resolve, reject);
+    // The program may never begin another operation, and `leave` does not reject.
+    this.warnIfUnreported();
+    const why = this.failure === null ? '' : `: ${this.failure.message}`;
+    for (const item of this.items.values()) item.revoke(`the member has ended${why}`);
+    this.items.clear();
+    this.ending.resolve(this.end);
+    this.lines.close();
+  }
+
+  /**
+   * The result of `claim` after the end: null if the job finished, or was left or stopped on
+   * request; otherwise the error.
+   */
+  private async claimAfterEnd(): Promise<null> {
+    if (this.failure === null) return null;
+    this.isFailureReported = true;
+    throw this.failure;
+  }
+
+  private warnIfUnreported(): void {
+    const { failure, end } = this;
+    if (failure === null || !this.isOpen) return;
+    if (this.isFailureReported || this.lines.hasReportedEnd) return;
+    this.isFailureReported = true;
+    const named = Object.entries(end?.failedRenewal ?? {}).map((entry) => entry.join(' '));
+    const counts = named.length === 0 ? '' : `; lock renewals: ${named.join(', ')}`;
+    this.channel.warn?.(`this member has failed: ${failure.message} [${failure.code}]${counts}`);
+  }
+
+  /** The agent releases the items that a leaving program has not ended. */
+  private abandon(failure: string | Error | null): void {
+    if (failure === null) this.lines.send({ type: 'leave' });
+    else for (const item of this.items.values()) item.fail(failure).catch(() => undefined);
+  }
+
+  private channelEnded(error: FlockstepError): void {
+    this.gone.resolve();
+    if (this.end !== null) return;
+    this.failure = error;
+    this.opened.reject(error);
+    this.isFailureReported = this.claimants.length > 0;
+    for (const { reject } of this.claimants.splice(0)) reject(error);
+    for (const item of this.items.values()) item.revoke(error.message);
+    this.items.clear();
+    this.ending.reject(error);
+  }
+}
+
+const isEvent = (message: AgentMessage): message is ClusterEvent =>
+  EVENTS.some((type) => type === message.type);
+
+const keyOf = ({ item, token }: { item: string; token: number }): string => `${item}.${token}`;

@@ -1,0 +1,135 @@
+/** The client's interface for point-to-point messages. */
+import { refuseUsage } from '../../base/records/errors.ts';
+import type { GroupClient } from './group-client.ts';
+import type { AgentRequestOf } from './messages.ts';
+import type { WaitOptions } from './wait.ts';
+
+/** A message that `Communicator.receive` has taken. */
+export interface ReceivedMessage<Data = unknown> {
+  /**
+   * The sender's rank in the communicator. It is -1 if the sender had left before the communicator was
+   * made, and another member has its rank.
+   */
+  readonly from: number;
+  /** The sender's id. The property is not enumerable. */
+  readonly sender?: string;
+  readonly tag: number;
+  readonly data: Data;
+}
+
+/** Selects messages. An omitted field matches every message. */
+export interface MessageFilter {
+  /** A rank in the communicator, or the id of a member. */
+  readonly from?: number | string;
+  readonly tag?: number;
+}
+
+/** Every client wraps its data in this way, so that a released one can tell bytes from JSON. */
+type Wrapped = { readonly json: unknown } | { readonly base64: string };
+
+/** As base64, this many bytes still travel within a line. */
+const PLAIN_BYTES_MAX = 23 * 1024;
+
+const wrapped = (data: unknown): Wrapped => {
+  if (!(data instanceof Uint8Array) || data.length > PLAIN_BYTES_MAX) return { json: data ?? null };
+  const base64 = Buffer.from(data).toString('base64');
+  return { base64, ...(Buffer.isBuffer(data) && { isBuffer: true }) };
+};
+
+/** A client in another language need not wrap its data. */
+const unwrapped = (data: unknown): unknown => {
+  if (typeof data !== 'object' || data === null) return data;
+  if ('json' in data) return data.json;
+  if (!('base64' in data) || typeof data.base64 !== 'string') return data;
+  const bytes = Buffer.from(data.base64, 'base64');
+  return 'isBuffer' in data ? bytes : Uint8Array.from(bytes);
+};
+
+/**
+ * Point-to-point messages, for code that was written for MPI. `Cluster.communicator` makes one.
+ *
+ * Its ranks are those of the moment when it was made, and never shift. Two members can use it for as long
+ * as both live, whoever else joins or leaves. Messages from one sender are received in the order of
+ * sending, each at most once, and also after their sender has left. A communicator that is made after
+ * `recover` gets no message that was sent before it.
+ *
+ * @example
+ * const world = cluster.communicator();
+ * if (world.rank === 1) await world.send(0, 7, Float64Array.of(1, 2));
+ * if (world.rank === 0) console.log((await world.receive<Float64Array>({ from: 1, tag: 7 })).data);
+ */
+export class Communicator {
+  /** This member's rank. */
+  readonly rank: number;
+  readonly size: number;
+  /** The ids of the members, by rank. */
+  readonly members: readonly string[];
+  private readonly client: GroupClient;
+  private readonly view: number;
+  private readonly recovery: number;
+
+  /** @internal Use `Cluster.communicator`. */
+  constructor(
+    client: GroupClient,
+    place: { readonly rank: number; readonly view: number; readonly members: readonly string[] },
+  ) {
+    this.client = client;
+    this.rank = place.rank;
+    this.size = place.members.length;
+    this.members = place.members;
+    this.view = place.view;
+    this.recovery = client.recovery;
+  }
+
+  /**
+   * Resolves when the message is in the inbox of `to`, which is a rank or an id, and waits while that is
+   * full. Rejects with the reason `view` if that member is gone.
+   */
+  async send(
+    to: number | string,
+    tag: number,
+    data: unknown,
+    options: WaitOptions = {},
+  ): Promise<void> {
+    if (typeof to === 'number' && this.members[to] === undefined)
+      refuseUsage(`there is no master ${to} in this view`);
+    const receiver = typeof to === 'string' ? { member: to } : { to };
+    await this.client.send({ ...receiver, tag, view: this.view }, wrapped(data), options);
+  }
+
+  /**
+   * Takes the first matching message, and waits if there is none. It rejects with the reason `view` instead
+   * of waiting for a member that is gone, and with `broken` for one that is recovering. Without `from`, it
+   * also rejects once any member has joined, or is gone with its work undone; a new communicator then goes on.
+   */
+  async receive<Data = unknown>(
+    filter: MessageFilter = {},
+    options: WaitOptions = {},
+  ): Promise<ReceivedMessage<Data>> {
+    const message = await this.client.receive(
+      { type: 'receive', ...this.fieldsOf(filter) },
+      options,
+    );
+    const { from, sender, tag, data } = message;
+    return Object.defineProperty({ from, tag, data: unwrapped(data) as Data }, 'sender', {
+      value: sender,
+    });
+  }
+
+  /** Describes the first matching message without removing it. Resolves to null if none matches. */
+  probe(
+    filter: MessageFilter = {},
+  ): Promise<{ readonly from: number; readonly tag: number; readonly bytes: number } | null> {
+    return this.client.probe({ type: 'probe', ...this.fieldsOf(filter) });
+  }
+
+  private fieldsOf({ from, tag }: MessageFilter): Omit<AgentRequestOf<'probe'>, 'type' | 'id'> {
+    return {
+      view: this.view,
+      recovery: this.recovery,
+      ...(typeof from === 'string' && { member: from }),
+      ...(typeof from === 'number' && { from }),
+      ...(tag === undefined ? {} : { tag }),
+    };
+  }
+}

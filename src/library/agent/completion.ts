@@ -1,0 +1,67 @@
+/** Turns the outcome that a client reports into the result of a command, with all of its output. */
+import type { CommandResult, OutputSpool, StreamDigest } from '../../base/ports/workers.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { boundedText, errnoOf, messageOf } from '../../base/records/errors.ts';
+import { isMomentary } from '../../base/records/file-failure.ts';
+import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../base/records/limits.ts';
+import { REASON_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
+
+export interface Completion {
+  readonly exitStatus: number;
+  readonly stdout: Buffer;
+  readonly stderr: string | undefined;
+  readonly failed: string | undefined;
+}
+
+/** Writes a file by its path on this host, with its directories. */
+export type WriteFile = (path: string, bytes: Uint8Array) => void;
+
+export const digestOf = (bytes: Uint8Array): StreamDigest => ({
+  bytes: bytes.length,
+  sha256: contentDigest(bytes),
+  truncated: bytes.length > STDOUT_KEPT_BYTES,
+});
+
+/** A result whose output could not be written is not published. */
+const spoolStreams = (
+  streams: Readonly<Record<'stdout' | 'stderr', Buffer>>,
+  { directory }: OutputSpool,
+  write: WriteFile,
+): Pick<CommandResult, 'spooled' | 'spoolErrno' | 'failed'> => {
+  const spool = (name: keyof typeof streams): number | null => {
+    if (streams[name].length <= STDOUT_KEPT_BYTES) return null;
+    write(`${directory}/${name}`, streams[name]);
+    return streams[name].length;
+  };
+  try {
+    return { spooled: { stdout: spool('stdout'), stderr: spool('stderr') } };
+  } catch (error) {
+    const errno = errnoOf(error) ?? '';
+    return isMomentary(errno)
+      ? { spoolErrno: errno }
+      : { failed: boundedText(`its output could not be stored: ${messageOf(error)}`) };
+  }
+};
+
+export const resultOfCompletion = (
+  completion: Completion,
+  spool: OutputSpool | undefined,
+  write: WriteFile,
+): Partial<CommandResult> => {
+  const { exitStatus, stdout, failed } = completion;
+  const reason = withoutMiddle(failed ?? '', REASON_CHARACTERS_MAX);
+  // The ledger keeps a reason as one short line, so a traceback also becomes the standard error.
+  const details = boundedText(reason) === failed ? '' : failed;
+  const stderr = Buffer.from(completion.stderr ?? details ?? '');
+  return {
+    exitStatus,
+    stdout: digestOf(stdout),
+    stderr: digestOf(stderr),
+    stdoutBase64: stdout.toString('base64', 0, STDOUT_KEPT_BYTES),
+    stderrBase64: stderr.toString('base64', 0, STDOUT_KEPT_BYTES),
+    stdoutTailBase64: stdout.subarray(-RESULT_TAIL_BYTES).toString('base64'),
+    stderrTailBase64: stderr.subarray(-RESULT_TAIL_BYTES).toString('base64'),
+    ...(spool && spoolStreams({ stdout, stderr }, spool, write)),
+    ...(failed === undefined ? {} : { failed: reason }),
+  };
+};

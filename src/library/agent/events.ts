@@ -1,0 +1,94 @@
+/** Converts the outcome of a call to the `answer` message for the client. */
+import { boundedText } from '../../base/records/errors.ts';
+import { assertNever } from '../../base/records/assert.ts';
+import type { CallResult } from '../../protocol/rpc/index.ts';
+import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
+import type { AgentMessage, AgentMessageOf } from './messages.ts';
+
+export const answerOf = (id: number, result: CallResult): AgentMessageOf<'answer'> => {
+  const answer = { type: 'answer', id, outcome: result.kind } as const;
+  if (result.kind === 'replied' && result.ok)
+    return {
+      ...answer,
+      ok: true,
+      status: 'OK',
+      text: '',
+      result: result.result,
+    } as AgentMessageOf<'answer'>;
+  const status = result.kind === 'unknown' ? '' : result.status;
+  const value = result.kind === 'replied' ? result.result : null;
+  return {
+    ...answer,
+    ok: false,
+    status,
+    text: boundedText(result.text),
+    result: value,
+  } as AgentMessageOf<'answer'>;
+};
+
+/** The field of `ended` for a master whose last proof of the lock has failed. */
+export const failedRenewalOf = ({
+  summary,
+}: MasterOutcome): Pick<AgentMessageOf<'ended'>, 'failedRenewal'> => {
+  const renewals = summary?.renewals ?? null;
+  if (renewals === null || renewals.failures === 0) return {};
+  const { generation, attempts, successes, failures } = renewals;
+  return { failedRenewal: { generation, attempts, successes, failures } };
+};
+
+const notice = (kind: AgentMessageOf<'notice'>['kind'], text: string): AgentMessage => ({
+  type: 'notice',
+  kind,
+  text: boundedText(text),
+});
+
+/**
+ * Converts a master's event to a message for the client. Returns null for events that clients do
+ * not get. `members` are the ids of the current view.
+ */
+export const messageOfEvent = (
+  event: MasterEvent,
+  members: readonly string[],
+): AgentMessage | null => {
+  switch (event.kind) {
+    case 'waiting':
+      return { type: 'waiting', why: boundedText(event.why) };
+    case 'joined': {
+      const { rank, size, view, epoch, resumed } = event;
+      return { type: 'joined', rank, size, view, epoch, resumed, members: [...members] };
+    }
+    case 'view': {
+      const { rank, size, view } = event;
+      return { type: 'view', rank, size, view, members: [...members] };
+    }
+    case 'qualified': {
+      const { verified, clients, generation, lock = 'flock' } = event;
+      return { type: 'qualified', verified, clients, generation, lock };
+    }
+    case 'renewed':
+      return { type: 'renewed', verified: event.verified, generation: event.generation };
+    case 'progress': {
+      const { items, done, failed, pending, leased } = event;
+      return { type: 'progress', items, done, failed, pending, leased };
+    }
+    case 'draining':
+      return { type: 'stopping', why: boundedText(event.why) };
+    case 'refused-input':
+      return notice(event.kind, `${event.name}: ${event.text}`);
+    case 'attempt-failed':
+      return notice(event.kind, `${event.name ?? event.item}: ${event.reason}`);
+    case 'resting':
+      return notice(
+        event.kind,
+        `${event.failures} items in a row have failed here: ${event.reason}`,
+      );
+    case 'imported':
+    case 'new-bugs':
+    case 'command-changed':
+    case 'quiescent':
+    case 'renewals':
+      return null;
+    default:
+      return assertNever(event, 'event');
+  }
+};

@@ -1,0 +1,47 @@
+/** Finds the values that would change on their way through JSON, so that they are refused instead. */
+import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+
+/** Escapes are matched by themselves, because a pattern for a whole long string overflows the stack. */
+const TOKEN = /\\.|"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
+const DIGITS_SHOWN = 40;
+
+const isExact = (literal: string): boolean => {
+  const value = Number(literal);
+  if (/[.eE]/.test(literal)) return Number.isFinite(value);
+  return value === 0 || String(value) === literal;
+};
+
+/** Why a number in this valid JSON would reach its receiver as another, or ''. */
+export const whyInexact = (json: string): string => {
+  let isInString = false;
+  for (const [token] of json.matchAll(TOKEN)) {
+    if (token === '"') isInString = !isInString;
+    else if (!isInString && !isExact(token))
+      return `the number ${token.slice(0, DIGITS_SHOWN)} is too large to arrive unchanged: send it as a text`;
+  }
+  return '';
+};
+
+const refuseLost = (_key: string, value: unknown): unknown => {
+  if (typeof value === 'number' && !Number.isFinite(value)) throw new Error(`JSON has no ${value}`);
+  if (value instanceof Map || value instanceof Set)
+    throw new Error(`JSON has no ${value.constructor.name}`);
+  return value;
+};
+
+/** Throws E_USAGE for a value that JSON cannot hold. */
+export const exactJson = (request: { readonly type: string }): string => {
+  try {
+    return JSON.stringify(request, refuseLost);
+  } catch (error) {
+    throw new FlockstepError('E_USAGE', `${request.type}: ${messageOf(error)}`);
+  }
+};
+
+const ESCAPE = /\\u(d[89ab][0-9a-f]{2})\\u(d[c-f][0-9a-f]{2})|\\\\/gi;
+
+/** Many JSON writers escape a character above U+FFFF as two halves, which are valid only together. */
+export const withJoinedSurrogates = (json: string): string =>
+  json.replaceAll(ESCAPE, (escape, high?: string, low: string = '') =>
+    high === undefined ? escape : String.fromCharCode(parseInt(high, 16), parseInt(low, 16)),
+  );

@@ -1,0 +1,223 @@
+/**
+ * Converts values between the client's lines and envelopes, and keeps the files of large ones.
+ *
+ * A value that does not fit an envelope is a file in `payloads/`, which the envelope names with its
+ * digest. Clients write and read such files themselves, so that large arrays never pass through the
+ * agent. The last reader removes a file. `gc` removes those whose readers have died.
+ */
+import type { Clock } from '../../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../../base/ports/directory.ts';
+import { deferred, SerialQueue, type Deferred } from '../../../base/ports/queues.ts';
+import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { contentDigest } from '../../../base/records/content.ts';
+import { FlockstepError, isFlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import type { Packed } from '../../../base/records/generated/agent-request.ts';
+import type { Value as Carried } from '../../../base/records/generated/group-request.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
+import { nextPollMs } from '../../../protocol/members/rules/pace.ts';
+import { damagedValue, parseHeader } from '../values/pack.ts';
+import type { LineValue } from '../values/transfer.ts';
+
+export type { Carried };
+type ValueFile = Extract<Carried, { file: string }>;
+
+/** Limit on a value within an envelope, so that every reply fits its slot's cache. */
+export const CARRIED_BYTES_MAX = 48 * 1024;
+/** The largest file that the agent unpacks for a client that cannot. */
+const UNPACKED_BYTES_MAX = 4 * 1024 * 1024;
+const CLIENT_NAME = /^[0-9]{1,16}\.value$/;
+const POLL = { leastMs: 5, mostMs: 500 };
+
+export const carriedBytes = (value: Carried): number => Buffer.byteLength(JSON.stringify(value));
+
+const pathOf = (file: string): string => `${layout.payloads}/${file}`;
+
+export class ValueStore {
+  /** The beginning of the paths that the client writes. */
+  readonly prefix: string;
+  private readonly directory: SharedDirectory;
+  private readonly clock: Clock;
+  private readonly id: string;
+  private readonly readsPacked: boolean;
+  private readonly receipts = new Map<number, Deferred<boolean>>();
+  private readonly releases = new SerialQueue();
+  private lastNumber = 0;
+
+  constructor(parts: {
+    directory: SharedDirectory;
+    clock: Clock;
+    id: string;
+    readsPacked: boolean;
+  }) {
+    this.directory = parts.directory;
+    this.clock = parts.clock;
+    this.id = parts.id;
+    this.readsPacked = parts.readsPacked;
+    this.prefix = parts.directory.hostPath(pathOf(`${parts.id}.`));
+  }
+
+  /** Whether the client owes the answer to a receipt. */
+  get isAwaited(): boolean {
+    return this.receipts.size > 0;
+  }
+
+  /** Takes a value from the client. Throws E_USAGE for a file that is not the client's. */
+  async carry({ json, packed }: LineValue, bytesMax = CARRIED_BYTES_MAX): Promise<Carried> {
+    if (packed !== undefined && 'path' in packed) return this.fileOf(packed);
+    const carried = packed ?? { text: JSON.stringify(json ?? null) };
+    if (carriedBytes(carried) <= bytesMax) return carried;
+    const bytes =
+      'text' in carried
+        ? Buffer.from(`{"value":${carried.text},"marks":[]}\n`)
+        : Buffer.from(carried.base64, 'base64');
+    this.lastNumber += 1;
+    const file = `${this.id}.a${this.lastNumber}.value`;
+    const options = { durable: false, alone: true, maxBytes: bytes.length };
+    await this.directory.createOnce(pathOf(file), bytes, options);
+    return { file, bytes: bytes.length, sha256: contentDigest(bytes) };
+  }
+
+  /** Prepares a value for the client. Throws E_RECORD if its file is missing or cut short. */
+  async deliver(value: Carried): Promise<LineValue> {
+    if ('text' in value || !this.readsPacked) {
+      if ('file' in value && value.bytes > UNPACKED_BYTES_MAX)
+        refuseUsage(
+          `a value of ${value.bytes} bytes has arrived, for which this client is too old`,
+        );
+      return { json: await this.readJson(value) };
+    }
+    if ('base64' in value) return { json: null, packed: value };
+    const { file, bytes, sha256 } = value;
+    await this.awaitWhole(value);
+    return { json: null, packed: { path: this.directory.hostPath(pathOf(file)), bytes, sha256 } };
+  }
+
+  /** Like `deliver`, for a value's only reader. Releases the value once it is read, or if it cannot be. */
+  async deliverOnce(value: Carried): Promise<{ json: unknown; packed?: Packed; receipt?: number }> {
+    try {
+      const { json, packed } = await this.deliver(value);
+      const { fields, isRead } = this.receiptFor([{ json, packed }]);
+      void isRead.then(() => this.release(value));
+      return { json, ...(packed && { packed }), ...fields };
+    } catch (error) {
+      void this.release(value);
+      throw error;
+    }
+  }
+
+  /** Throws E_RECORD for a damaged value, and E_USAGE for one that has arrays. */
+  async readJson(value: Carried): Promise<unknown> {
+    if ('text' in value) return JSON.parse(value.text);
+    const bytes = 'file' in value ? await this.read(value) : Buffer.from(value.base64, 'base64');
+    const header = parseHeader(bytes.subarray(0, bytes.indexOf(0x0a) + 1));
+    if (header.marks.some((mark) => mark.bytes !== undefined))
+      refuseUsage('a value with arrays has arrived, for which this client is too old');
+    return header.value;
+  }
+
+  /** `isRead` says whether the client could read these values. Without packed ones it has nothing to say. */
+  receiptFor(values: readonly LineValue[]): {
+    fields: { receipt?: number };
+    isRead: Promise<boolean>;
+  } {
+    if (values.every(({ packed }) => packed === undefined))
+      return { fields: {}, isRead: Promise.resolve(true) };
+    this.lastNumber += 1;
+    const read = deferred<boolean>();
+    this.receipts.set(this.lastNumber, read);
+    return { fields: { receipt: this.lastNumber }, isRead: read.promise };
+  }
+
+  noteRead(receipt: number, ok: boolean): void {
+    this.receipts.get(receipt)?.resolve(ok);
+    this.receipts.delete(receipt);
+  }
+
+  /** Removes the files that a client has written for a request that was never sent. */
+  discard(values: readonly LineValue[]): void {
+    for (const { packed } of values)
+      if (packed !== undefined && 'path' in packed && this.isOwn(packed.path))
+        void this.release(this.fileOf(packed));
+  }
+
+  /** Ends one reader's use of a value. The last of its readers removes the file. */
+  release(value: Carried, readers = 1): Promise<void> {
+    if (!('file' in value)) return Promise.resolve();
+    const { file } = value;
+    const count = readers > 1 ? readers : 0;
+    const markers = Array.from({ length: count }, (_, index) => `${file}.${index + 1}`);
+    return this.releases.run(async () => {
+      try {
+        if (count > 0 && (await this.addMarker(file)) < count) return;
+        await Promise.all([file, ...markers].map((name) => this.directory.remove(pathOf(name))));
+      } catch (error) {
+        // A file that stays is harmless, and `gc` removes it.
+        if (!isFlockstepError(error)) throw error;
+      }
+    }, file);
+  }
+
+  /** Resolves when no release is under way. */
+  idle(): Promise<void> {
+    return this.releases.idle();
+  }
+
+  /**
+   * Takes the next free number beside a file, and returns it. Only the server can count the readers: in
+   * a listing, each of the last two may miss the other.
+   */
+  private async addMarker(file: string): Promise<number> {
+    const { directory, id } = this;
+    for (let number = 1; ; number += 1) {
+      const names = directory.listFresh(layout.payloads) ?? [];
+      number = Math.max(number, 1 + names.filter((name) => name.startsWith(`${file}.`)).length);
+      const marker = pathOf(`${file}.${number}`);
+      const { outcome } = await directory.createOnce(marker, Buffer.from(id), { durable: false });
+      if (outcome === 'created') return number;
+    }
+  }
+
+  private isOwn(path: string): boolean {
+    return path.startsWith(this.prefix) && CLIENT_NAME.test(path.slice(this.prefix.length));
+  }
+
+  private fileOf({ path, bytes, sha256 }: Extract<Packed, { path: string }>): ValueFile {
+    if (!this.isOwn(path)) refuseUsage(`the file of a value must be ${this.prefix}N.value`);
+    return { file: `${this.id}.${path.slice(this.prefix.length)}`, bytes, sha256 };
+  }
+
+  private async read(value: ValueFile): Promise<Uint8Array> {
+    await this.awaitWhole(value);
+    const { directory } = this;
+    const path = pathOf(value.file);
+    const bytes = await withRetry(directory, () => directory.readFresh(path, value.bytes));
+    if (bytes === null || contentDigest(bytes) !== value.sha256)
+      throw damagedValue(`${directory.hostPath(path)} does not have the digest of its sender`);
+    return bytes;
+  }
+
+  /** This host may see a file, or its end, later than the envelope that names it. */
+  private async awaitWhole({ file, bytes }: ValueFile): Promise<void> {
+    const { directory, clock } = this;
+    const path = pathOf(file);
+    const lastByte = (): Uint8Array | null | undefined =>
+      directory.readPart === undefined
+        ? directory.readFresh(path, bytes)?.subarray(bytes - 1)
+        : directory.readPart(path, bytes - 1, 1);
+    const sinceMs = clock.now();
+    for (;;) {
+      const end = await withRetry(directory, lastByte);
+      if (end?.length === 1) return;
+      const waitedMs = clock.now() - sinceMs;
+      if (waitedMs >= VISIBILITY_TIMEOUT_MS)
+        throw new FlockstepError(
+          'E_RECORD',
+          `a value is ${end ? 'cut short' : 'missing'}: ${directory.hostPath(path)}`,
+        );
+      await clock.sleep(nextPollMs(waitedMs, POLL));
+      // A fresh listing clears a cached absence.
+      await withRetry(directory, () => directory.listFresh(layout.payloads));
+    }
+  }
+}

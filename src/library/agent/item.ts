@@ -1,0 +1,154 @@
+/**
+ * An item that this member has claimed. `complete`, `fail` and `release` resolve once the outcome
+ * is durable, and reject with E_LEASE if the member no longer holds the item. Only the first of
+ * them takes effect.
+ */
+import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import type { Settlement } from '../../base/ports/workers.ts';
+import type { ItemFiles } from './channel.ts';
+import type { Lines } from './lines.ts';
+import type { AgentMessageOf, AgentRequest } from './messages.ts';
+import { deferred, type Deferred } from '../../base/ports/queues.ts';
+import { DETAILS_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
+
+/** What `Item.complete` stores beside the files in `out`. */
+export interface CompletionOptions {
+  /** Stored with the result. */
+  readonly stdout?: string | Uint8Array;
+  /** Default: 0. */
+  readonly exitStatus?: number;
+}
+
+/** The stacks of an error and of its causes, shortened to fit a request. */
+export const stacksOf = (error: Error): string => {
+  const chain = new Set([error]);
+  for (const { cause } of chain) if (cause instanceof Error) chain.add(cause);
+  const stacks = [...chain].map((each) => `${each.stack ?? String(each)}\n`);
+  return withoutMiddle(stacks.join('caused by '), DETAILS_CHARACTERS_MAX);
+};
+
+/**
+ * One attempt at an item of the job. End it with `complete`, `fail` or `release`.
+ *
+ * @example
+ * for await (const item of cluster) {
+ *   const content = await item.read();
+ *   await item.complete({ stdout: `${content.length}\n` });
+ * }
+ */
+export class Item {
+  /** SHA-256 of the content. */
+  readonly id: string;
+  /** The fencing token: how many times the item has been leased. */
+  readonly token: number;
+  /** The input's file name, or the name under which it was published. */
+  readonly name: string | null;
+  /** Path of the content on this host. */
+  readonly path: string;
+  /** An empty directory for the item's output files. */
+  readonly out: string;
+  private readonly lines: Lines;
+  private readonly files: ItemFiles;
+  private readonly revoked = new AbortController();
+  private outcome: Deferred<Settlement> | null = null;
+
+  /** @internal Items come from `Cluster.claim`. */
+  constructor(given: AgentMessageOf<'item'>, parts: { lines: Lines; files: ItemFiles }) {
+    this.id = given.item;
+    this.token = given.token;
+    this.name = given.name;
+    this.path = given.path;
+    this.out = given.out;
+    this.lines = parts.lines;
+    this.files = parts.files;
+  }
+
+  /** Aborted when the item is revoked. */
+  get signal(): AbortSignal {
+    return this.revoked.signal;
+  }
+
+  /** Reads the item's whole content. */
+  read(): Promise<Uint8Array> {
+    return this.files.read(this.path);
+  }
+
+  /** Writes a file into `out`. It is published with the item's result. */
+  write(name: string, content: string | Uint8Array): Promise<void> {
+    const bytes = typeof content === 'string' ? Buffer.from(content, 'utf8') : content;
+    return this.files.write(`${this.out}/${name}`, bytes);
+  }
+
+  /**
+   * Publishes the result: `stdout` and the files in `out`. Resolves once the outcome is durable, and
+   * rejects with E_LEASE if this member no longer holds the item.
+   */
+  complete({ stdout = '', exitStatus = 0 }: CompletionOptions = {}): Promise<Settlement> {
+    const output =
+      typeof stdout === 'string'
+        ? { stdout }
+        : { stdoutBase64: Buffer.from(stdout).toString('base64') };
+    return this.finish({ type: 'complete', ...this.lease, exitStatus, ...output });
+  }
+
+  /**
+   * Fails this attempt. Any member may retry the item, up to --max-attempts. The stack of an Error, or
+   * a long reason, is stored as the standard error.
+   */
+  fail(reason: string | Error): Promise<Settlement> {
+    return this.failWith(
+      String(reason),
+      reason instanceof Error ? { stderr: stacksOf(reason) } : {},
+    );
+  }
+
+  /** @internal Like `fail`, with the output that is stored. */
+  failWith(reason: string, output: { stdout?: string; stderr?: string }): Promise<Settlement> {
+    const failed = withoutMiddle(reason, DETAILS_CHARACTERS_MAX);
+    return this.finish({ type: 'complete', ...this.lease, failed, ...output });
+  }
+
+  /** Returns the item to the job unprocessed. */
+  release(): Promise<Settlement> {
+    return this.finish({ type: 'release', ...this.lease });
+  }
+
+  /** @internal Called by `Cluster` when the loop that got this item is left early. */
+  abandon(): void {
+    if (this.outcome !== null || this.revoked.signal.aborted) return;
+    this.lines.send({ type: 'abandon', ...this.lease });
+  }
+
+  /** @internal Called by `Cluster` when the agent reports the durable outcome. */
+  settle(outcome: Settlement): void {
+    this.outcome?.resolve(outcome);
+  }
+
+  /** @internal Called by `Cluster` when the item is revoked or the member ends. */
+  revoke(reason: string): void {
+    const error = new FlockstepError('E_LEASE', `item ${this.name ?? this.id}: ${reason}`);
+    this.revoked.abort(error);
+    this.outcome?.reject(error);
+  }
+
+  private get lease(): { item: string; token: number } {
+    return { item: this.id, token: this.token };
+  }
+
+  private async finish(request: AgentRequest): Promise<Settlement> {
+    this.revoked.signal.throwIfAborted();
+    if (this.outcome !== null)
+      throw new FlockstepError('E_LEASE', `item ${this.name ?? this.id} was ended before`);
+    this.outcome = deferred();
+    const forget = this.lines.send(request, this.outcome.reject);
+    try {
+      return await this.outcome.promise;
+    } catch (error) {
+      // A refused request, such as one with too much output, leaves the item with this member.
+      if (isFlockstepError(error) && error.code === 'E_USAGE') this.outcome = null;
+      throw error;
+    } finally {
+      forget();
+    }
+  }
+}

@@ -1,0 +1,207 @@
+/**
+ * The client's side of the line protocol: sends requests and matches the agent's answers to them.
+ *
+ * Every promise settles, at the latest when the agent ends. A refusal rejects with the agent's
+ * error code. A request whose promise was rejected may still have taken effect.
+ */
+import { FlockstepError, isFlockstepError, knownCode } from '../../base/records/errors.ts';
+import { isAgentMessage, whyAgentMessage } from '../../base/records/generated/agent-message.ts';
+import type { AgentChannel } from './channel.ts';
+import { isAgentRequest, whyAgentRequest } from '../../base/records/generated/agent-request.ts';
+import { whyUnparsable } from '../../base/strings/wire-text.ts';
+import {
+  AGENT_LINE_BYTES_MAX,
+  AGENT_VERSION,
+  type AgentMessage,
+  type AgentMessageOf,
+  type AgentRequest,
+} from './messages.ts';
+import { deferred, type Deferred } from '../../base/ports/queues.ts';
+import type { WaitOptions } from './wait.ts';
+import { exactJson } from './exact-json.ts';
+
+type WithId = Extract<AgentRequest, { id: number }>;
+type WithoutId<R> = R extends unknown ? Omit<R, 'id'> : never;
+/** A request that expects an answer, before `ask` has assigned its id. */
+export type Question = WithoutId<Exclude<WithId, { type: 'respond' | 'cancel' }>>;
+
+/** The error with which a master has ended; null if it has none. */
+export const errorOfEnd = ({
+  error,
+  failedRenewal,
+}: Pick<AgentMessageOf<'ended'>, 'error' | 'failedRenewal'>): FlockstepError | null => {
+  if (error === null) return null;
+  const details = failedRenewal === undefined ? {} : { failedRenewal };
+  return new FlockstepError(knownCode(error.code), error.message, { details });
+};
+
+export class Lines {
+  /** Whether a request with an answer has been rejected because the agent has ended. */
+  hasReportedEnd = false;
+  private readonly channel: AgentChannel;
+  private readonly onMessage: (message: AgentMessage) => void;
+  private readonly onEnd: (error: FlockstepError) => void;
+  private readonly questions = new Map<number, Deferred<AgentMessage>>();
+  /** Callbacks by line number, for the `error` message with which the agent rejects a line. */
+  private readonly onRefused = new Map<number, (error: Error) => void>();
+  private sent = 0;
+  private lastId = 0;
+  /** The code of the last message, if that has refused a request. */
+  private refusedCode: string | null = null;
+  /** The error of `ended`. */
+  private cause: FlockstepError | null = null;
+  /** The error of every request once the channel has ended. */
+  private gone: FlockstepError | null = null;
+
+  constructor(
+    channel: AgentChannel,
+    onMessage: (message: AgentMessage) => void,
+    onEnd: (error: FlockstepError) => void,
+  ) {
+    this.channel = channel;
+    this.onMessage = onMessage;
+    this.onEnd = onEnd;
+    channel.listen(
+      (line) => this.receive(line),
+      (why) => this.end(why),
+    );
+  }
+
+  /**
+   * Sends a request. `refused` is called if the agent rejects it. Returns a function that
+   * unregisters `refused`.
+   */
+  send(request: AgentRequest, refused: ((error: Error) => void) | null = null): () => void {
+    let text: string;
+    try {
+      text = checkedText(request);
+    } catch (error) {
+      if (refused === null || !isFlockstepError(error)) throw error;
+      refused(error);
+      return () => undefined;
+    }
+    return this.sendText(text, refused);
+  }
+
+  private sendText(
+    text: string,
+    refused: ((error: Error) => void) | null,
+    signal?: AbortSignal,
+  ): () => void {
+    if (this.gone !== null) {
+      refused?.(this.gone);
+      return () => undefined;
+    }
+    this.sent += 1;
+    const line = this.sent;
+    if (refused !== null) this.onRefused.set(line, refused);
+    this.channel.send(text, signal);
+    return () => void this.onRefused.delete(line);
+  }
+
+  greet(): void {
+    this.send({ type: 'hello', v: AGENT_VERSION, readsPacked: true });
+  }
+
+  /**
+   * Sends a request and awaits its answer. An abort only sends `cancel`: the answer still decides
+   * the outcome.
+   */
+  async ask(question: Question, options: WaitOptions = {}): Promise<AgentMessage> {
+    return this.begin(question, options);
+  }
+
+  /** Like `ask`, but throws E_USAGE at once if the request is invalid, and so was not sent. */
+  begin(question: Question, { signal, deadlineMs }: WaitOptions = {}): Promise<AgentMessage> {
+    this.lastId += 1;
+    const id = this.lastId;
+    const hasDeadline = deadlineMs !== undefined && deadlineMs !== Infinity;
+    const deadline = hasDeadline ? { deadlineMs: Math.ceil(deadlineMs) } : {};
+    const text = checkedText({ ...question, ...deadline, id } as AgentRequest);
+    const answer = deferred<AgentMessage>();
+    const cancel = (): void => void this.send({ type: 'cancel', id });
+    this.questions.set(id, answer);
+    this.hasReportedEnd ||= this.gone !== null;
+    const forget = this.sendText(text, answer.reject, signal);
+    if (signal?.aborted === true) cancel();
+    else signal?.addEventListener('abort', cancel, { once: true });
+    return answer.promise.finally(() => {
+      forget();
+      this.questions.delete(id);
+      signal?.removeEventListener('abort', cancel);
+    });
+  }
+
+  close(): void {
+    this.channel.close();
+  }
+
+  private receive(line: string): void {
+    const message = parseMessage(line);
+    if (message.type === 'ended') {
+      this.cause = errorOfEnd(message);
+      // The agent refuses the open requests just before it sends `ended`.
+      this.hasReportedEnd = this.refusedCode === this.cause?.code;
+    }
+    this.refusedCode = message.type === 'refused' ? message.code : null;
+    if ('id' in message && message.type !== 'request') {
+      const waiting = this.questions.get(message.id);
+      if (message.type !== 'refused') waiting?.resolve(message);
+      else waiting?.reject(errorOf(message));
+      return;
+    }
+    if (message.type === 'error') {
+      const refused = this.onRefused.get(message.line);
+      this.onRefused.delete(message.line);
+      refused?.(new FlockstepError(knownCode(message.code), message.text));
+      return;
+    }
+    this.onMessage(message);
+  }
+
+  private end(why: string): void {
+    if (this.gone !== null) return;
+    const error = this.cause ?? new FlockstepError('E_CONTROL', `the agent has ended: ${why}`);
+    this.gone = error;
+    this.hasReportedEnd ||= this.questions.size > 0;
+    for (const { reject } of this.questions.values()) reject(error);
+    for (const refused of this.onRefused.values()) refused(error);
+    this.onRefused.clear();
+    this.onEnd(error);
+  }
+}
+
+/** Awaits an answer. A request that `signal` has cancelled rejects with the signal's reason. */
+export const orAbort = async <T>(answer: Promise<T>, { signal }: WaitOptions): Promise<T> => {
+  try {
+    return await answer;
+  } catch (error) {
+    if (isFlockstepError(error) && error.details['reason'] === 'cancelled')
+      signal?.throwIfAborted();
+    throw error;
+  }
+};
+
+/** Validates a request before it is sent, because the agent ends after too many invalid lines. */
+const checkedText = (request: AgentRequest): string => {
+  const text = exactJson(request);
+  const why = whyNotRequest(text);
+  if (why !== '') throw new FlockstepError('E_USAGE', `${request.type}: ${why}`);
+  return text;
+};
+
+const whyNotRequest = (text: string): string => {
+  if (Buffer.byteLength(text) > AGENT_LINE_BYTES_MAX)
+    return `longer than ${AGENT_LINE_BYTES_MAX} bytes: give a path instead`;
+  const parsed: unknown = JSON.parse(text);
+  return isAgentRequest(parsed) ? whyUnparsable(text) : whyAgentRequest();
+};
+
+const parseMessage = (line: string): AgentMessage => {
+  const value: unknown = JSON.parse(line);
+  if (isAgentMessage(value)) return value;
+  throw new FlockstepError('E_CONTROL', `invalid message from the agent: ${whyAgentMessage()}`);
+};
+
+const errorOf = ({ code, text, reason }: AgentMessageOf<'refused'>): FlockstepError =>
+  new FlockstepError(knownCode(code), text, reason === undefined ? {} : { details: { reason } });

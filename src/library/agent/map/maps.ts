@@ -1,0 +1,199 @@
+/**
+ * The client's side of `Cluster.map`. Each call is an item, which any member with the same map may
+ * claim. Every member takes all results from the store, also those of its own calls.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { MapOutcome } from '../../../base/ports/map-calls.ts';
+import { FlockstepError, isFlockstepError, knownCode } from '../../../base/records/errors.ts';
+import { isMapCall } from '../../../base/records/items/map-call.ts';
+import type { ItemFiles } from '../channel.ts';
+import type { Item } from '../item.ts';
+import type { Lines } from '../lines.ts';
+import type { AgentMessageOf } from '../messages.ts';
+import { unlessAborted } from '../wait.ts';
+import { callOf, digestOf, MapHistory } from './identity.ts';
+import { errorOf, failCall, resultOf, stageResult } from './outcomes.ts';
+
+/** The options of `Cluster.map`. */
+export interface MapOptions {
+  /** How many calls this member runs at once, at most 1024. Default: 1. */
+  readonly concurrency?: number;
+  /** Another version uses no result that was stored under this one. */
+  readonly version?: string | number;
+  /** Rejects the map on this member at once. Its running calls still store their results. */
+  readonly signal?: AbortSignal;
+}
+
+interface OpenMap {
+  readonly number: number;
+  /** The index of each call, by its item. */
+  readonly indexes: Map<string, number>;
+  readonly call: (index: number) => unknown;
+  readonly signal: AbortSignal | undefined;
+  readonly running: Set<Promise<void>>;
+}
+
+interface MemberEnd {
+  readonly error: { readonly code: string; readonly message: string } | null;
+}
+
+interface Collected {
+  readonly results: unknown[];
+  readonly digests: string[];
+}
+
+const CONCURRENCY_MAX = 1024;
+const CALLS_PER_LINE = 1000;
+
+/** Holds the `Maps` whose call is running. */
+const caller = new AsyncLocalStorage<Maps>();
+
+const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', `map: ${text}`);
+
+const checkArguments = (fn: unknown, { concurrency = 1, version = '' }: MapOptions): void => {
+  if (typeof fn !== 'function') throw usage('the second argument is a function');
+  if (!Number.isInteger(concurrency) || concurrency < 1 || concurrency > CONCURRENCY_MAX)
+    throw usage(`concurrency is a whole number from 1 to ${CONCURRENCY_MAX}`);
+  if (typeof version !== 'string' && typeof version !== 'number')
+    throw usage('version is a text or a number');
+};
+
+export class Maps {
+  private readonly lines: Lines;
+  private readonly files: ItemFiles;
+  private readonly ended: Promise<MemberEnd>;
+  private readonly history = new MapHistory();
+  private readonly open = new Set<OpenMap>();
+  private count = 0;
+
+  constructor(lines: Lines, files: ItemFiles, ended: Promise<MemberEnd>) {
+    this.ended = ended;
+    this.lines = lines;
+    this.files = files;
+  }
+
+  async run<T, R>(
+    given: Iterable<T>,
+    fn: (value: T, index: number) => R,
+    options: MapOptions,
+  ): Promise<Awaited<R>[]> {
+    checkArguments(fn, options);
+    // Only the member that runs the outer call would begin it, and each member for another value.
+    if (caller.getStore() === this) throw usage('a call of a map cannot begin another map');
+    const { concurrency = 1, version, signal } = options;
+    const values = [...given];
+    const identity = this.history.begin(Function.prototype.toString.call(fn), version);
+    const map: OpenMap = {
+      number: (this.count += 1),
+      indexes: new Map(),
+      call: (index) => caller.run(this, fn, values[index] as T, index),
+      signal,
+      running: new Set(),
+    };
+    let digests: string[] | null = null;
+    try {
+      signal?.throwIfAborted();
+      this.begin(map, { identity, values, concurrency });
+      const collected = await this.finish(map);
+      digests = collected.digests;
+      return collected.results as Awaited<R>[];
+    } finally {
+      this.history.end(identity, digests);
+    }
+  }
+
+  /** Runs the item if it is a call of a map. Returns false for any other item. */
+  take(item: Item): boolean {
+    if (!isMapCall(item.id)) return false;
+    for (const map of this.open) {
+      const index = map.indexes.get(item.id);
+      if (index === undefined) continue;
+      // A refused ending leaves the call to another attempt, and the end of the member rejects the map.
+      const running = unlessAborted(this.attempt(map, index, item), item.signal)
+        .catch(() => undefined)
+        .then(() => {
+          map.running.delete(running);
+          if (this.open.has(map)) this.lines.send({ type: 'map-claim', map: map.number, count: 1 });
+        });
+      map.running.add(running);
+      return true;
+    }
+    item.release().catch(() => undefined);
+    return true;
+  }
+
+  private begin(
+    map: OpenMap,
+    about: { identity: string; values: readonly unknown[]; concurrency: number },
+  ): void {
+    const { number } = map;
+    const { identity, values, concurrency } = about;
+    const calls = values.map((value, index) => callOf({ identity, number }, value, index));
+    if (calls.length === 0) return;
+    for (const [index, { item }] of calls.entries()) map.indexes.set(item, index);
+    this.open.add(map);
+    for (let at = 0; at < calls.length; at += CALLS_PER_LINE)
+      this.lines.send({
+        type: 'map-add',
+        map: number,
+        calls: calls.slice(at, at + CALLS_PER_LINE),
+      });
+    this.lines.send({ type: 'map-claim', map: number, count: concurrency });
+  }
+
+  /** Settles when the map has no claim and, unless it is aborted, no running call. */
+  private async finish(map: OpenMap): Promise<Collected> {
+    try {
+      return await unlessAborted(this.collect(map), map.signal);
+    } finally {
+      if (this.open.delete(map)) this.lines.send({ type: 'map-end', map: map.number });
+      await unlessAborted(Promise.all(map.running), map.signal);
+    }
+  }
+
+  /** Takes the outcomes in order, so that every member rejects with the same failure. */
+  private async collect(map: OpenMap): Promise<Collected> {
+    const results: unknown[] = [];
+    const digests: string[] = [];
+    const early = new Map<number, MapOutcome>();
+    while (results.length < map.indexes.size && this.open.has(map)) {
+      const outcome = early.get(results.length);
+      if (outcome === undefined) {
+        for (const each of await this.nextOutcomes(map)) early.set(each.index, each);
+        continue;
+      }
+      early.delete(outcome.index);
+      if (outcome.failure !== undefined) throw errorOf(outcome);
+      results.push(await resultOf(outcome, this.files));
+      digests.push(digestOf(outcome));
+    }
+    return { results, digests };
+  }
+
+  /** If the member ends, rejects with the cause of that. */
+  private async nextOutcomes(map: OpenMap): Promise<MapOutcome[]> {
+    try {
+      const answer = await this.lines.ask({ type: 'map-wait', map: map.number });
+      return (answer as AgentMessageOf<'mapped'>).outcomes;
+    } catch (refusal) {
+      const isEnd = isFlockstepError(refusal) && refusal.code === 'E_INTERRUPTED';
+      if (!isEnd || !this.open.has(map)) throw refusal;
+      const { error } = await this.ended;
+      const { code, message } = error ?? { code: 'E_INTERRUPTED', message: 'the job is over' };
+      throw new FlockstepError(knownCode(code), `map ${map.number} is unfinished: ${message}`);
+    }
+  }
+
+  private async attempt({ call, signal }: OpenMap, index: number, item: Item): Promise<unknown> {
+    let stdout: string;
+    try {
+      const result = await call(index);
+      item.signal.throwIfAborted();
+      stdout = await stageResult(item, result);
+    } catch (error) {
+      // A call that watches the map's signal throws through no fault of its value.
+      return signal?.aborted === true ? item.release() : failCall(item, error);
+    }
+    return item.complete({ stdout });
+  }
+}

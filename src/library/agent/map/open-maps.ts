@@ -1,0 +1,93 @@
+/** The agent's side of the maps that its client has open. maps.ts is the client's side. */
+import type { FollowedMap, MapCall } from '../../../base/ports/map-calls.ts';
+import { FlockstepError, boundedText } from '../../../base/records/errors.ts';
+import { isMapCall } from '../../../base/records/items/map-call.ts';
+import type { AgentMessage, AgentRequestOf } from '../messages.ts';
+import type { ClientPool } from '../pool.ts';
+
+interface OpenMap {
+  readonly calls: MapCall[];
+  readonly items: Set<string>;
+  readonly closed: AbortController;
+  /** Set by the first `map-wait`, after which the list of calls is complete. */
+  followed?: Promise<FollowedMap>;
+  isAwaited: boolean;
+}
+
+const usage = (map: number, text: string): FlockstepError =>
+  new FlockstepError('E_USAGE', `map ${map} ${text}`);
+
+export class OpenMaps {
+  private readonly pool: ClientPool;
+  private readonly send: (message: AgentMessage) => void;
+  private readonly maps = new Map<number, OpenMap>();
+
+  constructor(pool: ClientPool, send: (message: AgentMessage) => void) {
+    this.pool = pool;
+    this.send = send;
+  }
+
+  /** Throws E_USAGE. */
+  handle(request: AgentRequestOf<'map-add' | 'map-claim' | 'map-end'>): void {
+    if (request.type === 'map-add') return this.add(request);
+    const { items, closed } = this.find(request.map);
+    if (request.type === 'map-claim') return this.pool.claimAmong(items, request.count);
+    this.maps.delete(request.map);
+    this.pool.endClaims(items);
+    closed.abort();
+  }
+
+  async wait({ id, map }: AgentRequestOf<'map-wait'>, signal: AbortSignal): Promise<AgentMessage> {
+    const open = this.find(map);
+    if (open.isAwaited) throw usage(map, 'has an open map-wait');
+    open.isAwaited = true;
+    const over = new AbortController();
+    for (const each of [signal, open.closed.signal])
+      each.addEventListener('abort', () => over.abort(), { signal: over.signal });
+    try {
+      const followed = await (open.followed ??= this.follow(map, open.calls));
+      const outcomes = await followed.next(over.signal);
+      if (outcomes.length === 0)
+        throw new FlockstepError('E_INTERRUPTED', `map ${map} was cancelled`);
+      return { type: 'mapped', id, outcomes };
+    } finally {
+      open.isAwaited = false;
+      over.abort();
+    }
+  }
+
+  /** Ends all waits, when the master has ended. */
+  close(): void {
+    for (const { closed } of this.maps.values()) closed.abort();
+  }
+
+  private add({ map, calls }: AgentRequestOf<'map-add'>): void {
+    if (!calls.every(({ item }) => isMapCall(item))) throw usage(map, 'has a key of another item');
+    const open: OpenMap = this.maps.get(map) ?? {
+      calls: [],
+      items: new Set(),
+      closed: new AbortController(),
+      isAwaited: false,
+    };
+    if (open.followed !== undefined) throw usage(map, 'takes no calls after map-wait');
+    this.maps.set(map, open);
+    open.calls.push(...calls);
+    for (const { item } of calls) open.items.add(item);
+    this.pool.claimAmong(open.items, 0);
+  }
+
+  private find(map: number): OpenMap {
+    const open = this.maps.get(map);
+    if (open === undefined) throw usage(map, 'is not open');
+    return open;
+  }
+
+  private async follow(map: number, calls: readonly MapCall[]): Promise<FollowedMap> {
+    const followed = await this.pool.follow(calls);
+    const text =
+      `map ${map}: ${followed.reused} of ${calls.length} results were stored before; ` +
+      'change its version if the function reads anything that has changed';
+    if (followed.reused > 0) this.send({ type: 'notice', kind: 'reused', text: boundedText(text) });
+    return followed;
+  }
+}

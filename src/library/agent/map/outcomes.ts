@@ -1,0 +1,82 @@
+/**
+ * How the outcome of a call is stored. A short result that JSON can hold is the item's standard
+ * output, so that `flockstep results` shows it. Any other is a file in its packed form.
+ */
+import type { MapOutcome } from '../../../base/ports/map-calls.ts';
+import { contentDigest } from '../../../base/records/content.ts';
+import { boundedText } from '../../../base/records/errors.ts';
+import { THREW } from '../../../base/records/items/map-call.ts';
+import { parseJson } from '../../../base/strings/json.ts';
+import type { ItemFiles } from '../channel.ts';
+import { stacksOf, type Item } from '../item.ts';
+import { REASON_CHARACTERS_MAX, withoutMiddle } from '../reasons.ts';
+import { damagedValue, packParts, partsOf, sizeOf, unpack } from '../values/pack.ts';
+
+/** The error with which a map rejects if a call has failed. */
+export interface MapError extends Error {
+  /** The position of the call's value. */
+  readonly index: number;
+  /** The `code` of the thrown error, if it is a text. */
+  readonly code?: string;
+}
+
+/** These keep each stream within what a record holds (STDOUT_KEPT_BYTES). */
+const INLINE_BYTES_MAX = 32 * 1024;
+const MESSAGE_CHARACTERS_MAX = 8 * 1024;
+const STACK_CHARACTERS_MAX = 16 * 1024;
+const NAME_CHARACTERS_MAX = 256;
+
+/** Writes the result into `out` if it needs a file. Resolves to the standard output. */
+export const stageResult = async (item: Item, result: unknown): Promise<string> => {
+  const parts = partsOf(result);
+  const chunks = packParts(parts);
+  if (parts.marks.length === 0 && sizeOf(chunks) <= INLINE_BYTES_MAX)
+    return `${JSON.stringify(parts.json)}\n`;
+  await item.write('value', Buffer.concat(chunks));
+  return '';
+};
+
+export const resultOf = async (
+  { stdout, file }: MapOutcome,
+  files: ItemFiles,
+): Promise<unknown> => {
+  if (file === undefined) return JSON.parse(stdout);
+  const bytes = await files.read(file.path);
+  if (contentDigest(bytes) !== file.sha256) throw damagedValue(`${file.path} has changed`);
+  return unpack(bytes);
+};
+
+/**
+ * The error's fields are the standard output. The standard error has its stack and then one line with
+ * the reason, because listings show the last line.
+ */
+export const failCall = (item: Item, thrown: unknown): Promise<unknown> => {
+  const error: Error & { code?: unknown } =
+    thrown instanceof Error ? thrown : new Error(textOf(thrown));
+  const fields = {
+    name: withoutMiddle(textOf(error.name), NAME_CHARACTERS_MAX),
+    message: withoutMiddle(textOf(error.message), MESSAGE_CHARACTERS_MAX),
+    ...(typeof error.code === 'string' && { code: withoutMiddle(error.code, NAME_CHARACTERS_MAX) }),
+  };
+  const reason = `${THREW}${fields.name}: ${fields.message}`;
+  const stack = withoutMiddle(stacksOf(error).trimEnd(), STACK_CHARACTERS_MAX);
+  const stderr = `${stack}\n${boundedText(withoutMiddle(reason, REASON_CHARACTERS_MAX))}\n`;
+  return item.failWith(reason, { stdout: `${JSON.stringify(fields)}\n`, stderr });
+};
+
+/** A program may throw anything, and may set an error's fields to anything. */
+const textOf = (thrown: unknown): string => {
+  try {
+    return typeof thrown === 'string' ? thrown : (JSON.stringify(thrown) ?? typeof thrown);
+  } catch {
+    return typeof thrown;
+  }
+};
+
+/** A call that has not thrown, such as one that ran out of time, has only its reason. */
+export const errorOf = ({ index, stdout, failure }: MapOutcome): MapError => {
+  const { reason = '', stderr = '' } = failure ?? {};
+  const error = new Error(`the call for value ${index} has failed: ${reason}`);
+  if (stderr !== '') error.stack = stderr.slice(0, stderr.trimEnd().lastIndexOf('\n'));
+  return Object.assign(error, parseJson(stdout) as object | undefined, { index });
+};

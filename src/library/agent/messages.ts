@@ -1,0 +1,109 @@
+/**
+ * Parses the client's requests: one JSON object per line, as defined by schemas/agent-*.json.
+ *
+ * The parser returns either a request that matches the schema exactly, or one reason for rejecting
+ * the line. The JSON need not be canonical, because clients may use any language, but duplicate
+ * keys are rejected as ambiguous.
+ */
+import { boundedText } from '../../base/records/errors.ts';
+import { repeatedKey, whyUnparsable } from '../../base/strings/wire-text.ts';
+import {
+  isAgentRequest,
+  whyAgentRequest,
+  type AgentRequest,
+} from '../../base/records/generated/agent-request.ts';
+import type { AgentMessage } from '../../base/records/generated/agent-message.ts';
+import { parseJson } from '../../base/strings/json.ts';
+import { withJoinedSurrogates } from './exact-json.ts';
+
+export type { AgentMessage, AgentRequest };
+export type AgentMessageOf<T extends AgentMessage['type']> = Extract<AgentMessage, { type: T }>;
+export type AgentRequestOf<T extends AgentRequest['type']> = Extract<AgentRequest, { type: T }>;
+
+export const AGENT_VERSION = 1;
+/** Limit on the length of a line from the client. */
+export const AGENT_LINE_BYTES_MAX = 2 * 1024 * 1024;
+/** The agent ends after this many invalid lines. */
+export const BAD_LINES_MAX = 16;
+/** The agent stops reading while this many requests are unanswered. */
+export const OPEN_REQUESTS_MAX = 256;
+
+/** The status of a call that was not sent, because its member is gone or its rank has shifted. */
+export const VIEW_STATUS = 'VIEW';
+
+export type ParsedRequest =
+  | { readonly ok: true; readonly request: AgentRequest }
+  | { readonly ok: false; readonly reason: string };
+
+const TYPES = new Set([
+  'hello',
+  'serve',
+  'join',
+  'claim',
+  'complete',
+  'release',
+  'abandon',
+  'publish',
+  'map-add',
+  'map-claim',
+  'map-wait',
+  'map-end',
+  'hold',
+  'call',
+  'respond',
+  'exchange',
+  'recover',
+  'send',
+  'receive',
+  'probe',
+  'read',
+  'cancel',
+  'leave',
+  'stop',
+]);
+
+const TEXT_BYTES_MAX = 1024 * 1024;
+const BASE64_LENGTH_MAX = 4 * Math.ceil(TEXT_BYTES_MAX / 3);
+
+/** Fields that carry content inline, with their limits and the alternative for larger content. */
+const LONG_TEXTS = {
+  content: { max: TEXT_BYTES_MAX, instead: 'give a path' },
+  contentBase64: { max: BASE64_LENGTH_MAX, instead: 'give a path' },
+  stdout: { max: TEXT_BYTES_MAX, instead: 'leave a file in `out`' },
+  stdoutBase64: { max: BASE64_LENGTH_MAX, instead: 'leave a file in `out`' },
+  stderr: { max: TEXT_BYTES_MAX, instead: 'leave a file in `out`' },
+} as const;
+
+const whyTooLong = (request: object): string => {
+  for (const [name, { max, instead }] of Object.entries(LONG_TEXTS)) {
+    const text: unknown = (request as Record<string, unknown>)[name];
+    if (typeof text === 'string' && text.length > max)
+      return `${name} is longer than 1 MiB, ${instead}`;
+  }
+  return '';
+};
+
+/** Null means that the line exceeded the length limit. */
+export const parseRequest = (line: string | null): ParsedRequest => {
+  const refused = (reason: string): ParsedRequest => ({ ok: false, reason: boundedText(reason) });
+  if (line === null)
+    return refused(`longer than ${AGENT_LINE_BYTES_MAX} bytes; for a long text, give a path`);
+  line = withJoinedSurrogates(line);
+  const unparsable = whyUnparsable(line);
+  if (unparsable !== '') return refused(unparsable);
+  const value = parseJson(line);
+  if (value === undefined) return refused('not JSON');
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    return refused('not a JSON object');
+  const { type, v } = value as { type?: unknown; v?: unknown };
+  if (typeof type !== 'string') return refused('without a type');
+  if (!TYPES.has(type)) return refused(`unknown type ${JSON.stringify(type.slice(0, 64))}`);
+  const repeated = repeatedKey(line);
+  if (repeated !== null) return refused(`key ${JSON.stringify(repeated.slice(0, 64))} twice`);
+  if (type === 'hello' && v !== AGENT_VERSION)
+    return refused(`version ${JSON.stringify(v) ?? 'none'}; this agent speaks ${AGENT_VERSION}`);
+  const tooLong = whyTooLong(value);
+  if (tooLong !== '') return refused(`${type}: ${tooLong}`);
+  if (!isAgentRequest(value)) return refused(`${type}: ${whyAgentRequest()}`);
+  return { ok: true, request: value };
+};

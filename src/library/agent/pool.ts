@@ -1,0 +1,303 @@
+/**
+ * The worker pool of an agent. Each "worker" is a claim by the client, which processes the item and
+ * reports the outcome.
+ *
+ * Each claim gets one item. An item is revoked when it times out or the job stops with `now`.
+ * Completing an item that the client does not hold, or no longer holds, is refused and changes
+ * nothing. The client may keep working on a revoked item.
+ *
+ * A claim of a map takes only a call of that map, and a plain claim takes any other item. A ready
+ * worker belongs to no particular claim until it gets its item.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import { invariant } from '../../base/records/assert.ts';
+import { isMapCall } from '../../base/records/items/map-call.ts';
+import type { FollowedMap, MapCall } from '../../base/ports/map-calls.ts';
+import { deferred } from '../../base/ports/queues.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type {
+  Assignment,
+  Brought,
+  BroughtInput,
+  CommandResult,
+  Settlement,
+  ShutdownOutcome,
+  WorkerEvents,
+  WorkerPool,
+} from '../../base/ports/workers.ts';
+import type { AgentMessage } from './messages.ts';
+import { digestOf, resultOfCompletion, type Completion, type WriteFile } from './completion.ts';
+
+interface Held {
+  readonly assignment: Assignment;
+  readonly sinceMs: number;
+  readonly timer: AbortController;
+}
+
+export interface ClientPoolOptions {
+  /** Limit on open claims plus held items, without those of maps. */
+  readonly size: number;
+  readonly clock: Clock;
+  readonly send: (message: AgentMessage) => void;
+  readonly writeFile: WriteFile;
+}
+
+/** The items that a claim takes. */
+type Wanted = Pick<ReadonlySet<string>, 'has'>;
+
+const PLAIN: Wanted = { has: (item) => !isMapCall(item) };
+const EMPTY = new Uint8Array(0);
+/** A program that has left its loop with `break` may still be about to end the item. */
+const ABANDONED_MS = 5_000;
+const ABANDONED = 'its loop was left before the item was ended; claim() keeps an item';
+
+export class ClientPool implements WorkerPool {
+  readonly size: number;
+  readonly takesNoneAhead = true;
+  readonly bringsInputs = true;
+  private readonly options: ClientPoolOptions;
+  private readonly unclaimed: number[];
+  /** The workers that the master knows as ready. */
+  private readonly waiting = new Set<number>();
+  /** The number of open claims: the plain ones, and those of each open map. */
+  private readonly claims = new Map<Wanted, number>([[PLAIN, 0]]);
+  private readonly held = new Map<number, Held>();
+  private events: WorkerEvents | null = null;
+  private readonly started = deferred<WorkerEvents>();
+  private hold: boolean | null = null;
+  private ended = false;
+  private gone = false;
+
+  constructor(options: ClientPoolOptions) {
+    this.options = options;
+    this.size = options.size;
+    this.unclaimed = Array.from({ length: options.size }, (_, index) => index + 1);
+  }
+
+  // --- Called for the client ---
+
+  /** Throws E_USAGE if open claims plus held items would exceed `size`. */
+  claim(count: number): void {
+    const held = [...this.held.values()].filter(({ assignment }) => PLAIN.has(assignment.item));
+    const open = held.length + this.claimsOf(PLAIN);
+    if (open + count > this.size)
+      throw new FlockstepError(
+        'E_USAGE',
+        `claim of ${count}: ${open} of ${this.size} claims (--workers) are open`,
+      );
+    this.claimAmong(PLAIN, count);
+  }
+
+  /** Claims `count` of a map's items. The job stays open until `endClaims`, also with a count of 0. */
+  claimAmong(items: Wanted, count: number): void {
+    this.claims.set(items, this.claimsOf(items) + count);
+    this.matchWorkers();
+  }
+
+  endClaims(items: Wanted): void {
+    this.claims.delete(items);
+    this.matchWorkers();
+  }
+
+  follow(calls: readonly MapCall[]): Promise<FollowedMap> {
+    return this.started.promise.then(({ follow }) => {
+      invariant(follow !== undefined, 'a master follows the maps of its pool');
+      return follow(calls);
+    });
+  }
+
+  /** Throws E_LEASE if the client does not hold the item. */
+  complete(item: string, token: number, completion: Completion): void {
+    const worker = this.workerOf(item, token);
+    const spool = this.held.get(worker)?.assignment.spool;
+    this.end(worker, resultOfCompletion(completion, spool, this.options.writeFile));
+  }
+
+  /** Throws E_LEASE if the client does not hold the item. */
+  release(item: string, token: number): void {
+    this.end(this.workerOf(item, token), { exitStatus: null, released: true });
+  }
+
+  /** Fails the attempt unless the client ends it soon. Ignores an item that is not held. */
+  abandon(item: string, token: number): void {
+    const worker = this.findWorker(item, token);
+    if (worker === undefined) return;
+    void this.revokeAfter(worker, ABANDONED_MS, ABANDONED, { failed: ABANDONED });
+  }
+
+  /** Releases every item that is assigned from now on. Returns whether the client holds items. */
+  disconnect(): boolean {
+    this.gone = true;
+    return this.held.size > 0;
+  }
+
+  /** Releases the client's items, or fails their attempts for this reason. */
+  endHeld(failed?: string): void {
+    const how = failed === undefined ? ({ released: true } as const) : { failed };
+    for (const worker of this.held.keys()) this.end(worker, { exitStatus: null, ...how });
+  }
+
+  setHold(hold: boolean | null): void {
+    this.hold = hold;
+  }
+
+  bring(input: BroughtInput): Promise<Brought> {
+    const bring = this.events?.bring;
+    invariant(bring !== undefined, 'a master takes inputs from its pool');
+    return bring(input);
+  }
+
+  // --- Called by the master ---
+
+  async start(events: WorkerEvents): Promise<void> {
+    this.events = events;
+    this.started.resolve(events);
+    for (const worker of this.waiting) events.ready(worker);
+  }
+
+  wants(item: string): boolean {
+    return this.claimFor(item) !== undefined;
+  }
+
+  assign(worker: number, assignment: Assignment): void {
+    if (this.ended) return;
+    invariant(this.waiting.delete(worker), `worker ${worker} has claimed an item`);
+    const { clock, send } = this.options;
+    const held = { assignment, sinceMs: clock.now(), timer: new AbortController() };
+    this.held.set(worker, held);
+    const claim = this.claimFor(assignment.item);
+    if (claim !== undefined) this.claims.set(claim, this.claimsOf(claim) - 1);
+    if (this.gone || claim === undefined) {
+      this.end(worker, { exitStatus: null, released: true });
+      return this.matchWorkers();
+    }
+    if (assignment.timeoutMs > 0)
+      void this.revokeAfter(worker, assignment.timeoutMs, 'its time is over', { timedOut: true });
+    send({
+      type: 'item',
+      item: assignment.item,
+      token: assignment.token,
+      name: assignment.name ?? null,
+      path: assignment.environment['FLOCKSTEP_INPUT'] ?? '',
+      out: assignment.environment['FLOCKSTEP_OUT'] ?? '',
+    });
+  }
+
+  /**
+   * Revokes all items. The client cannot be killed, so its later completions are refused instead.
+   */
+  killAll(): void {
+    for (const [worker, { assignment }] of this.held) {
+      this.revoke(assignment, 'the job is being stopped');
+      this.end(worker, { exitStatus: null, released: true });
+    }
+  }
+
+  expectsInputs(): boolean {
+    if (this.ended || this.gone) return false;
+    const hasOpenMap = this.claims.size > 1;
+    return hasOpenMap || (this.hold ?? this.claimsOf(PLAIN) === 0);
+  }
+
+  settled({ item, token }: { item: string; token: number }, outcome: Settlement): void {
+    this.options.send({ type: 'settled', item, token, outcome });
+  }
+
+  /**
+   * There are no processes to stop: waits up to `graceMs` for the held items, then revokes the
+   * rest.
+   */
+  async shutdown(options: { seed: string; graceMs: number }): Promise<ShutdownOutcome> {
+    const { clock } = this.options;
+    const startedMs = clock.now();
+    while (this.held.size > 0 && clock.now() < startedMs + options.graceMs) await clock.sleep(10);
+    this.killAll();
+    this.ended = true;
+    return {
+      clean: true,
+      acknowledged: Array.from({ length: this.size }, (_, index) => index + 1),
+      pending: [],
+      quarantinedAcks: 0,
+      communicationErrors: 0,
+      elapsedMs: Math.round(clock.now() - startedMs),
+    };
+  }
+
+  private claimsOf(items: Wanted): number {
+    return this.claims.get(items) ?? 0;
+  }
+
+  private claimFor(item: string): Wanted | undefined {
+    for (const [items, count] of this.claims) if (count > 0 && items.has(item)) return items;
+    return undefined;
+  }
+
+  /** Keeps one worker ready for each open claim. One whose item is on its way cannot be recalled. */
+  private matchWorkers(): void {
+    const open = [...this.claims.values()].reduce((sum, count) => sum + count, 0);
+    while (this.waiting.size < open) {
+      const worker = this.unclaimed.shift() ?? this.waiting.size + this.held.size + 1;
+      this.waiting.add(worker);
+      this.events?.ready(worker);
+    }
+    for (const worker of this.waiting) {
+      if (this.waiting.size === open) return;
+      if (this.events?.recall?.(worker) !== true) continue;
+      this.waiting.delete(worker);
+      this.unclaimed.push(worker);
+    }
+  }
+
+  private findWorker(item: string, token: number): number | undefined {
+    for (const [worker, { assignment }] of this.held)
+      if (assignment.item === item && assignment.token === token) return worker;
+    return undefined;
+  }
+
+  private workerOf(item: string, token: number): number {
+    const worker = this.findWorker(item, token);
+    if (worker !== undefined) return worker;
+    throw new FlockstepError('E_LEASE', `item ${item} is not held under token ${token}`);
+  }
+
+  private end(worker: number, how: Partial<CommandResult>): void {
+    const held = this.held.get(worker);
+    if (held === undefined) return;
+    this.held.delete(worker);
+    held.timer.abort();
+    this.unclaimed.push(worker);
+    const nothing = digestOf(EMPTY);
+    this.events?.result({
+      worker,
+      item: held.assignment.item,
+      token: held.assignment.token,
+      exitStatus: 0,
+      signal: null,
+      timedOut: false,
+      startError: null,
+      durationMs: Math.round(this.options.clock.now() - held.sinceMs),
+      stdout: nothing,
+      stderr: nothing,
+      stdoutBase64: '',
+      ...how,
+    });
+  }
+
+  private async revokeAfter(
+    worker: number,
+    delayMs: number,
+    reason: string,
+    how: Partial<CommandResult>,
+  ): Promise<void> {
+    const held = this.held.get(worker);
+    invariant(held !== undefined, `worker ${worker} holds an item`);
+    await this.options.clock.sleep(delayMs, held.timer.signal);
+    if (this.held.get(worker) !== held) return;
+    this.revoke(held.assignment, reason);
+    this.end(worker, { exitStatus: null, ...how });
+  }
+
+  private revoke({ item, token }: Assignment, reason: string): void {
+    this.options.send({ type: 'revoked', item, token, reason });
+  }
+}

@@ -1,0 +1,197 @@
+/** The procedures that a member's program serves: their types, and how a request runs one. */
+import { messageOf, refuseUsage } from '../../base/records/errors.ts';
+import type { Lines } from './lines.ts';
+import type { AgentMessageOf, AgentRequestOf } from './messages.ts';
+import { REASON_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
+import { partsOf } from './values/pack.ts';
+import type { Transfer } from './values/transfer.ts';
+
+/**
+ * A procedure that this member serves to other members. Its arguments and its result may be any value
+ * that can travel, also typed arrays.
+ */
+export interface ServedProcedure<Arguments = object, Result = unknown> {
+  /** `none` only reads. `outside` has side effects, so a crash may leave the call's outcome unknown. */
+  readonly effect: 'none' | 'outside';
+  /** After this time, a `none` procedure is tried again, and an `outside` call ends as `unknown`. */
+  readonly deadlineMs?: number;
+  /**
+   * Returns the result. If it throws, the caller gets the status SERVERFAULT with the error's message.
+   * `from` is the caller's rank, as in 'rank-1', and `caller` is its id.
+   */
+  run(args: Arguments, from: string, caller: string): Promise<Result> | Result;
+}
+
+/** What a persistent procedure has decided: the reply, and the effect or null for none. */
+export interface Decision<Result = unknown, Effect = unknown> {
+  readonly outcome:
+    | { readonly ok: true; readonly result: Result }
+    /** The caller gets the status REFUSED_BY_PROCEDURE with this text. */
+    | { readonly ok: false; readonly text: string; readonly result?: object };
+  readonly effect: Effect | null;
+}
+
+/** Who has called a persistent procedure. `mark` is the unique id of the call. */
+export interface PersistentCall {
+  readonly from: string;
+  readonly mark: string;
+}
+
+/**
+ * A procedure with a state that outlives the program. The state is stored before the caller gets its
+ * reply, and belongs to this member's rank. It is JSON of up to 1 MB.
+ *
+ * @example
+ * const take: JournalProcedure<{ count: number }, number, number, number> = {
+ *   effect: 'journal',
+ *   initialState: 0,
+ *   decide: (next, { count }) => ({
+ *     outcome: { ok: true, result: next },
+ *     effect: count,
+ *   }),
+ *   reduce: (next, count) => next + count,
+ * };
+ */
+export interface JournalProcedure<
+  Arguments = object,
+  Result = unknown,
+  State = unknown,
+  Effect = unknown,
+> {
+  readonly effect: 'journal';
+  readonly initialState: State;
+  /** Computes the reply and the effect. It must be pure. */
+  decide(state: State, args: Arguments, call: PersistentCall): Decision<Result, Effect>;
+  /** Returns the state after an effect. It must be pure. */
+  reduce(state: State, effect: Effect): State;
+}
+
+/**
+ * A procedure that changes something outside flockstep exactly once. Its effect, which is JSON, is stored
+ * first. After a crash, the next member of this rank applies it at its first call, unless its mark is there.
+ */
+export interface MarkedProcedure<Arguments = object, Result = unknown, Effect = unknown> {
+  readonly effect: 'marked';
+  readonly deadlineMs?: number;
+  /** Computes the reply and the effect, without acting. */
+  prepare(
+    args: Arguments,
+    call: PersistentCall,
+  ): Promise<Decision<Result, Effect>> | Decision<Result, Effect>;
+  /** Performs the effect and stores the mark with it, atomically. If it throws, it is called again. */
+  apply(effect: Effect, mark: string): Promise<void> | void;
+  isApplied(effect: Effect, mark: string): Promise<boolean> | boolean;
+}
+
+/** Any procedure whose arguments have this type. */
+type ProcedureTaking<Arguments> =
+  ServedProcedure<Arguments> | JournalProcedure<Arguments> | MarkedProcedure<Arguments>;
+
+/** Procedures by name. A parameter without a type annotation is an `object`. */
+export type Procedures = Readonly<Record<string, ProcedureTaking<object>>>;
+
+type ResultOfDecision<D> = D extends { readonly outcome: infer Outcome }
+  ? Outcome extends { readonly ok: true; readonly result: infer Result }
+    ? Result
+    : never
+  : never;
+
+type ArgumentsOfOne<P> = P extends {
+  decide(state: never, args: infer A, ...rest: never[]): unknown;
+}
+  ? A
+  : P extends { prepare(args: infer A, ...rest: never[]): unknown }
+    ? A
+    : P extends { run(args: infer A, ...rest: never[]): unknown }
+      ? A
+      : never;
+
+type ResultOfOne<P> = P extends { decide(...all: never[]): infer D }
+  ? ResultOfDecision<D>
+  : P extends { prepare(...all: never[]): infer D }
+    ? ResultOfDecision<Awaited<D>>
+    : P extends { run(...all: never[]): infer R }
+      ? Awaited<R>
+      : never;
+
+/** True for a name that these procedures define, as opposed to one that only another member serves. */
+type Defines<P, Name> = string extends keyof P ? false : Name extends keyof P ? true : false;
+
+/** The arguments of the procedure `Name`. */
+export type ArgumentsOf<P, Name> =
+  Defines<P, Name> extends true ? ArgumentsOfOne<P[Name & keyof P]> : object;
+
+/** The result of the procedure `Name`. */
+export type ResultOf<P, Name> =
+  Defines<P, Name> extends true ? ResultOfOne<P[Name & keyof P]> : object;
+
+const NAME = /^[A-Za-z][A-Za-z0-9._-]{0,63}$/;
+
+/** Throws E_USAGE. */
+export const checkProcedureName = (name: string): void => {
+  if (!NAME.test(name))
+    refuseUsage(
+      `${JSON.stringify(name)} cannot name a procedure: a name is a letter and up to 63 letters, ` +
+        'digits, dots, hyphens and underscores',
+    );
+};
+
+type Request = AgentMessageOf<'request'>;
+type Ran = Pick<Decision, 'outcome'> & Partial<Record<'state' | 'effect', unknown>>;
+
+/** Throws E_USAGE, because the journal holds only JSON. */
+const plainJson = (what: string, value: unknown): unknown => {
+  const { json, marks } = partsOf(value);
+  if (marks.some(({ bytes }) => bytes !== undefined))
+    refuseUsage(`the ${what} of a procedure is stored as JSON, and cannot have typed arrays`);
+  return json;
+};
+
+const run = async (procedure: Procedures[string], request: Request, args: object): Promise<Ran> => {
+  const { from, caller = '', mark = '', step } = request;
+  if (procedure.effect === 'journal') {
+    const state = 'state' in request ? request.state : structuredClone(procedure.initialState);
+    const { outcome, effect } = procedure.decide(state, args, { from, mark });
+    if ((effect ?? null) === null) return { outcome };
+    return { outcome, state: plainJson('state', procedure.reduce(state, effect)) };
+  }
+  if (procedure.effect !== 'marked')
+    return { outcome: { ok: true, result: await procedure.run(args, from, caller) } };
+  if (step === 'apply') {
+    if (!(await procedure.isApplied(request.effect, mark)))
+      await procedure.apply(request.effect, mark);
+    return { outcome: { ok: true, result: {} } };
+  }
+  const { outcome, effect } = await procedure.prepare(args, { from, mark });
+  return (effect ?? null) === null ? { outcome } : { outcome, effect: plainJson('effect', effect) };
+};
+
+/** Runs the procedure of a request, and responds. Never rejects. */
+export const serve = async (
+  request: Request,
+  procedures: Procedures,
+  { lines, transfer }: { readonly lines: Lines; readonly transfer: Transfer },
+): Promise<void> => {
+  const { id, procedure: name } = request;
+  const textOf = (text: string): string => withoutMiddle(text, REASON_CHARACTERS_MAX);
+  try {
+    const procedure = Object.hasOwn(procedures, name) ? procedures[name] : undefined;
+    if (procedure === undefined) throw new Error(`${name} is not served`);
+    const args = await transfer.read({ json: request.arguments, packed: request.packed });
+    const { outcome, ...kept } = await run(procedure, request, args as object);
+    const value =
+      outcome.result === undefined ? null : await transfer.prepareObject(outcome.result)();
+    const response = {
+      type: 'respond',
+      id,
+      ok: outcome.ok,
+      ...(value && { result: value.json }),
+      ...(value?.packed && { packed: value.packed }),
+      ...(outcome.ok ? {} : { text: textOf(outcome.text) }),
+      ...kept,
+    };
+    lines.send(response as AgentRequestOf<'respond'>);
+  } catch (error) {
+    lines.send({ type: 'respond', id, ok: false, thrown: true, text: textOf(messageOf(error)) });
+  }
+};

@@ -1,0 +1,76 @@
+/** The element types of numeric arrays, and the arrays that no typed array can express. */
+import { refuseUsage } from '../../../base/records/errors.ts';
+
+/** The typed array that holds each element type, and its elements for one of that type. */
+const ELEMENTS = {
+  int8: [Int8Array, 1],
+  uint8: [Uint8Array, 1],
+  int16: [Int16Array, 1],
+  uint16: [Uint16Array, 1],
+  int32: [Int32Array, 1],
+  uint32: [Uint32Array, 1],
+  int64: [BigInt64Array, 1],
+  uint64: [BigUint64Array, 1],
+  float32: [Float32Array, 1],
+  float64: [Float64Array, 1],
+  bool: [Uint8Array, 1],
+  float16: [Uint16Array, 1],
+  complex64: [Float32Array, 2],
+  complex128: [Float64Array, 2],
+} as const;
+
+/** The element type of an `NdArray`, by its name in NumPy. */
+export type ElementType = keyof typeof ELEMENTS;
+
+/** Any typed array of numbers or of 64-bit integers. */
+export type NumericArray =
+  | Int8Array
+  | Uint8Array
+  | Int16Array
+  | Uint16Array
+  | Int32Array
+  | Uint32Array
+  | BigInt64Array
+  | BigUint64Array
+  | Float32Array
+  | Float64Array;
+
+export const isElementType = (name: unknown): name is ElementType =>
+  typeof name === 'string' && Object.hasOwn(ELEMENTS, name);
+
+/** The first type that matches is the typed array's own, because those come first in the table. */
+export const elementTypeOf = (array: ArrayBufferView): ElementType | null =>
+  (Object.keys(ELEMENTS) as ElementType[]).find((type) => array instanceof ELEMENTS[type][0]) ??
+  null;
+
+export const arrayOver = (type: ElementType, buffer: ArrayBuffer): NumericArray =>
+  new ELEMENTS[type][0](buffer);
+
+/**
+ * An array with a shape, which Python sends and receives as a NumPy array. A NumPy array of one
+ * dimension arrives as a plain typed array instead, if there is one for its element type.
+ *
+ * `data` holds the elements row by row. It is a `Uint8Array` for `bool`, has the bits of `float16`
+ * in a `Uint16Array`, and has the real and the imaginary part of each complex number in turn.
+ *
+ * @example
+ * const matrix = new NdArray(Float64Array.of(1, 2, 3, 4, 5, 6), [2, 3]);
+ */
+export class NdArray<Data extends NumericArray = NumericArray> {
+  readonly data: Data;
+  readonly shape: readonly number[];
+  readonly dtype: ElementType;
+
+  /** Throws E_USAGE if `data` does not fit the shape or the element type. */
+  constructor(data: Data, shape: readonly number[], dtype?: ElementType) {
+    const type = dtype ?? elementTypeOf(data);
+    if (!isElementType(type) || !(data instanceof ELEMENTS[type][0]))
+      refuseUsage(`NdArray: its data is no typed array for ${dtype ?? 'numbers'}`);
+    const length = shape.reduce((product: number, each) => product * each, ELEMENTS[type][1]);
+    if (length !== data.length || !shape.every((each) => Number.isSafeInteger(each) && each >= 0))
+      refuseUsage(`NdArray: ${data.length} numbers do not fit the shape [${shape.join(', ')}]`);
+    this.data = data;
+    this.shape = [...shape];
+    this.dtype = type;
+  }
+}

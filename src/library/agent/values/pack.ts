@@ -1,0 +1,276 @@
+/**
+ * The packed form of a value (docs/reference/agent.md): one line of JSON, then the bytes of its
+ * arrays. The line has the value as far as JSON can hold it, and a mark for each place where JSON
+ * cannot. A value that would arrive as another is refused.
+ */
+import { FlockstepError, messageOf } from '../../../base/records/errors.ts';
+import {
+  isPackedHeader,
+  whyPackedHeader,
+  type PackedHeader,
+} from '../../../base/records/generated/packed-header.ts';
+import { arrayOver, elementTypeOf, NdArray } from './nd-array.ts';
+
+/** Limit on the packed size of one value. */
+export const VALUE_BYTES_MAX = 2 * 1024 ** 3;
+/** Deeper values are refused, because Python and the walk here both recurse. */
+const DEPTH_MAX = 200;
+const NEWLINE = 0x0a;
+
+type Mark = PackedHeader['marks'][number];
+type Path = (string | number)[];
+
+/** A value taken apart. `arrays` are views of the value's own memory. */
+export interface Parts {
+  readonly json: unknown;
+  readonly marks: readonly Mark[];
+  readonly arrays: readonly Uint8Array[];
+}
+
+const nameOf = (value: unknown): string => {
+  if (typeof value === 'number') return String(value);
+  if (typeof value !== 'object' || value === null) return `a ${typeof value}`;
+  const { constructor } = Object.getPrototypeOf(value) as { constructor?: { name?: string } };
+  return `an instance of ${constructor?.name || 'a class'}`;
+};
+
+const remedyFor = (value: unknown): string => {
+  if (typeof value === 'number') return 'put it into a Float64Array';
+  if (typeof value === 'bigint') return 'put it into a BigInt64Array, or send it as a text';
+  return 'send plain objects, arrays, typed arrays, texts and numbers';
+};
+
+/** Also true for the plain objects of another realm, such as a `vm` context. */
+const isPlain = (value: object): boolean => {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+};
+
+class Walk {
+  readonly marks: Mark[] = [];
+  readonly arrays: Uint8Array[] = [];
+  private readonly path: Path = [];
+  private readonly wrappers: number;
+
+  constructor(wrappers: number) {
+    this.wrappers = wrappers;
+  }
+
+  /** Returns the value's JSON part. */
+  visit(value: unknown): unknown {
+    if (value === null || typeof value === 'string' || typeof value === 'boolean') return value;
+    if (value === undefined) return this.mark({ type: 'undefined' }, undefined);
+    if (Object.is(value, -0)) return this.mark({ type: 'negative-zero' }, 0);
+    // JSON has only the shortest digits of such a number, which Python would read as another integer.
+    if (Number.isInteger(value) && !Number.isSafeInteger(value))
+      return this.mark({ type: 'float' }, value);
+    if (typeof value === 'number' && Number.isFinite(value)) return value;
+    if (typeof value !== 'object') return this.refuse(value);
+    if (this.path.length >= DEPTH_MAX)
+      throw new FlockstepError(
+        'E_USAGE',
+        `the value contains itself, or is nested deeper than ${DEPTH_MAX}`,
+      );
+    if (Array.isArray(value)) return this.visitList(value);
+    if (value instanceof NdArray) {
+      const { data, dtype, shape } = value as NdArray;
+      return this.markBytes(data, { type: 'array', dtype, shape: [...shape], class: 'NdArray' });
+    }
+    if (ArrayBuffer.isView(value)) return this.visitTyped(value);
+    if (!isPlain(value) || Object.getOwnPropertySymbols(value).length > 0) this.refuse(value);
+    return Object.fromEntries(
+      Object.entries(value).map(([key, each]) => [key, this.visitAt(key, each)]),
+    );
+  }
+
+  private visitAt(key: string | number, value: unknown): unknown {
+    this.path.push(key);
+    const json = this.visit(value);
+    this.path.pop();
+    return json;
+  }
+
+  private visitList(list: readonly unknown[]): unknown[] {
+    if (!Array.isArray(Object.getPrototypeOf(list))) this.refuse(list);
+    return Array.from(list, (each, index) => this.visitAt(index, each));
+  }
+
+  private visitTyped(array: ArrayBufferView): null {
+    if (Buffer.isBuffer(array)) return this.markBytes(array, { type: 'bytes', class: 'Buffer' });
+    if (array instanceof Uint8Array) return this.markBytes(array, { type: 'bytes' });
+    if (array instanceof Uint8ClampedArray)
+      return this.markBytes(array, { type: 'bytes', class: 'Uint8ClampedArray' });
+    const dtype = elementTypeOf(array) ?? this.refuse(array);
+    const { length } = array as Float64Array;
+    return this.markBytes(array, { type: 'array', dtype, shape: [length] });
+  }
+
+  private markBytes(array: ArrayBufferView, mark: Omit<Mark, 'path'>): null {
+    this.arrays.push(new Uint8Array(array.buffer, array.byteOffset, array.byteLength));
+    return this.mark({ ...mark, bytes: array.byteLength }, null);
+  }
+
+  private mark<T>(mark: Omit<Mark, 'path'>, json: T): T {
+    this.marks.push({ path: [...this.path], ...mark });
+    return json;
+  }
+
+  private refuse(value: unknown): never {
+    const place = this.path
+      .slice(this.wrappers)
+      .map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`));
+    throw new FlockstepError(
+      'E_USAGE',
+      `value${place.join('')} is ${nameOf(value)}, which would not arrive as it is: ${remedyFor(value)}`,
+    );
+  }
+}
+
+/**
+ * Throws E_USAGE for a value that would change. Its message leaves out the outer `wrappers` levels, which
+ * are not the program's.
+ */
+export const partsOf = (value: unknown, wrappers = 0): Parts => {
+  const walk = new Walk(wrappers);
+  const json = walk.visit(value) ?? null;
+  return { json, marks: walk.marks, arrays: walk.arrays };
+};
+
+export const sizeOf = (chunks: readonly Uint8Array[]): number =>
+  chunks.reduce((sum, { length }) => sum + length, 0);
+
+const headerOf = ({ json, marks }: Parts): Buffer => {
+  try {
+    return Buffer.from(`${JSON.stringify({ value: json, marks })}\n`);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw new FlockstepError('E_BUDGET', 'the value has too much JSON: use typed arrays');
+  }
+};
+
+/** The chunks that together are the packed form. Throws E_BUDGET above the limit. */
+export const packParts = (parts: Parts): Uint8Array[] => {
+  const chunks = [headerOf(parts), ...parts.arrays];
+  const bytes = sizeOf(chunks);
+  if (bytes > VALUE_BYTES_MAX)
+    throw new FlockstepError(
+      'E_BUDGET',
+      `the value has ${bytes} bytes, and the limit is 2 GiB: send it in parts`,
+    );
+  return chunks;
+};
+
+/** Equal values give equal bytes, if their keys have the same order. Throws E_USAGE or E_BUDGET. */
+export const pack = (value: unknown): Uint8Array[] => packParts(partsOf(value));
+
+export const damagedValue = (why: string): FlockstepError =>
+  new FlockstepError('E_RECORD', `a value is damaged: ${why}`);
+
+/** Throws E_RECORD. */
+export const parseHeader = (line: Uint8Array): PackedHeader => {
+  let header: unknown;
+  try {
+    header = JSON.parse(Buffer.from(line.buffer, line.byteOffset, line.length).toString());
+  } catch (error) {
+    throw damagedValue(messageOf(error));
+  }
+  if (!isPackedHeader(header)) throw damagedValue(whyPackedHeader());
+  return header;
+};
+
+const arrayOf = (mark: Mark, buffer: ArrayBuffer): unknown => {
+  const { dtype, shape = [] } = mark;
+  if (dtype === undefined) {
+    if (mark.class === 'Buffer') return Buffer.from(buffer);
+    return new (mark.class === 'Uint8ClampedArray' ? Uint8ClampedArray : Uint8Array)(buffer);
+  }
+  const { data } = new NdArray(arrayOver(dtype, buffer), shape, dtype);
+  const isTyped = elementTypeOf(data) === dtype && mark.class !== 'NdArray';
+  if (mark.class === 'scalar' && (isTyped || dtype === 'bool')) {
+    const [only = 0] = data;
+    if (dtype === 'bool') return only !== 0;
+    return Number.isSafeInteger(Number(only)) ? Number(only) : only;
+  }
+  return isTyped && shape.length === 1 ? data : new NdArray(data, shape, dtype);
+};
+
+/** Defines the property instead of assigning it, because the key may be `__proto__`. */
+const withValueAt = (root: unknown, path: Readonly<Path>, value: unknown): unknown => {
+  const key = path.at(-1);
+  if (key === undefined) return value;
+  let holder = root;
+  for (const step of path.slice(0, -1))
+    holder = Object.getOwnPropertyDescriptor(holder ?? 0, step)?.value;
+  if (typeof holder !== 'object' || holder === null) throw damagedValue('a mark has no place');
+  const property = { value, writable: true, enumerable: true, configurable: true };
+  Object.defineProperty(holder, key, property);
+  return root;
+};
+
+/** Rebuilds a value from chunks. Each array gets memory of its own, and no chunk is kept. */
+export class Unpacker {
+  private readonly bytes: number;
+  private readonly line: Uint8Array[] = [];
+  private header: PackedHeader | null = null;
+  private arrays: Uint8Array<ArrayBuffer>[] = [];
+  private index = 0;
+  private offset = 0;
+
+  /** `bytes` is the size of the packed form, which bounds what a damaged header can allocate. */
+  constructor(bytes: number) {
+    this.bytes = bytes;
+  }
+
+  /** Throws E_RECORD. */
+  push(chunk: Uint8Array): void {
+    let rest = this.header === null ? this.takeHeader(chunk) : chunk;
+    while (rest.length > 0) {
+      const array = this.arrays[this.index];
+      if (array === undefined) throw damagedValue('it is too long');
+      const part = rest.subarray(0, array.length - this.offset);
+      array.set(part, this.offset);
+      rest = rest.subarray(part.length);
+      this.offset += part.length;
+      if (this.offset < array.length) return;
+      this.index += 1;
+      this.offset = 0;
+    }
+  }
+
+  /** Throws E_RECORD if bytes are missing. */
+  finish(): unknown {
+    if (this.header === null || sizeOf(this.arrays.slice(this.index)) > 0)
+      throw damagedValue('it is cut short');
+    let value: unknown = this.header.value;
+    let next = 0;
+    for (const mark of this.header.marks) {
+      const array = mark.bytes === undefined ? undefined : this.arrays[next++];
+      if (array !== undefined) value = withValueAt(value, mark.path, arrayOf(mark, array.buffer));
+      else if (mark.type === 'undefined') value = withValueAt(value, mark.path, undefined);
+      else if (mark.type === 'negative-zero') value = withValueAt(value, mark.path, -0);
+    }
+    return value;
+  }
+
+  /** Returns the part of the chunk that follows the header. */
+  private takeHeader(chunk: Uint8Array): Uint8Array {
+    const end = chunk.indexOf(NEWLINE) + 1 || chunk.length;
+    this.line.push(Buffer.from(chunk.subarray(0, end)));
+    if (chunk[end - 1] === NEWLINE) {
+      const line = Buffer.concat(this.line.splice(0));
+      this.header = parseHeader(line);
+      const sizes = this.header.marks.flatMap(({ bytes }) => bytes ?? []);
+      if (sizes.reduce((sum, each) => sum + each, line.length) !== this.bytes)
+        throw damagedValue('its size is not that of its arrays');
+      this.arrays = sizes.map((bytes) => new Uint8Array(bytes));
+    }
+    return chunk.subarray(end);
+  }
+}
+
+/** Throws E_RECORD if the bytes are no packed value. */
+export const unpack = (bytes: Uint8Array): unknown => {
+  const unpacker = new Unpacker(bytes.length);
+  unpacker.push(bytes);
+  return unpacker.finish();
+};

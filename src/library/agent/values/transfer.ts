@@ -1,0 +1,119 @@
+/** The client's side of values: puts each into a line or a file of its own, and reads it back. */
+import { createHash } from 'node:crypto';
+import { messageOf, storeError } from '../../../base/records/errors.ts';
+import type { Packed } from '../../../base/records/generated/agent-request.ts';
+import { whyUnparsable } from '../../../base/strings/wire-text.ts';
+import type { ItemFiles } from '../channel.ts';
+import { damagedValue, pack, packParts, partsOf, sizeOf, unpack, Unpacker } from './pack.ts';
+
+/** A value as a line has it. `packed` takes the place of `json`. */
+export interface LineValue {
+  readonly json: unknown;
+  readonly packed?: Packed | undefined;
+}
+
+/** A copy of a value, taken when the program passed it. The function writes its file, if it needs one. */
+export type Outgoing = () => Promise<LineValue>;
+
+/** A larger value gets a file. As base64, this much still fits an envelope. */
+export const INLINE_BYTES_MAX = 32 * 1024;
+const PART_BYTES = 4 * 1024 * 1024;
+/** More arrays are joined before they are written, because each costs a system call. */
+const CHUNKS_MAX = 64;
+/** The levels that a request puts around a value. */
+const REQUEST_LEVELS = '[[[[';
+
+export class Transfer {
+  /** The beginning of the paths to write. The agent names it when the job is open. */
+  prefix = '';
+  private readonly files: ItemFiles;
+  /** The results of `copy`, which the program cannot change while they are written. */
+  private readonly copies = new WeakSet<object>();
+  private written = 0;
+
+  constructor(files: ItemFiles) {
+    this.files = files;
+  }
+
+  /** The value as a receiver would get it. The caller keeps it from the program until it is sent. */
+  copy(value: unknown): unknown {
+    const chunks = pack(value);
+    const unpacker = new Unpacker(sizeOf(chunks));
+    for (const chunk of chunks) unpacker.push(chunk);
+    const copy = unpacker.finish();
+    if (copy instanceof Object) this.copies.add(copy);
+    return copy;
+  }
+
+  /** Throws E_USAGE for a value that would change, and E_BUDGET for one that is too large. */
+  prepare(value: unknown, inlineBytesMax = INLINE_BYTES_MAX, wrappers = 0): Outgoing {
+    const parts = partsOf(value, wrappers);
+    const chunks = packParts(parts);
+    const isCopy = value instanceof Object && this.copies.delete(value);
+    const isLarge = sizeOf(chunks) > inlineBytesMax;
+    if (isLarge && isCopy && chunks.length <= CHUNKS_MAX) return () => this.write(chunks);
+    const bytes = Buffer.concat(chunks);
+    if (isLarge) return () => this.write([bytes]);
+    const isJson =
+      parts.marks.length === 0 && whyUnparsable(REQUEST_LEVELS + bytes.toString()) === '';
+    const inline = isJson
+      ? { json: parts.json }
+      : { json: null, packed: { base64: bytes.toString('base64') } };
+    return async () => inline;
+  }
+
+  /** Like `prepare`, for a field of a request that holds only objects. */
+  prepareObject(value: unknown): () => Promise<LineValue & { json: Record<string, unknown> }> {
+    const outgoing = this.prepare(value);
+    return async () => {
+      const { json, packed } = await outgoing();
+      if (packed !== undefined) return { json: {}, packed };
+      if (typeof json === 'object' && json !== null && !Array.isArray(json))
+        return { json: json as Record<string, unknown> };
+      const base64 = Buffer.concat(pack(json)).toString('base64');
+      return { json: {}, packed: { base64 } };
+    };
+  }
+
+  /** Throws E_RECORD if the value is missing or damaged. */
+  async read({ json, packed }: LineValue): Promise<unknown> {
+    if (packed === undefined) return json;
+    if ('base64' in packed) return unpack(Buffer.from(packed.base64, 'base64'));
+    const { path, bytes, sha256 } = packed;
+    const { files } = this;
+    const unpacker = new Unpacker(bytes);
+    const hash = createHash('sha256');
+    try {
+      for await (const part of files.readParts?.(path) ?? [await files.read(path)]) {
+        hash.update(part);
+        unpacker.push(part);
+      }
+    } catch (error) {
+      throw damagedValue(`${path} cannot be read: ${messageOf(error)}`);
+    }
+    if (hash.digest('hex') !== sha256)
+      throw damagedValue(`${path} does not have the digest of its sender`);
+    return unpacker.finish();
+  }
+
+  private async write(chunks: readonly Uint8Array[]): Promise<LineValue> {
+    this.written += 1;
+    const path = `${this.prefix}${this.written}.value`;
+    const hash = createHash('sha256');
+    function* hashedParts(): Generator<Uint8Array> {
+      for (const chunk of chunks)
+        for (let start = 0; start < chunk.length; start += PART_BYTES) {
+          const part = chunk.subarray(start, start + PART_BYTES);
+          hash.update(part);
+          yield part;
+        }
+    }
+    try {
+      await (this.files.writeParts?.(path, hashedParts()) ??
+        this.files.write(path, Buffer.concat([...hashedParts()])));
+    } catch (error) {
+      throw storeError('write', path, error);
+    }
+    return { json: null, packed: { path, bytes: sizeOf(chunks), sha256: hash.digest('hex') } };
+  }
+}

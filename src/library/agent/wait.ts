@@ -1,0 +1,101 @@
+/** The deadline and the cancellation of one operation between members, and the errors of such operations. */
+import { setMaxListeners } from 'node:events';
+import type { Clock } from '../../base/ports/clock.ts';
+import { deferred } from '../../base/ports/queues.ts';
+import { FlockstepError, boundedText } from '../../base/records/errors.ts';
+
+/** Limits how long an operation between members waits. */
+export interface WaitOptions {
+  /** Aborting ends the operation, which rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+  /** Timeout in milliseconds. It does not count the time for writing a large value. */
+  readonly deadlineMs?: number | undefined;
+}
+
+/**
+ * Why an operation has failed with E_EXCHANGE, as `error.details.reason` has it.
+ *
+ * - `view`: a member has joined or is gone.
+ * - `deadline`, `cancelled`: this member has given the operation up.
+ * - `mismatch`: the members have begun different operations, or have named different roots.
+ * - `broken`: an earlier collective has failed on some member. All members must call `recover`.
+ * - `unknown`: a message may or may not have arrived.
+ */
+export type FailureReason = 'deadline' | 'view' | 'cancelled' | 'mismatch' | 'broken' | 'unknown';
+
+export const groupFailure = (reason: FailureReason, text: string): FlockstepError =>
+  new FlockstepError('E_EXCHANGE', boundedText(text), { details: { reason } });
+
+/** Settles as `work` does, or rejects with the signal's reason before that. */
+export const unlessAborted = async <T>(work: Promise<T>, signal?: AbortSignal): Promise<T> => {
+  const aborted = deferred<never>();
+  const abort = (): void => aborted.reject(signal?.reason);
+  if (signal?.aborted === true) abort();
+  signal?.addEventListener('abort', abort);
+  try {
+    return await Promise.race([aborted.promise, work]);
+  } finally {
+    signal?.removeEventListener('abort', abort);
+  }
+};
+
+export class Wait {
+  /** Aborted at the deadline or on cancellation. Its reason is the E_EXCHANGE error. */
+  readonly signal: AbortSignal;
+  private readonly over = new AbortController();
+  private readonly timer = new AbortController();
+  private readonly what: string;
+
+  constructor(what: string, clock: Clock, deadlineMs: number | undefined) {
+    this.what = what;
+    this.signal = this.over.signal;
+    setMaxListeners(0, this.signal);
+    if (deadlineMs === undefined) return;
+    void clock.sleep(deadlineMs, this.timer.signal).then(() => {
+      if (!this.timer.signal.aborted)
+        this.over.abort(groupFailure('deadline', `${what} did not complete in time`));
+    });
+  }
+
+  cancel(): void {
+    this.over.abort(groupFailure('cancelled', `${this.what} was cancelled`));
+  }
+
+  /** Stops the timer, once the operation has its answer. */
+  end(): void {
+    this.timer.abort('ended');
+  }
+}
+
+/** A condition variable, on which a procedure holds a call. */
+export class Condition {
+  private readonly waiters = new Set<() => void>();
+
+  /** Resolves on `notifyAll` or on abort. */
+  wait(signal?: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        signal?.removeEventListener('abort', wake);
+        this.waiters.delete(wake);
+        resolve();
+      };
+      this.waiters.add(wake);
+      // Root holds a call of every member on one signal.
+      if (signal !== undefined) setMaxListeners(0, signal);
+      signal?.addEventListener('abort', wake);
+      if (signal?.aborted === true) wake();
+    });
+  }
+
+  /** Like `wait`, but also resolves after `timeoutMs`. */
+  async waitUpTo(clock: Clock, timeoutMs: number): Promise<void> {
+    const timer = new AbortController();
+    const notified = this.wait(timer.signal);
+    await Promise.race([notified, clock.sleep(timeoutMs, timer.signal)]);
+    timer.abort('ended');
+  }
+
+  notifyAll(): void {
+    for (const wake of this.waiters) wake();
+  }
+}

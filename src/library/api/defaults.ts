@@ -1,0 +1,65 @@
+/** Completes the options that a program gives to the library with their defaults. */
+import { availableParallelism } from 'node:os';
+import type { MasterControl } from '../../protocol/master/membership.ts';
+import { MASTER_DEFAULTS, type MasterOptions } from '../../protocol/master/options.ts';
+import type { QualificationOptions } from '../../protocol/master/qualification.ts';
+import { MEMBERSHIP_DEFAULTS } from '../../protocol/members/options.ts';
+import { memoryHere } from '../../jobs/site/memory.ts';
+
+/** A value of undefined counts as left out. */
+type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
+
+/** The options of a master, and those that the library still accepts but no master gets. */
+export type AcceptedMasterOptions = MasterOptions & {
+  /** Accepted for compatibility and ignored: items that cannot start soon are always released. */
+  readonly steal?: boolean;
+};
+
+/**
+ * The options of `openHost` and `runMaster`. Only `command` is required. The defaults are those of
+ * the command line, and `size` is 1.
+ */
+export type GivenMasterOptions = Optional<AcceptedMasterOptions> & Pick<MasterOptions, 'command'>;
+/** The options of `runQualification`. Every field is optional. */
+export type GivenQualificationOptions = Optional<QualificationOptions>;
+/**
+ * How a program stops a running master, hears its events and serves procedures. Every field is
+ * optional.
+ */
+export type GivenControl = Optional<MasterControl>;
+
+const given = <T>(options: Optional<T>): Partial<T> =>
+  Object.fromEntries(
+    Object.entries(options).filter(([, value]) => value !== undefined),
+  ) as Partial<T>;
+
+export const masterOptionsOf = ({
+  steal: _steal,
+  ...options
+}: GivenMasterOptions): MasterOptions => ({
+  ...MASTER_DEFAULTS,
+  workers: availableParallelism(),
+  ...((options.memoryPerItemBytes?.length ?? 0) > 1 && {
+    memoryCapacityBytes: memoryHere(process.env),
+  }),
+  ...(options.workdir !== undefined && { here: process.cwd() }),
+  ...given<MasterOptions>(options),
+  command: options.command,
+  // A program in JavaScript may pass null.
+  outputBytesMax: options.outputBytesMax ?? MASTER_DEFAULTS.outputBytesMax,
+});
+
+export const qualificationOptionsOf = (
+  options: GivenQualificationOptions,
+): QualificationOptions => ({
+  ...MEMBERSHIP_DEFAULTS,
+  renewals: 0,
+  lock: 'flock',
+  ...given<QualificationOptions>(options),
+});
+
+/** By default the master is never asked to stop, and its events are dropped. */
+export const controlOf = (control: GivenControl): MasterControl => {
+  const never = new AbortController().signal;
+  return { drain: never, now: never, onEvent: () => {}, ...given<MasterControl>(control) };
+};

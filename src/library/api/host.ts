@@ -1,0 +1,556 @@
+/**
+ * Builds the real ports of one master: opens its directories and connects files, locks and workers.
+ */
+import { hash } from 'node:crypto';
+import { basename, dirname, join, resolve } from 'node:path';
+import {
+  controlOf,
+  masterOptionsOf,
+  qualificationOptionsOf,
+  type GivenControl,
+  type GivenMasterOptions,
+  type GivenQualificationOptions,
+} from './defaults.ts';
+import { directoryIdentity } from '../../host/fs/mount/capability.ts';
+import { RealClock } from '../../host/process/clock.ts';
+import { readClusterKey } from '../../host/fs/cluster-key.ts';
+import { RealCorpus, type CorpusOptions } from '../../host/inputs/corpus.ts';
+import { makeDirectoriesDurable } from '../../host/fs/durable.ts';
+import { loadFlock } from '../../host/fs/locks/flock.ts';
+import { inputSources } from '../../host/inputs/files/source.ts';
+import { linkJobDirectories } from '../../host/fs/job-links.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { isMissingHere, RealIdentity } from '../../host/fs/mount/identity.ts';
+import { DirectoryJournalFiles } from '../../host/fs/journal.ts';
+import { COORDINATION_DIRECTORY } from '../../host/inputs/files/job-places.ts';
+import { LockProcess } from '../../host/fs/locks/lock-process.ts';
+import { mountOf } from '../../host/fs/mount/mount.ts';
+import { openCoordinationDirectory, openOutputDirectory } from '../../host/fs/open.ts';
+import { LocalProbes } from '../../host/fs/mount/probes.ts';
+import { requireLinux } from '../../host/process/platform.ts';
+import { realRandom } from '../../host/process/random.ts';
+import { whyNoRoom } from '../../host/fs/mount/free-space.ts';
+import { filesOf } from '../../host/inputs/values/load.ts';
+import { DirectoryWakeup } from '../../host/fs/registers/wakeup.ts';
+import {
+  type Procedure,
+  procedureOf,
+  type ProcedureSpec,
+  loadSchemaCompiler,
+} from '../../protocol/rpc/index.ts';
+import { usesDirectory, usesId } from '../../base/template/expansion.ts';
+import { layout } from '../../base/records/layout.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import {
+  ITEM_BYTES_MAX_DEFAULT,
+  OUTPUT_FILES_MAX,
+  PROBE_TIMEOUT_MS_DEFAULT,
+} from '../../base/records/limits.ts';
+import type { JournalFiles } from '../../base/ports/journal.ts';
+import type { RootObserver } from '../../base/ports/locks.ts';
+import { silentLog, type Log } from '../../base/ports/log.ts';
+import { runMaster as runWholeMaster } from '../../protocol/master/master.ts';
+import { graceWithin } from '../../protocol/master/rules/deadline.ts';
+import { timeText } from '../../base/strings/error-text.ts';
+import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { MasterOutcome } from '../../protocol/members/events.ts';
+import type { ControlPorts, MasterPorts } from '../../base/ports/master.ts';
+import {
+  runQualification as runWholeQualification,
+  type QualificationOutcome,
+} from '../../protocol/master/qualification.ts';
+import { sourceCatalog } from '../../protocol/ledger/selection/source-catalog.ts';
+import type { WorkerPool } from '../../base/ports/workers.ts';
+import { checkCommand } from '../../host/workers/command/check.ts';
+import { Hybrid, openSyncDirectory } from '../../host/fuzzing/afl/hybrid.ts';
+import { LocalChildren } from '../../host/fuzzing/coverage/local-children.ts';
+import { SpareHost } from '../../host/workers/host-process.ts';
+import { programFiles, setupAsProgram } from '../../host/workers/command/programs.ts';
+import { namesFile } from '../../host/inputs/named-files.ts';
+import { realDependencies } from '../../host/inputs/dependencies.ts';
+import { presentPrograms } from '../../protocol/scheduler/attempt-dependencies.ts';
+import { HostedWorkerPool, type PoolOptions } from '../../host/workers/pool.ts';
+import {
+  exactEnvironment,
+  requireUtf8,
+  requireUtf8Path,
+  requireUtf8RealPath,
+} from '../../host/process/raw-bytes.ts';
+import type { HostOptions, StepHostOptions } from '../options/host-options.ts';
+import { stepSource } from '../../jobs/pipelines/source.ts';
+import { awaitStartingRuns } from '../../jobs/pipelines/starting-runs.ts';
+import { continuedStep, openStep, type Step } from '../../jobs/pipelines/step.ts';
+import { realStore } from '../../jobs/reader/store/store-port.ts';
+import { fileWordsOf } from '../../base/template/file-words.ts';
+import { checkedValues, tablesOf } from './values.ts';
+import { refusePurged } from '../../jobs/reader/store/purge.ts';
+import { ContentIndex } from '../../jobs/reader/store/content-index.ts';
+import type { Result } from '../../base/records/result.ts';
+import { cachedStatus } from '../../host/fs/file-stamp.ts';
+import { besideScripts } from '../../host/workers/command/neighbours.ts';
+import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
+import { forgetRenewedNames, renewInputDirectory } from '../../host/fs/name-cache.ts';
+import { declarationsOf } from '../../base/template/declared-paths.ts';
+
+const directoriesOf = ({ output, dir }: HostOptions): { directory: string; output: string } => ({
+  directory: resolve(dir ?? join(output, COORDINATION_DIRECTORY)),
+  output: resolve(output),
+});
+
+/** Null without --from, --with and --name. A run without input options reads the jobs of the last one. */
+export const stepOf = async (
+  host: StepHostOptions,
+  options: MasterOptions,
+): Promise<Step | null> => {
+  const own = directoriesOf(host);
+  const say = (text: string): void => host.log?.info({ isForPeople: true }, text);
+  if (host.step !== undefined) {
+    const shared = (host.step.shared ?? []).map(({ given }) => given);
+    const paths = [
+      ...host.step.from,
+      ...shared.filter((path) => cachedStatus(path)?.isFile() !== true),
+    ];
+    if (paths.length > 0) await awaitStartingRuns(paths, say);
+    return { ...(await openStep(host.step, own)), tables: await tablesOf(host) };
+  }
+  const step = options.continuesSelection === true ? await continuedStep(own.directory) : null;
+  if (step !== null)
+    await awaitStartingRuns(
+      step.from.map(({ output }) => output),
+      say,
+    );
+  return step;
+};
+
+/** For `checkCommand`. With a setup, each pool looks for the program afterwards. */
+export const searchPathOf = ({ equipment }: HostOptions): null | undefined =>
+  equipment?.setup === undefined ? undefined : null;
+
+const rootObserver = (label: string, path: string): RootObserver => ({
+  label,
+  observe: async () => {
+    const { type, source, options } = mountOf(path);
+    return { ...(await directoryIdentity(path)), mount: `${type} ${source} ${options}` };
+  },
+});
+
+/** The options of a host that only proves the lock. */
+export interface QualificationHostOptions {
+  /** The coordination directory on this host. */
+  readonly dir: string;
+  /**
+   * As HostOptions.output. Null or left out: a temporary directory inside `dir` is probed instead.
+   */
+  readonly output?: string | null;
+  readonly create?: boolean;
+  readonly probeTimeoutMs?: number;
+  readonly log?: Log;
+}
+
+type Place = QualificationHostOptions & { readonly output: string };
+
+const controlPorts = (
+  { dir, output, probeTimeoutMs = PROBE_TIMEOUT_MS_DEFAULT, log = silentLog }: Place,
+  directory: RealDirectory,
+  options: { clusterTimeoutMs: number; size: number },
+): ControlPorts & Required<Pick<MasterPorts, 'nextIncarnation'>> => {
+  const clock = new RealClock();
+  let incarnation = realRandom.hex(16);
+  const { medium } = directory;
+  const locks = new LockProcess({
+    root: dir,
+    callTimeoutMs: options.clusterTimeoutMs,
+    onLate: (what) =>
+      log.info({ isLateCall: true }, `a lock call has not returned for some seconds: ${what}`),
+  });
+  const probes = new LocalProbes({
+    stateRoot: dir,
+    publicationRoot: output,
+    locks,
+    timeoutMs: probeTimeoutMs,
+  });
+  return {
+    directory,
+    locks,
+    clock,
+    incarnation,
+    nextIncarnation: () => (incarnation = realRandom.hex(16)),
+    wakeup: new DirectoryWakeup({
+      clock,
+      watched: directory.hostPath(layout.registers),
+      ignore: (name) => {
+        const isOwn = name.startsWith(incarnation);
+        if (isOwn) medium.noteWatcherEvent();
+        return isOwn;
+      },
+      pace: () => medium.pace(),
+    }),
+    reach: (reach) => medium.setReach(reach),
+    readsQuickly: () => medium.isQuick,
+    lacksRoom: () => whyNoRoom(dir),
+    isMissing: isMissingHere,
+    random: realRandom,
+    identity: new RealIdentity(dir),
+    probes: (kind) => {
+      // Starts the lock process now, so that it is ready when the probes end.
+      locks.warmUp();
+      return probes.run(kind);
+    },
+    roots: [rootObserver('state root', dir), rootObserver('publication root', output)],
+    log,
+  };
+};
+
+/**
+ * Prepares a directory and its locks for `runQualification`. Rejects with E_DIRECTORY, E_RECORD,
+ * E_NATIVE … before anything is coordinated.
+ */
+export const openQualificationHost = async (
+  host: QualificationHostOptions,
+  options: GivenQualificationOptions = {},
+): Promise<ControlPorts> => {
+  requireLinux();
+  loadFlock();
+  const { create = false, output = null } = host;
+  requireUtf8RealPath('--dir', host.dir);
+  if (output !== null) requireUtf8RealPath('--output', output);
+  if (output !== null) await openOutputDirectory(output, { create });
+  const directory = await openCoordinationDirectory(host.dir, { create });
+  const place = {
+    ...host,
+    dir: resolve(host.dir),
+    output: output === null ? directory.hostPath(layout.temporary) : resolve(output),
+  };
+  return controlPorts(place, directory, qualificationOptionsOf(options));
+};
+
+/** A job's records hold these paths as UTF-8 text. */
+export const checkPaths = ({ input, output, dir, values }: HostOptions): void => {
+  for (const path of [input ?? []].flat()) if (path !== '-') requireUtf8Path('--input', path);
+  for (const file of values ? filesOf(values) : []) requireUtf8('the file', file);
+  requireUtf8RealPath('--output', output);
+  if (dir !== undefined) requireUtf8RealPath('--dir', dir);
+};
+
+/** Only the last component of each path counts, because mount points and scratch copies differ. */
+const inputOptionsDigest = ({
+  input,
+  include = [],
+  exclude = [],
+  values,
+  step,
+}: StepHostOptions): string => {
+  const paths = [input ?? []].flat().map((path) => basename(resolve(path)));
+  const naming = [step?.shared?.map(({ name }) => name) ?? [], step?.nameTemplate ?? []].flat();
+  const text = JSON.stringify(
+    [paths, include, exclude, values ?? null, ...naming],
+    (key, value: unknown) =>
+      key === 'file' && typeof value === 'string' ? basename(value) : value,
+  );
+  return hash('sha256', text).slice(0, 32);
+};
+
+/** The options with which a job's inputs and results are opened. Throws E_USAGE. */
+export const corpusOptions = async (
+  host: HostOptions,
+  options: MasterOptions,
+): Promise<Omit<CorpusOptions, 'epoch'>> => {
+  const { log = silentLog, maxItemBytes = ITEM_BYTES_MAX_DEFAULT } = host;
+  if ((host.maxOutFiles ?? 0) > OUTPUT_FILES_MAX)
+    throw new FlockstepError('E_USAGE', `maxOutFiles must be at most ${OUTPUT_FILES_MAX}`);
+  checkPaths(host);
+  const { directory, output } = directoriesOf(host);
+  forgetRenewedNames();
+  await renewInputDirectory(dirname(output));
+  if ((options.rank ?? 0) === 0) await refusePurged(directory);
+  const step = await stepOf(host, options);
+  const remark = (text: string): void => log.info({ isForPeople: true }, text);
+  if (host.watch === true && usesDirectory(options))
+    log.warn(
+      {},
+      'with --watch, {//} and {.} are relative to the input directory; ' +
+        'to reach a file beside the input, write DIRECTORY/{.}',
+    );
+  const values = await checkedValues(host, options, step);
+  return {
+    directory,
+    ...(step && { step: stepSource(step, { directory, output }, options, log, namesFile) }),
+    output,
+    input: inputSources(host.input, host.nullSeparated, host.copies),
+    patterns: { include: host.include ?? [], exclude: host.exclude ?? [] },
+    inputOptions: inputOptionsDigest(host),
+    isNull: host.nullSeparated ?? false,
+    isLocal: host.isLocal ?? false,
+    values,
+    watch: host.watch ?? false,
+    itemBytesMax: host.maxItemBytes,
+    needsDigest: usesId(options),
+    declared: declarationsOf(options),
+    rehash: host.rehash,
+    progress: (text) => log.info({ isForPeople: true, isProgress: true }, text),
+    results: host.results ?? 'files',
+    outputBytesMax: host.maxOutBytes,
+    outputFilesMax: host.maxOutFiles,
+    remark,
+    // With feedback an output file becomes an item, so the limit for items applies to it.
+    ...(options.feedback ? { outputFileBytesMax: maxItemBytes } : {}),
+  };
+};
+
+const childrenPort = (
+  { maxItemBytes: bytesMax = ITEM_BYTES_MAX_DEFAULT, log = silentLog }: HostOptions,
+  { explore, command }: MasterOptions,
+): Pick<MasterPorts, 'children'> =>
+  explore === undefined
+    ? {}
+    : {
+        children: () =>
+          new LocalChildren({
+            explore,
+            words: command.length,
+            bytesMax,
+            warn: (text) => log.warn({}, text),
+          }),
+      };
+
+const hybridPort = async ({
+  explore,
+  memberTtlMs,
+}: MasterOptions): Promise<Pick<MasterPorts, 'hybrid'>> => {
+  if (explore?.hybrid === undefined) return {};
+  const settings = { ...explore.hybrid, coverage: explore.coverage, memberTtlMs };
+  await openSyncDirectory(settings.sync);
+  return { hybrid: (context) => new Hybrid(settings, context) };
+};
+
+const killGraceOf = (
+  { killGraceMs, maxTime }: MasterOptions,
+  log: Log,
+): { killGraceMs?: number } => {
+  if (killGraceMs === undefined) return {};
+  const fittingMs = maxTime === undefined ? killGraceMs : graceWithin(maxTime.ms, killGraceMs);
+  if (fittingMs < killGraceMs)
+    log.warn(
+      {},
+      `--shutdown-grace is too long for the time limit: commands get ${timeText(fittingMs)} after TERM`,
+    );
+  return { killGraceMs: fittingMs };
+};
+
+const versionPorts = (
+  options: MasterOptions,
+  { equipment: { setup } = {}, log = silentLog }: HostOptions,
+): Pick<MasterPorts, 'programs' | 'versions'> & Required<Pick<PoolOptions, 'onSetUp'>> => {
+  let changed: Readonly<NodeJS.ProcessEnv> | undefined;
+  let markSetUp = (): void => undefined;
+  const setUp = new Promise<void>((resolve) => (markSetUp = resolve));
+  const companions = Object.values(options.shared ?? {}).flatMap(companionsOf);
+  const findPrograms = (): Promise<Map<string, string>> =>
+    programFiles(options.command, changed, options.workdir);
+  const found = realDependencies(findPrograms, {
+    constants: setupAsProgram(setup),
+    fileWords: (isPath) =>
+      fileWordsOf(
+        options,
+        { environment: { ...exactEnvironment() }, here: process.cwd() },
+        isPath,
+        companions,
+      ),
+    warn: (text) => log.warn({ overridesQuiet: true }, text),
+  });
+  const named = [...Object.values(options.shared ?? {}), ...companions, ...process.argv];
+  const port = { ...found, besideScripts: async () => besideScripts(await findPrograms(), named) };
+  return {
+    versions: setup === undefined ? port : { ...port, setUp },
+    programs: () => presentPrograms(port),
+    onSetUp: (environment) => {
+      changed = environment;
+      port.forget();
+      markSetUp();
+    },
+  };
+};
+
+/** Opens the inputs and results for each incarnation. Only the first to open them reads pipes. */
+const corpusPorts = (
+  options: Omit<CorpusOptions, 'epoch'>,
+  ports: ControlPorts,
+  drawIncarnation: () => string,
+): { corpusOf: MasterPorts['corpus']; nextIncarnation: () => string } => {
+  const justWritten = ports.directory.hostPath(layout.registers);
+  let { incarnation } = ports;
+  let wasOpened = false;
+  let skipsPipes = false;
+  return {
+    corpusOf: (epoch) => {
+      wasOpened = true;
+      const catalog = sourceCatalog(ports, { epoch, incarnation });
+      const index = new ContentIndex(ports.directory, epoch);
+      // Without its entry in the index, a record is read when it is next checked.
+      const onPublished = (_: string, result: Result): void =>
+        void index.note(result, options.output).catch(() => undefined);
+      return new RealCorpus({ ...options, onPublished, epoch, catalog, justWritten, skipsPipes });
+    },
+    nextIncarnation: () => {
+      skipsPipes = wasOpened;
+      incarnation = drawIncarnation();
+      return incarnation;
+    },
+  };
+};
+
+/** `journals` is a local directory, or null to keep them with the job. */
+const callFiles = (directory: RealDirectory, journals: string | null) => {
+  const journal = (epoch: string, endpoint: string): JournalFiles =>
+    new DirectoryJournalFiles(
+      journals === null
+        ? directory.hostPath(layout.callJournal(epoch, endpoint))
+        : `${journals}/${epoch}/${endpoint}`,
+    );
+  // The outbox is always kept with the job, so that a host that takes an endpoint over knows what
+  // it had sent.
+  const outbox = (epoch: string, endpoint: string, peer: string): JournalFiles =>
+    new DirectoryJournalFiles(directory.hostPath(layout.callOutbox(epoch, endpoint, peer)));
+  return { journal, outbox };
+};
+
+/** True if the run is certain to need its workers, which then start while the lock is proved. */
+const expectsWork = (
+  host: HostOptions,
+  options: MasterOptions,
+  directory: RealDirectory,
+): boolean =>
+  host.watch === true ||
+  options.explore !== undefined ||
+  // The setup may rebuild the program, so its end decides which items run.
+  (options.rerun === 'changed' && host.equipment?.setup !== undefined) ||
+  (directory.listFresh(layout.views) ?? []).length === 0;
+
+/**
+ * Prepares the directories, locks and workers of a master on this host, for `runMaster`. Rejects
+ * with E_USAGE, E_COMMAND, E_DIRECTORY, E_RECORD, E_NATIVE … before anything is coordinated.
+ *
+ * @example
+ * ```ts
+ * const options = { command: ['sha256sum', '{}'] };
+ * const ports = await openHost({ input: 'corpus', output: 'out', create: true }, options);
+ * await runMaster(options, ports);
+ * ```
+ */
+export const openHost = async (
+  host: HostOptions,
+  given: GivenMasterOptions,
+  /** A pool that does the work instead of commands. */
+  pool: WorkerPool | null = null,
+): Promise<MasterPorts> => {
+  requireLinux();
+  const options = masterOptionsOf(given);
+  const corpus = await corpusOptions(host, options);
+  const { create = false, log = silentLog } = host;
+  loadFlock();
+  if (pool === null) checkCommand(options, searchPathOf(host));
+  if (host.clusterKey) requireUtf8Path('--cluster-key', host.clusterKey);
+  const clusterKey = host.clusterKey ? readClusterKey(resolve(host.clusterKey)) : null;
+  const { callJournal = 'state' } = host;
+  const journals = callJournal === 'state' ? null : resolve(callJournal);
+  if (journals !== null) requireUtf8Path('--call-journal', callJournal);
+  if (journals !== null) await makeDirectoriesDurable(journals);
+  const output = await openOutputDirectory(corpus.output, { create });
+  const directory = await openCoordinationDirectory(corpus.directory, { create });
+  linkJobDirectories(directory.root, output);
+  const { nextIncarnation: draw, ...ports } = controlPorts(
+    { ...host, dir: corpus.directory, output: corpus.output },
+    directory,
+    options,
+  );
+  // A program that takes the items itself is given their digests.
+  const needsDigest = pool !== null || corpus.needsDigest;
+  const { corpusOf, nextIncarnation } = corpusPorts({ ...corpus, needsDigest }, ports, draw);
+  const spare = new SpareHost();
+  const startsOnDemand = !expectsWork(host, options, directory);
+  const { onSetUp, ...versions } = versionPorts(options, host);
+  return {
+    ...ports,
+    probes: (kind) => {
+      if (pool === null && !startsOnDemand) spare.launch();
+      return ports.probes(kind);
+    },
+    close: () => {
+      spare.close();
+      corpus.step?.close();
+    },
+    calls: { clusterKey, ...callFiles(directory, journals) },
+    workers: (epoch, incarnation) =>
+      pool ??
+      new HostedWorkerPool({
+        spare,
+        startsOnDemand,
+        onSetUp,
+        size: options.workers,
+        ...killGraceOf(options, log),
+        outputBytesMax: options.outputBytesMax,
+        logPath: directory.hostPath(layout.log(epoch, incarnation)),
+        onNotice: (kind, text) => log.warn({ kind }, text),
+        equipment: {
+          job: epoch,
+          command: options.command,
+          placeholder: options.placeholder,
+          workdir: options.workdir,
+          ...host.equipment,
+        },
+      }),
+    corpus: corpusOf,
+    store: realStore(ports, output, { extendsIndex: true, streamBytesMax: options.outputBytesMax }),
+    ...childrenPort(host, options),
+    ...(await hybridPort(options)),
+    // A program's own pool serves one incarnation, whose end the program is told.
+    ...(pool === null ? { ...versions, nextIncarnation } : {}),
+  };
+};
+
+/**
+ * Compiles the schemas of a procedure that other masters may call. Give the result to `runMaster`
+ * in `calls.procedures`. Rejects with E_USAGE if the definition is wrong.
+ *
+ * @example
+ * ```ts
+ * const tickets = await defineProcedure({
+ *   name: 'tickets.take',
+ *   effect: 'journal',
+ *   arguments: { type: 'object', additionalProperties: false },
+ *   result: { type: 'object', additionalProperties: false, properties: { n: { type: 'integer' } } },
+ *   initialState: { n: 0 },
+ *   decide: (state) => ({ outcome: { ok: true, result: state as { n: number } }, effect: {} }),
+ *   reduce: (state) => ({ n: (state as { n: number }).n + 1 }),
+ * });
+ * ```
+ */
+export const defineProcedure = async (spec: ProcedureSpec): Promise<Procedure> =>
+  procedureOf(spec, await loadSchemaCompiler());
+
+/**
+ * Runs a master from start to end inside this process, with the options that `openHost` was given.
+ * The program must not block its event loop meanwhile. Never rejects: the outcome has the error.
+ *
+ * @example
+ * ```ts
+ * const options = { command: ['sha256sum', '{}'], workers: 4 };
+ * const ports = await openHost({ input: 'corpus', output: 'out', create: true }, options);
+ * const drain = AbortSignal.timeout(3_600_000);
+ * const { exitCode, error, summary } = await runMaster(options, ports, { drain });
+ * console.log(exitCode, error?.message ?? `${summary?.done} done`);
+ * ```
+ */
+export const runMaster = (
+  options: GivenMasterOptions,
+  ports: MasterPorts,
+  control: GivenControl = {},
+): Promise<MasterOutcome> => runWholeMaster(masterOptionsOf(options), ports, controlOf(control));
+
+/** Proves the lock of a directory, once or several times. Never rejects. */
+export const runQualification = (
+  options: GivenQualificationOptions,
+  ports: ControlPorts,
+  control: GivenControl = {},
+): Promise<QualificationOutcome> =>
+  runWholeQualification(qualificationOptionsOf(options), ports, controlOf(control));

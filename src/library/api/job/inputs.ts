@@ -1,0 +1,72 @@
+/** Checks the inputs that a program gives to `add` or `submit`, and writes its values as a list. */
+import { resolve } from 'node:path';
+import type { ValuesSpec } from '../../../host/inputs/values/load.ts';
+import { refuseUsage } from '../../../base/records/errors.ts';
+import type { JobInputs } from './types.ts';
+
+const KINDS = ['input', 'eachLine', 'table', 'values', 'rows'] as const;
+
+export const INPUT_OPTIONS = [...KINDS, 'include', 'exclude', 'retryFailed'] as const;
+
+export interface GivenSources {
+  readonly paths: readonly string[];
+  readonly values: Exclude<ValuesSpec, { kind: 'combinations' }> | null;
+  /** The content of the file '-'. */
+  readonly list: Buffer;
+}
+
+/** No compiler checks a JavaScript caller, whose misspelled option would silently do nothing. */
+export const checkOptionNames = (options: object, known: readonly string[]): void => {
+  if (typeof options !== 'object' || options === null || Array.isArray(options))
+    refuseUsage(`give an object with some of the options ${known.join(', ')}`);
+  const unknown = Object.keys(options).find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    refuseUsage(`unknown option ${JSON.stringify(unknown)}: the options are ${known.join(', ')}`);
+};
+
+const textOf = (value: unknown, where: string): string =>
+  ['string', 'number', 'boolean', 'bigint'].includes(typeof value)
+    ? String(value)
+    : refuseUsage(`${where} is not a text, a number or a boolean`);
+
+const lineOfValue = (value: unknown, at: number): string => {
+  const text = textOf(value, `values[${at}]`);
+  if (text === '' || text.includes('\0'))
+    refuseUsage(`values[${at}] is empty, or has a NUL character`);
+  return `${text}\0`;
+};
+
+const lineOfRow = (row: unknown, at: number): string => {
+  if (typeof row !== 'object' || row === null) return refuseUsage(`rows[${at}] is not an object`);
+  const cells = Object.entries(row).map(([name, value]) => [
+    name,
+    textOf(value, `rows[${at}].${name}`),
+  ]);
+  return `${JSON.stringify(Object.fromEntries(cells))}\n`;
+};
+
+/** The standard input of the program is not the library's to read. */
+const fileOf = (path: string): string => (path === '-' ? resolve(path) : path);
+
+const valuesOf = ({ eachLine, table, values, rows }: JobInputs): GivenSources['values'] => {
+  if (eachLine !== undefined) return { kind: 'lines', file: fileOf(eachLine), endsWithNul: false };
+  if (table !== undefined) return { kind: 'table', file: fileOf(table) };
+  if (rows !== undefined && rows.length > 0) return { kind: 'table', file: '-' };
+  return (values ?? rows) === undefined ? null : { kind: 'lines', file: '-', endsWithNul: true };
+};
+
+/** Throws E_USAGE. */
+export const sourcesOf = (inputs: JobInputs): GivenSources => {
+  const given = KINDS.filter((kind) => inputs[kind] !== undefined);
+  if (given.length > 1)
+    refuseUsage(`${given.join(' and ')} exclude each other: items come from one of them`);
+  for (const name of ['values', 'rows', 'include', 'exclude'] as const)
+    if (!Array.isArray(inputs[name] ?? [])) refuseUsage(`${name} is not an array`);
+  if (inputs.input?.length === 0) refuseUsage('input is empty');
+  const lines = inputs.values?.map(lineOfValue) ?? inputs.rows?.map(lineOfRow) ?? [];
+  return {
+    paths: [inputs.input ?? []].flat().map(fileOf),
+    values: valuesOf(inputs),
+    list: Buffer.from(lines.join('')),
+  };
+};

@@ -1,0 +1,130 @@
+/** `openJob`: gives a program the functions behind `status`, `wait` and the steering commands. */
+import { statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { readClusterKey } from '../../../host/fs/cluster-key.ts';
+import { RealClock } from '../../../host/process/clock.ts';
+import { placeOfJob, type JobPlace } from '../../../jobs/reader/locate.ts';
+import { contentDigest } from '../../../base/records/content.ts';
+import { FlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import type { Steering } from '../../../base/records/generated/steering.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { duration } from '../../../base/strings/words.ts';
+import type { HostOptions } from '../../options/host-options.ts';
+import { readStatus } from '../status/status.ts';
+import { awaitEnd } from '../status/wait.ts';
+import { addItems } from '../steering/add.ts';
+import { cancelItems } from '../steering/cancel.ts';
+import { setPaused } from '../steering/pause.ts';
+import { openSteerable, type Answer, type Requester, type Steerable } from '../steering/request.ts';
+import { stopJob } from '../steering/stop.ts';
+import { followResults } from './follow.ts';
+import { checkOptionNames, INPUT_OPTIONS, sourcesOf } from './inputs.ts';
+import type { Abortable, Job, JobInputs, OpenJobOptions } from './types.ts';
+
+export const OPEN_OPTIONS = ['dir', 'clusterKey', 'answerTimeoutMs', 'onMessage'] as const;
+const ANSWER_TIMEOUT_MS = 120_000;
+
+const waitingFor =
+  (timeoutMs: number, signal?: AbortSignal): Requester['withinAnswerTimeout'] =>
+  async (wait) => {
+    const ending = new AbortController();
+    const abort = (): void => ending.abort('before the wait was aborted');
+    if (signal?.aborted === true) abort();
+    signal?.addEventListener('abort', abort);
+    void new RealClock()
+      .sleep(timeoutMs, ending.signal)
+      .then(() => ending.abort(`within ${duration(timeoutMs / 1000)}`));
+    try {
+      return await wait(ending.signal);
+    } finally {
+      signal?.removeEventListener('abort', abort);
+      abort();
+    }
+  };
+
+/** Root would leave files that the owner cannot use, and a library must not change the user. */
+const checkOwner = ({ dir }: JobPlace): void => {
+  if (process.geteuid?.() !== 0) return;
+  const uid = statSync(join(dir, layout.marker), { throwIfNoEntry: false })?.uid ?? 0;
+  if (uid !== 0)
+    throw new FlockstepError(
+      'E_DIRECTORY',
+      `the job in ${dir} belongs to user ${uid}: steer it as that user, or with the command`,
+    );
+};
+
+/** Null if no inputs are named. */
+const hostOf = (inputs: JobInputs, place: { dir: string; output: string }): HostOptions | null => {
+  checkOptionNames(inputs, INPUT_OPTIONS);
+  const { paths, values, list } = sourcesOf(inputs);
+  const { include = [], exclude = [], retryFailed = false } = inputs;
+  const [first] = paths;
+  if (first === undefined && values === null)
+    return retryFailed
+      ? null
+      : refuseUsage('add which inputs? Give input, eachLine, table, values, rows or retryFailed');
+  const input = first === undefined ? null : paths.length > 1 ? paths : resolve(first);
+  const copies = new Map([['-', { sha256: contentDigest(list), read: () => list }]]);
+  return { ...place, input, include, exclude, values, copies };
+};
+
+/**
+ * Opens the job that has `directory` as its output or coordination directory. The job may be
+ * queued, running or over. Rejects with E_DIRECTORY if there is none.
+ *
+ * @example
+ * ```ts
+ * const job = await openJob('out');
+ * await job.add({ values: [4, 5] });
+ * const { exitCode, status } = await job.wait();
+ * console.log(`exit ${exitCode}, ${status.items.done} done`);
+ * ```
+ */
+export const openJob = async (directory: string, options: OpenJobOptions = {}): Promise<Job> => {
+  if (typeof directory !== 'string') refuseUsage('openJob takes the path of an output directory');
+  checkOptionNames(options, OPEN_OPTIONS);
+  const { clusterKey, answerTimeoutMs = ANSWER_TIMEOUT_MS, onMessage: say = () => {} } = options;
+  const place = placeOfJob(directory, { dir: options.dir, warn: say });
+  const { dir } = place;
+  const output =
+    place.output ?? refuseUsage(`${dir} does not name its output directory: open that instead`);
+  const key = clusterKey === undefined ? null : readClusterKey(resolve(clusterKey));
+  let requests = 0;
+  const steer = async (
+    request: (job: Steerable) => Promise<Answer>,
+    { signal }: Abortable = {},
+  ): Promise<Steering> => {
+    signal?.throwIfAborted();
+    checkOwner(place);
+    const withinAnswerTimeout = waitingFor(answerTimeoutMs, signal);
+    const { record, lines } = await request(
+      await openSteerable(place, { key, withinAnswerTimeout, say }),
+    );
+    requests += 1;
+    for (const line of lines) say(line);
+    return record;
+  };
+  return {
+    output,
+    dir,
+    status: () => readStatus(place),
+    follow: (given = {}) => followResults({ dir, output }, given, () => requests),
+    wait: async (given = {}) => {
+      const { exitCode, error, status } = await awaitEnd(dir, given);
+      return { exitCode, error, status };
+    },
+    add: async (inputs, given) => {
+      const host = hostOf(inputs, { dir, output });
+      return steer((job) => addItems(job, host, inputs.retryFailed === true), given);
+    },
+    cancel: async (items, given) => {
+      const queries = [items].flat();
+      if (queries.length === 0 || queries.some((query) => typeof query !== 'string'))
+        refuseUsage('cancel which items? Give their names as texts; stop() ends the whole job');
+      return steer((job) => cancelItems(job, queries), given);
+    },
+    pause: (given) => steer((job) => setPaused(job, true), given),
+    resume: (given) => steer((job) => setPaused(job, false), given),
+    stop: (given) => steer((job) => stopJob(job, given?.now === true), given),
+  };
+};

@@ -1,0 +1,70 @@
+/**
+ * Beside `--input`, `--table` or `--each-line`, older releases passed `:::` and the values on to
+ * the command. A job that has run such a line keeps that meaning. A new one is told how to get it.
+ */
+import { readFile, stat } from 'node:fs/promises';
+import { commandIdentity } from '../../base/template/template.ts';
+import { HOW_TO_PASS } from '../../base/template/unnamed-values.ts';
+import { isCoordination } from '../../jobs/reader/locate.ts';
+import { findJob } from '../../jobs/reader/open.ts';
+import { roundRequest } from '../../protocol/ledger/rules/rounds.ts';
+import { readAllRounds } from '../../protocol/ledger/selection/rounds.ts';
+import { GNU_PARALLEL, mayLeaveGroups, splitOperands } from '../options/groups.ts';
+import type { Parsed } from '../options/parse.ts';
+import { coordinationPathOf } from '../options/settings.ts';
+import { workingDirectory } from '../../host/process/raw-bytes.ts';
+import { errnoOf, isFlockstepError } from '../../base/records/errors.ts';
+
+const SCRIPT_BYTES_MAX = 64 * 1024;
+
+const AS_BEFORE =
+  'the command gets ::: and the values after it as arguments, as in an earlier run of this job; ' +
+  'to run it once for each value, give another --output';
+
+const hasRunWhole = async ({ operands, values }: Parsed, given?: string): Promise<boolean> => {
+  const { placeholder, workdir } = values;
+  const whole = commandIdentity({ command: operands, placeholder, workdir });
+  const { sha256 } = roundRequest(whole, [], null);
+  try {
+    const dir = given ?? coordinationPathOf(values, workingDirectory());
+    const job = isCoordination(dir) ? await findJob(dir) : null;
+    const rounds = job === null ? [] : await readAllRounds(job.ports, job.view.epoch);
+    return rounds.some((round) => round.sha256 === sha256);
+  } catch (error) {
+    // The master reports what is wrong with the job when it opens it.
+    if (isFlockstepError(error)) return false;
+    throw error;
+  }
+};
+
+/** Whether the word is the path of a script that gives its arguments to GNU parallel. */
+const wrapsParallel = async (word: string): Promise<boolean> => {
+  try {
+    const status = await stat(word);
+    if (!status.isFile() || status.size > SCRIPT_BYTES_MAX) return false;
+    const code = (await readFile(word, 'utf8')).replaceAll(/^\s*#.*/gm, '');
+    return GNU_PARALLEL.test(code) && /\$\{?[@*]/.test(code);
+  } catch (error) {
+    if (errnoOf(error) === undefined) throw error;
+    return false;
+  }
+};
+
+/** `dir` is the job's coordination directory, if the line was not typed here. */
+export const withMeaningOfGroups = async (
+  parsed: Parsed,
+  dir?: string,
+): Promise<{ parsed: Parsed; warnings: string[] }> => {
+  const { command, combinations } = splitOperands(parsed);
+  const isOpen = parsed.command.takesCommand === true && combinations.length > 0;
+  if (!isOpen || !mayLeaveGroups(parsed)) return { parsed, warnings: [] };
+  if (await hasRunWhole(parsed, dir))
+    return { parsed: { ...parsed, leavesGroups: true }, warnings: [AS_BEFORE] };
+  // The script is the program, or follows its interpreter.
+  for (const word of command.slice(0, 2))
+    if (await wrapsParallel(word)) {
+      const text = `${word} seems to start GNU parallel, but runs once for each value after :::`;
+      return { parsed, warnings: [`${text}; ${HOW_TO_PASS}`] };
+    }
+  return { parsed, warnings: [] };
+};

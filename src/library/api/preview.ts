@@ -1,0 +1,341 @@
+/**
+ * Predicts what a run would do, without writing anything. If the output directory holds a job,
+ * every input is selected in a copy of the ledger; otherwise only the first inputs are examined.
+ * A large file that the job has never hashed is read only if its digest matters.
+ */
+import { itemsOf } from '../../protocol/explore/adoption.ts';
+import { entriesOf } from '../../protocol/explore/log.ts';
+import {
+  commandValuesOf,
+  preview,
+  previewCorpus,
+  type OnOpen,
+  type Preview,
+  type PreviewOptions,
+} from '../../host/inputs/preview.ts';
+import { corpusOptions, searchPathOf } from './host.ts';
+import type { HostOptions } from '../options/host-options.ts';
+import type { InputPort } from '../../base/ports/inputs.ts';
+import { silentLog, type Log } from '../../base/ports/log.ts';
+import { catalogInMemory } from '../../base/ports/sources.ts';
+import type { CommandValues } from '../../base/template/expansion.ts';
+import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import { contentOf, type NewItem } from '../../protocol/ledger/rules/requests.ts';
+import { changesIn, doubtsIn, countsOf, type Change } from '../../protocol/ledger/rules/counts.ts';
+import type { ItemState, LedgerCounts } from '../../base/records/items/item.ts';
+import type { Job } from '../../base/records/record-kinds.ts';
+import { roundRequest, type JobRound } from '../../protocol/ledger/rules/rounds.ts';
+import { placeOf } from '../../base/records/items/values.ts';
+import { followed, isCoordination } from '../../jobs/reader/locate.ts';
+import { findJob } from '../../jobs/reader/open.ts';
+import { SLOW_READ_BYTES } from '../../host/inputs/files/identifier.ts';
+import { BATCH, enteredJob, knownTo, newItemOf } from '../../protocol/scheduler/input-import.ts';
+import { readJob, warnOfUnusedIdentity } from '../../protocol/ledger/selection/job-record.ts';
+import { ledgerCopy } from '../../protocol/ledger/copy.ts';
+import { readLedger } from '../../protocol/ledger/reader.ts';
+import { Selector } from '../../protocol/ledger/selection/selector.ts';
+import type { LedgerPorts } from '../../protocol/ledger/types.ts';
+import { selectKept } from '../../protocol/steering/add.ts';
+import { additionsOf } from '../../protocol/steering/additions.ts';
+import { applyRequests } from '../../protocol/steering/apply.ts';
+import { readHeldCancels } from '../../protocol/steering/held-cancels.ts';
+import { readLogEnd, type LogEnd } from '../../protocol/steering/log.ts';
+import { CorrectedInputs } from '../../protocol/ledger/selection/corrected-inputs.ts';
+import type { MasterOptions } from '../../protocol/master/options.ts';
+import { previewRound } from '../../protocol/ledger/selection/rounds.ts';
+import { readVerdicts } from '../../protocol/ledger/selection/verdicts.ts';
+import { PathComparison } from '../../host/inputs/path-states.ts';
+import type { Doubts } from '../../base/records/items/doubts.ts';
+import {
+  checkContinued,
+  lastSelection,
+  readRefusal,
+} from '../../protocol/ledger/selection/selections.ts';
+import { readSources } from '../../protocol/ledger/selection/source-catalog.ts';
+import { checkCommand } from '../../host/workers/command/check.ts';
+import { programsOf, setupAsProgram } from '../../host/workers/command/programs.ts';
+import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
+import { commandIdentity } from '../../base/template/template.ts';
+import { withLost, type FinishedFacts } from '../../protocol/ledger/rules/finished.ts';
+import { finishedItems, lostText } from '../../protocol/ledger/selection/lost-items.ts';
+import { realStore } from '../../jobs/reader/store/store-port.ts';
+import { RunReasons } from './preview-reasons.ts';
+import { declaredByAttempts, declarationsOf } from '../../base/template/declared-paths.ts';
+import { faultOfMade } from '../../host/inputs/made-paths.ts';
+import { withDeclaredLosses } from '../../protocol/master/declared-losses.ts';
+
+export interface Names {
+  count: number;
+  /** As many as the preview has commands at most. */
+  readonly first: string[];
+}
+
+export interface RunPreview extends Preview {
+  /** Each says why it would run, unless the job is new. */
+  readonly first: readonly (CommandValues & { readonly reason?: string })[];
+  /** Why the earlier steps are incomplete. */
+  readonly earlierProblems?: readonly string[];
+  /** Left out where there is no job yet. */
+  readonly job?: {
+    /** The counts once all inputs are listed. */
+    readonly counts: LedgerCounts;
+    /** Names of the inputs that would not run again. */
+    readonly done: Names;
+    readonly failed: Names;
+    readonly changes: readonly Change[];
+    readonly doubts: Doubts;
+    /** The first paths of the finished items. */
+    readonly compared: readonly string[];
+    /** Names the lost results that the run would not remake. */
+    readonly lost: string | null;
+    /** The run would select exactly the items that the last one has selected. */
+    readonly isSameSelection: boolean;
+    /** The latest view and request that were read. */
+    readonly view: number;
+    readonly request: number;
+  };
+}
+
+interface StoredJob {
+  readonly ports: LedgerPorts;
+  readonly job: Job;
+  /** The number of the job's latest view. */
+  readonly view: number;
+}
+
+const storedJob = async (root: string, log: Log): Promise<StoredJob | null> => {
+  const found = isCoordination(root) ? await findJob(followed(root)) : null;
+  if (found?.hasLedger() !== true) return null;
+  const { ports, view } = found;
+  return { ports: { ...ports, log }, job: await readJob(ports, view.epoch), view: view.view };
+};
+
+/** `oldest` is the lowest selection in which one of the inputs was named last; -1 if one is new. */
+const selectInputs = async (
+  corpus: InputPort,
+  selector: Selector,
+  namesMax: number,
+  reasons: RunReasons,
+): Promise<Pick<Preview, 'refused'> & { done: Names; failed: Names; oldest: number }> => {
+  const refused: { name: string; text: string }[] = [];
+  const done: Names = { count: 0, first: [] };
+  const failed: Names = { count: 0, first: [] };
+  let oldest = Infinity;
+  const corrected = new CorrectedInputs(selector);
+  const stateOf = (item: NewItem): ItemState | undefined => selector.stateOf(selector.keyOf(item));
+  const select = async (items: readonly NewItem[]): Promise<void> => {
+    for (const item of items) oldest = Math.min(oldest, stateOf(item)?.selection ?? -1);
+    for (const item of items) reasons.note(item);
+    await selector.add(items);
+    await corrected.withdrawFailed(items);
+    for (const item of items) {
+      const phase = stateOf(item)?.phase;
+      if (phase !== 'done' && phase !== 'committing' && phase !== 'failed') continue;
+      const names = phase === 'failed' ? failed : done;
+      if (names.count++ < namesMax) names.first.push(item.name ?? item.item);
+    }
+  };
+  const batch: NewItem[] = [];
+  const known = knownTo(selector, selector.count);
+  for await (const entry of corpus.scan({ rank: 0, size: 1, known })) {
+    if (entry.kind === 'input') batch.push(newItemOf(entry.input));
+    if (entry.kind === 'refused') refused.push(entry);
+    if (batch.length === BATCH) await select(batch.splice(0));
+  }
+  await select(batch);
+  return { done, failed, refused, oldest };
+};
+
+type Pending = ItemState & { readonly item: string };
+
+/** The `count` pending items with the lowest parameter "#". */
+const firstPending = (states: readonly ShardState[], count: number): Pending[] => {
+  const firstOf = (all: readonly Pending[]): Pending[] =>
+    all.toSorted((a, b) => placeOf(a.parameters) - placeOf(b.parameters) || 0).slice(0, count);
+  let found: Pending[] = [];
+  for (const { pending, items } of count === 0 ? [] : states)
+    for (const item of pending) {
+      found.push({ item, ...(items.get(item) as ItemState) });
+      if (found.length > count + BATCH) found = firstOf(found);
+    }
+  return firstOf(found);
+};
+
+const firstCommandValues = async (
+  states: readonly ShardState[],
+  { corpus, reasons }: { readonly corpus: InputPort; readonly reasons: RunReasons },
+  { inputs: { output, step }, options }: Omit<PreviewedRun, 'setup'>,
+  count: number,
+): Promise<RunPreview['first']> => {
+  const first: RunPreview['first'][number][] = [];
+  const { changed = [] } = (await step?.previewed()) ?? {};
+  for (const item of firstPending(states, count)) {
+    const values = await commandValuesOf(corpus, { ...item, id: contentOf(item) }, output);
+    if (values !== null)
+      first.push({ ...values, reason: reasons.of(item, changed, options.rerun === 'all') });
+  }
+  return first;
+};
+
+/** The options that are checked against the stored job. */
+const warnOfOtherJob = (job: Job, options: MasterOptions, log: Log): void => {
+  warnOfUnusedIdentity(job, options.oncePerContent, log);
+  for (const name of ['epoch', 'shards'] as const)
+    if (options[name] !== null && options[name] !== job[name])
+      log.warn({}, `a run would be refused: this job has --${name} ${job[name]}`);
+};
+
+const selectedIn = (states: readonly ShardState[]): number => {
+  const { items, earlier = 0 } = countsOf(states);
+  return items - earlier;
+};
+
+const reportOpen = (states: readonly ShardState[], onOpen: OnOpen): void => {
+  for (const { pending, leased, items } of states)
+    for (const item of [...pending, ...leased]) {
+      const { name = null, origin, parameters } = items.get(item) ?? {};
+      onOpen(parameters ?? [], { item, name, origin, parameters });
+    }
+};
+
+/** Selects what requests have added, and what an exploration has kept. */
+const selectRequested = async (
+  { ports, run, selector }: Pick<Parameters<typeof applyRequests>[0], 'ports' | 'run' | 'selector'>,
+  end: LogEnd,
+  options: MasterOptions,
+): Promise<void> => {
+  const unpublished = { results: {}, onCancelled: () => Promise.resolve() };
+  await applyRequests({ ports, run, selector, selectsDone: true, ...unpublished }, end);
+  for await (const { items, kept } of additionsOf(ports, run, { end, until: end.position })) {
+    await selector.add(items);
+    if (kept !== undefined) await selectKept(selector, kept);
+  }
+  if (options.explore !== undefined)
+    for await (const entry of entriesOf(ports, run.epoch))
+      await selector.adopt(itemsOf(entry.inputs));
+};
+
+interface PreviewedRun {
+  readonly inputs: PreviewOptions;
+  readonly options: MasterOptions;
+  readonly setup: string | undefined;
+}
+
+/** What is outdated or lost for the line of the preview. */
+const findChanges = async (
+  ports: LedgerPorts,
+  epoch: string,
+  states: readonly ShardState[],
+  { inputs, options, setup }: PreviewedRun,
+): Promise<Omit<FinishedFacts, 'changes'> & { round: JobRound; comparison: PathComparison }> => {
+  const { command, rerun = null } = options;
+  const programs = [...(await programsOf(command, options.workdir)), ...setupAsProgram(setup)];
+  const request = roundRequest(commandIdentity(options), programs, rerun, declarationsOf(options));
+  const round = await previewRound(ports, epoch, request);
+  const comparison = new PathComparison();
+  const verdicts = await readVerdicts(ports, states, {
+    ...round,
+    ...comparison.port,
+    declared: declaredByAttempts(round.rounds),
+  });
+  const store = realStore(ports, inputs.output, { streamBytesMax: options.outputBytesMax });
+  const stored = await store.findLosses(epoch, finishedItems(states));
+  const search = { ...round, faultOf: faultOfMade };
+  const losses = await withDeclaredLosses(stored, ports, states, search);
+  return { round, verdicts, losses, comparison };
+};
+
+const previewInJob = async (
+  { ports, job, view }: StoredJob,
+  line: PreviewedRun,
+  count: number,
+  onOpen?: OnOpen,
+): Promise<RunPreview> => {
+  const { epoch, shards } = job;
+  const { inputs, options } = line;
+  warnOfOtherJob(job, options, ports.log);
+  const states = await readLedger({ epoch, shards }, ports);
+  const catalog = catalogInMemory(await readSources(ports, epoch));
+  const corpus = previewCorpus({ ...inputs, epoch, catalog });
+  const next = Math.max(view, ...states.map((state) => state.view)) + 1;
+  const before = { ...(await lastSelection(ports.directory, epoch)), items: selectedIn(states) };
+  const last = corpus.namesInputs() ? null : before;
+  if (last !== null) checkContinued(last);
+  const selection = last?.selection ?? next;
+  const { rerun = null, retryFailed = false, feedback } = options;
+  const { round, verdicts, losses, comparison } = await findChanges(ports, epoch, states, line);
+  const rule = {
+    outdated: round.outdated,
+    verdicts: rerun === 'changed' ? withLost(verdicts, losses) : undefined,
+  };
+  const end = await readLogEnd(ports, epoch);
+  const held = await readHeldCancels(ports, end);
+  const selector = new Selector(
+    {
+      selection,
+      ...rule,
+      retriesFailed: retryFailed,
+      heldCancels: () => Promise.resolve(held),
+      ...(feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
+    },
+    ledgerCopy(states, { view: next, selection, ...rule }, ports.log),
+  );
+  selector.identity = identityRuleOf(job);
+  corpus.enterJob(enteredJob(selector));
+  const run = { epoch, selection, inputOptions: corpus.inputOptions() };
+  await selectRequested({ ports, run, selector }, end, options);
+  const reasons = new RunReasons(selector, { changes: round.changes, verdicts, losses });
+  const { done, failed, refused, oldest } = await selectInputs(corpus, selector, count, reasons);
+  if (last !== null && retryFailed) await selector.retryFailed();
+  if (onOpen !== undefined) reportOpen(states, onOpen);
+  const items = selectedIn(states);
+  const hasRefused = (await readRefusal(ports.directory, epoch)) !== null;
+  const refusesAlike = last !== null || hasRefused === refused.length > 0;
+  return {
+    items,
+    first: await firstCommandValues(states, { corpus, reasons }, { inputs, options }, count),
+    refused,
+    job: {
+      counts: countsOf(states),
+      isSameSelection:
+        !before.isIncomplete &&
+        oldest >= before.selection &&
+        items === before.items &&
+        refusesAlike,
+      done,
+      failed,
+      changes: changesIn(states, round, verdicts),
+      doubts: doubtsIn(states, verdicts),
+      compared: [...comparison.names],
+      lost: lostText(ports, states, losses),
+      view,
+      request: end.position,
+    },
+  };
+};
+
+/**
+ * Expands at most `count` commands. `onOpen` gets each item that still has to run. Throws
+ * the same errors as openHost.
+ */
+export const previewHost = async (
+  host: HostOptions,
+  options: MasterOptions,
+  count: number,
+  onOpen?: OnOpen,
+): Promise<RunPreview> => {
+  const inputs = {
+    ...(await corpusOptions(host, options)),
+    watch: false,
+    isLocal: true,
+    // With feedback, a new input may equal a file that a command has left.
+    ...(options.feedback ? {} : { hashedBytesMax: SLOW_READ_BYTES }),
+  };
+  checkCommand(options, searchPathOf(host));
+  const stored = await storedJob(inputs.directory, host.log ?? silentLog);
+  const found = await (stored === null
+    ? preview(inputs, count, onOpen)
+    : previewInJob(stored, { inputs, options, setup: host.equipment?.setup }, count, onOpen));
+  const step = await inputs.step?.previewed();
+  return step === undefined ? found : { ...found, earlierProblems: step.problems };
+};

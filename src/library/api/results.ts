@@ -1,0 +1,35 @@
+/** The library's reader of results. */
+import { dirname } from 'node:path';
+import { openResults } from '../../jobs/batch/queued-job.ts';
+import type { ItemResult, ResultsOptions } from '../../jobs/reader/results/item-result.ts';
+import { hasResults, placeOfResults } from '../../jobs/reader/locate.ts';
+import { statusesOf } from '../../jobs/reader/results/listing.ts';
+import { readListing } from '../../jobs/reader/results/results.ts';
+import { stateMarker } from '../../jobs/reader/store/item-states.ts';
+import { noticesBefore } from '../../jobs/pipelines/outdated.ts';
+
+/**
+ * Yields each item that has ended, once, with its newest result, in the order of the inputs. Throws
+ * E_DIRECTORY, E_RECORD and other errors of reading.
+ *
+ * @example
+ * ```ts
+ * for await (const { name, status, lastLine } of readResults({ output: 'out' }))
+ *   console.log(name, status, lastLine);
+ * ```
+ */
+export async function* readResults(options: ResultsOptions): AsyncGenerator<ItemResult> {
+  const place = placeOfResults(undefined, options);
+  const wanted = { ...options, ...place, ignoresStored: options.lastLines === false };
+  const { job, list } = await openResults(place);
+  const listing = await list(wanted);
+  const mark = await stateMarker(job, { ...place, listing }, (await noticesBefore(job)).reason);
+  for (const row of listing.rows(statusesOf(options))) yield mark?.(row) ?? row;
+  // Several jobs with records elsewhere may publish here, and the link names only the last of them.
+  const isLinked =
+    options.dir === undefined && place.dir !== null && dirname(place.dir) !== place.output;
+  if (!isLinked || !hasResults(place.output)) return;
+  const listed = new Set(Array.from(listing.rows(statusesOf(options)), ({ item }) => item));
+  for (const result of (await readListing({ ...wanted, dir: null })).rows())
+    if (!listed.has(result.item)) yield result;
+}

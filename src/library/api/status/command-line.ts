@@ -1,0 +1,93 @@
+/**
+ * Keeps the command line of a job for readers. A run stores it in the epoch, and `submit` in the
+ * submission, because a queued job has no epoch. No decision rests on it, so errors are ignored.
+ */
+import { lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
+import { shellLine } from '../../../base/template/expansion.ts';
+import { RESIDENT_MARK } from '../../../base/template/resident.ts';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import { writeHint } from '../../../host/fs/job-links.ts';
+import { openForReading } from '../../../host/fs/open.ts';
+import { lastCommand } from '../../../protocol/ledger/selection/rounds.ts';
+import { namesOf, textsOf } from '../../options/job-spec.ts';
+import type { Parsed } from '../../options/parse.ts';
+import { AGENT_COMMAND, type Settings } from '../../options/settings.ts';
+import { RealClock } from '../../../host/process/clock.ts';
+import { workingDirectory } from '../../../host/process/raw-bytes.ts';
+import { sealRecord } from '../../../base/records/envelope.ts';
+import { COMMAND_LINE, type CommandLine } from '../../../base/records/generated/command-line.ts';
+import type { Status } from '../../../base/records/generated/status.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
+
+type Line = CommandLine['line'];
+
+/** Standard input, or a process substitution, which the line alone does not repeat. */
+const PIPE = / (?:- |-$|\/dev\/(?:stdin|fd\/)|\/proc\/self\/fd\/)/;
+
+const textOf = ({ command, flags, typed, operands }: Parsed): string => {
+  const options = namesOf(flags)
+    // An inherited --notify may hold a secret address, and the job resumes without it.
+    .filter((name) => name !== 'notify' || typed.has(name))
+    .flatMap((name) =>
+      flags[name] === true
+        ? `--${name}`
+        : textsOf(flags, name).flatMap((text) => [`--${name}`, text]),
+    );
+  return shellLine(['flockstep', command.name, ...options, '--', ...operands]);
+};
+
+/** Call this once the job has accepted the line. */
+export const storeCommandLine = (
+  parsed: Parsed,
+  { dir, master }: Settings,
+  { epoch, folder }: { readonly epoch: string | null; readonly folder: string },
+): void => {
+  // A Python executor makes its line up, and only its script resumes the job.
+  if (parsed.operands.includes(RESIDENT_MARK)) return;
+  try {
+    const directory = openForReading(dir);
+    const submission = lastSubmissionNumber(directory);
+    const before =
+      master.continuesSelection === true
+        ? (readStoredLine(directory, epoch, submission)?.line ?? null)
+        : null;
+    const line: Line = {
+      text: textOf(parsed),
+      directory: escapeRawBytes(workingDirectory()),
+      job: directory.root,
+      ...(before && { inputsFrom: before.inputsFrom ?? before.text }),
+    };
+    const isRepeatable =
+      ['run', 'submit'].includes(parsed.command.name) &&
+      master.continuesSelection !== true &&
+      !PIPE.test(line.text);
+    const repeatable = textOf({ ...parsed, flags: { ...parsed.flags, rerun: undefined } });
+    const record = sealRecord({
+      schema: COMMAND_LINE.schema,
+      line,
+      submission,
+      ...(isRepeatable && { repeatable }),
+    });
+    writeHint(directory.hostPath(layout.commandLine(folder)), Buffer.from(record).toString());
+  } catch {
+    // The job meets the same error in its other files.
+  }
+};
+
+/** `submission` is the number of the last one, or 0. */
+export const readCommand = async (
+  directory: RealDirectory,
+  epoch: string | null,
+  submission: number,
+): Promise<Pick<Status, 'commandLine' | 'command' | 'moved'>> => {
+  const commandLine = readStoredLine(directory, epoch, submission)?.line ?? null;
+  if (commandLine !== null)
+    return { commandLine, ...(commandLine.job !== directory.root && { moved: true }) };
+  if (epoch === null) return {};
+  const command = await lastCommand({ directory, clock: new RealClock() }, epoch).catch(() => null);
+  if (command === null || command === '') return {};
+  const isInternal = command.includes(RESIDENT_MARK) || command === AGENT_COMMAND.join(' ');
+  return isInternal ? {} : { command };
+};

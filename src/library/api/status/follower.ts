@@ -1,0 +1,120 @@
+/** Keeps the status of a job current, with its allocations, from before its first master until its end. */
+import { allocationsOf } from '../../../jobs/batch/queue.ts';
+import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import { lastSubmissionNumber, StoredSubmission } from '../../../jobs/batch/submission.ts';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import { JobFollower } from '../../../jobs/reader/follow.ts';
+import { findJob } from '../../../jobs/reader/open.ts';
+import type { Status } from '../../../base/records/generated/status.ts';
+import { openCoordinationForReading } from '../../../host/fs/open.ts';
+import {
+  statusBeforeJob,
+  statusWithAllocations,
+  type Allocations,
+} from '../../../display/text/allocations.ts';
+import { statusOf } from '../../../jobs/reader/status-record.ts';
+import { isPausedInQueue } from '../steering/queued.ts';
+import { statusWithQueued } from './queued-status.ts';
+import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
+import { statusWithSteps, type EarlierSteps } from '../../../display/text/steps.ts';
+import { mayBeStep } from '../../../jobs/reader/step-record.ts';
+
+/** While no master is alive, the follower looks for one, and for the submission, at this interval. */
+const IDLE_POLL_MS = 2_000;
+/** The pause between two questions to the batch system doubles within these bounds. */
+const ASK_MS_MIN = 2_000;
+const ASK_MS_MAX = 60_000;
+const STEPS_POLL_MS = 5_000;
+
+export class StatusFollower {
+  readonly directory: RealDirectory;
+  /** The latest submission, open or closed. */
+  submission: StoredSubmission | null = null;
+  private job: JobFollower | null = null;
+  private allocations: Allocations | null = null;
+  /** Whether a pause is stored. It is used only until the job has begun. */
+  private isPaused = false;
+  /** The items of a queued job, and the submission and request that they are for. */
+  private queued: { readonly of: string; readonly counts: Status['items'] } | null = null;
+  private readonly isStep: boolean;
+  private steps: EarlierSteps | null = null;
+  private stepsAtMs = Number.NEGATIVE_INFINITY;
+  private lookedAtMs = Number.NEGATIVE_INFINITY;
+  private askAtMs = 0;
+  private askPauseMs = ASK_MS_MIN;
+  /** What the batch system was last asked about. A change is a reason to ask soon. */
+  private situation = '';
+
+  constructor(dir: string) {
+    this.directory = openCoordinationForReading(dir);
+    this.isStep = mayBeStep(this.directory);
+  }
+
+  get status(): Status {
+    const status = this.job === null ? statusBeforeJob(this.isPaused) : statusOf(this.job.state);
+    const counted = statusWithQueued(status, this.queued?.counts ?? null);
+    return statusWithSteps(statusWithAllocations(counted, this.allocations), this.steps);
+  }
+
+  get isSuspended(): boolean {
+    return this.job?.isSuspended === true;
+  }
+
+  /** May be called at any rate: it makes requests only when they are due. */
+  async poll(): Promise<void> {
+    await this.job?.poll();
+    if (this.job?.state.phase === 'running') this.queued = null;
+    const now = performance.now();
+    const isRunning = this.job?.state.phase === 'running';
+    if (now - this.lookedAtMs >= (isRunning ? this.askPauseMs : IDLE_POLL_MS)) {
+      this.lookedAtMs = now;
+      await this.look();
+      await this.count();
+      await this.ask(now);
+    }
+    if (this.isStep && now - this.stepsAtMs >= STEPS_POLL_MS) {
+      this.steps = await readEarlierSteps(this.directory);
+      this.stepsAtMs = performance.now();
+    }
+  }
+
+  /** Makes the next poll ask the batch system. */
+  askAgain(): void {
+    this.situation = '';
+  }
+
+  private async look(): Promise<void> {
+    const { directory } = this;
+    if (this.job === null && (await findJob(directory))?.hasLedger() === true)
+      this.job = await JobFollower.open(directory.root);
+    this.isPaused = this.job === null && (await isPausedInQueue(directory));
+    const number = lastSubmissionNumber(directory);
+    if (number !== this.submission?.record.number || this.submission.isGone)
+      this.submission = await StoredSubmission.open(directory, number);
+  }
+
+  private async count(): Promise<void> {
+    const mayBeQueued = this.submission !== null && this.job?.state.phase !== 'running';
+    const queued = mayBeQueued ? await QueuedJob.open(this.directory) : null;
+    const of = `${queued?.submission.record.digest} ${queued?.end.position}`;
+    if (of !== this.queued?.of) this.queued = queued && { of, counts: await queued.counts() };
+  }
+
+  private async ask(now: number): Promise<void> {
+    const { submission } = this;
+    const isRunning = this.job?.state.phase === 'running';
+    if (submission === null || submission.isClosed) {
+      this.allocations = null;
+      this.askPauseMs = ASK_MS_MAX;
+      return;
+    }
+    const situation = `${submission.record.number} ${isRunning}`;
+    if (situation !== this.situation) {
+      this.situation = situation;
+      this.askPauseMs = ASK_MS_MIN;
+    } else if (now < this.askAtMs) return;
+    this.allocations = await allocationsOf(submission, this.askPauseMs / 2);
+    this.askAtMs = now + this.askPauseMs;
+    this.askPauseMs = Math.min(ASK_MS_MAX, 2 * this.askPauseMs);
+  }
+}

@@ -1,0 +1,76 @@
+/** Adds the items of a queued job to the records of `status` and `why`. */
+import { statSync } from 'node:fs';
+import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import { errnoOf } from '../../../base/records/errors.ts';
+import type { Status } from '../../../base/records/generated/status.ts';
+import type { Why } from '../../../base/records/generated/why.ts';
+import type { LedgerCounts } from '../../../base/records/items/item.ts';
+import { printable } from '../../../base/strings/words.ts';
+
+/** `counts` is null unless the job is queued. */
+export const statusWithQueued = (status: Status, counts: LedgerCounts | null): Status => {
+  if (counts === null || status.state === 'running') return status;
+  const isOpen = status.state === 'done' && counts.pending > 0;
+  return { ...status, items: counts, ...(isOpen && { state: 'resumable', exitCode: 1 }) };
+};
+
+export interface QueuedFacts {
+  readonly counts: LedgerCounts;
+  /** An input directory that no longer exists, or ''. */
+  readonly missing: string;
+  /** How the last batch job ended before it had listed the inputs, or ''. */
+  readonly failure: string;
+}
+
+const isMissing = (path: string): boolean => {
+  try {
+    return !statSync(path).isDirectory();
+  } catch (error) {
+    return errnoOf(error) === 'ENOENT';
+  }
+};
+
+export const readQueuedFacts = async (directory: RealDirectory): Promise<QueuedFacts | null> => {
+  const queued = await QueuedJob.open(directory);
+  if (queued === null) return null;
+  const { submission } = queued;
+  const counts = await queued.counts();
+  if (submission.isClosed) return { counts, missing: '', failure: '' };
+  const end = await submission.lastEndOfStart();
+  // A refused node has its own cause, and an interrupted one is replaced.
+  const isOwn = end !== null && !['E_NOT_QUALIFIED', 'E_INTERRUPTED'].includes(end.code);
+  return {
+    counts,
+    missing: submission.record.checked?.directories.find(isMissing) ?? '',
+    failure: isOwn ? `Batch job ${end.batchJob} could not begin: ${end.text}` : '',
+  };
+};
+
+type Cause = Why['causes'][number];
+
+/** These speak of the run before the submission, or of none. */
+const OUTDATED: ReadonlySet<Cause['cause']> = new Set(['nobody-works', 'finished']);
+
+export const whyWithQueued = (given: Why, facts: QueuedFacts | null): Why => {
+  if (facts === null) return given;
+  const { counts, missing, failure } = facts;
+  const why = { ...given, items: counts };
+  const text = missing === '' ? failure : `The input directory ${missing} no longer exists`;
+  if (text === '') return why;
+  const others = why.causes.filter(({ cause }) => !OUTDATED.has(cause));
+  const isWaiting = others.some(({ cause }) => cause === 'queued');
+  const remedy =
+    missing !== '' && isWaiting
+      ? 'Restore it before a node starts, or run `flockstep stop`.'
+      : 'Correct that, and submit the same line again.';
+  const cause: Cause = {
+    cause: isWaiting ? 'never-starts' : 'allocations-ended',
+    text: `${printable(text).replace(/\.$/, '')}.`,
+    remedy,
+    master: null,
+    item: null,
+  };
+  const rest = others.filter((each) => each.cause !== 'allocations-ended');
+  return { ...why, exitCode: 1, causes: [cause, ...rest] };
+};

@@ -1,0 +1,40 @@
+/** Reads the status of a job once, with its allocations and fuzzers. */
+import { readAllocations } from '../../../jobs/batch/queue.ts';
+import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import { lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import { openCoordinationForReading } from '../../../host/fs/open.ts';
+import { FuzzerReader } from '../../../jobs/reader/exploration/fuzzers.ts';
+import type { JobPlace } from '../../../jobs/reader/locate.ts';
+import { findJob, requireJob, type JobReader } from '../../../jobs/reader/open.ts';
+import { readState } from '../../../jobs/reader/state.ts';
+import { statusOf } from '../../../jobs/reader/status-record.ts';
+import type { Status } from '../../../base/records/generated/status.ts';
+import { statusBeforeJob, statusWithAllocations } from '../../../display/text/allocations.ts';
+import { isPausedInQueue } from '../steering/queued.ts';
+import { statusWithQueued } from './queued-status.ts';
+import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
+import { statusWithSteps } from '../../../display/text/steps.ts';
+import { readCommand } from './command-line.ts';
+
+/** Null if a job was submitted and has not begun. Throws E_DIRECTORY if there is no job at all. */
+export const openUnlessQueued = async (directory: RealDirectory): Promise<JobReader | null> => {
+  const job = await findJob(directory);
+  const isQueued = job?.hasLedger() !== true && lastSubmissionNumber(directory) > 0;
+  return isQueued ? null : requireJob(job, directory.root, 'status');
+};
+
+export const readStatus = async ({ dir, output }: JobPlace): Promise<Status> => {
+  const directory = openCoordinationForReading(dir);
+  const job = await openUnlessQueued(directory);
+  const isPaused = job === null && (await isPausedInQueue(directory));
+  const record = job === null ? statusBeforeJob(isPaused) : statusOf(await readState(job));
+  const queued = record.state === 'running' ? null : await QueuedJob.open(directory);
+  const counts = (await queued?.counts()) ?? null;
+  const withFuzzers = await new FuzzerReader(output).addTo(statusWithQueued(record, counts));
+  const submission = lastSubmissionNumber(directory);
+  const allocations = submission === 0 ? null : await readAllocations(directory);
+  const status = statusWithAllocations(withFuzzers, allocations);
+  const command = await readCommand(directory, status.epoch, submission);
+  return statusWithSteps({ ...status, ...command }, await readEarlierSteps(directory));
+};

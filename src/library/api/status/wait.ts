@@ -1,0 +1,205 @@
+/** Waits until no master of a job is alive and no allocation will bring one, and gives its exit status. */
+import { allocationsOf } from '../../../jobs/batch/queue.ts';
+import { MISSING_MS } from '../../../jobs/batch/rules/queue-plan.ts';
+import type { StoredSubmission } from '../../../jobs/batch/submission.ts';
+import { RealClock } from '../../../host/process/clock.ts';
+import { findJob, portsOf, type JobReader } from '../../../jobs/reader/open.ts';
+import { readState } from '../../../jobs/reader/state.ts';
+import { arrivedMasters } from '../../../jobs/reader/why/masters.ts';
+import { FlockstepError, knownCode } from '../../../base/records/errors.ts';
+import type { Status } from '../../../base/records/generated/status.ts';
+import type { AllocationEnd } from '../../../base/records/record-kinds.ts';
+import { readRefusal } from '../../../protocol/ledger/selection/selections.ts';
+import { readLogEnd } from '../../../protocol/steering/log.ts';
+import { MemberWatch } from '../../../protocol/steering/member-watch.ts';
+import { areAllStuck, statusBeforeJob, stuckText } from '../../../display/text/allocations.ts';
+import { statusOf } from '../../../jobs/reader/status-record.ts';
+import { StatusFollower } from './follower.ts';
+import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
+import { statusWithSteps } from '../../../display/text/steps.ts';
+import { errorOf, problemsBefore, refusalIn } from '../../../jobs/pipelines/problems.ts';
+import { goesOn, readActivity } from '../../../jobs/pipelines/activity.ts';
+
+const POLL_MS = 500;
+/**
+ * A job that seems unable to go on is looked at again after this time: a `submit` or a `run` may just
+ * be beginning, or root may be about to record the end.
+ */
+const CONFIRM_MS = 3_000;
+
+const ASKS_AGAIN = '`flockstep resume` asks for nodes';
+
+interface Verdict {
+  readonly exitCode: number;
+  readonly error: FlockstepError | null;
+  /** True if no master or `submit` that is just starting can change this outcome. */
+  readonly isFinal: boolean;
+  /** For how long it must hold otherwise, if that is longer than usual. */
+  readonly confirmMs?: number;
+  /** Continues "the job" if it has refused an input, which counts as a failed item. */
+  readonly refusal?: string;
+}
+
+const failure = (code: string, text: string, isFinal = false): Verdict => {
+  const error = new FlockstepError(knownCode(code), text);
+  return { exitCode: error.exitCode, error, isFinal };
+};
+
+const verdictOfJob = ({ state, items, abort, epoch }: Status): Verdict => {
+  if (state === 'done') return { exitCode: items.failed > 0 ? 1 : 0, error: null, isFinal: true };
+  if (epoch === null) return failure('E_DIRECTORY', 'no job has begun in this directory');
+  if (abort !== null) return failure(abort.code, abort.text);
+  return failure('E_INTERRUPTED', 'work is left, and no master is alive');
+};
+
+/** Whether work has come after a submission had done all of its own. */
+const hasWorkAfter = async (
+  { record, directory }: StoredSubmission,
+  { batchJob }: AllocationEnd,
+  { state, epoch }: Status,
+): Promise<boolean> => {
+  if (state === 'done' || epoch === null) return false;
+  if (batchJob !== '') return true;
+  // A `submit` with nothing to run has no masters, so the job still counts the items of its last run.
+  const { lastOnItems } = (await readLogEnd(portsOf(directory), epoch)).state;
+  return lastOnItems > (record.request ?? Infinity);
+};
+
+const stuckStepOf = ({ from }: Status): string | undefined =>
+  from?.steps.find(({ state }) => state === 'stuck')?.name;
+
+/** Null while root's batch job may still be exporting. */
+const verdictOfExport = async (submission: StoredSubmission): Promise<Verdict | null> => {
+  const { running, trouble } = await allocationsOf(submission);
+  if (running > 0 || trouble !== undefined) return null;
+  return failure('E_EXPORT', 'all items have ended, but the batch job ended during the export');
+};
+
+/** Null while allocations may still do the work. */
+const verdictOfSubmission = async (
+  submission: StoredSubmission,
+  status: Status,
+): Promise<Verdict | null> => {
+  const view = status.view ?? 0;
+  const isDone = status.state === 'done' && view > submission.record.view;
+  const end = await submission.readEnd();
+  if (end !== null) {
+    const hasRunSince = view > end.view || (end.epoch !== '' && end.epoch !== status.epoch);
+    // An exploration without items may have been waiting for its fuzzers.
+    const wasStoppedTooLate =
+      isDone && end.code === 'E_INTERRUPTED' && status.campaign === undefined;
+    if (hasRunSince || wasStoppedTooLate) return verdictOfJob(status);
+    if (end.code !== '') return failure(end.code, end.text, true);
+    if (await hasWorkAfter(submission, end, status))
+      return failure('E_INTERRUPTED', `work has come after the last allocation; ${ASKS_AGAIN}`);
+    return {
+      exitCode: isDone && status.items.failed > 0 ? 1 : end.exitCode,
+      error: null,
+      isFinal: true,
+    };
+  }
+  if (isDone && submission.isClosedForExport && !(await submission.isOvertaken()))
+    return verdictOfExport(submission);
+  if (!isDone && !submission.isClosed && (await submission.isPaused())) return null;
+  const allocations = await allocationsOf(submission, 0);
+  if (areAllStuck(allocations)) return failure('E_BATCH', stuckText(allocations));
+  const stuck = stuckStepOf(status);
+  if (stuck !== undefined)
+    return failure('E_BATCH', `the batch jobs of the earlier step ${stuck} never start`);
+  const { lastEnd } = allocations;
+  // Root closes the submission, and records the end a moment later unless it dies.
+  if (isDone && (lastEnd !== undefined || submission.isClosed))
+    return { ...verdictOfJob(status), isFinal: false };
+  if (lastEnd === undefined || submission.tickets.isSubmitting) return null;
+  const last = await submission.lastEndOfStart();
+  if (allocations.isDeferred === true) {
+    if (status.from?.steps.some(({ state }) => goesOn({ kind: state })) === true) return null;
+    return {
+      ...failure('E_EARLIER_UNFINISHED', `this step has no nodes: ${lastEnd}`),
+      confirmMs: MISSING_MS,
+    };
+  }
+  const code = last?.code ?? (view > submission.record.view ? 'E_INTERRUPTED' : 'E_BATCH');
+  const verdict = failure(code, `no allocation is left: ${lastEnd}`);
+  const isUnexplained = (await submission.tickets.read()).open.length > 0;
+  return isUnexplained ? { ...verdict, confirmMs: MISSING_MS } : verdict;
+};
+
+/** Reads everything afresh, because the follower's state may be some seconds old. Null if the job goes on. */
+const judge = async (
+  { directory, submission }: StatusFollower,
+  areMastersOver: (job: JobReader) => boolean,
+): Promise<(Verdict & { status: Status }) | null> => {
+  const job = await findJob(directory);
+  const state = job === null ? null : await readState(job);
+  if (state?.phase === 'running') return null;
+  const own =
+    state !== null && job?.hasLedger() === true ? statusOf(state) : statusBeforeJob(false);
+  const from = await readEarlierSteps(directory);
+  const status = from === null ? own : { ...own, from };
+  const verdict =
+    submission === null ? verdictOfJob(status) : await verdictOfSubmission(submission, status);
+  if (verdict === null) return null;
+  // A silent master may go on within its TTL, unless the batch system says that its allocation is gone.
+  const restsOnSilence =
+    !verdict.isFinal && state?.phase === 'resumable' && (submission?.isClosed ?? true);
+  if (restsOnSilence && job !== null && !areMastersOver(job)) return null;
+  const hasSubmittedEnd = submission !== null && verdict.isFinal;
+  const hasArrivals =
+    !hasSubmittedEnd && (await arrivedMasters(directory, job?.view ?? null)).length > 0;
+  if (hasArrivals) return null;
+  const error = verdict.error ?? (from && errorOf(await problemsBefore(directory)));
+  const hasRefused = job !== null && (await readRefusal(directory, job.view.epoch)) !== null;
+  const refusal = hasRefused ? await refusalIn(await readActivity(directory)) : null;
+  return {
+    ...verdict,
+    ...(refusal !== null && { refusal }),
+    error,
+    exitCode: error?.exitCode ?? Math.max(verdict.exitCode, refusal === null ? 0 : 1),
+    status: statusWithSteps(own, from),
+  };
+};
+
+/** False if the follower alone shows that the job goes on. */
+const mayHaveEnded = ({ state, allocations, paused }: Status): boolean => {
+  if (paused === true && state !== 'done' && allocations !== undefined) return false;
+  if (state === 'running' || allocations?.trouble !== undefined) return false;
+  return state !== 'queued' || (allocations !== undefined && areAllStuck(allocations));
+};
+
+interface Waiter {
+  /** Called about twice a second while the job goes on. */
+  readonly onStatus?: ((status: Status) => void) | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** `dir` is the coordination directory. Rejects with the reason of the signal. */
+export const awaitEnd = async (
+  dir: string,
+  { onStatus, signal }: Waiter,
+): Promise<Verdict & { status: Status }> => {
+  const follower = new StatusFollower(dir);
+  const clock = new RealClock();
+  /** Since when a verdict on which submission has held. */
+  let doubtful = null as { readonly sinceMs: number; readonly submission: unknown } | null;
+  let watch: MemberWatch | undefined;
+  const areMastersOver = ({ ports, view }: JobReader): boolean =>
+    (watch ??= new MemberWatch(ports)).isOver(view);
+  for (;;) {
+    signal?.throwIfAborted();
+    await follower.poll();
+    const { status } = follower;
+    const isToJudge =
+      mayHaveEnded(status) || (status.state === 'queued' && stuckStepOf(status) !== undefined);
+    const verdict = isToJudge ? await judge(follower, areMastersOver) : null;
+    const nowMs = performance.now();
+    const { submission } = follower;
+    if (verdict === null || doubtful?.submission !== submission) doubtful = null;
+    const hasHeld = doubtful !== null && nowMs - doubtful.sinceMs >= (verdict?.confirmMs ?? 0);
+    if (verdict !== null && (verdict.isFinal || hasHeld)) return verdict;
+    if (verdict !== null) doubtful ??= { sinceMs: nowMs, submission };
+    if (!isToJudge) onStatus?.(status);
+    else follower.askAgain();
+    await clock.sleep(isToJudge ? CONFIRM_MS : POLL_MS, signal);
+  }
+};

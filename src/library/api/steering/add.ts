@@ -1,0 +1,169 @@
+/** `add`: finds and checks the new items on this host, and then stores the request for them. */
+import { hostname } from 'node:os';
+import { RESIDENT_MARK } from '../../../base/template/resident.ts';
+import { FlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import type { ControlAdded } from '../../../base/records/generated/control-added.ts';
+import { whyUnreadable } from '../../../base/records/items/needs.ts';
+import { plural } from '../../../base/strings/words.ts';
+import { lastCommand } from '../../../protocol/ledger/selection/rounds.ts';
+import { predictAdd } from '../../../protocol/steering/add.ts';
+import { readLogEnd, type Appended } from '../../../protocol/steering/log.ts';
+import { storeAdd, storeRetry } from '../../../protocol/steering/store.ts';
+import { StoredLogs, storedSelector } from '../../../protocol/steering/target.ts';
+import type { JobReader } from '../../../jobs/reader/open.ts';
+import { readState } from '../../../jobs/reader/state.ts';
+import { findInputs, type AddedInputs, type TargetJob } from './added-inputs.ts';
+import { askForNodes, whyTooLarge } from './nodes.ts';
+import { countingQueued, NOT_BEGUN, openSubmission, queuedJob, specOf } from './queued.ts';
+import {
+  checkRelease,
+  confirm,
+  NO_MASTER,
+  answerOf,
+  type Answer,
+  tooEarly,
+  type Steerable,
+} from './request.ts';
+import type { HostOptions } from '../../options/host-options.ts';
+import { needsOfColumns } from '../../options/column-needs.ts';
+import { itemSourcesOf, presentStep } from '../../../jobs/pipelines/step.ts';
+import { needColumnsOf } from '../../options/item-needs.ts';
+import { withMeaningOfGroups } from '../passed-groups.ts';
+import { splitOperands } from '../../options/groups.ts';
+import { existsNow } from '../../../host/fs/file-stamp.ts';
+import { capabilityMark } from '../../../base/records/capabilities.ts';
+import { inputFileOf } from '../../../base/records/items/values.ts';
+import { readSpec } from '../../options/parse.ts';
+
+/** New items are numbered after the known ones, so the job's own list would repeat their numbers. */
+const checkPositions = (command: string, isListed: boolean): void => {
+  if (!isListed && command.includes('{#}'))
+    throw new FlockstepError(
+      'E_UNANSWERED',
+      'the command uses {#}, and the job has not numbered all its own inputs yet, so the request had no effect',
+    );
+};
+
+const targetInJob = async (job: JobReader, stored: StoredLogs): Promise<TargetJob> => {
+  const { ports, view } = job;
+  const { epoch, run, members } = view;
+  const command = await lastCommand(ports, epoch);
+  if (command.includes('{#}')) checkPositions(command, !(await readState(job)).isIncomplete);
+  const isLocal =
+    run.startsWith('local-') &&
+    members.every(({ host }) => host === hostname()) &&
+    (await openSubmission(job.directory)) === null;
+  return {
+    ports,
+    epoch,
+    command,
+    isLocal,
+    selector: await storedSelector(ports, view, { stored }),
+  };
+};
+
+const targetOf = async (steerable: Steerable, stored: StoredLogs): Promise<TargetJob> => {
+  const { job, ports, directory } = steerable;
+  if (job?.hasLedger() === true) return targetInJob(job, stored);
+  const queued = await queuedJob(directory);
+  if (queued === null) throw tooEarly(steerable);
+  checkPositions(queued.command, false);
+  return { ports, ...queued, isLocal: false, selector: null };
+};
+
+/** Values without a file, or a file without values, would take each other's place in the command. */
+const checkFilesWithValues = async (
+  { directory }: Steerable,
+  { items }: AddedInputs,
+): Promise<void> => {
+  const submission = await openSubmission(directory);
+  const line = submission && readSpec('master', specOf(submission), {});
+  const queued = line && (await withMeaningOfGroups(line, directory.root)).parsed;
+  const isMultiplied =
+    queued === null
+      ? existsNow(directory.hostPath(capabilityMark('file-values')))
+      : queued.values.input !== undefined && splitOperands(queued).combinations.length > 0;
+  if (isMultiplied && items.some(({ parameters }) => inputFileOf(parameters) === undefined))
+    refuseUsage('this job runs each file with values: give both --input and :::');
+};
+
+/** Refuses items that the flags of the submission, or else of the last run, could not read or run. */
+const storeInputs = async (
+  { ports, directory, job, say }: Steerable,
+  { epoch, selector }: TargetJob,
+  { items }: AddedInputs,
+  retryFailed: boolean,
+): Promise<Appended> => {
+  const submission = await openSubmission(directory);
+  const columns =
+    submission === null
+      ? (await readLogEnd(ports, epoch)).state.needs
+      : needColumnsOf(readSpec('master', specOf(submission), {}).values);
+  const needs = needsOfColumns(columns);
+  const why = whyUnreadable(needs, items) ?? (await whyTooLarge(directory, needs, items));
+  if (why !== null) refuseUsage(`nothing was added: ${why}`);
+  const doubted = items.find(({ parameters = [] }) => needs.noticeOf?.(parameters));
+  if (doubted !== undefined) say(`warning: ${needs.noticeOf?.(doubted.parameters ?? [])}`);
+  const nextSelection = submission === null ? undefined : (job?.view.view ?? 0) + 1;
+  return storeAdd(ports, epoch, items, { retryFailed, nextSelection, applied: selector?.applied });
+};
+
+const countsLine = ({ added, open, done, failed }: ControlAdded, refused: number): string =>
+  [
+    `${plural(added, 'item')} added`,
+    ...(open === 0 ? [] : [`${open} waiting or running already`]),
+    ...(done === 0 ? [] : [`${done} done already`]),
+    ...(failed === 0 ? [] : [`${failed} failed before (--retry-failed runs them again)`]),
+    ...(refused === 0 ? [] : [`${refused} refused`]),
+  ].join(', ');
+
+const whoRuns = ({ selector }: TargetJob, { added, open }: ControlAdded): string => {
+  if (selector === null) return `${NOT_BEGUN}: the queued allocations run them`;
+  if (added + open === 0) return NO_MASTER;
+  return `${NO_MASTER}: the next run with the same input options, or none, runs them`;
+};
+
+/** `host` names the inputs. If it is null, all failed items run again. */
+export const addItems = async (
+  steerable: Steerable,
+  host: HostOptions | null,
+  retryFailed: boolean,
+): Promise<Answer> => {
+  await checkRelease(steerable);
+  const step = host && (await presentStep(steerable.directory));
+  if (itemSourcesOf(step).length > 0)
+    refuseUsage('this job takes its items from an earlier step (--from): add them there');
+  if (step !== null)
+    refuseUsage(
+      'this job has --with or --name: add the items to its inputs, and run its line again',
+    );
+  const stored = new StoredLogs();
+  const target = await targetOf(steerable, stored);
+  if (host !== null && target.command.includes(RESIDENT_MARK))
+    refuseUsage('the items of this job are Python calls: add them in its script');
+  const inputs = host === null ? null : await findInputs(target, host, steerable.say);
+  if (inputs !== null) await checkFilesWithValues(steerable, inputs);
+  const predicted = predictAdd(target.selector, inputs?.items ?? null, retryFailed);
+  const recount = await countingQueued(steerable.directory, inputs?.items ?? null, retryFailed);
+  const { record } =
+    inputs === null
+      ? await storeRetry(steerable.ports, target.epoch, target.selector?.applied)
+      : await storeInputs(steerable, target, inputs, retryFailed);
+  const confirmation = await confirm(steerable, record, stored);
+  const { isLive, trouble } = confirmation;
+  const counts = recount(confirmation.counts ?? predicted);
+  const refused = inputs?.refused ?? 0;
+  const line =
+    inputs === null
+      ? `${plural(counts.added, 'failed item')} to run again`
+      : countsLine(counts, refused);
+  const hasWork = counts.added + counts.open > 0;
+  const nodes = hasWork ? await askForNodes(steerable.directory, isLive) : null;
+  const { lines = [], isPartial = false, fields = {} } = nodes ?? {};
+  const isRunnerKnown = isLive || trouble !== '' || (nodes !== null && target.selector !== null);
+  return answerOf(
+    'add',
+    { record, confirmation, isPartial: isPartial || refused > 0, ...counts, refused, ...fields },
+    [line, ...(isRunnerKnown ? [] : [whoRuns(target, counts)]), ...lines],
+  );
+};

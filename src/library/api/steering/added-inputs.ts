@@ -1,0 +1,93 @@
+/**
+ * Finds the inputs of `add` on this host, as a run would. Files that the masters may not see are
+ * copied into the job.
+ */
+import { refuseUsage } from '../../../base/records/errors.ts';
+import type { FoundInput } from '../../../base/ports/inputs.ts';
+import { silentLog, type Log } from '../../../base/ports/log.ts';
+import { keepsOwnTime } from '../../../host/fs/mount/mount.ts';
+import { RealCorpus } from '../../../host/inputs/corpus.ts';
+import type { NewItem } from '../../../protocol/ledger/rules/requests.ts';
+import type { Selector } from '../../../protocol/ledger/selection/selector.ts';
+import { readSources, sourceCatalog } from '../../../protocol/ledger/selection/source-catalog.ts';
+import type { LedgerPorts } from '../../../protocol/ledger/types.ts';
+import { enteredJob, knownTo, newItemOf } from '../../../protocol/scheduler/input-import.ts';
+import { masterOptionsOf } from '../defaults.ts';
+import { corpusOptions } from '../host.ts';
+import type { HostOptions } from '../../options/host-options.ts';
+
+/** The job that the inputs are for. */
+export interface TargetJob {
+  readonly ports: LedgerPorts;
+  readonly epoch: string;
+  /** A text that holds the job's command. */
+  readonly command: string;
+  /** All masters run on this host. */
+  readonly isLocal: boolean;
+  /** Null if the job has no ledger yet. */
+  readonly selector: Selector | null;
+}
+
+export interface AddedInputs {
+  readonly items: readonly NewItem[];
+  readonly refused: number;
+}
+
+const openCorpus = async (
+  { ports, epoch, command, isLocal }: TargetJob,
+  host: HostOptions,
+): Promise<RealCorpus> => {
+  const options = await corpusOptions({ ...host, isLocal }, masterOptionsOf({ command: [] }));
+  return new RealCorpus({
+    ...options,
+    epoch,
+    catalog: sourceCatalog(ports, { epoch, incarnation: ports.random.hex(16) }),
+    needsDigest: command.includes('{id}'),
+    isAddition: true,
+    copiesUnshared: [options.input]
+      .flat()
+      .some((source) => source.kind === 'directory' && keepsOwnTime(source.path)),
+  });
+};
+
+/** A column that the items lack would reach the command as the placeholder's text. */
+const checkColumns = (
+  items: readonly NewItem[],
+  columns: readonly string[],
+  command: string,
+): void => {
+  const given = new Set(items[0]?.parameters?.map(({ name }) => name));
+  const isUsed = (name: string): boolean =>
+    ['', '/', '//', '.', '/.'].some((part) => command.includes(`{${name}${part}}`));
+  const missing = columns.find((name) => !given.has(name) && isUsed(name));
+  if (missing !== undefined && items.length > 0)
+    refuseUsage(
+      `the command of the job uses the column ${JSON.stringify(missing)}, which these inputs lack`,
+    );
+};
+
+/** Added items queue behind those that the job has, whatever their place in this list. */
+const withoutPosition = ({ position: _, ...input }: FoundInput): FoundInput => input;
+
+export const findInputs = async (
+  target: TargetJob,
+  host: HostOptions,
+  say: (text: string) => void,
+): Promise<AddedInputs> => {
+  const { ports, epoch, command, selector } = target;
+  const log: Log = { ...silentLog, info: (_, text) => say(text), warn: (_, text) => say(text) };
+  const corpus = await openCorpus(target, { ...host, log });
+  const tables = selector === null ? [] : (await readSources(ports, epoch)).tables;
+  const known = selector === null ? {} : { known: knownTo(selector, selector.count) };
+  const items: NewItem[] = [];
+  let refused = 0;
+  if (selector !== null) corpus.enterJob(enteredJob(selector));
+  for await (const entry of corpus.scan({ rank: 0, size: 1, ...known })) {
+    if (entry.kind === 'input') items.push(newItemOf(withoutPosition(entry.input)));
+    if (entry.kind !== 'refused') continue;
+    refused += 1;
+    say(`input refused: ${entry.name}: ${entry.text}`);
+  }
+  checkColumns(items, tables.flat(), command);
+  return { items, refused };
+};

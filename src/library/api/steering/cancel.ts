@@ -1,0 +1,138 @@
+/** `cancel`: resolves all names first, so that a wrong one changes nothing, then fails the items. */
+import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { printable } from '../../../base/strings/words.ts';
+import type { CancelOutcome } from '../../../protocol/steering/cancel.ts';
+import { storeCancel } from '../../../protocol/steering/store.ts';
+import { StoredLogs, storedSelector } from '../../../protocol/steering/target.ts';
+import {
+  ID_CHARACTERS_MIN,
+  findResults,
+  fitsQuery,
+  idOfFile,
+  refuseAmbiguous,
+  type FoundItem,
+} from '../../../jobs/reader/results/item-query.ts';
+import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
+import { listingOf } from '../../../jobs/reader/results/listing.ts';
+import { rowsForQueries } from '../../../jobs/reader/named-items.ts';
+import { cancelInQueue } from './cancel-queued.ts';
+import { NOT_BEGUN, queuedJob } from './queued.ts';
+import {
+  checkRelease,
+  confirm,
+  NO_MASTER,
+  answerOf,
+  type Answer,
+  tooEarly,
+  type Outcome,
+  type Steerable,
+} from './request.ts';
+
+const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
+  requested: 'will be cancelled, unless it ends first',
+  'cancelled-running': 'is cancelled, and its command is being ended',
+  'cancelled-waiting': 'is cancelled; it was waiting',
+  'cancelled-before': 'was cancelled already',
+  done: 'is not cancelled: it is done',
+  failed: 'is not cancelled: it has failed already',
+  withdrawn: 'is not cancelled: its input has another content now, which is another item',
+};
+
+const OF_DEAD_HOLDER = 'is cancelled; its master had died or fallen silent';
+
+/** Resolves to at least the rows that these queries can mean. */
+type RowsFor = (queries: readonly string[]) => Promise<readonly ItemResult[]>;
+
+/** In the order of the inputs. */
+const rowsFitting = (rows: Iterable<ItemResult>, queries: readonly string[]): ItemResult[] => {
+  const fitting: ItemResult[] = [];
+  for (const row of rows)
+    if (queries.some((query) => fitsQuery(query, row.item, row))) fitting.push(row);
+  return [...listingOf(fitting, { areMarked: true }).rows()];
+};
+
+const itemOf = (fitting: readonly FoundItem<ItemResult>[], query: string): ItemResult => {
+  const found = fitting.map(({ state }) => state);
+  const quoted = JSON.stringify(printable(query));
+  const [item] = found;
+  if (item === undefined)
+    throw new FlockstepError(
+      'E_USAGE',
+      `the job has no item ${quoted}: give its name, #N, ` +
+        `the path of its input or ${ID_CHARACTERS_MIN} characters of its id`,
+    );
+  if (found.length === 1) return item;
+  const isShared = found.every(({ name }) => name === item.name);
+  const names = found.map((each) => each.origin ?? (isShared ? null : each.name) ?? each.item);
+  return refuseAmbiguous(quoted, names);
+};
+
+/** A query that fits no item may be the path of an input. */
+const itemsOf = async (rowsFor: RowsFor, queries: readonly string[]): Promise<ItemResult[]> => {
+  const rows = await rowsFor(queries);
+  const fitting = new Map(queries.map((query) => [query, findResults(rows, query)]));
+  const contents = new Map<string, string>();
+  for (const [query, found] of fitting) {
+    const content = found.length > 0 ? null : await idOfFile(query);
+    if (content !== null) contents.set(query, content);
+  }
+  const rowsOfFiles = contents.size === 0 ? [] : await rowsFor([...contents.values()]);
+  for (const [query, content] of contents) fitting.set(query, findResults(rowsOfFiles, content));
+  const items = Array.from(fitting, ([query, found]) => itemOf(found, query));
+  // An item of a queued job has an empty key.
+  return [...new Map(items.map((row) => [row.item === '' ? row : row.item, row])).values()];
+};
+
+const store = async (
+  steerable: Steerable,
+  queries: readonly string[],
+): Promise<
+  Pick<Outcome, 'record' | 'confirmation'> & { found: ItemResult[]; isQueued: boolean }
+> => {
+  const { job, ports, place, directory } = steerable;
+  const options = {
+    output: place.output ?? place.dir,
+    dir: place.dir,
+    lastLines: false,
+    unfinished: true,
+  };
+  const maySteer = job?.hasLedger() === true || (await queuedJob(directory)) !== null;
+  const queued = maySteer ? await QueuedJob.open(directory) : null;
+  await checkRelease(steerable);
+  if (queued !== null) {
+    const results = await queued.results(options);
+    const found = await itemsOf((some) => Promise.resolve(rowsFitting(results, some)), queries);
+    const stored = await cancelInQueue({ steerable, queued }, { found, results });
+    return { ...stored, found, isQueued: true };
+  }
+  if (job?.hasLedger() !== true) throw tooEarly(steerable);
+  const { epoch } = job.view;
+  const logs = new StoredLogs();
+  const { states, applied } = await storedSelector(job.ports, job.view, { stored: logs });
+  const found = await itemsOf((some) => rowsForQueries(ports, { epoch, states }, some), queries);
+  const keys = found.map(({ item }) => item);
+  const { record } = await storeCancel(ports, epoch, keys, applied);
+  return { record, confirmation: await confirm(steerable, record, logs), found, isQueued: false };
+};
+
+export const cancelItems = async (
+  steerable: Steerable,
+  queries: readonly string[],
+): Promise<Answer> => {
+  const { record, confirmation, found, isQueued } = await store(steerable, queries);
+  const nobody = `${isQueued ? NOT_BEGUN : NO_MASTER}; this applies to the stored job`;
+  const { isLive, outcomes, trouble } = confirmation;
+  const rows = found.map(({ item, name }, at) => {
+    const told = outcomes?.[at] ?? ('requested' as const);
+    // The holder of a lease in a stored job is dead.
+    const isStale = told === 'cancelled-running' && !isLive;
+    const outcome = isStale ? ('cancelled-waiting' as const) : told;
+    const line = `${printable(name ?? item.slice(0, 12))} ${isStale ? OF_DEAD_HOLDER : TEXTS[told]}`;
+    return { fields: { item, name, outcome }, line };
+  });
+  return answerOf('cancel', { record, confirmation, items: rows.map(({ fields }) => fields) }, [
+    ...(isLive || trouble !== '' ? [] : [nobody]),
+    ...rows.map(({ line }) => line),
+  ]);
+};

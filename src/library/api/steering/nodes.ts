@@ -1,0 +1,133 @@
+/** The part of `pause`, `resume` and `add` that concerns the batch jobs of `submit`. */
+import { accessSync, constants } from 'node:fs';
+import { followUp, mayBeContinued } from '../../../jobs/batch/follow-up.ts';
+import { forgetQueue } from '../../../jobs/batch/queue.ts';
+import { shortageIn } from '../../../jobs/batch/native-options.ts';
+import { reconcile, type ReconcileOptions } from '../../../jobs/batch/reconcile.ts';
+import { isStopped } from '../../../jobs/batch/stop.ts';
+import { StoredSubmission } from '../../../jobs/batch/submission.ts';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import { findJob } from '../../../jobs/reader/open.ts';
+import { readState } from '../../../jobs/reader/state.ts';
+import { messageOf } from '../../../base/records/errors.ts';
+import type { Parameters } from '../../../base/records/items/item.ts';
+import { raisedNeeds, type ItemNeeds } from '../../../base/records/items/needs.ts';
+import { plural, printable } from '../../../base/strings/words.ts';
+import { holdLaterSteps, startLaterSteps } from '../../../jobs/batch/later-steps.ts';
+
+export interface NodeChange {
+  /** What was done, or what could not be done. */
+  readonly lines: readonly string[];
+  readonly isPartial: boolean;
+  readonly fields: { readonly batchJobsSubmitted?: number; readonly batchJobsCancelled?: number };
+}
+
+const AGAIN = '`flockstep resume` tries again, and the submit line can change the options';
+
+const failure = (text: string): NodeChange => ({
+  lines: [printable(text)],
+  isPartial: true,
+  fields: {},
+});
+
+const change = async (
+  submission: StoredSubmission,
+  options: ReconcileOptions,
+): Promise<NodeChange> => {
+  if (submission.record.user !== process.getuid?.())
+    return failure('the batch jobs are unchanged, because they belong to another user');
+  // Batch jobs are submitted from the directory of `submit`, so it must still be there.
+  if (!(await submission.isPaused()))
+    accessSync(submission.environment?.['PWD'] ?? '.', constants.X_OK);
+  const held = (await submission.isPaused()) ? await holdLaterSteps(submission.directory) : null;
+  const { submitted, cancelled, trouble } = await reconcile(submission, options);
+  await forgetQueue(submission);
+  const failed = (await submission.isPaused())
+    ? `waiting batch jobs may be left, and will end as they start: ${trouble?.message}`
+    : `not all nodes could be asked for: ${trouble?.message}; ${AGAIN}`;
+  const lines = [
+    ...(cancelled === 0 ? [] : [`${plural(cancelled, 'waiting batch job')} cancelled`]),
+    ...(submitted.length === 0 ? [] : [`${plural(submitted.length, 'batch job')} submitted`]),
+    ...(trouble === null ? [] : [printable(failed)]),
+    ...(held ?? (await startLaterSteps(submission.directory))),
+  ];
+  const fields = { batchJobsSubmitted: submitted.length, batchJobsCancelled: cancelled };
+  return { lines, isPartial: trouble !== null, fields };
+};
+
+/** Null unless the job has a submission that knows how many nodes it wants. */
+const steeredSubmission = async (directory: RealDirectory): Promise<StoredSubmission | null> => {
+  const submission = await StoredSubmission.open(directory);
+  if (submission?.record.nodes === undefined) return null;
+  return (await isStopped(submission)) ? null : submission;
+};
+
+/** Why one of these items fits no batch job that would run it; null if all may fit. */
+export const whyTooLarge = async (
+  directory: RealDirectory,
+  needs: ItemNeeds,
+  items: readonly { readonly name: string | null; readonly parameters?: Parameters }[],
+): Promise<string | null> => {
+  const last = await StoredSubmission.open(directory);
+  if (last === null || (await isStopped(last))) return null;
+  const wanted = await last.wanted();
+  if (last.isClosed && (wanted === null || !(await mayBeContinued(last)))) return null;
+  const room = last.system.roomOf?.((wanted ?? last.record).options) ?? {};
+  for (const { name, parameters = [] } of items) {
+    const found = needs.of(parameters);
+    const shortage = 'refusal' in found ? null : shortageIn(room, raisedNeeds(found, Infinity));
+    if (shortage !== null)
+      return `${shortage} (${JSON.stringify(name)}): repeat the submit line with larger batch jobs first`;
+  }
+  return null;
+};
+
+/** Infinity if their number is unknown. */
+const openItems = async (directory: RealDirectory): Promise<number> => {
+  const job = await findJob(directory);
+  if (job?.hasLedger() !== true) return Infinity;
+  const { phase, items } = await readState(job);
+  if (phase === 'done') return 0;
+  const open = items.pending + items.leased + items.committing;
+  return open === 0 ? Infinity : open;
+};
+
+const onlyIfChanged = (made: NodeChange): NodeChange | null =>
+  made.lines.length > 0 ? made : null;
+
+const askUnguarded = async (
+  directory: RealDirectory,
+  isLive: boolean,
+): Promise<NodeChange | null> => {
+  const last = await steeredSubmission(directory);
+  if (last === null) return null;
+  if (last.hasMoved) return null;
+  // A live root asks for more nodes by itself when items pile up.
+  if (!last.isClosed && isLive) return change(last, {});
+  if (last.isClosed && !(await mayBeContinued(last))) return null;
+  // The nodes that a pause has taken come back, but no new one runs a command that is outdated.
+  if (!last.isClosed && (await last.isOvertaken())) return onlyIfChanged(await change(last, {}));
+  // Before its first master, the ledger has the items of an earlier run.
+  const isUnlisted =
+    !last.isClosed && last.record.continues === undefined && last.foundedViews.length === 0;
+  const atLeast = isUnlisted ? Infinity : await openItems(directory);
+  if (!last.isClosed) return change(last, { atLeast: Math.max(1, atLeast) });
+  const next = atLeast === 0 ? null : await followUp(last);
+  return next && change(next, { atLeast });
+};
+
+/** The request is stored already, so a failure here leaves it done in part. */
+const inPart = (error: unknown): NodeChange =>
+  failure(`the batch jobs are unchanged: ${messageOf(error)}`);
+
+/** After `resume` or `add`. Null if no submission is responsible for the work. */
+export const askForNodes = (
+  directory: RealDirectory,
+  isLive: boolean,
+): Promise<NodeChange | null> => askUnguarded(directory, isLive).catch(inPart);
+
+/** After `pause`. Null if no submission is open. */
+export const giveBackNodes = (directory: RealDirectory): Promise<NodeChange | null> =>
+  steeredSubmission(directory)
+    .then((submission) => (submission?.isClosed === false ? change(submission, {}) : null))
+    .catch(inPart);

@@ -1,0 +1,64 @@
+/** `pause` and `resume`. */
+import { storePause } from '../../../protocol/steering/store.ts';
+import { askForNodes, giveBackNodes } from './nodes.ts';
+import { NOT_BEGUN, queuedJob } from './queued.ts';
+import {
+  checkRelease,
+  confirm,
+  NO_MASTER,
+  answerOf,
+  type Answer,
+  tooEarly,
+  type Steerable,
+} from './request.ts';
+
+interface Situation {
+  readonly paused: boolean;
+  readonly changed: boolean;
+  readonly isLive: boolean;
+  readonly isQueued: boolean;
+  /** The batch jobs of `submit` follow the pause. */
+  readonly hasNodes: boolean;
+}
+
+const lineOf = ({ paused, changed, isLive, isQueued, hasNodes }: Situation): string => {
+  if (!isLive && hasNodes && paused && changed)
+    return 'the job is paused: it asks for no node until `flockstep resume`';
+  if (!isLive && hasNodes) return lineOf({ paused, changed, isLive: true, isQueued, hasNodes });
+  const queued = paused ? 'start no command until `flockstep resume`' : 'are not paused';
+  if (!isLive && isQueued) return `${NOT_BEGUN}; the queued allocations ${queued}`;
+  if (!isLive && paused)
+    return `${NO_MASTER}; the next run starts no command until \`flockstep resume\``;
+  if (!isLive)
+    return `${NO_MASTER}; the job is not paused${changed ? ' any more' : ''}, and waits for the next run`;
+  if (!paused) return changed ? 'the job is resumed' : 'the job was not paused';
+  return changed
+    ? 'the job is paused: running commands finish, and none starts until `flockstep resume`'
+    : 'the job was paused already';
+};
+
+export const setPaused = async (steerable: Steerable, paused: boolean): Promise<Answer> => {
+  const queued = await queuedJob(steerable.directory);
+  const epoch = steerable.job?.view.epoch ?? queued?.epoch;
+  if (epoch === undefined) throw tooEarly(steerable);
+  await checkRelease(steerable);
+  const { record, before } = await storePause(steerable.ports, epoch, paused);
+  const confirmation = await confirm(steerable, record);
+  const { isLive, unconfirmed, trouble } = confirmation;
+  const changed = before.paused !== paused;
+  const { directory } = steerable;
+  const nodes = await (paused ? giveBackNodes(directory) : askForNodes(directory, isLive));
+  const line = lineOf({
+    paused,
+    changed,
+    isLive,
+    isQueued: queued !== null,
+    hasNodes: nodes !== null,
+  });
+  const { lines = [], isPartial = false, fields = {} } = nodes ?? {};
+  return answerOf(
+    paused ? 'pause' : 'resume',
+    { record, confirmation, isPartial, changed, unconfirmed, ...fields },
+    [...(trouble === '' ? [line] : []), ...lines],
+  );
+};

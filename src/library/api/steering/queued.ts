@@ -1,0 +1,74 @@
+/**
+ * A submitted job that no master has opened yet. Its id follows from the submission, so requests can
+ * be stored for it already.
+ */
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import { readLogEnd } from '../../../protocol/steering/log.ts';
+import { findJob, portsOf } from '../../../jobs/reader/open.ts';
+import type { NewItem } from '../../../protocol/ledger/rules/requests.ts';
+import type { ControlAdded } from '../../../base/records/generated/control-added.ts';
+import { identityOf, QueuedJob } from '../../../jobs/batch/queued-job.ts';
+import { isStopped } from '../../../jobs/batch/stop.ts';
+import { StoredSubmission } from '../../../jobs/batch/submission.ts';
+import { storedArguments } from '../../../jobs/batch/arguments.ts';
+import { fromArguments } from '../../options/arguments.ts';
+import type { JobSpec } from '../../options/job-spec.ts';
+
+export const NOT_BEGUN = 'no master has begun yet';
+
+interface QueuedCommand {
+  readonly epoch: string;
+  readonly command: string;
+}
+
+export const openSubmission = async (
+  directory: RealDirectory,
+): Promise<StoredSubmission | null> => {
+  const submission = await StoredSubmission.open(directory);
+  return submission?.isClosed === false && !(await isStopped(submission)) ? submission : null;
+};
+
+export const specOf = (submission: StoredSubmission): JobSpec =>
+  fromArguments('master', storedArguments(submission));
+
+/** Null if no such job exists, or if the submission names another id or a key, which only masters can check. */
+export const queuedJob = async (directory: RealDirectory): Promise<QueuedCommand | null> => {
+  const job = await findJob(directory);
+  const submission = job?.hasLedger() === true ? null : await openSubmission(directory);
+  if (submission === null) return null;
+  const { flags, operands } = specOf(submission);
+  if (flags.epoch !== undefined || flags['cluster-key'] !== undefined) return null;
+  return { epoch: job?.view.epoch ?? submission.firstEpoch, command: operands.join(' ') };
+};
+
+/**
+ * The ledger lacks the items of a queued job, so it takes each of them for new. Resolves to a function
+ * that corrects the counts of an `add`. `items` is null for a retry of all failed items.
+ */
+export const countingQueued = async (
+  directory: RealDirectory,
+  items: readonly NewItem[] | null,
+  retryFailed: boolean,
+): Promise<(counts: ControlAdded) => ControlAdded> => {
+  const named = items && new Set(items.map(identityOf));
+  const all = (await (await QueuedJob.open(directory))?.items()) ?? [];
+  let [waiting, cancelled] = [0, 0];
+  for (const item of all) {
+    if (named?.has(identityOf(item)) === false) continue;
+    if (item.isCancelled) cancelled += 1;
+    else waiting += 1;
+  }
+  return (counts) => {
+    if (items === null) return { ...counts, added: Math.max(counts.added, cancelled) };
+    const open = Math.max(counts.open, waiting);
+    const failed = Math.max(counts.failed, retryFailed ? 0 : cancelled);
+    const added = Math.max(0, counts.added + counts.open + counts.failed - open - failed);
+    return { ...counts, added, open, failed };
+  };
+};
+
+export const isPausedInQueue = async (directory: RealDirectory): Promise<boolean> => {
+  const epoch =
+    (await findJob(directory))?.view.epoch ?? (await openSubmission(directory))?.firstEpoch;
+  return epoch !== undefined && (await readLogEnd(portsOf(directory), epoch)).state.paused;
+};

@@ -1,0 +1,128 @@
+/** What the requests that steer a job share: opening it, waiting for the effect, and the answer. */
+import { closedSubmissions, lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
+import { invariant } from '../../../base/records/assert.ts';
+import type { ClusterKey } from '../../../base/records/cluster-key.ts';
+import { FlockstepError } from '../../../base/records/errors.ts';
+import {
+  isSteering,
+  whySteering,
+  type Steering,
+} from '../../../base/records/generated/steering.ts';
+import type { StoredRequest } from '../../../base/records/record-kinds.ts';
+import { printable } from '../../../base/strings/words.ts';
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import { RealCorpus } from '../../../host/inputs/corpus.ts';
+import { openCoordinationDirectory, openCoordinationForReading } from '../../../host/fs/open.ts';
+import { keyFor, hasEarlierMasters } from '../../../protocol/steering/callers.ts';
+import {
+  confirmRequest,
+  exitStatusOf,
+  type Confirmation,
+} from '../../../protocol/steering/confirm.ts';
+import type { StoredLogs } from '../../../protocol/steering/target.ts';
+import type { JobPlace } from '../../../jobs/reader/locate.ts';
+import { findJob, portsOf, type JobPorts, type JobReader } from '../../../jobs/reader/open.ts';
+
+export const NO_MASTER = 'no master is alive';
+
+const UNCONFIRMED =
+  'the request is stored and takes effect when a master reads it, but is not confirmed';
+
+/** The command line, or the program, that makes a request. */
+export interface Requester {
+  readonly key: ClusterKey;
+  /** Runs `wait` with a signal that ends it. The reason of the signal says why, as in "within 2 s". */
+  readonly withinAnswerTimeout: <T>(wait: (signal: AbortSignal) => Promise<T>) => Promise<T>;
+  /** Gets each warning and each refused input, as one line. */
+  readonly say: (text: string) => void;
+}
+
+/** The directory of a job that this user may steer. */
+export interface Steerable extends Requester {
+  readonly place: JobPlace;
+  readonly directory: RealDirectory;
+  readonly ports: JobPorts;
+  /** Null if no masters have met yet. */
+  readonly job: JobReader | null;
+}
+
+/** Throws if this user may not write to the job, or lacks its key. */
+export const openSteerable = async (place: JobPlace, requester: Requester): Promise<Steerable> => {
+  // Opening for writing alone would turn any empty directory into a coordination directory.
+  openCoordinationForReading(place.dir);
+  const directory = await openCoordinationDirectory(place.dir);
+  const job = await findJob(directory);
+  const key = job === null ? requester.key : keyFor(directory, job.view, requester.key);
+  return { ...requester, place, directory, ports: job?.ports ?? portsOf(directory), job, key };
+};
+
+export const tooEarly = ({ place, directory }: Steerable): FlockstepError => {
+  const where = place.output ?? place.dir;
+  const hasEnded = closedSubmissions(directory).includes(lastSubmissionNumber(directory));
+  const text = hasEnded
+    ? `the submission in ${where} has ended before any node began, so the request had no effect: submit it again first`
+    : `no master has opened the job in ${where} yet, so the request had no effect`;
+  return new FlockstepError('E_UNANSWERED', text);
+};
+
+/** Throws E_IN_USE if masters may be alive that would never read a stored request. */
+export const checkRelease = async ({ job, withinAnswerTimeout }: Steerable): Promise<void> => {
+  if (job === null) return;
+  if (await withinAnswerTimeout((signal) => hasEarlierMasters(job.ports, job.view, signal)))
+    throw new FlockstepError(
+      'E_IN_USE',
+      'the masters are of an earlier release: steer them with that release, or stop them first',
+    );
+};
+
+/** Waits for the effect of a stored request. Never rejects. */
+export const confirm = (
+  { ports, place, key, withinAnswerTimeout }: Steerable,
+  record: StoredRequest,
+  stored?: StoredLogs,
+): Promise<Confirmation> => {
+  const { dir, output } = place;
+  const about = { epoch: record.state.epoch, directory: dir, output: output ?? dir, input: [] };
+  let corpus: RealCorpus | undefined;
+  const supersede = (item: string, token: number): Promise<void> =>
+    (corpus ??= new RealCorpus(about)).supersede(item, token);
+  return withinAnswerTimeout((signal) =>
+    confirmRequest(ports, record, { key, signal, results: { supersede }, stored }),
+  );
+};
+
+type Fields = Omit<Steering, 'schema' | 'command' | 'exitCode' | 'live' | 'request' | 'confirmed'>;
+
+export interface Outcome extends Fields {
+  readonly record: StoredRequest;
+  readonly confirmation: Confirmation;
+  /** A part of the request was refused or has failed. */
+  readonly isPartial?: boolean;
+}
+
+export interface Answer {
+  readonly record: Steering;
+  /** The same for people. An unconfirmed request has a first line that says so. */
+  readonly lines: readonly string[];
+}
+
+export const answerOf = (
+  command: Steering['command'],
+  { record: stored, confirmation, isPartial = false, ...fields }: Outcome,
+  lines: readonly string[],
+): Answer => {
+  const { isLive: live, trouble } = confirmation;
+  const confirmed = trouble === '';
+  const record = {
+    schema: 'flockstep-steering-v1',
+    command,
+    exitCode: exitStatusOf(confirmation, isPartial),
+    live,
+    request: stored.position,
+    confirmed,
+    ...fields,
+  };
+  invariant(isSteering(record), `the record fits its schema (${whySteering()})`);
+  const waits = `${UNCONFIRMED}: ${printable(trouble)}`;
+  return { record, lines: confirmed ? lines : [waits, ...lines] };
+};

@@ -1,0 +1,86 @@
+/** `stop`: stops the masters as a signal to `run` does, and ends the batch jobs of `submit`. */
+import { FlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { callRoot } from '../../../protocol/rpc/index.ts';
+import { awaitEnd, hasEarlierMasters } from '../../../protocol/steering/callers.ts';
+import type { Confirmation } from '../../../protocol/steering/confirm.ts';
+import { storeStop } from '../../../protocol/steering/store.ts';
+import { stopAllocations, stoppedText, type StoppedAllocations } from '../../../jobs/batch/stop.ts';
+import { StoredSubmission } from '../../../jobs/batch/submission.ts';
+import { confirm, NO_MASTER, answerOf, type Answer, type Steerable } from './request.ts';
+import { stopLaterSteps } from '../../../jobs/batch/later-steps.ts';
+
+const SILENT =
+  'a master has been silent for the --member-ttl; if it only hangs, its commands may run until it goes on and stops';
+const RESUMES = 'the command that began it resumes it';
+
+const linesOf = ({ isLive, isSilent, hasEnded, trouble }: Confirmation, now: boolean): string[] => {
+  if (trouble !== '') return [];
+  if (isSilent === true && (now || !isLive)) return [SILENT];
+  if (!isLive) return [`${NO_MASTER}, so nothing runs`];
+  if (!now) return ['the job stops once its running commands have finished; --now ends them'];
+  return hasEnded === true
+    ? [`the job has stopped; ${RESUMES}`]
+    : ['the job is stopping: its masters are still ending their commands'];
+};
+
+/** Masters of an earlier release read no stored request, and take a stop only as a call. */
+const stopEarlierMasters = (
+  { job, key, withinAnswerTimeout }: Steerable,
+  now: boolean,
+): Promise<Confirmation | null> =>
+  withinAnswerTimeout(async (signal) => {
+    if (job === null || !(await hasEarlierMasters(job.ports, job.view, signal))) return null;
+    const { epoch, run } = job.view;
+    const args = { kind: now ? 'now' : 'drain' };
+    const call = { epoch, run: () => run, key, procedure: 'flockstep.stop', args, signal };
+    const answer = await callRoot(job.ports, call).catch(() => null);
+    if (answer?.kind === 'replied' && answer.ok) {
+      const hasEnded = args.kind === 'now' && (await awaitEnd(job.ports, job.view, signal));
+      return { isLive: true, trouble: '', unconfirmed: 0, hasEnded };
+    }
+    const text = 'the masters are of an earlier release, and did not confirm the stop';
+    throw new FlockstepError('E_OUTCOME_UNKNOWN', text);
+  });
+
+/** The stop is stored already, so a failure here leaves it done in part. */
+const endBatchJobs = async (
+  submission: StoredSubmission | null,
+  endsRunning: boolean,
+): Promise<StoppedAllocations | null> => {
+  try {
+    return submission && (await stopAllocations(submission, { endsRunning }));
+  } catch (error) {
+    return { cancelled: 0, running: 0, trouble: messageOf(error) };
+  }
+};
+
+/** After `stop --now`, cancels the batch jobs that still run. `before` is what was cancelled first. */
+const endRunning = async (
+  submission: StoredSubmission | null,
+  before: StoppedAllocations,
+): Promise<StoppedAllocations> => {
+  const rest = await endBatchJobs(submission, true);
+  return { ...before, running: 0, ...rest, cancelled: before.cancelled + (rest?.cancelled ?? 0) };
+};
+
+export const stopJob = async (steerable: Steerable, now: boolean): Promise<Answer> => {
+  const { ports, job, directory } = steerable;
+  // Opened once, so that a submission made while this command waits is left alone.
+  const submission = await StoredSubmission.open(directory);
+  const named = submission?.isClosed === false ? submission.record.digest : undefined;
+  const { record } = await storeStop(ports, job?.view.epoch ?? null, { now, submission: named });
+  const later = named === undefined ? [] : await stopLaterSteps(directory).catch(() => []);
+  const waiting = await endBatchJobs(submission, false);
+  const confirmation =
+    (await stopEarlierMasters(steerable, now)) ?? (await confirm(steerable, record));
+  const allocations = waiting !== null && now ? await endRunning(submission, waiting) : waiting;
+  const { unconfirmed } = confirmation;
+  const isPartial = allocations !== null && allocations.trouble !== '';
+  const batchJobs = allocations === null ? {} : { batchJobsCancelled: allocations.cancelled };
+  return answerOf('stop', { record, confirmation, isPartial, unconfirmed, ...batchJobs }, [
+    ...linesOf(confirmation, now),
+    ...(allocations === null ? [] : [printable(stoppedText(allocations))]),
+    ...later,
+  ]);
+};

@@ -1,0 +1,81 @@
+/** Opens the values of a job, and checks them and the columns of a step before anything is stored. */
+import { resolve } from 'node:path';
+import { shellSyntaxWarner } from '../../base/template/expansion.ts';
+import { textsWithColumns } from '../../base/template/template.ts';
+import { noticeOfUnnamed } from '../../base/template/unnamed-values.ts';
+import { hashFile } from '../../host/fs/content.ts';
+import { cachedStatus } from '../../host/fs/file-stamp.ts';
+import { copyOf } from '../../host/inputs/copies.ts';
+import { namesFile } from '../../host/inputs/named-files.ts';
+import { filesOf } from '../../host/inputs/values/load.ts';
+import type { Loaded } from '../../host/inputs/values/loaded.ts';
+import { Values } from '../../host/inputs/values/value-inputs.ts';
+import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { HostOptions } from '../options/host-options.ts';
+import { silentLog } from '../../base/ports/log.ts';
+import { refuseUsage } from '../../base/records/errors.ts';
+import { checkColumns } from '../../jobs/pipelines/columns.ts';
+import { allEntries } from '../../jobs/pipelines/source.ts';
+import { inputsAmong } from '../../jobs/pipelines/step-inputs.ts';
+import type { Step, Table } from '../../jobs/pipelines/step.ts';
+
+/** Null if the job has no values. Throws E_USAGE. */
+export const checkedValues = async (
+  { values: spec = null, copies, watch, log = silentLog }: HostOptions,
+  options: MasterOptions,
+  step: Step | null,
+): Promise<Values | null> => {
+  const common = {
+    command: textsWithColumns(options),
+    shared: Object.keys(options.shared ?? {}),
+    remark: (text: string) => log.info({ isForPeople: true }, text),
+    copies,
+  };
+  const hasFiles = spec?.kind === 'combinations' && spec.multiplies === 'files';
+  const hasResults = step !== null && step.from.length > 0;
+  const onColumns = ({ columns, added = [] }: Pick<Loaded, 'columns' | 'added'>): void => {
+    const others = hasResults ? 'results' : hasFiles ? 'files' : 'values';
+    const notice = noticeOfUnnamed(options, { others, columns, added });
+    if (notice?.isPassed === true) common.remark(notice.text);
+    else if (notice !== null) log.warn({ overridesQuiet: true }, notice.text);
+  };
+  // Only a master that may become the root checks the values, because only the root reads them.
+  const checks = (options.rank ?? 0) === 0;
+  if (!hasResults) {
+    const onValues = shellSyntaxWarner(
+      options,
+      namesFile,
+      (text, fields) => log.warn(fields, text),
+      hasFiles ? [] : undefined,
+    );
+    const ofItems = { onValues, onColumns, needs: options.needs, nameTemplate: step?.nameTemplate };
+    const values = spec && new Values(spec, { ...common, ...ofItems });
+    const isRegular = checks && (await values?.check());
+    if (checks && isRegular === false && watch === true)
+      refuseUsage('--watch needs its values in a file, because each master may have to read them');
+    return values;
+  }
+  // The rows are only a part of the items, which the step names and checks.
+  const ofRows = { ...common, hasOtherColumns: true };
+  const trial = spec && new Values(spec, { ...ofRows, remark: () => undefined });
+  if (trial === null) await checkColumns(step, null);
+  else if (checks && (await trial.check()))
+    await checkColumns(step, inputsAmong(await allEntries(trial.scan({ rank: 0, size: 1 }))));
+  return spec && new Values(spec, { ...ofRows, onColumns });
+};
+
+/** The limit of the schema. */
+const TABLES_MAX = 256;
+
+/** The regular files that the values come from, with the content that this run reads. */
+export const tablesOf = async ({ values, copies }: HostOptions): Promise<Table[]> => {
+  const tables: Table[] = [];
+  for (const given of values ? filesOf(values).slice(0, TABLES_MAX) : []) {
+    if (given === '-' || cachedStatus(given)?.isFile() !== true) continue;
+    const found =
+      copyOf(copies, given) ??
+      (await hashFile(given, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true }));
+    if ('sha256' in found) tables.push({ given, path: resolve(given), sha256: found.sha256 });
+  }
+  return tables;
+};

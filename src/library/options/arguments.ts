@@ -1,0 +1,134 @@
+/**
+ * Splits a command line into its command, flags and operands. Commander also suggests the nearest
+ * match for a mistyped flag.
+ */
+import type * as Commander from 'commander';
+import type { Command, CommanderError, Option } from 'commander';
+import { requireDependency } from '../../host/process/package-files.ts';
+import { FlockstepError, refuseUsage } from '../../base/records/errors.ts';
+import { FLAGS, type FlagName, type FlagSpec } from './flags.ts';
+import { hintForOption } from './foreign-options.ts';
+import type { JobFlags, JobSpec } from './job-spec.ts';
+import { COMMANDS, type CommandSpec } from './table.ts';
+
+/** Commander requires Node's modules, which fails once a bundler has inlined it into an ES module. */
+const commander = (): typeof Commander => requireDependency('commander') as typeof Commander;
+
+export interface HelpRequest {
+  readonly command: CommandSpec | null;
+  /** Set by --all. */
+  readonly isWhole: boolean;
+  /** The first operand, which need not be a subject: --help may be added to any line. */
+  readonly subject?: string | undefined;
+}
+
+export type HelpOrVersion =
+  ({ readonly kind: 'help' } & HelpRequest) | { readonly kind: 'version' };
+
+type Line =
+  HelpOrVersion | { readonly kind: 'command'; readonly name: string; readonly spec: JobSpec };
+
+const camel = (name: string): string =>
+  name.replaceAll(/-([a-z])/g, (_, letter: string) => letter.toUpperCase());
+
+const optionOf = (name: FlagName, spelling?: string): Option => {
+  const spec: FlagSpec = FLAGS[name];
+  const short = spec.short === undefined ? '' : `-${spec.short}, `;
+  const value = spec.value === null ? '' : ` <${spec.value.placeholder}>`;
+  const option = new (commander().Option)((spelling ?? `${short}--${name}`) + value, spec.help);
+  // Commander would read --no-header as the negation of a flag --header.
+  option.negate = false;
+  if (spec.value === null) return option;
+  return option.argParser((word, before?: readonly string[]) => [...(before ?? []), word]);
+};
+
+/** An alias stores its values under the flag's own name. */
+const spellingsOf = (name: FlagName): Option[] => {
+  const { alias }: FlagSpec = FLAGS[name];
+  if (alias === undefined) return [optionOf(name)];
+  const other = optionOf(name, `--${alias}`);
+  other.attributeName = () => camel(name);
+  return [optionOf(name), other];
+};
+
+/** Converts Commander's message into a one-line usage error. */
+const usageError = (error: CommanderError, words: readonly string[]): FlockstepError => {
+  const said = error.message.replace(/^error: /, '').replaceAll(/\s*\n\s*/g, ' ');
+  const isUnknown = error.code === 'commander.unknownOption';
+  const typed = words.find(
+    (word) => isUnknown && word.startsWith('-') && said.includes(`'${word}'`),
+  );
+  const command = COMMANDS.find(({ name }) => name === commandNamed(words));
+  const hint = typed === undefined || command === undefined ? null : hintForOption(typed, command);
+  const message = hint === null ? said : `unknown option '${typed}': ${hint}`;
+  return new FlockstepError('E_USAGE', message, { cause: error });
+};
+
+const quietCommand = (name: string): Command =>
+  new (commander().Command)(name)
+    .exitOverride()
+    .configureOutput({ writeOut: () => {}, writeErr: () => {}, outputError: () => {} })
+    .helpOption(false)
+    .helpCommand(false)
+    .allowExcessArguments();
+
+/** The command of a line that may not parse. The options before a command take no values. */
+export const commandNamed = (words: readonly string[]): string | undefined => {
+  const word = words.slice(words[0] === 'help' ? 1 : 0).find((each) => !each.startsWith('-'));
+  return COMMANDS.find(({ name }) => name === word)?.name;
+};
+
+/** Throws E_USAGE. */
+export const splitLine = (words: readonly string[], warn?: (text: string) => void): Line => {
+  let result: Line | null = null;
+  if (words[0] === 'help') words = ['--help', ...words.slice(1)];
+  const program = quietCommand('flockstep')
+    .enablePositionalOptions()
+    .addOption(optionOf('help'))
+    .addOption(optionOf('all'))
+    .addOption(optionOf('version'));
+  for (const command of COMMANDS) {
+    const sub = quietCommand(command.name).argument('[operands...]').addOption(optionOf('help'));
+    if (command.takesCommand === true) sub.passThroughOptions();
+    for (const name of new Set<FlagName>([...command.flags, 'all']))
+      for (const option of spellingsOf(name)) sub.addOption(option);
+    sub.action((operands: string[], options: Record<string, unknown>) => {
+      const before = program.opts();
+      const isAll = options['all'] === true;
+      if (options['help'] === true || before['help'] === true) {
+        const isWhole = isAll || before['all'] === true;
+        result = { kind: 'help', command, isWhole, subject: operands[0] };
+        return;
+      }
+      if (before['version'] === true) {
+        result = { kind: 'version' };
+        return;
+      }
+      if (before['all'] === true) warn?.('--all before the command belongs to --help');
+      if (isAll && !command.flags.includes('all'))
+        throw new FlockstepError(
+          'E_USAGE',
+          `--all belongs to --help: ${command.name} has no such option`,
+        );
+      const typed = command.flags.filter((name) => options[camel(name)] !== undefined);
+      const flags: JobFlags = Object.fromEntries(typed.map((name) => [name, options[camel(name)]]));
+      result = { kind: 'command', name: command.name, spec: { flags, operands } };
+    });
+    program.addCommand(sub);
+  }
+  try {
+    program.parse(words, { from: 'user' });
+  } catch (error) {
+    if (!(error instanceof commander().CommanderError)) throw error;
+    // Commander asks for its help whenever no command is named, also for --version.
+    if (error.code !== 'commander.help') throw usageError(error, words);
+    if (program.opts()['version'] === true) return { kind: 'version' };
+  }
+  return result ?? { kind: 'help', command: null, isWhole: program.opts()['all'] === true };
+};
+
+/** `words` follow the name of the command. Throws E_USAGE. */
+export const fromArguments = (command: string, words: readonly string[]): JobSpec => {
+  const line = splitLine([command, ...words]);
+  return line.kind === 'command' ? line.spec : refuseUsage('flags must not have --help');
+};

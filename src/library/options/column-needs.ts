@@ -1,0 +1,105 @@
+/** Reads the needs of items from the columns that `--timeout` and the `--…-per-item` flags name. */
+import { invariant } from '../../base/records/assert.ts';
+import {
+  NO_RESOURCES,
+  type ItemNeeds,
+  type NeedColumn,
+  type Needs,
+} from '../../base/records/items/needs.ts';
+import { orGrowing } from './value-lists.ts';
+import {
+  bareMemoryNotice,
+  bytes,
+  integer,
+  orColumn,
+  plainValue,
+  seconds,
+  type ValueKind,
+} from './values.ts';
+
+/** One week. Node's timers cannot wait longer than 24.8 days. */
+export const ITEM_SECONDS_MAX = 604_800;
+
+const DEVICE_FRACTION_MIN = 0.01;
+
+/** pandas writes 1 as 1.0 in a column that has fractions. */
+const devices = (min: 0 | 1): ValueKind<number> => {
+  const whole = integer('N', min, 64);
+  return {
+    placeholder: 'N',
+    accepts: `${whole.accepts}, or a fraction of one such as 0.5 or 1/3`,
+    range: `${whole.range}, or a fraction from ${DEVICE_FRACTION_MIN}`,
+    read: (value) => {
+      const [text, above, below = 1] = /^(0?\.\d+|\d+(?=\/))(?:\/(\d+))?$/.exec(value) ?? [];
+      const part = text === undefined ? 0 : Number(above) / Number(below);
+      return part >= DEVICE_FRACTION_MIN && part < 1
+        ? part
+        : whole.read(value.replace(/\.0+$/, ''));
+    },
+  };
+};
+
+/** What each of these flags, and a cell of the column that it names, accepts. */
+export const NEED_VALUES = {
+  timeout: orColumn(
+    orGrowing(seconds(0, ITEM_SECONDS_MAX), { example: '1h,4h', needsUnits: false }),
+    orGrowing(seconds(0, ITEM_SECONDS_MAX), { example: '1h,4h', needsUnits: true }),
+  ),
+  'cpus-per-item': orColumn(integer('N', 1, 4096)),
+  'memory-per-item': orColumn(orGrowing(bytes(), { example: '4G,16G', needsUnits: true })),
+  'gpus-per-item': orColumn(devices(1), devices(0)),
+};
+
+/** The need that each flag gives. */
+const NEEDS = {
+  timeout: 'timeoutMs',
+  'cpus-per-item': 'cpus',
+  'memory-per-item': 'memoryBytes',
+  'gpus-per-item': 'gpus',
+} as const;
+
+const STEPS = { timeout: 'timeoutSteps', 'memory-per-item': 'memorySteps' } as const;
+
+export type NeedFlag = keyof typeof NEEDS;
+
+const CELL_CHARACTERS_SHOWN = 80;
+
+const needsReader =
+  (columns: readonly { flag: NeedFlag; column: string }[]): ItemNeeds['of'] =>
+  (cells) => {
+    const needs: { -readonly [Key in keyof Needs]: Needs[Key] } = { ...NO_RESOURCES };
+    for (const { flag, column } of columns) {
+      const source = `--${flag} {${column}}`;
+      const text = cells.find(({ name }) => name === column)?.value.trim();
+      if (text === undefined) return { refusal: `${source}: there is no such column` };
+      const kind = NEED_VALUES[flag].cell;
+      invariant(kind !== undefined, 'a flag that names a column can read its cells');
+      // An empty cell asks for the least: one processor, nothing else, and no time limit.
+      const amount = text === '' ? Number(flag === 'cpus-per-item') : kind.read(text);
+      if (amount === undefined) {
+        const shown = JSON.stringify(text.slice(0, CELL_CHARACTERS_SHOWN));
+        return { refusal: `${source}: ${shown} is not ${kind.accepts}` };
+      }
+      needs[NEEDS[flag]] = plainValue(amount) ?? 0;
+      if (typeof amount !== 'number' && (flag === 'timeout' || flag === 'memory-per-item'))
+        needs[STEPS[flag]] = amount;
+    }
+    return needs;
+  };
+
+const noticeReader =
+  (columns: readonly NeedColumn[]): NonNullable<ItemNeeds['noticeOf']> =>
+  (cells) => {
+    const column = columns.find(({ flag }) => flag === 'memory-per-item')?.column;
+    const cell = cells.find(({ name }) => name === column);
+    return cell ? bareMemoryNotice(`--memory-per-item {${cell.name}}`, cell.value) : null;
+  };
+
+export const needsOfColumns = (columns: readonly NeedColumn[]): ItemNeeds => ({
+  of: needsReader(
+    columns.flatMap(({ flag, column }) =>
+      Object.hasOwn(NEEDS, flag) ? [{ flag: flag as NeedFlag, column }] : [],
+    ),
+  ),
+  noticeOf: noticeReader(columns),
+});

@@ -1,0 +1,793 @@
+/**
+ * The flag table: what each flag accepts, means and defaults to. A flag in one of JOB_FLAG_GROUPS is
+ * accepted by `run`, `master` and `agent`, and appears in help, the reference and completion.
+ */
+import { MASTER_DEFAULTS, type MasterOptions } from '../../protocol/master/options.ts';
+import { CARRIER_OPTIONS } from '../../protocol/members/rules/carrier.ts';
+import {
+  CLUSTER_TIMEOUT_MS_MAX,
+  HEARTBEAT_MS,
+  ITEM_BYTES_MAX_DEFAULT,
+  MASTERS_MAX,
+  OUTPUT_FILES_MAX,
+  OUTPUT_FILES_MAX_DEFAULT,
+  SHARDS_MAX,
+} from '../../base/records/limits.ts';
+import {
+  allocationTime,
+  bytes,
+  choice,
+  epoch,
+  exitList,
+  fraction,
+  fileExtension,
+  integer,
+  memoryLimit,
+  limit,
+  runId,
+  seconds,
+  text,
+  type ValueKind,
+} from './values.ts';
+import { causes, delays } from './value-lists.ts';
+import { LOCK_OPTIONS } from '../../base/records/lock-kinds.ts';
+import { ITEM_SECONDS_MAX, NEED_VALUES } from './column-needs.ts';
+
+interface FlagOptions {
+  /** The option of a master that gets the flag's value as it is. */
+  readonly option?: keyof MasterOptions;
+  /** The default, as a user would type it. Left out if there is none, or if `help` explains it. */
+  readonly fallback?: string;
+  /** Only our own processes use the flag, so help omits it. */
+  readonly hidden?: true;
+  /** The flag may be repeated; its value is then a list. */
+  readonly many?: true;
+  readonly short?: string;
+  /** Another long name, which only the command line accepts. */
+  readonly alias?: string;
+  /** The value is part of a command, so it need not be UTF-8. */
+  readonly anyBytes?: true;
+  /** `run --masters N` does not forward the flag to its masters: it handles or computes the value. */
+  readonly notForwarded?: true;
+  /** The flag counts only if it is typed, except for a command that gives it a meaning of its own. */
+  readonly notFromEnvironment?: true;
+  /** `agent` refuses the flag, because an agent runs no commands and prints no report. */
+  readonly notForAgent?: true;
+}
+
+export interface FlagSpec<T = unknown> extends FlagOptions {
+  /** Null for a switch. */
+  readonly value: ValueKind<T> | null;
+  readonly help: string;
+}
+
+/** The options of a master that accept a value of type T. */
+type OptionFor<T> = {
+  [Key in keyof MasterOptions]-?: [T] extends [MasterOptions[Key]] ? Key : never;
+}[keyof MasterOptions];
+
+type OptionsOfFlag<T> = Omit<FlagOptions, 'option'> & { readonly option?: OptionFor<T> };
+
+const flag = <T, const O extends OptionsOfFlag<T> = object>(
+  value: ValueKind<T>,
+  help: string,
+  options?: O,
+): FlagSpec<T> & O => ({ value, help, ...(options as O) });
+
+const toggle = (help: string, options?: OptionsOfFlag<boolean>): FlagSpec<boolean> => ({
+  value: null,
+  help,
+  ...options,
+});
+
+const YEAR_SECONDS = 31_536_000;
+const HEADER_LINE_MAX = 1_000_000;
+const RENEWALS_MAX = 100_000;
+export const WORKERS_MAX = 1024;
+export const LEAVE_IDLE_SECONDS_DEFAULT = 30;
+
+const anyBytes = true;
+const notForAgent = true;
+const notForwarded = true;
+
+const INPUTS = {
+  input: flag(
+    text('DIR|FILE|-'),
+    'a directory (every file below it), a file with one path a line, or - for such a list on ' +
+      'standard input; may be repeated',
+    { many: true, notForwarded },
+  ),
+  include: flag(
+    text('PATTERN'),
+    'only files of a directory whose name or path matches, as "*.cnf" or "hard/**"; may be repeated',
+    { many: true },
+  ),
+  exclude: flag(
+    text('PATTERN'),
+    'skip files and directories whose name or path matches; may be repeated',
+    { many: true },
+  ),
+  null: toggle('paths and lines end with NUL, as `find -print0` writes them', { short: '0' }),
+  feedback: toggle('files that a command leaves in {out} become new items; equal files run once', {
+    option: 'feedback',
+  }),
+  watch: toggle(
+    'keep scanning --input for new files, until the job is stopped or --watch-idle ends it; ' +
+      'the input may be an AFL++ queue',
+  ),
+  'watch-idle': flag(
+    seconds(1, ITEM_SECONDS_MAX),
+    'with --watch: end when all is done and no input has arrived for this long',
+    { option: 'watchIdleMs' },
+  ),
+  'once-per-content': toggle(
+    'run files with equal contents once, whatever their names; only a job’s first run can choose ' +
+      'this (files from --feedback and fuzzer queues always run once)',
+    { option: 'oncePerContent' },
+  ),
+  'max-item-bytes': flag(
+    bytes(),
+    'refuse larger inputs and larger files from --feedback (default: no limit, but ' +
+      `${ITEM_BYTES_MAX_DEFAULT / 2 ** 20}M for files that are copied or come from --feedback)`,
+  ),
+  rehash: toggle('read every input file, even if its size and time are unchanged'),
+};
+
+const PARAMETERS = {
+  'each-line': flag(text('FILE|-'), 'each line is an item, and {} is its text', { notForAgent }),
+  table: flag(
+    text('FILE|-'),
+    'each row of a table (CSV, TSV, JSON Lines or .xlsx) is an item, and {column} is its value',
+    { notForAgent },
+  ),
+  header: flag(
+    { ...choice(':', [':']), accepts: 'a colon: write --header :, or for a table --header-line' },
+    'the first value after each ::: is the name of its column, as in GNU parallel',
+    { notForAgent, notFromEnvironment: true },
+  ),
+  'no-header': toggle('the table has no column names: its values are {1}, {2} and so on', {
+    notForAgent,
+  }),
+  'header-line': flag(
+    integer('N', 1, HEADER_LINE_MAX),
+    'the line of the table that has the column names; the lines above it are skipped',
+    { notForAgent },
+  ),
+  sheet: flag(text('NAME|N'), 'the sheet of an .xlsx table, by name or by number from 1', {
+    notForAgent,
+  }),
+  'skip-hidden-rows': toggle(
+    'leave out the rows of an .xlsx table that are hidden or filtered out',
+    {
+      notForAgent,
+    },
+  ),
+  placeholder: flag(
+    text('STRING'),
+    'STRING stands for {} in CMD, as in xargs, and all braces stay as they are',
+    { option: 'placeholder', short: 'I', notForAgent },
+  ),
+  workdir: flag(
+    text('DIR'),
+    'start each command in DIR, which is made if absent and may have placeholders, as {}, {out} or ' +
+      '{scratch}; the program and the paths of placeholders are still found from here',
+    { option: 'workdir', notForAgent, notFromEnvironment: true },
+  ),
+  makes: flag(
+    text('PATH'),
+    'the command writes this file or directory, as in thumbs/{rel.}.jpg; its parent is made, an ' +
+      'attempt that does not make it fails, and the item is lost if it is removed or changed; may be repeated',
+    { many: true, notForAgent, notFromEnvironment: true },
+  ),
+  'dry-run': toggle(
+    'run nothing; print the first commands that would run, and which items have already ended ' +
+      '(--verbose prints all; --json prints a flockstep-dry-run-v1 object)',
+    { notForAgent, notForwarded },
+  ),
+};
+
+const PIPELINES = {
+  from: flag(
+    text('JOB'),
+    'each done item of the job with this output directory is an item, and {} is a directory with ' +
+      'its stdout and its files; follows a job that is running or queued; if repeated, items are ' +
+      'paired by name; with :::, --table or --each-line, each item runs once for each row',
+    { many: true, notForAgent },
+  ),
+  with: flag(
+    text('[NAME=]PATH'),
+    'every item reads this file, this directory or the results of this job, as {NAME} if it has one; ' +
+      'when it changes, the items run again; may be repeated',
+    { many: true, notForAgent, notFromEnvironment: true },
+  ),
+  name: flag(text('TEMPLATE'), 'name the items after their columns, as in {sample}-{lane}', {
+    notForAgent,
+    notFromEnvironment: true,
+  }),
+  gather: toggle(
+    'with --from: make one item of all, once the earlier job is complete; {} has a subdirectory for each',
+    { notForAgent },
+  ),
+  'group-by': flag(text('COLUMN'), 'like --gather, with one item for each value of this column', {
+    notForAgent,
+  }),
+  'allow-failed': toggle(
+    'run a group without its items that have failed in an earlier step; the exit status is still 1',
+    { notForAgent },
+  ),
+};
+
+const EXPLORATION = {
+  engine: flag(
+    choice('NAME', ['symcc', 'command']),
+    'how CMD produces new inputs (children): symcc if it is built with SymCC, command if it writes ' +
+      'them to {out} (default: command if CMD has {out}, else symcc)',
+    { notForAgent },
+  ),
+  coverage: flag(
+    text('BINARY'),
+    'the target built with AFL++, which measures the coverage of children; the value may include ' +
+      'arguments, as "./app-afl -x {}" (default: the arguments of a SymCC target)',
+    { notForAgent },
+  ),
+  'sanitizer-build': flag(
+    text('BINARY'),
+    'the target built with a sanitizer, which runs each kept input and each crash; the value ' +
+      'may include arguments (default: those of --coverage)',
+    { notForAgent },
+  ),
+  stdin: toggle('CMD and the --coverage build read the input from standard input', { notForAgent }),
+  extension: flag(
+    fileExtension,
+    'CMD, the --coverage build and the fuzzers get each input under a name that ends in .EXT',
+    { notForAgent },
+  ),
+  keep: flag(
+    choice('WHICH', ['new', 'all']),
+    'which children run: those with new coverage, or all',
+    {
+      fallback: 'new',
+      notForAgent,
+    },
+  ),
+  reserve: flag(
+    integer('N', 0, 1_000_000),
+    'while fewer than N items wait, also keep children that only combine known edges in a new way ' +
+      '(default: 2 for each worker, at least 64)',
+    { notForAgent },
+  ),
+  prune: toggle('SymCC skips branches that the same worker has tried', { notForAgent }),
+  'hang-timeout': flag(
+    seconds(0.02, 3600),
+    'a child counts as a hang if the --coverage build runs longer on it',
+    {
+      fallback: '1',
+      notForAgent,
+    },
+  ),
+  'memory-limit': flag(
+    memoryLimit(),
+    'end the executor or the --coverage build above this resident memory, or none; outside an ' +
+      'exploration, see --memory-per-item ' +
+      '(default: 2G for the --coverage build, none for the executor)',
+    { notForAgent },
+  ),
+  plateau: flag(
+    seconds(1, YEAR_SECONDS),
+    'stop with exit status 75 (resumable) after this long without new coverage',
+    {
+      notForAgent,
+    },
+  ),
+  'stop-on-finding': toggle('stop with exit status 77 at a new crash or hang', { notForAgent }),
+  'afl-sync': flag(
+    text('DIR'),
+    'exchange inputs with the AFL++ instances in DIR until stopped (default with --fuzzers: afl/ in the output)',
+    { notForAgent },
+  ),
+  fuzzers: flag(
+    integer('N', 0, 1024),
+    'run N afl-fuzz instances of the --coverage build on each host',
+    {
+      notForAgent,
+    },
+  ),
+  'fuzzer-options': flag(text('OPTIONS'), 'more options of afl-fuzz, as "-x words.dict"', {
+    notForAgent,
+  }),
+};
+
+/** A job explores if any of these is given. */
+export const EXPLORATION_FLAGS = Object.keys(EXPLORATION) as FlagName[];
+
+const RESULTS = {
+  output: flag(text('DIR'), 'output directory; `run` and --create make it if absent', {
+    fallback: 'flockstep-out',
+    notForwarded,
+  }),
+  export: flag(
+    text('DIR'),
+    'when the job ends, write the stdout, stderr and {out} files of each done item to DIR/NAME',
+    { notForAgent, notForwarded, notFromEnvironment: true },
+  ),
+  results: flag(
+    choice('HOW', ['files', 'table']),
+    'files stores a JSON file for each result; table stores all in a few JSON Lines files',
+    { fallback: 'files' },
+  ),
+  'max-output': flag(
+    bytes(),
+    'limit for a command’s stored stdout and for its stderr; longer output keeps this much of its ' +
+      'start, then a line that marks the cut, then its end; for {out}, see --max-out-bytes',
+    {
+      option: 'outputBytesMax',
+      fallback: `${MASTER_DEFAULTS.outputBytesMax / 2 ** 20}M`,
+      notForAgent,
+    },
+  ),
+  'max-out-bytes': flag(
+    bytes(),
+    'an item that leaves more bytes in {out} fails without another attempt, and its files are kept; ' +
+      'for stdout and stderr, see --max-output (default: no limit)',
+  ),
+  'max-out-files': flag(
+    integer('N', 1, OUTPUT_FILES_MAX),
+    'an item that leaves more files in {out} fails without another attempt, and its files are kept',
+    { fallback: String(OUTPUT_FILES_MAX_DEFAULT) },
+  ),
+  joblog: flag(text('FILE'), 'append a line for each ended item, in the columns of GNU parallel', {
+    notForAgent,
+  }),
+};
+
+const FAILURES = {
+  'max-attempts': flag(integer('N', 1, 1000), 'attempts before an item counts as failed', {
+    option: 'maxAttempts',
+    fallback: String(MASTER_DEFAULTS.maxAttempts),
+  }),
+  'retry-on': flag(
+    causes(),
+    'the failures that get another attempt: exit statuses, exit (any status), signal, timeout or ' +
+      'memory (default: all)',
+    { option: 'retryOn' },
+  ),
+  'retry-delay': flag(
+    delays(seconds(0, ITEM_SECONDS_MAX)),
+    'wait before another attempt, without holding a worker; a list such as 10s,5m gives the waits ' +
+      'in turn (default: no wait)',
+    { option: 'retryDelaysMs' },
+  ),
+  'accept-exit': flag(
+    exitList(),
+    'exit statuses that count as success besides 0; "any" accepts every status, but no signal',
+    { option: 'acceptExit', fallback: String(MASTER_DEFAULTS.acceptExit) },
+  ),
+  'max-failures': flag(
+    limit(),
+    'stop with exit status 75 (resumable) once N items have failed in this run, or P% of the ended ' +
+      'items; a percentage applies after 20 items have ended (default: never)',
+    { option: 'maxFailures' },
+  ),
+  'retry-failed': toggle('run failed items again, each with a new count of attempts'),
+  rerun: flag(
+    choice('WHICH', ['all', 'changed', 'failed']),
+    'run ended items again: all, those that are outdated or lost, or failed ones; ' +
+      'the newest result counts',
+  ),
+  epoch: flag(
+    epoch(),
+    'the id of the job, which --verbose prints; a directory that holds another job is refused ' +
+      '(default: the directory’s job, else a new one)',
+    { option: 'epoch' },
+  ),
+  'fail-fast': toggle(
+    'stop with exit status 75 (resumable) when a master is lost, instead of continuing without it',
+    { option: 'failFast' },
+  ),
+  'stopped-ok': toggle(
+    'exit with status 0 instead of 75 when asked to stop, so that a Slurm job that depends on this ' +
+      'one with afterok starts',
+    {
+      notForAgent,
+      notForwarded,
+    },
+  ),
+};
+
+const RESOURCES = {
+  workers: flag(
+    integer('N', 1, WORKERS_MAX),
+    'commands that each master runs at once (default: the processors that the host and the batch ' +
+      'system give, divided by the masters here)',
+    { short: 'j', alias: 'jobs', notForwarded },
+  ),
+  timeout: flag(
+    NEED_VALUES.timeout,
+    'time limit of one attempt; 0 = none; with a list such as 1h,4h, an item that runs out of time ' +
+      'gets the next value',
+    { fallback: '0' },
+  ),
+  'max-time': flag(
+    seconds(1, YEAR_SECONDS),
+    'stop within this time, and start no item that cannot finish by then (default: the end of the ' +
+      'batch job, if known)',
+    { notForAgent },
+  ),
+  'max-interruptions': flag(
+    integer('N', 0, 1_000_000),
+    'an item fails once it has been too long for a whole batch job or --max-time this many times; ' +
+      `0 = never (default: ${MASTER_DEFAULTS.maxInterruptions})`,
+    { option: 'maxInterruptions', notForAgent },
+  ),
+  'cpus-per-item': flag(
+    NEED_VALUES['cpus-per-item'],
+    'processors that one command uses; fewer commands run at once, and OMP_NUM_THREADS and similar ' +
+      'variables are set unless you have set them',
+    { notForAgent },
+  ),
+  pin: toggle('bind each command to processors of its own: one, or as many as --cpus-per-item', {
+    notForAgent,
+  }),
+  'memory-per-item': flag(
+    NEED_VALUES['memory-per-item'],
+    'memory that one command needs; only as many run at once as fit the host or the batch job; ' +
+      'with a list such as 4G,16G, an item that runs out of memory gets the next value; ' +
+      'in an exploration, see also --memory-limit',
+    { notForAgent },
+  ),
+  'enforce-memory': toggle(
+    'end a command that takes more than its --memory-per-item, instead of warning',
+    { option: 'enforceMemory', notForAgent },
+  ),
+  'gpus-per-item': flag(
+    NEED_VALUES['gpus-per-item'],
+    'GPUs that one command has to itself, named in CUDA_VISIBLE_DEVICES and its equivalents; with ' +
+      'a fraction such as 0.5, commands share a GPU, whose memory flockstep does not divide',
+    { notForAgent },
+  ),
+  delay: flag(
+    seconds(0, ITEM_SECONDS_MAX),
+    'let at least this time pass between two starts of commands on a host (default: none)',
+    { notForAgent, notFromEnvironment: true },
+  ),
+  setup: flag(
+    text('CMD'),
+    'bash command that runs once on each host before its first item; the commands get the variables that it exports',
+    {
+      notForAgent,
+      anyBytes,
+    },
+  ),
+  'shutdown-grace': flag(
+    seconds(0, 3600),
+    'how long a master that stops waits for its workers to end; if you give it, it is also the ' +
+      'time between TERM and KILL for a command, which is otherwise 2 s, and a TERM to the master ' +
+      'reaches the commands at once',
+    {
+      option: 'shutdownGraceMs',
+      fallback: String(MASTER_DEFAULTS.shutdownGraceMs / 1000),
+    },
+  ),
+};
+
+const MASTERS = {
+  'run-id': flag(
+    runId(),
+    'name by which the masters of one run find each other (default: the launcher’s job and step, ' +
+      'else "default")',
+    { notForwarded },
+  ),
+  'join-timeout': flag(seconds(0.1, 86_400), 'how long a master waits for the others to start', {
+    option: 'joinTimeoutMs',
+    fallback: String(MASTER_DEFAULTS.joinTimeoutMs / 1000),
+  }),
+  'member-ttl': flag(
+    seconds((8 * HEARTBEAT_MS) / 1000, 3600),
+    'a master that writes no heartbeat for this long counts as lost, and the others run its items',
+    { option: 'memberTtlMs', fallback: String(MASTER_DEFAULTS.memberTtlMs / 1000) },
+  ),
+  steal: toggle('ignored: a master always releases items that it cannot start soon', {
+    notForAgent,
+    notForwarded,
+  }),
+};
+
+const FILE_SYSTEM = {
+  dir: flag(
+    text('DIR'),
+    'coordination directory that every master sees (default: .flockstep in the output directory)',
+    { notForwarded },
+  ),
+  lock: flag(
+    choice('KIND', LOCK_OPTIONS),
+    'kind of lock: auto tries flock, then fcntl; names needs no file locks, and is for mounts whose ' +
+      'locks do not reach other hosts',
+    { option: 'lock', fallback: MASTER_DEFAULTS.lock },
+  ),
+  'cluster-timeout': flag(
+    seconds(0.1, CLUSTER_TIMEOUT_MS_MAX / 1000),
+    'time limit of one proof of the lock',
+    { option: 'clusterTimeoutMs', fallback: String(MASTER_DEFAULTS.clusterTimeoutMs / 1000) },
+  ),
+  'renew-interval': flag(
+    seconds(0, 86_400),
+    'time between two proofs of the lock; 0 = prove once',
+    {
+      option: 'renewIntervalMs',
+      fallback: String(MASTER_DEFAULTS.renewIntervalMs / 1000),
+    },
+  ),
+  'renew-jitter': flag(
+    fraction(0, 0.5),
+    'delay each repeated proof by a random time, up to this share of --renew-interval',
+    {
+      option: 'renewJitter',
+      fallback: String(MASTER_DEFAULTS.renewJitter),
+    },
+  ),
+  'renew-whole': toggle(
+    'test the lock from every host in each repeated proof; by default, if there are more than 64 ' +
+      'hosts, they take turns',
+    { option: 'renewWhole' },
+  ),
+  carrier: flag(
+    choice('HOW', CARRIER_OPTIONS),
+    'how a master shows its state to the others: by rewriting one file, by writing new files, or both; ' +
+      'auto measures which suits the file system',
+    { option: 'carrier', fallback: MASTER_DEFAULTS.carrier },
+  ),
+  shards: flag(
+    integer('N', 1, SHARDS_MAX),
+    'number of parts into which the record of the items (the ledger) is split, so that masters can ' +
+      'write at once; only a job’s first run can choose it (default: twice the masters, rounded up to a ' +
+      'power of two, at least 4; 64 with --join)',
+    { option: 'shards' },
+  ),
+  'snapshot-every': flag(
+    integer('N', 2, 1_000_000),
+    'summarise a part of the ledger after at least N writes to it, so that readers can skip them',
+    { option: 'snapshotEvery', fallback: String(MASTER_DEFAULTS.snapshotEvery) },
+  ),
+  'cluster-key': flag(
+    text('FILE'),
+    'file with a secret that authenticates requests to masters and their replies: 32 to 4096 bytes, ' +
+      'mode 0600, equal on all masters',
+  ),
+  'call-journal': flag(
+    text('state|DIR'),
+    'where a master records the calls from programs that it has answered: state keeps them with the ' +
+      'job, so that another host can take over; DIR is a directory on this host',
+    { fallback: 'state' },
+  ),
+};
+
+const OUTPUT = {
+  print: toggle('print the whole output of each command when it has ended', { notForAgent }),
+  'keep-order': toggle('with --print: in the order of the inputs', { notForAgent }),
+  tag: toggle('with --print: the name of the input before each line', {
+    notForAgent,
+    notForwarded,
+  }),
+  metrics: flag(
+    text('FILE'),
+    'keep the job’s metrics in FILE, for the textfile collector of Prometheus’ node_exporter',
+  ),
+  notify: flag(
+    text('CMD'),
+    'shell command that runs when the job ends or needs attention; the message is its standard input',
+    { notForAgent, anyBytes },
+  ),
+  'notify-bugs': toggle('also run the command of --notify for each new bug of an exploration', {
+    notForAgent,
+  }),
+  verbose: toggle('also report the job’s id, its lock and what each master did', { notForAgent }),
+  quiet: toggle(
+    'print errors only: refused inputs, changed files, failed items, what ended the run',
+    {
+      notForwarded,
+    },
+  ),
+  progress: flag(
+    choice('HOW', ['auto', 'live', 'lines', 'none']),
+    'how progress is shown: live rewrites one line, lines prints a line now and then, and auto is ' +
+      'live on a terminal',
+    { fallback: 'auto', notForAgent, notForwarded },
+  ),
+  json: toggle('print one JSON object on standard output instead of text', { notForwarded }),
+};
+
+/** How many masters there are. `run` takes only the first flag; `master` and `agent` take the rest. */
+const PLACEMENT = {
+  masters: flag(integer('N', 1, MASTERS_MAX), 'masters to start on this host', {
+    fallback: '1',
+    notForwarded,
+  }),
+  size: flag(integer('N', 1, MASTERS_MAX), 'masters in all (default: from the launcher)'),
+  rank: flag(
+    integer('R', 0, MASTERS_MAX - 1),
+    'number of this master, from 0; master 0 coordinates the others (default: from the launcher, ' +
+      'else the masters number themselves)',
+  ),
+  join: toggle(
+    'join the masters that are running in the directory, or begin alone if there are none; with ' +
+      '--run-id, join only that run',
+  ),
+  create: toggle('create the output and coordination directories if absent (`run` always does)'),
+  'leave-idle': flag(
+    seconds(0, ITEM_SECONDS_MAX),
+    'leave the job to the other masters, with status 0, after this long without work; 0 = never ' +
+      `(default: ${LEAVE_IDLE_SECONDS_DEFAULT} for \`submit\`, else never)`,
+  ),
+};
+
+/** What `submit` asks of the batch system. */
+const ALLOCATIONS = {
+  nodes: flag(integer('N', 1, MASTERS_MAX), 'batch jobs of one node each', { fallback: '1' }),
+  time: flag(allocationTime(), 'time limit of each batch job, as 30m, 2h or 1-12:00:00'),
+  partition: flag(text('NAME'), 'the partition or queue of the batch jobs'),
+  account: flag(text('NAME'), 'the account that pays for the batch jobs'),
+  cpus: flag(
+    integer('N', 1, 4096),
+    'processors of each batch job (default: the whole node; with --gpus, one for each GPU or ' +
+      'each command that shares it, or what an item needs)',
+  ),
+  gpus: flag(integer('N', 1, 64), 'GPUs of each batch job'),
+  'batch-system': flag(
+    choice('NAME', ['auto', 'slurm', 'gridengine', 'pbs']),
+    'the batch system; auto takes the one whose commands are installed',
+    { fallback: 'auto' },
+  ),
+  'batch-option': flag(
+    text('OPTIONS'),
+    'more options of sbatch or qsub, as "--qos=long" or "-l arch=lx-amd64"; may be repeated',
+    { many: true },
+  ),
+  sbatch: flag(text('OPTIONS'), 'as --batch-option, for Slurm only', { many: true }),
+  'max-replacements': flag(
+    integer('N', 0, 10_000),
+    'how often a batch job is replaced if it ends while items are left',
+    { fallback: '20' },
+  ),
+  allocation: flag(text('ID'), 'the submission and the slot that this master belongs to', {
+    hidden: true,
+  }),
+  'stored-input': flag(text('COPY=NAME'), 'a copy that `submit` has stored of a list or table', {
+    hidden: true,
+    many: true,
+  }),
+};
+
+/** The flags of the commands that run no job. */
+const OTHERS = {
+  csv: toggle('as CSV, for spreadsheets and programs'),
+  raw: toggle('with --csv: no apostrophe before what looks like a formula'),
+  jsonl: toggle('as JSON Lines: an object for each item'),
+  columns: flag(text('LIST'), 'these columns, separated by commas'),
+  fields: toggle('add a column for each field of the JSON in the last line'),
+  failed: toggle('only items that have failed'),
+  done: toggle('only items that are done'),
+  current: toggle('only items that the last run with input options named'),
+  findings: toggle('the crashes and hangs of an exploration'),
+  minimize: toggle('shrink the smallest input of the bug ID, or of each open bug'),
+  'report-file': flag(text('FILE'), 'write the report to FILE; - is standard output', {
+    fallback: 'report.html',
+    short: 'o',
+  }),
+  renew: flag(integer('K', 0, RENEWALS_MAX), 'repeat the proof K times after the first', {
+    fallback: '0',
+  }),
+  'peer-dir': flag(
+    text('DIR2'),
+    'the same directory through a second mount; measures locks and visibility between the two',
+  ),
+  'probe-timeout': flag(seconds(1, 600), 'time limit of one probe', { fallback: '20' }),
+  now: toggle('end the running commands too, and wait until the masters have ended'),
+  'answer-timeout': flag(seconds(0.1, 86_400), 'time for the masters to answer', {
+    fallback: '120',
+  }),
+  yes: toggle('make the changes; without it, only print them'),
+  master: flag(integer('R', 0, MASTERS_MAX - 1), 'only the leases of the master of rank R'),
+  all: toggle('all leases'),
+  retire: toggle('also remove the job: its ledger, inputs, evidence and logs'),
+  replaced: toggle('also remove the results that newer ones have replaced', {
+    notFromEnvironment: true,
+  }),
+  files: toggle('also remove the output files of finished items, which stay done', {
+    notFromEnvironment: true,
+  }),
+  contents: toggle('also read every stored file; the results of a damaged one then count as lost', {
+    notFromEnvironment: true,
+  }),
+  unfinished: toggle('retire the job even if items are left; it cannot be resumed then'),
+  'max-files': flag(integer('N', 1, 1_000_000_000), 'remove at most N files and directories'),
+  'max-seconds': flag(seconds(1, YEAR_SECONDS), 'stop removing after this time'),
+  parent: flag(
+    integer('PID', 1, 2 ** 31 - 1),
+    'the process that started this one: report to it alone, and drain when it is gone',
+    { hidden: true },
+  ),
+  follow: toggle('print the output as it comes, until the item has ended', { short: 'f' }),
+  version: toggle('print the version', { short: 'V' }),
+  help: toggle('print help; with a subject its options, with --all every option', { short: 'h' }),
+};
+
+export const FLAGS = {
+  ...INPUTS,
+  ...PARAMETERS,
+  ...PIPELINES,
+  ...EXPLORATION,
+  ...RESULTS,
+  ...FAILURES,
+  ...RESOURCES,
+  ...MASTERS,
+  ...FILE_SYSTEM,
+  ...OUTPUT,
+  ...PLACEMENT,
+  ...ALLOCATIONS,
+  ...OTHERS,
+};
+
+export type FlagName = keyof typeof FLAGS;
+
+type Single<F> = F extends FlagSpec<infer T> ? T : never;
+type Parsed<F> = F extends { many: true } ? Single<F> | readonly Single<F>[] : Single<F>;
+/** The result of parsing. Switches are always present; other flags only if given or defaulted. */
+export type FlagValues = {
+  readonly [K in FlagName]?: Parsed<(typeof FLAGS)[K]> | undefined;
+};
+
+/** The options of a master that flags set directly. A flag without a value sets nothing. */
+export const optionsOfFlags = (values: FlagValues): Partial<MasterOptions> =>
+  Object.fromEntries(
+    Object.entries<FlagSpec>(FLAGS).flatMap(([name, { option }]) => {
+      if (option === undefined) return [];
+      const value = values[name as FlagName];
+      return value === undefined ? [] : [[option, value]];
+    }),
+  );
+
+export interface FlagGroup {
+  /** The word that follows --help. */
+  readonly subject: string;
+  readonly title: string;
+  readonly flags: readonly FlagName[];
+}
+
+const group = (subject: string, title: string, flags: object): FlagGroup => ({
+  subject,
+  title,
+  flags: Object.keys(flags) as FlagName[],
+});
+
+/** The groups that more users need come first. */
+const JOB_FLAG_GROUPS: readonly FlagGroup[] = [
+  group('inputs', 'Inputs', INPUTS),
+  group('parameters', 'Parameters', PARAMETERS),
+  group('results', 'Results', RESULTS),
+  group('pipelines', 'Pipelines', PIPELINES),
+  group('failures', 'Failures and running again', FAILURES),
+  group('resources', 'Time and resources', RESOURCES),
+  group('exploration', 'Exploration', EXPLORATION),
+  group('masters', 'Masters', MASTERS),
+  group('lock', 'Lock and file system', FILE_SYSTEM),
+  group('output', 'Output', OUTPUT),
+];
+
+export const JOB_FLAGS: readonly FlagName[] = JOB_FLAG_GROUPS.flatMap(({ flags }) => flags);
+
+/** Sorts flags into their groups for help, without hidden flags and empty groups. */
+export const groupsOf = (names: readonly FlagName[]): readonly FlagGroup[] =>
+  [
+    ...JOB_FLAG_GROUPS,
+    group('masters', 'Starting masters', PLACEMENT),
+    group('allocations', 'Allocations', ALLOCATIONS),
+    group('more', 'More', OTHERS),
+  ]
+    .map(({ flags, ...heading }) => ({
+      ...heading,
+      flags: flags.filter((name) => names.includes(name) && FLAGS[name].hidden !== true),
+    }))
+    .filter(({ flags }) => flags.length > 0);
+
+export const environmentName = (flagName: string): string =>
+  `FLOCKSTEP_${flagName.toUpperCase().replaceAll('-', '_')}`;

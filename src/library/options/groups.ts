@@ -1,0 +1,71 @@
+/** Splits the operands of a command line into the command and the groups of values after `:::`. */
+import { refuseUsage } from '../../base/records/errors.ts';
+import { beginOfSources, type ValueSource } from '../../base/records/items/combinations.ts';
+import type { Parsed } from './parse.ts';
+import { isExploring } from './unused.ts';
+
+/** Also behind a wrapper such as `env`, and in the script of a shell. */
+export const GNU_PARALLEL = /(?:^|[\s/;&|(])(?:(?:env_)?parallel|parset|sem)(?:\s|$)/;
+
+/** Whether the items come from elsewhere, so that `:::` may be meant for the command. */
+export const mayLeaveGroups = ({ values }: Parsed): boolean =>
+  values.header === undefined &&
+  (values.input ?? values.table ?? values['each-line']) !== undefined;
+
+/** Whether the command is GNU parallel, so that `:::` is its own. */
+export const leavesGroupsToCommand = (parsed: Parsed): boolean => {
+  const at = beginOfSources(parsed.operands);
+  return (
+    at >= 0 &&
+    mayLeaveGroups(parsed) &&
+    parsed.operands.slice(0, at).some((word) => GNU_PARALLEL.test(word))
+  );
+};
+
+export const splitOperands = (
+  parsed: Parsed,
+): { command: readonly string[]; combinations: readonly string[] } => {
+  const { operands, command } = parsed;
+  const at = beginOfSources(operands);
+  return at < 0 ||
+    command.name === 'agent' ||
+    parsed.leavesGroups === true ||
+    leavesGroupsToCommand(parsed)
+    ? { command: operands, combinations: [] }
+    : { command: operands.slice(0, at), combinations: operands.slice(at) };
+};
+
+/** Throws E_USAGE for what cannot be combined with the groups. */
+export const checkGroups = (parsed: Parsed, combinations: readonly string[]): void => {
+  const { values } = parsed;
+  const [mark] = combinations;
+  if (mark === undefined) return;
+  const option = values.input === undefined ? '--table' : '--input';
+  if ((values.input ?? values.table) !== undefined && mark.endsWith('+'))
+    refuseUsage(`${mark} cannot pair values with ${option}: put the pairs into a table`);
+  if (values.input !== undefined && (values.feedback === true || isExploring(parsed)))
+    refuseUsage('::: does not fit --feedback or an exploration, whose new files have no values');
+};
+
+const POSITION = /(?<!\$)\{([1-9]\d*)(\/\/|\/\.|\/|\.)?\}/g;
+
+/**
+ * With `--header :`, GNU parallel still takes `{1}`. The stored command says `{rate}` instead, because
+ * the items stay the same if the groups are reordered. The names in a file are not known yet.
+ */
+export const withNamedPositions = (
+  command: readonly string[],
+  sources: readonly ValueSource[],
+): string[] => {
+  const names: string[] = [];
+  for (const { from } of sources) {
+    if ('file' in from) break;
+    names.push(from.words[0]?.trim() ?? '');
+  }
+  return command.map((word) =>
+    word.replaceAll(POSITION, (whole, position: string, part: string = '') => {
+      const name = names[Number(position) - 1];
+      return name === undefined ? whole : `{${name}${part}}`;
+    }),
+  );
+};

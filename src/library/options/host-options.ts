@@ -1,0 +1,82 @@
+/** What a master needs to know about its host: its directories, its inputs and its equipment. */
+import type { Copies } from '../../host/inputs/copies.ts';
+import type { ValuesSpec } from '../../host/inputs/values/load.ts';
+import type { Log } from '../../base/ports/log.ts';
+import type { StepOptions } from '../../jobs/pipelines/step.ts';
+import type { Devices } from '../../host/workers/devices.ts';
+import type { PinOptions } from '../../host/workers/pinning.ts';
+
+/** The directories, inputs and equipment that `openHost` gives to a master. */
+export interface HostOptions {
+  /** The coordination directory on this host; left out: .flockstep in the output directory. */
+  readonly dir?: string;
+  /** The output directory on this host; on the same file system as `dir`. */
+  readonly output: string;
+  /**
+   * A directory, a list file, '-' for a list of paths on standard input, or null for none. With
+   * several paths, the name of each input begins with its path as given here.
+   */
+  readonly input: string | readonly string[] | null;
+  /** Patterns that select files in input directories. */
+  readonly include?: readonly string[];
+  readonly exclude?: readonly string[];
+  /** Lines of lists end with a NUL character. */
+  readonly nullSeparated?: boolean;
+  /**
+   * All masters of the job run on this host, so listed files need not be copied for other hosts.
+   */
+  readonly isLocal?: boolean;
+  /** Items that consist of values, instead of `input`. */
+  readonly values?: ValuesSpec | null;
+  /** Lists and tables that are read in place of the files, or the standard input, of that name. */
+  readonly copies?: Copies;
+  /** Scan input directories for new files until the job ends. */
+  readonly watch?: boolean;
+  /** Create the output directory with its parents, and `dir` if its parent exists. */
+  readonly create?: boolean;
+  /** A file for each result (default), or a few growing ones. */
+  readonly results?: 'files' | 'table';
+  /** Larger inputs are refused. Left out: 256 MiB for a file that is copied, otherwise no limit. */
+  readonly maxItemBytes?: number | undefined;
+  /** Read every input, even if its size and time are unchanged. */
+  readonly rehash?: boolean;
+  /** An item that leaves more bytes in {out} fails; left out: no limit. */
+  readonly maxOutBytes?: number;
+  /** An item that leaves more files in {out} fails; left out: 100 000. At most a million. */
+  readonly maxOutFiles?: number;
+  /** Time limit for each child process of the local lock probes. */
+  readonly probeTimeoutMs?: number;
+  /** Left out: nothing is logged. */
+  readonly log?: Log;
+  /** The file that holds the cluster key; null or left out: no key. */
+  readonly clusterKey?: string | null;
+  /**
+   * Where the journal of calls is kept. 'state' (the default) keeps it with the job, so that any
+   * host can take over. Any other value is the path of a local directory, which is created if
+   * absent.
+   */
+  readonly callJournal?: string;
+  readonly equipment?: {
+    /** A shell command that runs once on each host before its first item. */
+    readonly setup?: string;
+    /** The processors of each command, for its thread variables and for `pin`. */
+    readonly cpus?: number;
+    readonly pin?: PinOptions;
+    /** The least time between two starts of the job's commands on this host. */
+    readonly delayMs?: number;
+    /**
+     * Each command has `perItem` of these devices, or that fraction of one. With `pooled`, the master takes that
+     * many, and each command gets what its item needs.
+     */
+    readonly devices?: {
+      readonly perItem: number;
+      readonly pooled?: number;
+      readonly all: Devices;
+    };
+  };
+}
+
+/** Only the command line makes steps. */
+export interface StepHostOptions extends HostOptions {
+  readonly step?: StepOptions | undefined;
+}

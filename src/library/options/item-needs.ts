@@ -1,0 +1,68 @@
+/** The needs of a run's items, if its flags name columns, and the share of the host that they may use. */
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { ItemNeeds } from '../../base/records/items/needs.ts';
+import type { FlagValues } from './flags.ts';
+import type { Parsed } from './parse.ts';
+import { bareMemoryNotice, isColumn } from './values.ts';
+import { NEED_VALUES, needsOfColumns, type NeedFlag } from './column-needs.ts';
+import { textsOf } from './job-spec.ts';
+
+export interface HostCapacity {
+  readonly processors: number;
+  /** In bytes. */
+  readonly memory: number;
+  readonly devices: number;
+  /**
+   * The masters that share `memory` and `devices`. `processors` is already the share of one master.
+   */
+  readonly masters: number;
+  /** The masters that share `devices`, if they are fewer because each task has its own. */
+  readonly deviceMasters?: number;
+}
+
+export const needColumnsOf = (values: FlagValues): { flag: NeedFlag; column: string }[] =>
+  (Object.keys(NEED_VALUES) as NeedFlag[]).flatMap((flag) => {
+    const value = values[flag];
+    return isColumn(value) ? [{ flag, column: value.column }] : [];
+  });
+
+/** The notice for a size that --memory-per-item gives to all items, or null. */
+export const noticeOfMemoryFlag = ({ flags }: Parsed): string | null =>
+  bareMemoryNotice('--memory-per-item', textsOf(flags, 'memory-per-item').at(-1) ?? '');
+
+/**
+ * Null if no flag names a column. Throws E_USAGE if one does and the items are files. The masters
+ * of a host divide it evenly, including the `siblings` that one `run` has started.
+ */
+export const itemNeedsOf = (
+  values: FlagValues,
+  { processors, memory, devices, masters, deviceMasters = masters }: HostCapacity,
+  { allProcessors, siblings }: { readonly allProcessors: number; readonly siblings: number },
+): ItemNeeds | null => {
+  const columns = needColumnsOf(values);
+  const [first] = columns;
+  if (first === undefined) return null;
+  if (values.input !== undefined)
+    throw new FlockstepError(
+      'E_USAGE',
+      `--${first.flag} {${first.column}} names a column, and the files of --input have none: ` +
+        'list them in a --table',
+    );
+  const amount = (flag: NeedFlag, share: number): number =>
+    isColumn(values[flag]) ? Math.min(Number.MAX_SAFE_INTEGER, Math.floor(share)) : 0;
+  const capacity = {
+    cpus: amount('cpus-per-item', allProcessors),
+    memoryBytes: amount('memory-per-item', memory / masters / siblings),
+    gpus: amount(
+      'gpus-per-item',
+      Math.max(Math.min(1, devices), devices / deviceMasters / siblings),
+    ),
+  };
+  return {
+    columns,
+    ...needsOfColumns(columns),
+    cpuShare: amount('cpus-per-item', Math.max(1, processors / siblings)),
+    ...(columns.some(({ flag }) => flag !== 'timeout') ? { capacity } : {}),
+    ...(isColumn(values.timeout) ? { timeoutColumn: values.timeout.column } : {}),
+  };
+};

@@ -1,0 +1,36 @@
+/** Turns the lists of `--timeout` and `--memory-per-item` into the options of a master. */
+import type { MasterOptions } from '../../protocol/master/options.ts';
+import { refuseUsage } from '../../base/records/errors.ts';
+import type { Parsed } from './parse.ts';
+import { isExploring } from './unused.ts';
+import { plainValues } from './values.ts';
+
+/** Throws E_USAGE for a limit that nothing would apply. */
+export const limitOptionsOf = (
+  parsed: Parsed,
+): Pick<MasterOptions, 'laterTimeoutsMs' | 'memoryPerItemBytes'> => {
+  const { values, typed } = parsed;
+  const laterTimeoutsMs = plainValues(values.timeout).slice(1);
+  const memoryPerItemBytes = plainValues(values['memory-per-item']);
+  const enforces = typed.has('enforce-memory') && values['enforce-memory'] === true;
+  if (isExploring(parsed) && (enforces || memoryPerItemBytes.length > 1))
+    refuseUsage(
+      'an exploration limits memory with --memory-limit, and takes one --memory-per-item',
+    );
+  if (enforces && values['memory-per-item'] === undefined)
+    refuseUsage('--enforce-memory needs --memory-per-item, which says how much a command may take');
+  const isSearch = isExploring(parsed) || (values.feedback && parsed.command.name !== 'agent');
+  if (laterTimeoutsMs.length > 0 && isSearch === true)
+    refuseUsage('--timeout takes one value here: a search that reaches its limit has not failed');
+  return {
+    ...(laterTimeoutsMs.length > 0 && { laterTimeoutsMs }),
+    ...(memoryPerItemBytes.length > 0 && { memoryPerItemBytes }),
+  };
+};
+
+/** With one value, the number of workers keeps the commands within the master's share. */
+export const memoryOptionsOf = (
+  { memoryPerItemBytes = [] }: MasterOptions,
+  shareBytes: number,
+): Pick<MasterOptions, 'memoryCapacityBytes'> =>
+  memoryPerItemBytes.length > 1 ? { memoryCapacityBytes: shareBytes } : {};

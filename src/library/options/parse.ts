@@ -1,0 +1,131 @@
+/** Checks the flags of a job or of another command, and adds those of the environment and the defaults. */
+import type { Environment } from '../../jobs/site/environment.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { FLAGS, environmentName, type FlagName, type FlagSpec, type FlagValues } from './flags.ts';
+import { COMMANDS, type CommandSpec } from './table.ts';
+import { readSwitch, refuseValue } from './values.ts';
+import { requireUtf8 } from '../../host/process/raw-bytes.ts';
+import { invariant } from '../../base/records/assert.ts';
+import { splitLine, type HelpOrVersion } from './arguments.ts';
+import { namesOf, textsOf, type JobFlags, type JobSpec } from './job-spec.ts';
+
+/** Its `flags` include those of the environment, and have only the values that count. */
+export interface Parsed extends JobSpec {
+  readonly command: CommandSpec;
+  readonly values: FlagValues;
+  /** Flags that the command line or the environment gave (the others are defaults). */
+  readonly given: ReadonlySet<FlagName>;
+  /** The flags of `given` that are on the command line. */
+  readonly typed: ReadonlySet<FlagName>;
+  /** The flags that were typed with several values, of which only the last counts. */
+  readonly repeated: ReadonlySet<FlagName>;
+  /** The job has run these operands whole as its command, `:::` included. */
+  readonly leavesGroups?: true;
+}
+
+export type Parse = HelpOrVersion | { readonly kind: 'command'; readonly parsed: Parsed };
+
+/**
+ * Variables that flockstep itself sets for a command or for --notify, each with the variable that
+ * marks such an environment. A flockstep started there must not read them as its own flags:
+ * FLOCKSTEP_INPUT, for example, is then an item's path.
+ */
+const RESERVED_VARIABLES: Partial<Readonly<Record<FlagName, string>>> = {
+  input: 'FLOCKSTEP_ITEM',
+  done: 'FLOCKSTEP_EVENT',
+  failed: 'FLOCKSTEP_EVENT',
+};
+
+export const isReadFromEnvironment = ({ meanings }: CommandSpec, name: FlagName): boolean =>
+  FLAGS[name].notFromEnvironment !== true || meanings?.[name] !== undefined;
+
+const fromEnvironment = (
+  environment: Environment,
+  name: FlagName,
+  command: CommandSpec,
+): string | undefined => {
+  if (!isReadFromEnvironment(command, name)) return undefined;
+  const marker = RESERVED_VARIABLES[name];
+  const isReserved = marker !== undefined && environment[marker] !== undefined;
+  return isReserved ? undefined : environment[environmentName(name)];
+};
+
+const readValue = (name: FlagName, source: string, raw: string): unknown => {
+  const spec: FlagSpec = FLAGS[name];
+  if (spec.anyBytes !== true) requireUtf8(source, raw);
+  const value = spec.value === null ? readSwitch(raw) : spec.value.read(raw);
+  if (value === undefined)
+    throw refuseValue(source, raw, spec.value?.accepts ?? 'one of 1, 0, yes, no', name);
+  return value;
+};
+
+/** A script may end its options with `--rerun changed`, which must not undo its caller's `--rerun all`. */
+const withWidestRerun = (line: JobFlags): JobFlags => {
+  const asked = new Set(textsOf(line, 'rerun'));
+  if (asked.size < 2) return line;
+  for (const text of asked) readValue('rerun', '--rerun', text);
+  if (asked.has('all')) return { ...line, rerun: ['all'] };
+  return { ...line, rerun: ['changed'], 'retry-failed': true };
+};
+
+const readFlags = (
+  command: CommandSpec,
+  line: JobFlags,
+  environment: Environment,
+): Omit<Parsed, 'command' | 'operands'> => {
+  const values: Partial<Record<FlagName, unknown>> = {};
+  const flags = new Map<FlagName, boolean | string[]>();
+  const typed = new Set(namesOf(line));
+  const repeated = new Set<FlagName>();
+  for (const name of command.flags) {
+    const spec: FlagSpec = FLAGS[name];
+    const variable = fromEnvironment(environment, name, command);
+    if (line[name] === true) {
+      values[name] = true;
+      flags.set(name, true);
+    } else if (typed.has(name)) {
+      const all = textsOf(line, name);
+      const texts = spec.many === true ? all : all.slice(-1);
+      const read = texts.map((text) => readValue(name, `--${name}`, text));
+      values[name] = read.length === 1 ? read[0] : read;
+      flags.set(name, texts);
+      if (spec.many !== true && new Set(all).size > 1) repeated.add(name);
+    } else if (variable !== undefined) {
+      values[name] = readValue(name, environmentName(name), variable);
+      flags.set(name, spec.value === null ? values[name] === true : [variable]);
+    } else if (spec.fallback !== undefined) values[name] = spec.value?.read(spec.fallback);
+    else if (spec.value === null) values[name] = false;
+  }
+  const given = new Set(flags.keys());
+  return { values: values as FlagValues, flags: Object.fromEntries(flags), given, typed, repeated };
+};
+
+const checkOperands = (command: CommandSpec, operands: readonly string[]): void => {
+  const { minOperands, maxOperands } = command;
+  if (command.takesCommand !== true) for (const each of operands) requireUtf8('the argument', each);
+  if (operands.length >= minOperands && operands.length <= maxOperands) return;
+  throw new FlockstepError(
+    'E_USAGE',
+    `${command.name} wants ${command.wants}; ${operands.length === 0 ? 'none' : operands.length} given`,
+  );
+};
+
+/** Throws E_USAGE or E_EPOCH. */
+export const readSpec = (name: string, spec: JobSpec, environment: Environment): Parsed => {
+  const command = COMMANDS.find((each) => each.name === name);
+  invariant(command !== undefined, 'the command table has this command');
+  const flags = readFlags(command, withWidestRerun(spec.flags), environment);
+  checkOperands(command, spec.operands);
+  return { command, ...flags, operands: spec.operands };
+};
+
+/** Throws E_USAGE or E_EPOCH. */
+export const parse = (
+  words: readonly string[],
+  environment: Environment,
+  warn?: (text: string) => void,
+): Parse => {
+  const line = splitLine(words, warn);
+  if (line.kind !== 'command') return line;
+  return { kind: 'command', parsed: readSpec(line.name, line.spec, environment) };
+};

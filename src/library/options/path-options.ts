@@ -1,0 +1,68 @@
+/** The options of a master for `--makes` and `{rel}`. */
+import { relative, resolve } from 'node:path';
+import { parseMakes, slotsIn } from '../../base/template/template.ts';
+import { isWithin } from '../../host/inputs/files/origins.ts';
+import { inputPrefixesOf } from '../../host/inputs/files/source.ts';
+import { refuseUsage } from '../../base/records/errors.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { Parsed } from './parse.ts';
+import { isExploring } from './unused.ts';
+import { HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
+
+/** The limit of `made` in schemas/shared.json. */
+const DECLARATIONS_MAX = 64;
+
+interface Places {
+  readonly inputs: readonly string[];
+  readonly hasValues: boolean;
+  /** Where the user stands. */
+  readonly directory: string;
+  readonly output: string;
+  readonly dir: string;
+}
+
+const checkDeclaration = (text: string, placeholder: string | undefined, places: Places): void => {
+  const refuse = (why: string): never => refuseUsage(`--makes ${text}: ${why}`);
+  if (text.length > HOST_PATH_BYTES_MAX) refuseUsage('--makes: the path is too long');
+  if (slotsIn(parseMakes({ placeholder, makes: [text] })).some(({ word }) => word === 'scratch'))
+    refuse('{scratch} is removed after the command');
+  const stores = [outputLayout.results, outputLayout.files].map((it) => `${places.output}/${it}`);
+  const own = [places.dir, ...stores].find((it) => isWithin(resolve(places.directory, text), it));
+  if (own !== undefined) refuse(`the job keeps its own files in ${own}`);
+};
+
+/** Like the declared paths that `{}` gives, it is relative if it lies below `here`. */
+const spelledFrom = (here: string, typed: string): string => {
+  const path = resolve(here, typed);
+  return isWithin(path, here) ? relative(here, path) || '.' : path;
+};
+
+/** Throws E_USAGE. */
+export const pathOptionsOf = (
+  parsed: Parsed,
+  places: Places,
+): Pick<MasterOptions, 'makes' | 'hasOneItem' | 'inputPrefixes' | 'items' | 'input'> => {
+  const { values, operands } = parsed;
+  const makes = [...new Set([values.makes ?? []].flat())];
+  if (makes.length > DECLARATIONS_MAX)
+    refuseUsage(`--makes may be given at most ${DECLARATIONS_MAX} times`);
+  if (makes.length > 0 && (isExploring(parsed) || values.feedback === true))
+    refuseUsage('--makes does not fit --feedback or an exploration, whose commands write to {out}');
+  for (const text of makes) checkDeclaration(text, values.placeholder, places);
+  const usesRel = [...operands, ...makes, values.workdir ?? ''].some((it) => it.includes('{rel'));
+  const { inputs, hasValues } = places;
+  const prefixes = inputs.length === 0 ? undefined : inputPrefixesOf(inputs);
+  if (makes.length === 0) return usesRel && prefixes ? { inputPrefixes: prefixes } : {};
+  const gathersAll = values.gather === true && values['group-by'] === undefined;
+  const items =
+    values.from === undefined ? (prefixes ? 'files' : hasValues && 'values') : 'results';
+  const [input] = prefixes?.length === 0 ? inputs : [];
+  return {
+    makes,
+    ...(gathersAll && !hasValues && { hasOneItem: true }),
+    ...(prefixes && { inputPrefixes: prefixes }),
+    ...(items && { items }),
+    ...(input !== undefined && { input: spelledFrom(places.directory, input) }),
+  };
+};

@@ -1,0 +1,23 @@
+/** Compares the placeholders of a command with what its command line says about the items. */
+import { foreignPlaceholders } from '../../base/template/foreign-placeholders.ts';
+import { sourcesOf } from '../../base/records/items/combinations.ts';
+import { leavesGroupsToCommand, splitOperands } from './groups.ts';
+import type { Parsed } from './parse.ts';
+
+const LEFT_TO_COMMAND =
+  'the command seems to be GNU parallel, so it gets ::: and the values after it as arguments';
+
+/** These warnings ignore --quiet, because the items would count as done with a wrong command. */
+export const placeholderWarnings = (parsed: Parsed): string[] => {
+  const { values } = parsed;
+  if (parsed.command.takesCommand !== true) return [];
+  const left = leavesGroupsToCommand(parsed) ? [LEFT_TO_COMMAND] : [];
+  if (values.placeholder !== undefined) return left;
+  const { command, combinations } = splitOperands(parsed);
+  const count = sourcesOf(combinations).length + (values['each-line'] === undefined ? 0 : 1);
+  const hasFile = values.input !== undefined;
+  // Tables, steps and named groups check the positions once they know their columns.
+  const isKnown =
+    (values.table ?? values.from ?? values.header) === undefined && (count > 0 || hasFile);
+  return [...left, ...foreignPlaceholders(command, isKnown ? count : Infinity, hasFile)];
+};

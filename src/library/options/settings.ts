@@ -1,0 +1,434 @@
+/**
+ * Turns parsed flags and the launcher's placement into the settings of a master, and checks the
+ * rules that involve several flags. Facts about the host are arguments, so the module is pure.
+ */
+import { dirname, extname, join, resolve } from 'node:path';
+import { refuseUsage } from '../../base/records/errors.ts';
+import { storedCopies } from '../../jobs/batch/stored-inputs.ts';
+import type { HostOptions, StepHostOptions } from './host-options.ts';
+import { filesOf, type ValuesSpec } from '../../host/inputs/values/load.ts';
+import type { TableOptions } from '../../host/inputs/values/table.ts';
+import { sourcesOf } from '../../base/records/items/combinations.ts';
+import { MASTER_DEFAULTS, type MasterOptions } from '../../protocol/master/options.ts';
+import { isOneOfSeveral, type Launched } from '../../jobs/site/launcher.ts';
+import type { Parsed } from './parse.ts';
+import { FLAGS, optionsOfFlags, WORKERS_MAX, type FlagValues } from './flags.ts';
+import { isColumn, plainValue } from './values.ts';
+import { checkGroups, splitOperands, withNamedPositions } from './groups.ts';
+import { limitOptionsOf } from './limit-options.ts';
+import { stepOptionsOf } from './step-options.ts';
+import { pickFlags, toArguments, type JobFlags } from './job-spec.ts';
+import { pathOptionsOf } from './path-options.ts';
+
+/** The paths among the options of the host are absolute, except for several `input` paths. */
+export interface Settings extends StepHostOptions {
+  readonly values: ValuesSpec | null;
+  readonly dir: string;
+  readonly watch: boolean;
+  readonly clusterKey: string | null;
+  /** If more than one, this process starts the masters and is not one itself. */
+  readonly localMasters: number;
+  readonly master: MasterOptions;
+  readonly json: boolean;
+  readonly quiet: boolean;
+  readonly isVerbose: boolean;
+  /** A program reports the master's end. Warnings are printed even if `quiet` is set. */
+  readonly isEmbedded?: boolean;
+  /** A requested stop exits with 0. */
+  readonly stoppedOk: boolean;
+  readonly progress: 'auto' | 'live' | 'lines' | 'none';
+  /** Process id of the `run` that started this master, or null. */
+  readonly parent: number | null;
+  /** The first stop request makes only this master leave; the job continues. */
+  readonly leaves: boolean;
+  /** For messages: the command that the user typed, such as `run`. */
+  readonly commandName: string;
+  /** For messages. */
+  readonly outputAsTyped: string;
+  /** The directory of --export, as it was typed. */
+  readonly exportTo: string | null;
+  /** The flags and the `:::` arguments that `run` forwards to its masters as they were typed. */
+  readonly passedOn: JobFlags;
+  readonly combinations: readonly string[];
+}
+
+export interface HostFacts {
+  readonly directory: string;
+  readonly processors: number;
+  /** Random hex digits for the run id of masters that are started here. */
+  readonly randomRun: string;
+  /** Names of the environment's variables. */
+  readonly variables?: readonly string[];
+  /** Whether a coordination directory holds a job; left out: none does. */
+  readonly holdsJob?: (dir: string) => boolean;
+}
+
+/** For a flag that has a default in the flag table. */
+const present = <T>(value: T | undefined, what: string): T =>
+  value === undefined ? refuseUsage(`${what} is missing`) : value;
+
+interface Place {
+  readonly localMasters: number;
+  readonly rank: number | null;
+  readonly size: number;
+  readonly run: string;
+  /** Masters that share this host's processors. */
+  readonly onHost: number;
+}
+
+/**
+ * The batch job's id. Tasks that are started one by one are each a step of their own, so only this
+ * id is common to them.
+ */
+const jobOf = (launched: Launched): string | null =>
+  launched.kind === 'task' ? launched.job : launched.run;
+
+/** A joining master ignores the launcher's rank and size, because the live view decides both. */
+const placeOfJoiner = (values: FlagValues, launched: Launched): Place => {
+  for (const name of ['size', 'rank'] as const)
+    if (values[name] !== undefined)
+      return refuseUsage(
+        `--join and --${name} exclude each other: who joins is taken in as it comes`,
+      );
+  const task = launched.kind === 'task' ? launched.placement : null;
+  const run = values['run-id'] ?? 'default';
+  return { localMasters: 1, rank: null, size: 1, run, onHost: task?.localSize ?? 1 };
+};
+
+export const placeOfMaster = (values: FlagValues, launched: Launched): Place => {
+  const { rank: rankGiven, size: sizeGiven } = values;
+  const runGiven = values['run-id'];
+  if (values.join === true) return placeOfJoiner(values, launched);
+  if (launched.kind === 'refused' && sizeGiven === undefined) return refuseUsage(launched.reason);
+  const task = launched.kind === 'task' ? launched.placement : null;
+  const size = sizeGiven ?? task?.size;
+  if (size === undefined)
+    return refuseUsage(
+      'how many masters are there? Give --size N, or start this with srun, mpirun or alike',
+    );
+  // A launcher whose size differs from --size describes another run.
+  const fits = task !== null && task.size === size ? task : null;
+  const rank = rankGiven ?? fits?.rank ?? null;
+  if (rank !== null && rank >= size)
+    return refuseUsage(`--rank ${rank} is not below the number of masters, ${size}`);
+  const run = runGiven ?? fits?.run ?? jobOf(launched) ?? 'default';
+  return { localMasters: 1, rank, size, run, onHost: fits?.localSize ?? 1 };
+};
+
+const placeOfRun = (parsed: Parsed, launched: Launched, host: HostFacts): Place => {
+  const { values, given } = parsed;
+  if (launched.kind === 'refused' && !given.has('masters'))
+    return refuseUsage(launched.reason.replace(/--size$/, '--masters'));
+  if (launched.kind === 'task' && launched.placement.size > 1) {
+    const { launcher, size } = launched.placement;
+    if (given.has('masters') && values.masters !== size)
+      return refuseUsage(
+        `--masters ${values.masters} does not fit: ${launcher} started ${size} tasks, each of which is one master`,
+      );
+    return placeOfMaster(values, launched);
+  }
+  const masters = values.masters ?? 1;
+  const run = values['run-id'] ?? `local-${host.randomRun}`;
+  const rank = masters === 1 ? 0 : null;
+  return { localMasters: masters, rank, size: masters, run, onHost: masters };
+};
+
+/** The command that an agent's job records, so that only other agents can share the job. */
+export const AGENT_COMMAND = ['agent', '{}', '{out}'] as const;
+/** Limits the sum of one client's pending claims and held items. */
+const AGENT_WORKERS = 64;
+
+export const STDIN = /^(?:\/dev\/stdin|\/(?:dev|proc\/self)\/fd\/0)$/;
+
+const fileOf = (path: string): string => (STDIN.test(path) ? '-' : path);
+
+/** Where the items come from. With both `inputs` and `values`, each file runs with all values. */
+interface Sources {
+  readonly inputs: readonly string[];
+  readonly values: ValuesSpec | null;
+  /** The operands, split into the command and the `:::` arguments. */
+  readonly command: readonly string[];
+  readonly combinations: readonly string[];
+}
+
+/**
+ * Detects a pattern after --input that the shell has expanded, so that the second file is not run
+ * as the command.
+ */
+const checkGlob = (input: string | undefined, operands: readonly string[]): void => {
+  const [program = ''] = operands;
+  if (input === undefined || operands.indexOf('--') < 1 || dirname(input) !== dirname(program))
+    return;
+  const isAlike = extname(input) !== '' && extname(input) === extname(program);
+  if (!isAlike && dirname(program) === '.') return;
+  refuseUsage(
+    `${JSON.stringify(program)} stands before -- as if it were the command: ` +
+      `the shell has expanded a pattern; write --input DIR --include 'PATTERN'`,
+  );
+};
+
+const tableOptionsOf = (values: FlagValues): TableOptions => {
+  const { table, sheet, 'header-line': line, 'no-header': hasNoHeader = false } = values;
+  if (hasNoHeader && line !== undefined)
+    refuseUsage('--no-header and --header-line exclude each other');
+  const header = hasNoHeader ? 'none' : line;
+  if (table === undefined && (header ?? sheet) !== undefined)
+    refuseUsage('--no-header, --header-line and --sheet need --table');
+  const skipsHiddenRows = values['skip-hidden-rows'] === true;
+  if (table === undefined && skipsHiddenRows) refuseUsage('--skip-hidden-rows needs --table');
+  return {
+    ...(header === undefined ? {} : { header }),
+    ...(sheet === undefined ? {} : { sheet }),
+    ...(skipsHiddenRows ? { skipsHiddenRows } : {}),
+  };
+};
+
+/** `combinations` are the `:::` arguments. With `--header`, lines alone are a group too. */
+const valuesSpecOf = (values: FlagValues, combinations: readonly string[]): ValuesSpec | null => {
+  const { 'each-line': lines, table: file, null: endsWithNul = false } = values;
+  const options = tableOptionsOf(values);
+  const table =
+    file === undefined ? null : ({ kind: 'table', file: fileOf(file), ...options } as const);
+  const hasHeader = values.header !== undefined;
+  if (combinations.length === 0 && lines === undefined) return table;
+  if (combinations.length === 0 && lines !== undefined && !hasHeader)
+    return { kind: 'lines', file: fileOf(lines), endsWithNul };
+  const words = lines === undefined ? combinations : ['::::', lines, ...combinations];
+  const sources = sourcesOf(words).map(({ from, ...source }) => ({
+    ...source,
+    from: 'file' in from ? { file: fileOf(from.file) } : from,
+  }));
+  if (sources.some(({ from }) => 'words' in from && from.words.length === 0))
+    return refuseUsage('a ::: is followed by no values');
+  const others = values.input === undefined ? lines && 'lines' : 'files';
+  return {
+    kind: 'combinations',
+    sources,
+    endsWithNul,
+    ...(hasHeader && { hasHeader }),
+    ...(table && { table }),
+    ...(others && { multiplies: others }),
+  };
+};
+
+export const sourcesOfItems = (parsed: Parsed): Sources => {
+  const { values, operands } = parsed;
+  const inputs = [values.input ?? []].flat().map(fileOf);
+  const { 'each-line': lines, table } = values;
+  const given = [
+    ...(inputs.length > 0 ? ['--input'] : []),
+    ...(lines === undefined ? [] : ['--each-line']),
+    ...(table === undefined ? [] : ['--table']),
+    ...(values.from === undefined || inputs.length === 0 ? [] : ['--from']),
+  ];
+  if (given.length > 1)
+    return refuseUsage(`${given.join(' and ')} exclude each other: items come from one of them`);
+  checkGlob(inputs.at(-1), operands);
+  const { command, combinations } = splitOperands(parsed);
+  checkGroups(parsed, combinations);
+  const spec = valuesSpecOf(values, combinations);
+  if (spec?.kind !== 'combinations') return { inputs, values: spec, command, combinations };
+  if (given.length > 0 && [...inputs, ...filesOf(spec)].filter((path) => path === '-').length > 1)
+    refuseUsage('only one list can come from standard input: write the other to a file');
+  const hasPositions =
+    spec.hasHeader === true && (values.from ?? values.placeholder ?? table) === undefined;
+  return {
+    inputs,
+    values: spec,
+    command: hasPositions ? withNamedPositions(command, spec.sources) : command,
+    combinations,
+  };
+};
+
+/** A command line without any input option continues the last selection of the job that is there. */
+const checkNoInputs = (values: FlagValues, holdsJob: boolean): void => {
+  const narrows = (['include', 'exclude', 'watch'] as const).some(
+    (name) => (values[name] ?? false) !== false,
+  );
+  if (!holdsJob || narrows)
+    refuseUsage(
+      'which inputs? Give --input with a directory or a list of paths, ' +
+        '--each-line or --table with a file, or ::: and values after the command',
+    );
+  if (values.rerun === 'all' || values.rerun === 'changed')
+    refuseUsage(`--rerun ${values.rerun} needs the inputs: give the input options too`);
+};
+
+/** Several paths stay as they were typed, because the names of their inputs begin with them. */
+const inputOf = (inputs: readonly string[], directory: string): Settings['input'] => {
+  const [first = null] = inputs;
+  if (inputs.length > 1) return inputs;
+  return first === null || first === '-' ? first : resolve(directory, first);
+};
+
+/** The options of the host that say which files are inputs, and how they are read. */
+export const fileOptionsOf = (
+  inputs: readonly string[],
+  values: FlagValues,
+  directory: string,
+): Omit<HostOptions, 'output'> => ({
+  input: inputOf(inputs, directory),
+  include: [values.include ?? []].flat(),
+  exclude: [values.exclude ?? []].flat(),
+  nullSeparated: values.null ?? false,
+  rehash: values.rehash ?? false,
+  maxItemBytes: values['max-item-bytes'],
+});
+
+export const workersPerMaster = (processors: number, mastersOnHost: number): number =>
+  Math.min(WORKERS_MAX, Math.max(1, Math.floor(processors / mastersOnHost)));
+
+/** Only options that depend on several flags or on the host are named here. */
+const masterOptionsOf = (
+  parsed: Parsed,
+  { words, place, host }: { words: readonly string[]; place: Place; host: HostFacts },
+): MasterOptions => {
+  const { values, command } = parsed;
+  const isAgent = command.name === 'agent';
+  if (isAgent && isColumn(values.timeout))
+    refuseUsage('--timeout: the items of an agent have no columns');
+  const direct = { ...MASTER_DEFAULTS, ...optionsOfFlags(values) };
+  const hasKillGrace = parsed.given.has('shutdown-grace') && !isAgent;
+  return {
+    ...direct,
+    run: place.run,
+    size: place.size,
+    rank: place.rank,
+    workers:
+      values.workers ?? (isAgent ? AGENT_WORKERS : workersPerMaster(host.processors, place.onHost)),
+    command: isAgent ? AGENT_COMMAND : words,
+    ...((values.table ?? values.with) === undefined ? {} : { inherited: new Set(host.variables) }),
+    ...(values.rerun === undefined || values.rerun === 'failed' ? {} : { rerun: values.rerun }),
+    ...(values.workdir === undefined ? {} : { here: host.directory }),
+    retryFailed: values.rerun === 'failed' || (values['retry-failed'] ?? false),
+    timeoutMs: plainValue(values.timeout) ?? 0,
+    ...limitOptionsOf(parsed),
+    ...(values.join === true ? { join: { anyRun: values['run-id'] === undefined } } : {}),
+    ...(hasKillGrace ? { killGraceMs: direct.shutdownGraceMs } : {}),
+  };
+};
+
+export const coordinationPathOf = ({ dir, output }: FlagValues, directory: string): string =>
+  resolve(directory, dir ?? join(present(output, '--output'), '.flockstep'));
+
+/** Only typed flags are forwarded, because the masters read the environment themselves. */
+const forwardedFlags = ({ flags, typed }: Parsed): JobFlags =>
+  pickFlags(
+    flags,
+    [...typed].filter((name) => FLAGS[name].notForwarded !== true),
+  );
+
+/** An agent that neither its options nor a launcher place joins whoever is there. */
+export const withJoinByDefault = (parsed: Parsed, launched: Launched): Parsed => {
+  const { values } = parsed;
+  const isPlaced = isOneOfSeveral(launched) || (values.size ?? values.rank) !== undefined;
+  return isPlaced || values.join === true
+    ? parsed
+    : { ...parsed, values: { ...values, join: true } };
+};
+
+const checkWatch = (values: FlagValues, items: Sources): void => {
+  const { inputs } = items;
+  const isReadOnce =
+    inputs.length === 0 ? items.values !== null : inputs.every((path) => path === '-');
+  if (values.watch === true && isReadOnce)
+    refuseUsage('--watch needs a directory as --input: a list is read once');
+  if (values['watch-idle'] !== undefined && values.watch !== true)
+    refuseUsage('--watch-idle says when --watch ends; give --watch too');
+};
+
+export const settingsOf = (parsed: Parsed, launched: Launched, host: HostFacts): Settings => {
+  const { values, command } = parsed;
+  const isRun = command.name === 'run' || command.name === 'explore';
+  const place = isRun ? placeOfRun(parsed, launched, host) : placeOfMaster(values, launched);
+  const isAgent = command.name === 'agent';
+  const items = sourcesOfItems(parsed);
+  const { inputs } = items;
+  if (isAgent && inputs.includes('-'))
+    return refuseUsage('--input - cannot be: standard input is the client’s');
+  checkWatch(values, items);
+  const outputAsTyped = present(values.output, '--output');
+  const output = resolve(host.directory, outputAsTyped);
+  const dir = coordinationPathOf(values, host.directory);
+  const callJournal = present(values['call-journal'], '--call-journal');
+  const stored = values['stored-input'];
+  const step = stepOptionsOf(parsed, items.values !== null);
+  const shared = step?.shared?.map(
+    ({ name, given }) => [name, resolve(host.directory, given)] as const,
+  );
+  const continuesSelection =
+    !isAgent && inputs.length === 0 && (items.values ?? step) === undefined;
+  if (continuesSelection) checkNoInputs(values, host.holdsJob?.(dir) ?? false);
+  const master = {
+    ...masterOptionsOf(parsed, { words: items.command, place, host }),
+    ...pathOptionsOf(parsed, {
+      inputs,
+      hasValues: items.values !== null,
+      directory: host.directory,
+      output,
+      dir,
+    }),
+    ...(continuesSelection ? { continuesSelection } : {}),
+    ...(shared && { shared: Object.fromEntries(shared) }),
+  };
+  return {
+    ...fileOptionsOf(inputs, values, host.directory),
+    isLocal:
+      values.parent !== undefined || (values.join !== true && place.size === place.localMasters),
+    values: items.values,
+    ...(step && { step }),
+    ...(stored === undefined ? {} : { copies: storedCopies(dir, [stored].flat()) }),
+    output,
+    dir,
+    create: isRun || (values.create ?? false),
+    localMasters: place.localMasters,
+    master,
+    results: values.results ?? 'files',
+    maxOutFiles: present(values['max-out-files'], '--max-out-files'),
+    ...(values['max-out-bytes'] === undefined ? {} : { maxOutBytes: values['max-out-bytes'] }),
+    // A program that starts an agent waits for its end, whatever environment it has inherited.
+    watch: isAgent ? parsed.typed.has('watch') : (values.watch ?? false),
+    clusterKey:
+      values['cluster-key'] === undefined ? null : resolve(host.directory, values['cluster-key']),
+    callJournal: callJournal === 'state' ? callJournal : resolve(host.directory, callJournal),
+    json: values.json ?? false,
+    quiet: values.quiet ?? false,
+    isVerbose: values.verbose ?? false,
+    exportTo: values.export ?? null,
+    stoppedOk: values['stopped-ok'] ?? false,
+    progress: values.progress ?? 'auto',
+    parent: values.parent ?? null,
+    leaves: !isRun && values.parent === undefined,
+    commandName: values.allocation === undefined ? command.name : 'submit',
+    outputAsTyped,
+    passedOn: forwardedFlags(parsed),
+    combinations: items.combinations,
+  };
+};
+
+/**
+ * The arguments with which `run` starts one of its masters: the values that `run` has computed, and
+ * all other flags as they were typed. A master reads the same environment as `run`.
+ */
+export const masterArguments = (
+  settings: Settings,
+  child: { readonly rank: number; readonly parent: number; readonly progress: string },
+): string[] => {
+  const { master } = settings;
+  const flags: JobFlags = {
+    input: settings.input ?? [],
+    output: settings.output,
+    dir: settings.dir,
+    size: settings.localMasters,
+    rank: child.rank,
+    'run-id': master.run,
+    workers: master.workers,
+    progress: child.progress,
+    parent: child.parent,
+    ...settings.passedOn,
+  };
+  return [
+    'master',
+    ...toArguments({ flags, operands: [...master.command, ...settings.combinations] }),
+  ];
+};

@@ -1,0 +1,79 @@
+/** The flags that make a job a step of a pipeline. */
+import { refuseUsage } from '../../base/records/errors.ts';
+import type { StepOptions } from '../../jobs/pipelines/step.ts';
+import { isUnnamed, nameOfPath } from '../../base/records/shared-names.ts';
+import type { Parsed } from './parse.ts';
+import { isExploring } from './unused.ts';
+import { NAME_CHARACTERS_MAX } from '../../base/template/item-names.ts';
+
+/** The limits of the schema. */
+const JOBS_MAX = 64;
+const PATH_CHARACTERS_MAX = 4096;
+const COLUMN_CHARACTERS_MAX = 256;
+
+const SHARED = /^([A-Za-z_]\w{0,127})=(.*)$/s;
+const PLACEHOLDERS: ReadonlySet<string> = new Set(['id', 'out', 'scratch']);
+
+const sharedOf = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
+  const shared = new Map<string, string>();
+  for (const text of [parsed.values.with ?? []].flat()) {
+    const [, name = nameOfPath(text), given = text] = SHARED.exec(text) ?? [];
+    if (given === '' || given.length > PATH_CHARACTERS_MAX)
+      refuseUsage('--with takes PATH or NAME=PATH, such as ref=genome.fa');
+    if (isUnnamed(name) && shared.has(name)) continue;
+    if (PLACEHOLDERS.has(name) || shared.has(name))
+      refuseUsage(`--with ${name}: {${name}} already has a meaning, so choose another name`);
+    if (isExploring(parsed) || parsed.values.feedback === true)
+      refuseUsage('--with does not fit --feedback or an exploration: name the file in the command');
+    shared.set(name, given);
+  }
+  return [...shared].map(([name, given]) => ({ name, given }));
+};
+
+/** Undefined without --from. */
+const fromOptionsOf = (parsed: Parsed): StepOptions | undefined => {
+  const { values, typed } = parsed;
+  const { 'group-by': groupBy, gather = false, 'allow-failed': allowsFailed = false } = values;
+  const from = [values.from ?? []].flat();
+  if (from.length === 0) {
+    const alone = (['gather', 'group-by', 'allow-failed'] as const).find((name) => typed.has(name));
+    return alone === undefined
+      ? undefined
+      : refuseUsage(`--${alone} needs --from with the earlier job`);
+  }
+  if (isExploring(parsed))
+    refuseUsage('--from does not fit an exploration, whose inputs are files');
+  for (const name of ['feedback', 'watch', 'once-per-content'] as const)
+    if (values[name] === true)
+      refuseUsage(`--from and --${name} exclude each other: the earlier job decides the items`);
+  if (groupBy === undefined) return { from, gathers: gather, allowsFailed };
+  if (groupBy.length > COLUMN_CHARACTERS_MAX)
+    refuseUsage('--group-by: no column has so long a name');
+  return { from, gathers: true, groupBy, allowsFailed };
+};
+
+/** Undefined without --from, --with and --name. Throws E_USAGE. */
+export const stepOptionsOf = (parsed: Parsed, hasValues: boolean): StepOptions | undefined => {
+  const options = fromOptionsOf(parsed);
+  const shared = sharedOf(parsed);
+  const { name: nameTemplate, input } = parsed.values;
+  if ((options ?? shared[0] ?? nameTemplate) === undefined) return undefined;
+  if ((options?.from.length ?? 0) + shared.length > JOBS_MAX)
+    refuseUsage(`--from and --with may be given at most ${JOBS_MAX} times`);
+  if (options === undefined && !hasValues) {
+    if (nameTemplate !== undefined)
+      refuseUsage('--name needs --table, --each-line, ::: or --from: a file keeps its own name');
+    if (input === undefined)
+      refuseUsage(
+        '--with adds to the inputs: give --input, --table, --each-line, ::: or --from too',
+      );
+  }
+  if ((nameTemplate?.length ?? 0) > NAME_CHARACTERS_MAX)
+    refuseUsage(`--name has more than ${NAME_CHARACTERS_MAX} characters`);
+  return {
+    ...(options ?? { from: [], gathers: false, allowsFailed: false }),
+    ...(shared.length > 0 && { shared }),
+    ...(nameTemplate !== undefined && { nameTemplate }),
+    ...(options !== undefined && hasValues && { multiplies: true }),
+  };
+};

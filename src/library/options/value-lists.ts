@@ -1,0 +1,58 @@
+/** The kinds of flag values that are lists: of growing limits, of delays, and of causes. */
+import { FAILURE_CAUSES, type FailureCause } from '../../base/records/items/item.ts';
+import { integer, type ValueKind } from './values.ts';
+
+const VALUES_MAX = 16;
+
+const isBare = (word: string): boolean => /^[0-9.]+$/.test(word);
+
+const listOf = <T>(text: string, read: (word: string) => T | undefined): T[] | undefined => {
+  const values = text.split(',').map((word) => read(word.trim()));
+  return values.every((value) => value !== undefined) ? values : undefined;
+};
+
+/** "1,5G" has a decimal comma, and so has "1,5" where a spreadsheet wrote it. */
+const amountsIn = (
+  text: string,
+  kind: ValueKind<number>,
+  needsUnits: boolean,
+): number[] | undefined => {
+  const words = text.split(',').map((word) => word.trim());
+  const counted = words.filter((word) => word !== '0' || word === words[0]);
+  const isClear = !counted.some(isBare) || (!needsUnits && words.every(isBare));
+  return isClear && words.length <= VALUES_MAX ? listOf(text, kind.read) : undefined;
+};
+
+/** 0 is no limit, and so larger than any other. */
+const isGrowing = (values: readonly number[]): boolean =>
+  values.every((value, at) => at === 0 || (values[at - 1] || Infinity) < (value || Infinity));
+
+/** One value, or a list of growing values such as `example`. */
+export const orGrowing = (
+  kind: ValueKind<number>,
+  { example, needsUnits }: { readonly example: string; readonly needsUnits: boolean },
+): ValueKind<number | readonly number[]> => ({
+  ...kind,
+  accepts: `${kind.accepts}, or a list of growing values such as ${example}`,
+  read: (text) => {
+    if (!text.includes(',')) return kind.read(text);
+    const values = amountsIn(text, kind, needsUnits);
+    return values !== undefined && isGrowing(values) ? values : undefined;
+  },
+});
+
+export const delays = (kind: ValueKind<number>): ValueKind<readonly number[]> => ({
+  placeholder: kind.placeholder,
+  accepts: `${kind.accepts}, or a list such as 10s,5m`,
+  read: (text) => amountsIn(text, kind, false),
+});
+
+export const causes = (): ValueKind<readonly (number | FailureCause)[]> => ({
+  placeholder: 'LIST',
+  accepts: `a list of exit statuses from 1 to 255 and of ${FAILURE_CAUSES.join(', ')}, such as 75,signal`,
+  read: (text) =>
+    listOf(
+      text,
+      (word) => FAILURE_CAUSES.find((cause) => cause === word) ?? integer('N', 1, 255).read(word),
+    ),
+});

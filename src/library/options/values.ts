@@ -1,0 +1,249 @@
+/**
+ * The kinds of flag values, each with its parser and its description.
+ *
+ * A value that parses is within range for all code below the command line; nothing is clamped.
+ * Whether a path exists is checked when the master opens its directories.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { MaxFailures } from '../../base/records/failure-limit.ts';
+import { isRunId, isToken } from '../../base/records/ids.ts';
+
+export interface ValueKind<T> {
+  readonly placeholder: string;
+  /** What is accepted, as a noun phrase: "a whole number from 1 to 256". */
+  readonly accepts: string;
+  /** The same in short, for the reference; left out if the placeholder says enough. */
+  readonly range?: string;
+  /** Undefined when the text is not acceptable. */
+  readonly read: (text: string) => T | undefined;
+  /** The closed set of values, for shell completion. */
+  readonly words?: readonly string[];
+  /** If the value may name a column: the kind of that column's cells. */
+  readonly cell?: ValueKind<Amount>;
+}
+
+export const fileExtension: ValueKind<string> = {
+  placeholder: 'EXT',
+  accepts: 'an extension such as png or tar.gz',
+  read: (value) => /^\.?(\w[\w.+-]{0,63})$/.exec(value)?.[1],
+};
+
+export const text = (placeholder: string): ValueKind<string> => ({
+  placeholder,
+  accepts: 'a non-empty text without NUL',
+  read: (value) => (value === '' || value.includes('\0') ? undefined : value),
+});
+
+export const integer = (placeholder: string, min: number, max: number): ValueKind<number> => ({
+  placeholder,
+  accepts: `a whole number from ${min} to ${max}`,
+  range: `${min} to ${max}`,
+  read: (value) => {
+    if (!/^(0|[1-9][0-9]{0,15})$/.test(value)) return undefined;
+    const number = Number(value);
+    return number >= min && number <= max ? number : undefined;
+  },
+});
+
+export const fraction = (min: number, max: number): ValueKind<number> => ({
+  placeholder: 'F',
+  accepts: `a number from ${min} to ${max}`,
+  range: `${min} to ${max}`,
+  read: (value) => {
+    if (!/^[0-9](\.[0-9]{1,6})?$/.test(value)) return undefined;
+    const number = Number(value);
+    return number >= min && number <= max ? number : undefined;
+  },
+});
+
+const SECONDS_OF: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
+
+/** The forms of sbatch's --time that have a separator, as days, hours, minutes and seconds. */
+const CLOCK_TIMES = [
+  /^(\d{1,3})-(\d\d?)(?::([0-5]?\d)(?::([0-5]?\d))?)?$/,
+  /^()(\d{1,4}):([0-5]?\d):([0-5]?\d)$/,
+  /^()()(\d{1,6}):([0-5]?\d)$/,
+];
+
+const secondsIn = (value: string): number | undefined => {
+  const [, number, unit = ''] = /^([0-9]{1,8}(?:\.[0-9]{1,3})?)([smhd]?)$/.exec(value) ?? [];
+  if (number !== undefined) return Number(number) * (SECONDS_OF[unit] ?? 1);
+  const clock = CLOCK_TIMES.map((form) => form.exec(value)).find((match) => match !== null);
+  if (clock === undefined) return undefined;
+  const [, days = 0, hours = 0, minutes = 0, rest = 0] = clock;
+  return ((+days * 24 + +hours) * 60 + +minutes) * 60 + +rest;
+};
+
+/**
+ * The user types seconds, a number with the unit s, m, h or d, or a time as for sbatch. The result
+ * is in milliseconds.
+ */
+export const seconds = (min: number, max: number): ValueKind<number> => ({
+  placeholder: 'S',
+  accepts: `seconds from ${min} to ${max}, also as 30s, 10m, 2h, 1d or 1:30:00`,
+  range: `${min} to ${max}`,
+  read: (value) => {
+    const milliseconds = Math.round((secondsIn(value) ?? NaN) * 1000);
+    return milliseconds >= min * 1000 && milliseconds <= max * 1000 ? milliseconds : undefined;
+  },
+});
+
+const YEAR_SECONDS = 365 * 86_400;
+
+/**
+ * The time limit of an allocation, in milliseconds. "90" is refused, because Slurm reads it as
+ * minutes, and other options read it as seconds.
+ */
+export const allocationTime = (): ValueKind<number> => ({
+  placeholder: 'T',
+  accepts: 'a time from a minute to a year, as 30m, 2h, 1d, 2:00:00 or 1-12:00:00',
+  read: (value) => (/^[\d.]*$/.test(value) ? undefined : seconds(60, YEAR_SECONDS).read(value)),
+});
+
+const UNITS: Readonly<Record<string, number>> = {
+  '': 1,
+  k: 2 ** 10,
+  m: 2 ** 20,
+  g: 2 ** 30,
+  t: 2 ** 40,
+};
+const BYTES_MAX = 2 ** 40;
+
+/** G, GB and GiB are the same unit, as G and GB are for sbatch. A fraction needs a unit. */
+const SIZE = /^(?:([1-9]\d{0,12})(?: ?b)?|((?:0|[1-9]\d{0,12})(?:\.\d{1,9})?) ?([kmgt])i?b?)$/i;
+
+export const bytes = (): ValueKind<number> => ({
+  placeholder: 'BYTES',
+  accepts: 'a size from 1 byte to 1 TiB, such as 500M, 1.5G or 4GB',
+  read: (value) => {
+    const [, whole, number = whole, unit = ''] = SIZE.exec(value) ?? [];
+    const count = Math.ceil(Number(number) * (UNITS[unit.toLowerCase()] ?? 1));
+    return count >= 1 && count <= BYTES_MAX ? count : undefined;
+  },
+});
+
+/**
+ * A notice if `value`, or a size in its list, has no unit and would be a possible size in the
+ * megabytes that sbatch assumes. Otherwise null.
+ */
+export const bareMemoryNotice = (source: string, value: string): string | null => {
+  const bare = value
+    .split(',')
+    .map((size) => size.trim())
+    .find((size) => /^\d+$/.test(size) && bytes().read(`${size}M`) !== undefined);
+  return bare === undefined
+    ? null
+    : `${source}: ${bare} has no unit and means bytes; for megabytes, write ${bare}M`;
+};
+
+/** A limit below this would end any program before it has read its input. */
+const MEMORY_BYTES_MIN = 2 ** 24;
+
+export const memoryLimit = (): ValueKind<number | 'none'> => ({
+  placeholder: 'SIZE',
+  accepts: 'a size from 16M to 1T, such as 500M or 4G, or none',
+  read: (value) => {
+    if (value === 'none') return value;
+    const count = bytes().read(value);
+    return count !== undefined && count >= MEMORY_BYTES_MIN ? count : undefined;
+  },
+});
+
+export interface Column {
+  readonly column: string;
+}
+
+/** One value, or those that the attempts of an item take in turn. */
+export type Amount = number | readonly number[];
+
+export const isColumn = (value: Amount | Column | undefined): value is Column =>
+  typeof value === 'object' && 'column' in value;
+
+/** The values of a flag; none if it names a column. */
+export const plainValues = (value: Amount | Column | undefined): number[] =>
+  value === undefined || isColumn(value) ? [] : [value].flat();
+
+/** The first value of a flag, unless it names a column. */
+export const plainValue = (value: Amount | Column | undefined): number | undefined =>
+  plainValues(value)[0];
+
+/** A value for all items, or `{name}` for the column whose cells give each item its own. */
+export const orColumn = <T extends Amount>(
+  kind: ValueKind<T>,
+  cell = kind,
+): ValueKind<T | Column> => ({
+  ...kind,
+  cell,
+  accepts: `${kind.accepts}, or a {column}`,
+  ...(kind.range === undefined ? {} : { range: `${kind.range}, or a {column}` }),
+  read: (value) => {
+    const column = /^\{(.+)\}$/.exec(value)?.[1];
+    return column === undefined ? kind.read(value) : { column };
+  },
+});
+
+/** A number of items, or a percentage. */
+export const limit = (): ValueKind<MaxFailures> => ({
+  placeholder: 'N|P%',
+  accepts: 'a whole number from 1 to 1000000000, or a percentage from 1% to 100%',
+  read: (value) => {
+    const match = /^([1-9][0-9]{0,9})(%?)$/.exec(value);
+    if (match === null) return undefined;
+    const number = Number(match[1]);
+    if (match[2] === '%') return number <= 100 ? { percent: number } : undefined;
+    return number <= 1_000_000_000 ? { count: number } : undefined;
+  },
+});
+
+export const runId = (): ValueKind<string> => ({
+  placeholder: 'ID',
+  accepts: '1 to 64 letters, digits, ".", "_" or "-", the first a letter or digit',
+  read: (value) => (isRunId(value) ? value : undefined),
+});
+
+export const epoch = (): ValueKind<string> => ({
+  placeholder: 'E',
+  accepts: '64 lowercase hexadecimal characters',
+  read: (value) => (isToken(value) ? value : undefined),
+});
+
+export type ExitList = readonly number[] | 'any';
+
+export const exitList = (): ValueKind<ExitList> => ({
+  placeholder: 'LIST',
+  accepts: 'exit statuses from 0 to 255 separated by commas, or "any"',
+  read: (value) => {
+    if (value === 'any') return 'any';
+    const statuses = value.split(',');
+    const ok = statuses.every((status) => /^(0|[1-9][0-9]{0,2})$/.test(status) && +status <= 255);
+    return ok ? [...new Set(statuses.map(Number))].sort((a, b) => a - b) : undefined;
+  },
+});
+
+export const choice = <const W extends readonly string[]>(
+  placeholder: string,
+  words: W,
+): ValueKind<W[number]> => ({
+  placeholder,
+  accepts: `one of ${words.join(', ')}`,
+  words,
+  read: (value) => words.find((word) => word === value),
+});
+
+/** Parses the environment variable of a switch. Undefined if it is neither a yes nor a no. */
+export const readSwitch = (value: string): boolean | undefined => {
+  if (/^(1|true|yes|on)$/i.test(value)) return true;
+  return /^(0|false|no|off|)$/i.test(value) ? false : undefined;
+};
+
+/** The error for an invalid value. An invalid epoch has its own exit status. */
+export const refuseValue = (
+  source: string,
+  value: string,
+  accepts: string,
+  flag: string,
+): FlockstepError =>
+  new FlockstepError(
+    flag === 'epoch' ? 'E_EPOCH' : 'E_USAGE',
+    `${source} ${JSON.stringify(value.slice(0, 80))} is not ${accepts}`,
+  );

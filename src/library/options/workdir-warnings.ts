@@ -1,0 +1,78 @@
+/** Finds the paths of a line that `--workdir` makes lead elsewhere than the user may expect. */
+import { isAbsolute, resolve } from 'node:path';
+import { shellLine } from '../../base/template/expansion.ts';
+import { scriptsIn } from '../../base/template/shell/invocation.ts';
+import { namesFile } from '../../host/inputs/named-files.ts';
+import { sourcesOf } from '../../base/records/items/combinations.ts';
+import { isAtOrBelow } from '../../base/strings/paths.ts';
+import { splitOperands } from './groups.ts';
+import type { Parsed } from './parse.ts';
+
+const isFileHere = (word: string): boolean =>
+  !isAbsolute(word) && namesFile(word) && !namesFile(`${word}/`);
+
+const ofArguments = (command: readonly string[]): string[] => {
+  const word = command.slice(1).find(isFileHere);
+  if (word === undefined) return [];
+  const shown = shellLine([word]);
+  return [
+    `the command looks for ${shown} in its --workdir; for the file here, write "$PWD"/${shown}`,
+  ];
+};
+
+/** In a script, `$PWD` is already the other directory, so the advice differs. */
+const ofScripts = (command: readonly string[], shared: readonly string[]): string[] => {
+  const words = scriptsIn(command).flatMap(
+    ({ index }) => command[index]?.replaceAll(/>+\s*\S+/g, ' ').split(/[\s;&|<()]+/) ?? [],
+  );
+  // A script that also names the file by another path is likely to copy it.
+  const isCopied = (word: string): boolean => {
+    const name = word.replace(/^\.\//, '');
+    return [...words, ...shared].some(
+      (other) => other !== word && (other.endsWith(`/${name}`) || other.endsWith(`=${name}`)),
+    );
+  };
+  const word = words.find((each) => isFileHere(each) && !isCopied(each));
+  if (word === undefined) return [];
+  return [
+    `the script looks for ${word} in its --workdir; for the file here, ` +
+      `give --with NAME=${word} and write {NAME}`,
+  ];
+};
+
+/** The bare name of a directory is not made absolute. */
+const ofValues = (combinations: readonly string[], hasHeader: boolean): string[] => {
+  const value = sourcesOf(combinations)
+    .flatMap(({ from }) => ('words' in from ? from.words.slice(hasHeader ? 1 : 0) : []))
+    .find((each) => /^[^/]+$/.test(each) && namesFile(`${each}/`));
+  if (value === undefined) return [];
+  const shown = shellLine([value]);
+  return [`the command gets ${shown} as it is; for the directory here, write ${shown}/`];
+};
+
+/** Such a path is taken for a log of all items, so nothing would check it. */
+const ofDeclared = (makes: readonly string[], workdir: string, mark: string): string[] => {
+  const path = makes.find(
+    (each) =>
+      !each.includes(mark) &&
+      !isAbsolute(each) &&
+      !isAtOrBelow(resolve(each), resolve(workdir)) &&
+      !namesFile(each),
+  );
+  if (path === undefined || workdir.startsWith('{scratch}')) return [];
+  const meant = shellLine([`${workdir.replace(/\/+$/, '')}/${path}`]);
+  return [`--makes ${path} is a path from here; for the one in --workdir, write --makes ${meant}`];
+};
+
+export const workdirWarnings = (parsed: Parsed): string[] => {
+  const { workdir, quiet, header, makes = [], placeholder = '{' } = parsed.values;
+  if (workdir === undefined || quiet === true || resolve(workdir) === resolve()) return [];
+  const { command, combinations } = splitOperands(parsed);
+  const isTemporary = /^\{(?:out|scratch)\}/.test(workdir);
+  return [
+    ...ofArguments(command),
+    ...ofScripts(command, [parsed.values.with ?? []].flat()),
+    ...(isTemporary ? ofValues(combinations, header !== undefined) : []),
+    ...ofDeclared([makes].flat(), workdir, placeholder),
+  ];
+};

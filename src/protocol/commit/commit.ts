@@ -1,0 +1,426 @@
+/**
+ * The commit path: takes a command that has ended to a durable result. The other files of this folder
+ * are its storage, which runs on real and on simulated files (base/ports/output-files.ts).
+ *
+ * A success with output or files:
+ *
+ *   step                                          a crash after it leaves
+ *   1 seal: sync the staged files, link them      a leased item, which runs again, and whole contents
+ *     into files/, and sync those names           that no record names, which `gc --replaced` frees
+ *   2 commit: the ledger accepts the record       a committing item; any master repeats 3 to 7
+ *   3 publish the record                          the same; the record may be visible
+ *   4 adopt: with --feedback, files become items  the same
+ *   5 sync records' names and tables, for many    the same
+ *   6 finish: the ledger marks the item done      a done item, and a stage that `gc` removes
+ *   7 discard the stage
+ *
+ * So no step after the first needs the stage, and its names are never synced. The exception is a record
+ * that is too large for the ledger, which step 1 stages durably. Earlier releases stored the contents
+ * in step 3, so a master that repeats this step takes a missing content from the stage.
+ *
+ * A failure, or a success that left nothing, is one transaction that no master repeats. Therefore the
+ * output directory changes first:
+ *
+ *   1 supersede: remove earlier records, durably  a leased item, which runs again
+ *   2 of a failure: seal, publish and sync        the same; the next attempt replaces the record
+ *   3 the ledger marks the item done or failed    an ended item, and a stage that `gc` removes
+ *   4 discard the stage
+ *
+ * The record of a failure names the files of its attempt, which are never adopted. A failure that
+ * will be tried again takes only steps 3 and 4. A line of a table cannot be removed, so an item that
+ * may have one gets a newer record even if its command left nothing.
+ *
+ * Guarantee: an item has ended in the ledger only when the output directory says the same after a
+ * loss of power. No data is relied on after its fsync has failed: a record is written to a new file,
+ * and a command whose output was lost runs again.
+ */
+import { invariant } from '../../base/records/assert.ts';
+import { FlockstepError, boundedText } from '../../base/records/errors.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { OutputFile, ResultPort } from '../../base/ports/results.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import type { CommandResult } from '../../base/ports/workers.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { verdictOn } from '../../base/records/file-failure.ts';
+import type {
+  AttemptResult,
+  ItemState,
+  Lease,
+  LeaseRefusal,
+  CommittingItem,
+} from '../../base/records/items/item.ts';
+import { StageLayout } from '../../base/records/output-layout.ts';
+import {
+  buildResult,
+  openResult,
+  sealResult,
+  type BuiltResult,
+  type ResultParts,
+} from '../../base/records/result.ts';
+import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { changedOutput, isChangedOutput, lostOutputErrno, lostSpool } from './stage-errors.ts';
+
+/** A larger record is kept in the stage, because it would make the ledger long for every reader. */
+const INLINE_BYTES_MAX = 16 * 1024;
+/** Published items stay `committing` until step 6, so these bound what a successor must repeat. */
+const UNFINISHED_MAX = 1_024;
+const UNFINISHED_MS_MAX = 20_000;
+/** The poll interval for the record of a committing item that this host does not see yet. */
+const REPLAY_PAUSE_MS = 100;
+const DISCARDS_AT_ONCE = 16;
+
+type LeaseName = Pick<Lease, 'item' | 'token'>;
+
+export type Decision =
+  | { readonly ok: true; readonly phase: ItemState['phase'] }
+  | { readonly ok: false; readonly refusal: LeaseRefusal };
+
+/** What the ledger records of a failure, in addition to its reason. */
+interface FailureDetails {
+  readonly final: boolean;
+  /** Replaces `maxAttempts`. */
+  readonly limit?: number;
+  readonly said?: string;
+  readonly result?: AttemptResult;
+}
+
+interface CommitLedger {
+  complete(lease: LeaseName, result: AttemptResult): Promise<Decision>;
+  beginCommit(
+    lease: LeaseName,
+    record: string,
+    about: { sealed: string } | { result: AttemptResult },
+  ): Promise<Decision>;
+  finishCommit(lease: LeaseName): Promise<Decision>;
+  fail(lease: LeaseName, reason: string, details: FailureDetails): Promise<Decision>;
+  committing(): CommittingItem[];
+  item(id: string): ItemState | null;
+}
+
+export interface CommitContext {
+  readonly epoch: string;
+  readonly options: { readonly maxAttempts: number; readonly memberTtlMs: number };
+  readonly corpus: ResultPort;
+  readonly ledger: CommitLedger;
+  readonly clock: Clock;
+  /** Waits until this master may make a result visible. Rejects if it never may again. */
+  readonly awaitValidProof: () => Promise<void>;
+  readonly adopt: (item: string, files: readonly OutputFile[]) => Promise<void>;
+}
+
+export interface Attempt {
+  readonly lease: Lease;
+  readonly result: CommandResult;
+  /** The part of `result` that the ledger keeps. */
+  readonly summary: AttemptResult;
+  /** The attempt has an {out} directory, or long output. */
+  readonly hasStage: boolean;
+  /** The attempt has output, files or a finding, and so gets a record of its own. */
+  readonly needsRecord: boolean;
+}
+
+interface Sealed extends BuiltResult {
+  /** The record, if the ledger is to hold it. */
+  readonly inline: Uint8Array | undefined;
+  readonly hasStage: boolean;
+}
+
+type Unsealed =
+  /**
+   * A process changed the staged files, so the attempt has failed. The ledger is not yet updated.
+   */
+  | { readonly changed: string }
+  /**
+   * The disk lost the staged files, so the command must run again. The ledger is not yet updated.
+   */
+  | { readonly lost: true };
+
+export type SuccessOutcome = Decision | Unsealed;
+
+interface Unfinished {
+  readonly lease: LeaseName;
+  readonly hasStage: boolean;
+}
+
+export const hasSpool = (result?: CommandResult): boolean =>
+  (result?.spooled?.stdout ?? result?.spooled?.stderr ?? null) !== null;
+
+export class CommitPath {
+  readonly #context: CommitContext;
+  /** Items between steps 4 and 5, by item and token. */
+  readonly #unfinished = new Map<string, Unfinished>();
+  #unfinishedSinceMs = 0;
+  /** The consecutive seals whose fsync has failed. */
+  #lost: { failures: number; readonly sinceMs: number } | null = null;
+
+  constructor(context: CommitContext) {
+    this.#context = context;
+  }
+
+  /** Published items that wait for `flush`. */
+  get unfinished(): number {
+    return this.#unfinished.size;
+  }
+
+  get isFlushDue(): boolean {
+    if (this.unfinished === 0) return false;
+    const waitedMs = this.#context.clock.now() - this.#unfinishedSinceMs;
+    return this.unfinished >= UNFINISHED_MAX || waitedMs >= UNFINISHED_MS_MAX;
+  }
+
+  /** Steps 1 to 4 of a success, or all steps if it left nothing. */
+  async success(attempt: Attempt, files: readonly OutputFile[]): Promise<SuccessOutcome> {
+    const { corpus, ledger, awaitValidProof, adopt } = this.#context;
+    const { lease, summary } = attempt;
+    const { item, token } = lease;
+    invariant(attempt.needsRecord || files.length === 0, 'files are named by a record');
+    if (!(await this.#getsRecord(attempt))) return this.#complete(attempt);
+    const sealed = await this.#seal(attempt, files);
+    if (!('record' in sealed)) return sealed;
+    const { record, value, inline, hasStage } = sealed;
+    const digest = contentDigest(record);
+    if (isFaultInjected('publish-before-commit')) await corpus.publish(item, token, digest, inline);
+    await awaitValidProof();
+    const about = inline === undefined ? { result: summary } : { sealed: textOf(inline) };
+    const decision = await ledger.beginCommit(lease, digest, about);
+    if (!decision.ok) {
+      if (hasStage) await corpus.discard(item, token);
+      return decision;
+    }
+    invariant(
+      decision.phase === 'committing',
+      'a result is published only while its item is committing',
+    );
+    const visible = await this.#whileProved(() =>
+      corpus.publish(item, token, digest, inline, value),
+    );
+    if (visible === 'missing')
+      throw new FlockstepError('E_CONTROL', `item ${item}: its sealed result disappeared`);
+    await adopt(item, files);
+    const key = `${item}-${token}`;
+    invariant(!this.#unfinished.has(key), 'an attempt is published once');
+    if (this.unfinished === 0) this.#unfinishedSinceMs = this.#context.clock.now();
+    this.#unfinished.set(key, { lease, hasStage });
+    return visible === 'duplicate' ? { ok: false, refusal: 'duplicate' } : decision;
+  }
+
+  /** Step 1 of a success. */
+  async #seal(attempt: Attempt, files: readonly OutputFile[]): Promise<Sealed | Unsealed> {
+    const { item, token } = attempt.lease;
+    const { spoolErrno } = attempt.result;
+    try {
+      if (spoolErrno !== undefined) throw lostSpool(item, spoolErrno);
+      const { record, value } = sealResult(await this.#partsOf(attempt, { files }));
+      const inline = record.length <= INLINE_BYTES_MAX ? record : undefined;
+      const hasStage = attempt.hasStage || inline === undefined;
+      if (hasStage) {
+        await this.#context.corpus.seal(item, token, files, record, inline !== undefined);
+        this.#lost = null;
+      }
+      return { record, value, inline, hasStage };
+    } catch (error) {
+      if (isChangedOutput(error)) return { changed: error.message };
+      this.#tolerateLostOutput(error);
+      return { lost: true };
+    }
+  }
+
+  /** Steps 5 to 7 for all items that have been published. */
+  async flush(): Promise<void> {
+    const batch = [...this.#unfinished.values()];
+    this.#unfinished.clear();
+    await this.#finish(batch);
+  }
+
+  /** All steps of a failure. If the disk has lost its files, the ledger is not updated. */
+  async failure(
+    attempt: Attempt,
+    reason: string,
+    details: FailureDetails,
+    files: readonly OutputFile[] = [],
+  ): Promise<Decision | { readonly lost: true }> {
+    const { corpus, ledger, options } = this.#context;
+    const { item, token, attempts } = attempt.lease;
+    const isLast = details.final || attempts >= (details.limit ?? options.maxAttempts);
+    if (isLast && !(await this.publishFailure(attempt, reason, files))) return { lost: true };
+    const decision = await ledger.fail(attempt.lease, boundedText(reason), details);
+    invariant(
+      !decision.ok || (decision.phase === 'failed') === isLast,
+      'an item fails in the ledger exactly when its failure was published',
+    );
+    // The lease was revoked, so the item has not failed, and its published record is withdrawn.
+    if (isLast && !decision.ok && decision.refusal === 'stale')
+      await corpus.supersede?.(item, token + 1);
+    if (attempt.hasStage) await corpus.discard(item, token);
+    return decision;
+  }
+
+  /**
+   * Steps 1 and 2 of a failure. Called on its own if the ledger has decided that the item fails.
+   * Resolves to false if the disk has lost `files`, so that the command must run again.
+   */
+  async publishFailure(
+    attempt: Attempt,
+    reason: string,
+    files: readonly OutputFile[] = [],
+  ): Promise<boolean> {
+    const { corpus, awaitValidProof } = this.#context;
+    const { item, token } = attempt.lease;
+    await awaitValidProof();
+    await corpus.supersede?.(item, token);
+    if (corpus.publishFailure === undefined || !(await this.#getsRecord(attempt))) return true;
+    const about = { files, reason: boundedText(reason) };
+    const publish = (parts: ResultParts): Promise<void> =>
+      this.#whileProved(async () => corpus.publishFailure?.(item, token, buildResult(parts)));
+    try {
+      await publish(await this.#partsOf(attempt, about));
+      if (hasSpool(attempt.result) || files.length > 0) this.#lost = null;
+    } catch (error) {
+      if (!isChangedOutput(error)) this.#tolerateLostOutput(error);
+      if (!isChangedOutput(error) && files.length > 0) return false;
+      // Without the stage, the record still holds the beginning of the output and marks it as
+      // truncated.
+      await publish(await this.#partsOf({ ...attempt, hasStage: false }, { ...about, files: [] }));
+    }
+    return true;
+  }
+
+  /**
+   * Steps 3 to 7 for the committing items of masters that have left the view. `patienceMs` bounds the
+   * wait for a record that such a master sealed. `onPublished` is called for each item.
+   */
+  async replay(timeoutMs: number, onPublished: () => void): Promise<void> {
+    if (isFaultInjected('no-replay')) return;
+    const { corpus, ledger, adopt } = this.#context;
+    const batch: Unfinished[] = [];
+    for (const entry of ledger.committing()) {
+      const { item, token, record, sealed } = entry;
+      const inline = sealed === undefined ? undefined : Buffer.from(`${sealed}\n`);
+      await this.#publishAgain(entry, inline, timeoutMs);
+      const opened = inline === undefined ? null : openResult(inline);
+      const files =
+        opened?.ok === true ? opened.value.files : await corpus.resultFiles(item, token, record);
+      await adopt(item, files ?? []);
+      batch.push({ lease: entry, hasStage: true });
+      onPublished();
+    }
+    if (batch.length > 0) await this.#finish(batch);
+  }
+
+  /** Retries a publication. The proof may expire during an outage, so each try waits for a valid one. */
+  async #whileProved<T>(publish: () => Promise<T>): Promise<T> {
+    const { corpus, awaitValidProof } = this.#context;
+    return withRetry(corpus, async () => {
+      await awaitValidProof();
+      return publish();
+    });
+  }
+
+  async #publishAgain(
+    { item, token, record }: CommittingItem,
+    inline: Uint8Array | undefined,
+    timeoutMs: number,
+  ): Promise<void> {
+    const { corpus, ledger, clock, awaitValidProof } = this.#context;
+    for (const untilMs = clock.now() + timeoutMs; ; await clock.sleep(REPLAY_PAUSE_MS)) {
+      await awaitValidProof();
+      await corpus.upgradeStage?.(item, token);
+      const visible = await this.#whileProved(() => corpus.publish(item, token, record, inline));
+      if (visible !== 'missing') return;
+      // Another master may have finished the item, and removed its stage.
+      const known = ledger.item(item);
+      if (known?.phase !== 'committing' || known.grants !== token) return;
+      if (clock.now() >= untilMs)
+        throw new FlockstepError(
+          'E_CONTROL',
+          `item ${item}: its result is gone from the output directory, after it was recorded as done`,
+        );
+    }
+  }
+
+  async #finish(batch: readonly Unfinished[]): Promise<void> {
+    const { corpus, ledger, awaitValidProof } = this.#context;
+    await corpus.settle();
+    await awaitValidProof();
+    const decisions = await Promise.all(batch.map(({ lease }) => ledger.finishCommit(lease)));
+    const staged: LeaseName[] = [];
+    for (const [index, { lease, hasStage }] of batch.entries()) {
+      const decision = decisions[index];
+      invariant(decision !== undefined, 'the ledger answers each request');
+      invariant(!decision.ok || decision.phase === 'done', 'a finished item is done');
+      // A master that has taken the item over may still need the stage, and removes it itself.
+      const isTakenOver = !decision.ok && decision.refusal === 'stale';
+      if (hasStage && !isTakenOver) staged.push(lease);
+    }
+    await this.#discardAll(staged);
+  }
+
+  async #discardAll(leases: readonly LeaseName[]): Promise<void> {
+    const waiting = leases.values();
+    const series = Array.from({ length: DISCARDS_AT_ONCE }, async () => {
+      for (const { item, token } of waiting) await this.#context.corpus.discard(item, token);
+    });
+    for (const outcome of await Promise.allSettled(series))
+      if (outcome.status === 'rejected') throw outcome.reason;
+  }
+
+  async #complete({ lease, summary, hasStage }: Attempt): Promise<Decision> {
+    const { corpus, ledger, awaitValidProof } = this.#context;
+    await awaitValidProof();
+    await corpus.supersede?.(lease.item, lease.token);
+    const decision = await ledger.complete(lease, summary);
+    invariant(!decision.ok || decision.phase === 'done', 'a completed item is done');
+    if (hasStage) await corpus.discard(lease.item, lease.token);
+    return decision;
+  }
+
+  async #getsRecord({ lease, needsRecord }: Attempt): Promise<boolean> {
+    const { corpus } = this.#context;
+    if (needsRecord) return true;
+    // A rerun restarts the count of attempts at 1, but not that of tokens.
+    const wasGrantedBefore =
+      lease.token > lease.attempts && !isFaultInjected('older-table-line-kept');
+    return withRetry(
+      corpus,
+      async () => (await corpus.mayHaveTableLine?.(wasGrantedBefore)) === true,
+    );
+  }
+
+  async #partsOf(
+    { lease, result, summary, hasStage }: Attempt,
+    about: { readonly files: readonly OutputFile[]; readonly reason?: string },
+  ): Promise<ResultParts> {
+    const { corpus, epoch } = this.#context;
+    invariant(
+      result.item === lease.item && result.token === lease.token,
+      'a record holds the result of its own lease',
+    );
+    const streams =
+      hasStage && hasSpool(result) ? await corpus.spooled?.(lease.item, lease.token) : undefined;
+    for (const stream of ['stdout', 'stderr'] as const)
+      if (streams?.[stream] === null && typeof result.spooled?.[stream] === 'number')
+        throw changedOutput(new StageLayout(epoch).stream(lease.item, lease.token, stream));
+    const kept = streams === undefined ? {} : { streams };
+    return { epoch, lease, result, attempt: summary, ...kept, ...about };
+  }
+
+  /** Throws unless `error` is a failed write or sync of a stage, on a disk that may still recover. */
+  #tolerateLostOutput(error: unknown): void {
+    const { clock, options } = this.#context;
+    const errno = lostOutputErrno(error);
+    if (errno === null) throw error;
+    const lost = (this.#lost ??= { failures: 0, sinceMs: clock.now() });
+    lost.failures += 1;
+    const verdict = verdictOn({
+      errno,
+      failures: lost.failures,
+      lastedMs: clock.now() - lost.sinceMs,
+      memberTtlMs: options.memberTtlMs,
+    });
+    if (verdict === 'give up') throw error;
+  }
+}
+
+/** The ledger stores a record without its newline. */
+const textOf = (record: Uint8Array): string =>
+  Buffer.from(record.buffer, record.byteOffset, record.byteLength - 1).toString('utf8');

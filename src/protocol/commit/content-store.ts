@@ -1,0 +1,164 @@
+/**
+ * Stores files under names derived from their digest.
+ *
+ * Guarantee: a content appears under its name atomically, with its data synced and its digest
+ * verified. The name is durable after the next sync of `directories`. Several processes may store
+ * the same content. A file with any other content under that name is replaced.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import type {
+  Attributes,
+  ContentFacts,
+  ContentRefusal,
+  FilePath,
+  OutputFiles,
+} from '../../base/ports/output-files.ts';
+import { OWN_NAME_TIMEOUT_MS, VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { parentOf, type Directories } from './directories.ts';
+import { isFailedSync } from './stage-errors.ts';
+
+export interface ContentName {
+  readonly sha256: string;
+  readonly bytes: number;
+}
+
+/** 'unreliable': the name is taken by a file whose data is wrong, or may not be on the disk. */
+type Found = 'durable' | 'absent' | 'unreliable';
+
+export class ContentStore {
+  readonly #files: OutputFiles;
+  readonly #directories: Directories;
+  /** Stored files whose fsync has failed, until they are replaced. */
+  readonly #syncFailed = new Set<string>();
+
+  constructor(files: OutputFiles, directories: Directories) {
+    this.#files = files;
+    this.#directories = directories;
+  }
+
+  /**
+   * Makes `source`, whose data is synced, visible under `target` as well. `known` is what the caller
+   * has read from `source`, if the file is unchanged since.
+   */
+  async place(
+    source: FilePath,
+    target: string,
+    content: ContentName,
+    known: ContentFacts | null = null,
+  ): Promise<void> {
+    await this.#directories.make(parentOf(target));
+    // If the source can be linked at once, the link itself finds out whether the name is taken.
+    let found =
+      known?.links === 1 ? 'absent' : await this.#checkExisting(source, target, content, 0);
+    if (found === 'absent') {
+      found = (await this.#add(source, target, content, known))
+        ? await this.#awaitOwn(target, content)
+        : await this.#checkExisting(source, target, content, VISIBILITY_TIMEOUT_MS);
+    }
+    if (found === 'unreliable') {
+      await this.#files.replace(await this.#copy(source, target, content), target);
+      this.#syncFailed.delete(target);
+      found = await this.#awaitOwn(target, content);
+    }
+    if (found !== 'durable')
+      throw new FlockstepError(
+        'E_STORE',
+        `${this.#files.hostPath(target)}: published, but cannot be read back`,
+      );
+    this.#directories.noteName(target);
+  }
+
+  /**
+   * Syncs a file that this call did not write, because earlier releases stored the long output of
+   * failed commands unsynced.
+   */
+  async #checkExisting(
+    source: FilePath,
+    target: string,
+    content: ContentName,
+    timeoutMs: number,
+  ): Promise<Found> {
+    let stored: Attributes | undefined;
+    const found = await this.#verify(target, content, timeoutMs, (seen) => (stored = seen));
+    if (found !== 'durable') return found;
+    if (stored !== undefined) await this.#files.renewTime?.(target, stored, source);
+    try {
+      if (!this.#syncFailed.has(target)) await this.#files.syncFile(target);
+    } catch (error) {
+      if (!isFailedSync(error)) throw error;
+      this.#syncFailed.add(target);
+    }
+    return this.#syncFailed.has(target) ? 'unreliable' : 'durable';
+  }
+
+  /** A client may go on for a while to report a name as absent that it has just made itself. */
+  async #awaitOwn(target: string, content: ContentName): Promise<Found> {
+    return (await this.#files.exists(target))
+      ? 'durable'
+      : this.#verify(target, content, OWN_NAME_TIMEOUT_MS);
+  }
+
+  async #verify(
+    target: string,
+    content: ContentName,
+    timeoutMs: number,
+    onAttributes?: (attributes: Attributes) => void,
+  ): Promise<Found> {
+    const found = await this.#files.hash(target, content.bytes, timeoutMs, onAttributes);
+    if (found.kind === 'absent') return 'absent';
+    if (found.kind === 'content' && found.sha256 === content.sha256) return 'durable';
+    if (found.kind === 'content' || found.kind === 'too-large') return 'unreliable';
+    if (found.kind === 'unreadable') throw this.#unreadable(target, found);
+    throw new FlockstepError(
+      'E_RECORD',
+      `${this.#files.hostPath(target)} ${found.text}; move it away`,
+    );
+  }
+
+  /** Returns false if another process stored the content first, after which `source` may be gone. */
+  async #add(
+    source: FilePath,
+    target: string,
+    content: ContentName,
+    known: ContentFacts | null,
+  ): Promise<boolean> {
+    const found = known ?? (await this.#files.hash(source, content.bytes, OWN_NAME_TIMEOUT_MS));
+    if (found.kind === 'unreadable') throw this.#unreadable(String(source), found);
+    const isStored =
+      found.kind === 'absent' &&
+      (await this.#verify(target, content, VISIBILITY_TIMEOUT_MS)) !== 'absent';
+    if (isStored) return false;
+    if (found.kind !== 'content' || found.sha256 !== content.sha256)
+      throw this.#badSource(source, found.kind === 'content' ? 'changed' : found.kind);
+    // A file with other hard links is copied, because it could be changed through them.
+    const outcome = found.links === 1 ? await this.#files.link(source, target) : 'refused';
+    if (outcome !== 'refused') return outcome === 'linked';
+    const copy = await this.#copy(source, target, content);
+    try {
+      await this.#files.replace(copy, target);
+      return true;
+    } catch (error) {
+      if (!(await this.#files.exists(target))) throw error;
+      return false;
+    }
+  }
+
+  async #copy(source: FilePath, target: string, content: ContentName): Promise<string> {
+    const copy = await this.#files.copyTemporary(parentOf(target), source, content);
+    if (copy === null) throw this.#badSource(source, 'changed');
+    return copy;
+  }
+
+  /** This host's user or credentials may be the cause, so the other masters can go on. */
+  #unreadable(target: string, { text, errno }: ContentRefusal): FlockstepError {
+    const path = this.#files.hostPath(target);
+    return new FlockstepError('E_STORE', `${path} ${text}`, { details: { path, errno } });
+  }
+
+  #badSource(source: FilePath, state: string): FlockstepError {
+    const path = this.#files.hostPath(String(source));
+    return new FlockstepError('E_RECORD', `${path}: a sealed file is ${state}`, {
+      details: { isOfCommand: true },
+    });
+  }
+}

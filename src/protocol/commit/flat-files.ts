@@ -1,0 +1,44 @@
+/**
+ * Copies stored contents to a flat directory of the output, for tools that read one. A link would let
+ * a program that rewrites its input change the stored file.
+ *
+ * Guarantee: a name appears with its whole content, and is durable when the call resolves.
+ * Repeating the call changes nothing.
+ */
+import type { OutputFiles } from '../../base/ports/output-files.ts';
+import type { ExposedFile } from '../../base/ports/results.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import { Directories, parentOf } from './directories.ts';
+
+export class FlatFiles {
+  readonly #files: OutputFiles;
+  readonly #directories: Directories;
+
+  constructor(files: OutputFiles) {
+    this.#files = files;
+    this.#directories = new Directories(files);
+  }
+
+  async expose(exposed: readonly ExposedFile[]): Promise<void> {
+    await Promise.all(exposed.map((file) => this.#place(file)));
+    await this.#directories.sync();
+  }
+
+  async #place(file: ExposedFile): Promise<void> {
+    const source = outputLayout.file(file.sha256);
+    const target = `${file.folder}/${file.name ?? file.sha256}`;
+    await this.#directories.make(file.folder);
+    if (!(await this.#files.exists(target))) {
+      // Made beside the source, because a tool may read every name in the flat directory.
+      const makeCopy = (): Promise<string | null> =>
+        this.#files.copyTemporary(parentOf(source), source, file);
+      let copy = await makeCopy();
+      // Another master has stored the content, and this client may not see it yet.
+      const found = copy ?? (await this.#files.hash(source, file.bytes, VISIBILITY_TIMEOUT_MS));
+      if (typeof found === 'object' && found.kind === 'content') copy = await makeCopy();
+      if (copy !== null) await this.#files.replace(copy, target);
+    }
+    this.#directories.noteName(target);
+  }
+}

@@ -1,0 +1,115 @@
+/**
+ * Stores each record in a file: `results/<2 hex>/<item>.json` or `failures/<2 hex>/<item>.json`.
+ *
+ * Guarantee: an older attempt does not replace a newer one, and a replaced result moves to
+ * `history/`. A record's data is synced when `put` resolves, and its name after the next sync of
+ * `directories`.
+ *
+ * Not guaranteed: that a reader never sees part of a record that is being written. Also, a master
+ * that is suspended between its check and its rename may replace a newer record, which `verify`
+ * reports.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { OutputFiles } from '../../base/ports/output-files.ts';
+import { UNKNOWN_VERSION } from '../../base/records/envelope.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import { openResult, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
+import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { parentOf, type Directories } from './directories.ts';
+
+export type Folder = 'results' | 'failures';
+
+const pathOf = (folder: Folder, item: string): string =>
+  folder === 'results' ? outputLayout.result(item) : outputLayout.failure(item);
+
+export class ResultFiles {
+  readonly #files: OutputFiles;
+  readonly #directories: Directories;
+  readonly #epoch: string;
+  /** Whether the folder existed at the start, and so may hold records of another job. */
+  readonly #existed: Readonly<Record<Folder, Promise<boolean>>>;
+
+  constructor(files: OutputFiles, directories: Directories, epoch: string) {
+    this.#files = files;
+    this.#directories = directories;
+    this.#epoch = epoch;
+    this.#existed = {
+      results: files.exists(outputLayout.results),
+      failures: files.exists(outputLayout.failures),
+    };
+  }
+
+  /** Returns 'duplicate', and changes nothing, if the record of a later attempt exists. */
+  async put(
+    folder: Folder,
+    { item, token }: Result,
+    record: Uint8Array,
+  ): Promise<'published' | 'duplicate'> {
+    const path = pathOf(folder, item);
+    await this.#directories.make(parentOf(path));
+    if (!(await this.#files.create(path, record))) {
+      // An identical file is rewritten too, because its writer's fsync may have failed.
+      const temporary = await this.#files.writeTemporary(parentOf(path), record);
+      try {
+        const visible = await this.#files.read(path, RESULT_BYTES_MAX);
+        const isSame = visible !== null && Buffer.compare(visible, record) === 0;
+        const before = isSame ? null : this.#open(path, item, visible);
+        if (before !== null && !this.#isEarlier(before, token)) return 'duplicate';
+        if (before !== null && folder === 'results') await this.#moveToHistory(before);
+        await this.#files.replace(temporary, path);
+      } finally {
+        await this.#files.remove(temporary);
+      }
+    }
+    this.#directories.noteName(path);
+    return 'published';
+  }
+
+  /** Returns the bytes of an item's result file, or null if there is none. */
+  read(item: string): Promise<Uint8Array | null> {
+    return this.#files.read(outputLayout.result(item), RESULT_BYTES_MAX);
+  }
+
+  /**
+   * Removes the item's record if it belongs to an attempt before `token` or to another job. Returns
+   * true if `directories` must be synced for that.
+   */
+  async removeEarlier(folder: Folder, item: string, token: number): Promise<boolean> {
+    // Saves a file system request in the common case.
+    if (token === 1 && !(await this.#existed[folder])) return false;
+    const path = pathOf(folder, item);
+    const visible = await this.#files.read(path, RESULT_BYTES_MAX);
+    // With a later token the directory is synced anyway: an earlier attempt may have removed the
+    // name and died before its sync.
+    if (visible === null && token === 1) return false;
+    const before = this.#open(path, item, visible);
+    if (before !== null && !this.#isEarlier(before, token)) return false;
+    if (before !== null && folder === 'results') await this.#moveToHistory(before);
+    else if (visible !== null && folder === 'failures') await this.#files.remove(path);
+    this.#directories.noteName(path);
+    return true;
+  }
+
+  #isEarlier({ epoch, token }: Result, than: number): boolean {
+    if (isFaultInjected('older-result-kept')) return false;
+    return epoch !== this.#epoch || token < than;
+  }
+
+  async #moveToHistory(result: Result): Promise<void> {
+    const target = outputLayout.replaced(result.item, result);
+    await this.#directories.make(parentOf(target));
+    await this.#files.move(outputLayout.result(result.item), target);
+    this.#directories.noteName(target);
+  }
+
+  /** Returns null unless the bytes are a complete record of this item, as for a truncated file. */
+  #open(path: string, item: string, bytes: Uint8Array | null): Result | null {
+    const opened = bytes === null ? null : openResult(bytes);
+    if (opened?.ok === true) return opened.value.item === item ? opened.value : null;
+    if (opened?.reason.startsWith(UNKNOWN_VERSION) !== true) return null;
+    const hostPath = this.#files.hostPath(path);
+    throw new FlockstepError('E_RECORD', `${hostPath}: ${opened.reason}; move it away to go on`, {
+      details: { path: hostPath, reason: opened.reason },
+    });
+  }
+}

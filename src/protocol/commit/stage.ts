@@ -1,0 +1,280 @@
+/**
+ * The private files of one attempt: its {out} directory, its long output, and a result record that is
+ * too large for the ledger.
+ *
+ * Guarantee: `seal` hands on only files whose data is synced and is what the record names. No name in a
+ * stage is durable, except that of a record after `keepRecord`.
+ */
+import { isFlockstepError, storeErrnoOf } from '../../base/records/errors.ts';
+import { isMomentary } from '../../base/records/file-failure.ts';
+import type { SpooledStreams } from '../../base/ports/results.ts';
+import type { ContentFacts, FilePath, OutputFiles } from '../../base/ports/output-files.ts';
+import {
+  failedStreamName,
+  markIn,
+  parseStageName,
+  StageLayout,
+} from '../../base/records/output-layout.ts';
+import { stagedOf, type Result } from '../../base/records/result.ts';
+import { Directories, parentOf } from './directories.ts';
+import { HashedFiles } from './hashed-files.ts';
+import type { StagedAttempt } from './inventory.ts';
+import {
+  changedOutput,
+  isChangedOutput,
+  isFailedSync,
+  lostOutput,
+  lostOutputErrno,
+} from './stage-errors.ts';
+
+/** How often a stage is made while someone removes it or the directories above it. */
+const CREATIONS_MAX = 5;
+
+const CHANGED_FILE_ERRNOS: ReadonlySet<string> = new Set(['EINVAL', 'ENXIO', 'EACCES', 'ENOENT']);
+
+interface StagedFile {
+  readonly path: FilePath;
+  readonly sha256: string;
+  readonly bytes: number;
+}
+
+/** What this master knows of a stage, until it discards it. */
+interface KnownStage {
+  readonly hashed: HashedFiles;
+  /** The paths in it that flockstep has made for the command. */
+  readonly made: string[];
+  /** This master has put its contents into `files/`. */
+  isSealed: boolean;
+  /** A visible record names its long output. */
+  isPublished: boolean;
+}
+
+/** Gets the path on this host of a stream, which may be absent, before its stage is removed. */
+export type StreamKeeper = (path: string, name: string) => Promise<void>;
+
+/** What cannot be removed is left to `gc`, unless a repeated call may succeed. */
+const ignoreLasting = (error: unknown): void => {
+  const errno = storeErrnoOf(error);
+  if (errno === '' || isMomentary(errno)) throw error;
+};
+
+export class Stage {
+  readonly #files: OutputFiles;
+  readonly #directories: Directories;
+  readonly #layout: StageLayout;
+  readonly #known = new Map<string, KnownStage>();
+
+  constructor(files: OutputFiles, layout: StageLayout) {
+    this.#layout = layout;
+    this.#files = files;
+    this.#directories = new Directories(files);
+  }
+
+  /** Makes an empty {out} directory and returns its path on this host. */
+  async create(item: string, token: number): Promise<string> {
+    const attempt = this.#layout.attempt(item, token);
+    const out = this.#layout.out(item, token);
+    await this.#inShard(attempt, async () => {
+      await this.#files.makeEmptyDirectory(attempt);
+      await this.#files.touch(markIn(attempt));
+      await this.#files.makeDirectory(out);
+    });
+    this.#knownOf(item, token).made.push(markIn(attempt), out);
+    return this.#files.hostPath(out);
+  }
+
+  input(item: string, token: number): string {
+    const path = this.#layout.input(item, token);
+    this.#knownOf(item, token).made.push(path);
+    return this.#files.hostPath(path);
+  }
+
+  noteMade(item: string, token: number, names: readonly string[]): void {
+    const { made } = this.#knownOf(item, token);
+    for (const name of names) made.push(`${this.#layout.attempt(item, token)}/${name}`);
+  }
+
+  partsOf(item: string, token: number): Pick<StagedAttempt, 'out' | 'hashed' | 'makeLinks'> {
+    const { hashed } = this.#knownOf(item, token);
+    const links = this.#layout.links(item, token);
+    let making: Promise<void> | undefined;
+    const makeLinks = async (): Promise<string> => {
+      await (making ??= this.#inAttempt(item, token, () => this.#files.makeDirectory(links)));
+      return links;
+    };
+    return { out: this.#layout.out(item, token), hashed, makeLinks };
+  }
+
+  notePublished(item: string, token: number): void {
+    this.#knownOf(item, token).isPublished = true;
+  }
+
+  #knownOf(item: string, token: number): KnownStage {
+    const attempt = this.#layout.attempt(item, token);
+    const known = this.#known.get(attempt) ?? {
+      hashed: new HashedFiles(this.#files),
+      made: [],
+      isSealed: false,
+      isPublished: false,
+    };
+    this.#known.set(attempt, known);
+    return known;
+  }
+
+  /**
+   * A mark is checked instead of the inode number, which a new directory may get again and which
+   * FUSE may change. The mark lies beside {out}, because a command may replace {out} itself.
+   *
+   * Each attempt has its own mark, because a removal would reach a shared one long after it had taken
+   * files from a command that still runs.
+   */
+  async isIntact(item: string, token: number): Promise<boolean> {
+    const mark = markIn(this.#layout.attempt(item, token));
+    return (await this.#files.hash(mark, 0)).kind === 'content';
+  }
+
+  /** Runs `step` when the parent of `attempt` exists, which a user or `gc` may have removed. */
+  async #inShard(attempt: string, step: () => Promise<void>): Promise<void> {
+    for (let creations = 1; ; creations++)
+      try {
+        await this.#directories.make(parentOf(attempt));
+        return await step();
+      } catch (error) {
+        if (storeErrnoOf(error) !== 'ENOENT' || creations === CREATIONS_MAX) throw error;
+        this.#directories.forget();
+      }
+  }
+
+  /** Runs `step` when the attempt has its directory. */
+  #inAttempt(item: string, token: number, step: () => Promise<void>): Promise<void> {
+    const attempt = this.#layout.attempt(item, token);
+    return this.#inShard(attempt, async () => {
+      await this.#files.makeDirectory(attempt);
+      await step();
+    });
+  }
+
+  /** Renames the stage of an attempt, if it has a name without an epoch. */
+  async upgrade(item: string, token: number): Promise<void> {
+    const old = new StageLayout('').attempt(item, token);
+    const attempt = this.#layout.attempt(item, token);
+    const folder = parentOf(attempt);
+    const listed = new Set((await this.#files.list(folder)).map((name) => `${folder}/${name}`));
+    if (listed.has(old) && !listed.has(attempt)) await this.#files.move(old, attempt);
+  }
+
+  async spooled(item: string, token: number): Promise<SpooledStreams> {
+    const digestOf = async (stream: 'stdout' | 'stderr'): Promise<SpooledStreams['stdout']> => {
+      const found = await this.#knownOf(item, token).hashed.hash(
+        this.#layout.stream(item, token, stream),
+      );
+      return found.kind === 'content' ? { sha256: found.sha256, bytes: found.bytes } : null;
+    };
+    return { stdout: await digestOf('stdout'), stderr: await digestOf('stderr') };
+  }
+
+  /** Syncs and checks the contents that a result names, and gives each to `store`. */
+  async seal(
+    result: Result,
+    store: (file: StagedFile, known: ContentFacts | null) => Promise<void>,
+  ): Promise<void> {
+    const known = this.#knownOf(result.item, result.token);
+    const { hashed } = known;
+    const staged = stagedOf(result);
+    try {
+      await this.#syncFiles(
+        staged.map(({ path }) => path),
+        hashed,
+      );
+      // Checked after the sync, so that the durable bytes are the ones that the record names.
+      await this.#verify(staged, hashed);
+      for (const file of staged) await store(file, await hashed.contentOf(file.path));
+    } catch (error) {
+      // A file that is gone, forbidden, a pipe or a socket cannot be synced or linked either.
+      const errno = lostOutputErrno(error) ?? storeErrnoOf(error);
+      if (CHANGED_FILE_ERRNOS.has(errno))
+        await this.#verify(staged, hashed).catch((second: unknown) => {
+          if (isChangedOutput(second)) throw second;
+        });
+      throw error;
+    }
+    known.isSealed = true;
+  }
+
+  /** The contents of a result that another master has sealed, with the paths that they had in its stage. */
+  unsealedOf(result: Result): StagedFile[] {
+    return this.#knownOf(result.item, result.token).isSealed ? [] : stagedOf(result);
+  }
+
+  /** Durably stages a record that the ledger does not hold. */
+  async keepRecord(item: string, token: number, record: Uint8Array): Promise<void> {
+    const attempt = this.#layout.attempt(item, token);
+    const sealed = this.#layout.sealed(item, token);
+    await this.#inAttempt(item, token, async () => {
+      await this.#files.replace(await this.#files.writeTemporary(attempt, record), sealed);
+    });
+    this.#directories.noteName(sealed);
+    this.#directories.noteName(attempt);
+    await this.#directories.sync();
+  }
+
+  async #verify(staged: readonly StagedFile[], hashed: HashedFiles): Promise<void> {
+    for (const { path, sha256 } of staged) {
+      const found = (await hashed.contentOf(path)) ?? (await hashed.hash(path));
+      if (found.kind !== 'content' || found.sha256 !== sha256)
+        throw changedOutput(this.#files.hostPath(String(path)));
+    }
+  }
+
+  /**
+   * A file whose fsync fails is not saved by copying it: the kernel may have dropped the pages that
+   * it could not write, even before the file was first hashed.
+   */
+  async #syncFiles(paths: readonly FilePath[], hashed: HashedFiles): Promise<void> {
+    const errors = await hashed.sync(paths);
+    const failedSync = errors.find(isFailedSync);
+    if (failedSync !== undefined) throw lostOutput(failedSync);
+    // A full disk takes precedence, because any other error is retried, and the retry would sync
+    // again.
+    const full = errors.find((error) => isFlockstepError(error) && error.code === 'E_NO_SPACE');
+    if (errors.length > 0) throw full ?? errors[0];
+  }
+
+  /**
+   * Removes the stage of an attempt and of all earlier attempts of the item. Tokens only grow, so
+   * the masters of those are gone or fenced. What cannot be removed is left to `gc`, such as a name
+   * that an NFS client keeps for an open file, or a file of another user.
+   */
+  async discard(item: string, token: number, keep?: StreamKeeper): Promise<void> {
+    const attempt = this.#layout.attempt(item, token);
+    const { made, hashed, isPublished } = this.#knownOf(item, token);
+    const remove = async (stage: string): Promise<void> => {
+      if (keep !== undefined && !(stage === attempt && isPublished))
+        await this.#keepStreams(stage, keep);
+      await this.#files.removeTree(stage, stage === attempt ? [...made, ...hashed.paths] : []);
+    };
+    const isOnlyStage = token === 1 && made.length > 0;
+    for (const stage of isOnlyStage ? [attempt] : await this.#stagesUpTo(item, token))
+      await remove(stage).catch(ignoreLasting);
+    this.#known.delete(attempt);
+  }
+
+  async #keepStreams(stage: string, keep: StreamKeeper): Promise<void> {
+    const name = parseStageName(stage.slice(parentOf(stage).length + 1));
+    if (name === null || !(await this.#files.isDirectory(stage))) return;
+    for (const stream of ['stdout', 'stderr'] as const)
+      await keep(
+        this.#files.hostPath(`${stage}/${stream}`),
+        failedStreamName(name.item, name.token, stream),
+      );
+  }
+
+  async #stagesUpTo(item: string, token: number): Promise<string[]> {
+    const shard = parentOf(this.#layout.attempt(item, token));
+    return (await this.#files.list(shard)).flatMap((name) => {
+      const other = name.startsWith(item) ? parseStageName(name) : null;
+      if (other === null || other.token > token) return [];
+      return other.owner === this.#layout.owner || other.owner === '' ? [`${shard}/${name}`] : [];
+    });
+  }
+}

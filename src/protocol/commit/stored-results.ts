@@ -1,0 +1,61 @@
+/** Reads back what any master has published, past the absences that this host has cached. */
+import type { OutputFiles } from '../../base/ports/output-files.ts';
+import type { OutputFile, StoredResults } from '../../base/ports/results.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import { openResult, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
+
+export class StoredResultFiles implements StoredResults {
+  readonly #files: OutputFiles;
+  readonly #epoch: string;
+
+  constructor(files: OutputFiles, epoch: string) {
+    this.#files = files;
+    this.#epoch = epoch;
+  }
+
+  result(item: string, recordSha256: string): Promise<Result | null> {
+    return this.#record(outputLayout.result(item), (_, bytes) => {
+      return contentDigest(bytes) === recordSha256;
+    });
+  }
+
+  failure(item: string, token: number): Promise<Result | null> {
+    return this.#record(
+      outputLayout.failure(item),
+      (record) => record.epoch === this.#epoch && record.token === token,
+    );
+  }
+
+  pathOf({ sha256, bytes }: OutputFile): Promise<string | null> {
+    const path = outputLayout.file(sha256);
+    return this.#find(path, async () => {
+      const found = await this.#files.hash(path, bytes);
+      const isWhole = found.kind === 'content' && found.sha256 === sha256;
+      return isWhole ? this.#files.hostPath(path) : null;
+    });
+  }
+
+  #record(
+    path: string,
+    isWanted: (record: Result, bytes: Uint8Array) => boolean,
+  ): Promise<Result | null> {
+    return this.#find(path, async () => {
+      await this.#files.turn();
+      const bytes = await this.#files.read(path, RESULT_BYTES_MAX);
+      if (bytes === null) return null;
+      const opened = openResult(bytes);
+      return opened.ok && isWanted(opened.value, bytes) ? opened.value : null;
+    });
+  }
+
+  /** Lists from the top down, because the cached absence may be that of a directory. */
+  async #find<T>(path: string, read: () => Promise<T | null>): Promise<T | null> {
+    const found = await read();
+    if (found !== null) return found;
+    const names = path.split('/');
+    for (const [depth, name] of names.entries())
+      if (!(await this.#files.list(names.slice(0, depth).join('/'))).includes(name)) return null;
+    return read();
+  }
+}

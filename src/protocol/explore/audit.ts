@@ -1,0 +1,77 @@
+/**
+ * Checks the coverage log for `verify`: every entry from the first on, where a master reads one
+ * segment. The first fault hides what follows it.
+ */
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type { Finding } from '../ledger/rules/invariants.ts';
+import {
+  folderOf,
+  reportPlaceOf,
+  type CoverageEntry,
+  type KeptInput,
+} from '../../base/records/exploration/entry.ts';
+import { layout } from '../../base/records/layout.ts';
+import { highestNumber, TRANSACTION_NAME } from '../../base/records/segment.ts';
+import { entryPath, startsSegment } from './log.ts';
+import { CoverageMap } from './rules/coverage-map.ts';
+
+/** The digests of the kept files and their reports, each with the paths of its copies in the output. */
+export type KeptFiles = ReadonlyMap<string, ReadonlySet<string>>;
+
+export interface CoverageAudit {
+  readonly entries: number;
+  readonly contents: KeptFiles;
+  readonly findings: readonly Finding[];
+}
+
+/** Returns the entry, the reason why it is invalid, or null if it is absent. */
+type Open = (path: string) => CoverageEntry | string | null;
+
+/** Why `entry` cannot follow the entries that made `map`, or ''. */
+const faultOf = (entry: CoverageEntry, map: CoverageMap, epoch: string): string => {
+  const { number, before, program, features } = entry;
+  if (entry.epoch !== epoch) return `is of epoch ${entry.epoch}`;
+  if (number !== map.number + 1) return 'says another number than its name';
+  if (startsSegment(number) && (before === undefined || !map.isCapturedBy(before)))
+    return 'lacks the state that the entries before it add up to';
+  const isRepeated = program === map.program && features.some((feature) => map.has(feature));
+  return isRepeated ? 'claims a feature that an earlier entry has' : '';
+};
+
+const note = (contents: Map<string, Set<string>>, input: KeptInput): void => {
+  const add = (sha256: string, ...copies: string[]): void =>
+    void contents.set(sha256, new Set([...(contents.get(sha256) ?? []), ...copies]));
+  const [folder, report] = [folderOf(input), reportPlaceOf(input)];
+  add(input.content, ...(folder === null ? [] : [`${folder}/${input.content}`]));
+  if (report !== null) add(report.sha256, `${report.folder}/${report.name}`);
+};
+
+/** Null unless the job explores. */
+export const auditCoverage = (
+  directory: Pick<SharedDirectory, 'listFresh'>,
+  epoch: string,
+  open: Open,
+): CoverageAudit | null => {
+  const folder = layout.coverage(epoch);
+  const segments = directory.listFresh(folder)?.filter((name) => /^\d+$/.test(name));
+  if (segments === undefined) return null;
+  const names = segments.flatMap((name) => directory.listFresh(`${folder}/${name}`) ?? []);
+  const last = highestNumber(names, TRANSACTION_NAME);
+  const map = new CoverageMap();
+  const contents = new Map<string, Set<string>>();
+  const until = (...findings: Finding[]): CoverageAudit => ({
+    entries: map.number,
+    contents,
+    findings,
+  });
+  while (map.number < last) {
+    const path = entryPath(epoch, map.number + 1);
+    const entry = open(path) ?? 'is missing, though a later entry exists';
+    if (typeof entry === 'string') return until({ path, text: entry });
+    const text = faultOf(entry, map, epoch);
+    if (text !== '') return until({ path, text });
+    map.apply(entry);
+    for (const input of entry.inputs) note(contents, input);
+  }
+  return until();
+};

@@ -1,0 +1,469 @@
+/**
+ * One master's part in an exploration. It has the children of each execution measured on this host
+ * and passes them to keeper.ts, follows the coverage log, and says when the campaign ends.
+ *
+ * Every kept file belongs to every later run, whichever seeds that names: its features are in the
+ * map, so no execution would find it again.
+ */
+import type { Lease } from '../ledger/ledger.ts';
+import type {
+  ChildrenPort,
+  CopiedInput,
+  LocalFile,
+  MeasuredFile,
+  Unmeasured,
+} from '../../base/ports/children.ts';
+import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
+import { byPlace } from '../../base/records/exploration/bugs.ts';
+import { campaignOf, type Campaign, type KeptInput } from '../../base/records/exploration/entry.ts';
+import { plainFinding } from '../../base/records/exploration/features.ts';
+import { KILLED, OUT_OF_MEMORY } from '../../base/records/exploration/memory.ts';
+import { timeText } from '../../base/strings/error-text.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { formerFindings, unmeasuredFindings, type FormerFinding } from './former-findings.ts';
+import { Keeper, type KeeperContext, type LocalCandidate } from './keeper.ts';
+import { entriesOf } from './log.ts';
+import { RANKS } from './rules/judge.ts';
+import { isUnstarted, lacksInstruction, withStartError } from './rules/unstarted.ts';
+import { Sanitizing } from './sanitizing.ts';
+import { Seeds, type SeedsContext } from './seeds.ts';
+
+/** How often a master reads the log for its figures. Root also adds items and watches the plateau. */
+const POLL_MS = { root: 500, other: 5_000 };
+/**
+ * Discarded children are counted in a master's next entry. If it has none, it writes one for them:
+ * together, the masters write one such entry in this interval, which grows with their run time.
+ */
+const REPORT_MS = { least: 5_000, most: 60_000, partOfRun: 1 / 20 };
+/** The files that are selected or measured again in one step. */
+const FILES_AT_ONCE = 1024;
+/** Executors give the children of all inputs the same names, so a name begins with this much of the id. */
+const ID_CHARACTERS = 12;
+const ILLEGAL_INSTRUCTION = 'the executor died of SIGILL, as one does that needs a newer processor';
+
+export interface ExplorerContext extends KeeperContext, SeedsContext {
+  readonly children: ChildrenPort;
+  readonly warn: (text: string) => void;
+  /** Asks all masters to finish their running commands and stop. */
+  readonly stop: () => void;
+  readonly fatal: (error: unknown) => void;
+}
+
+export interface Execution {
+  readonly lease: Lease;
+  readonly assignment: Assignment;
+  readonly result: CommandResult;
+  /** The executor itself was ended by a crash signal. */
+  readonly hasCrashed: boolean;
+  /** The exit statuses that `--accept-exit` names one by one. */
+  readonly listedStatuses: readonly number[];
+}
+
+type Remeasured = 'again' | 'former-finding';
+
+const batchOf = ({ item, token }: Pick<Lease, 'item' | 'token'>): string => `${item}-${token}`;
+
+/** The finding that the executor's own end makes of its input. */
+const crashOf = (
+  { exceededMemory, signal }: CommandResult,
+  hasCrashed: boolean,
+): Pick<MeasuredFile, 'finding' | 'examination'> | null => {
+  if (exceededMemory === true) return { finding: KILLED, examination: OUT_OF_MEMORY };
+  return hasCrashed ? { finding: { kind: 'crash', signal: signal ?? '' } } : null;
+};
+
+export class Explorer {
+  readonly #context: ExplorerContext;
+  readonly #keeper: Keeper;
+  readonly #seeds: Seeds;
+  /** Null without a sanitizer build. */
+  readonly #sanitizing: Sanitizing | null;
+  readonly #firstView: number;
+  readonly #startedAtMs: number;
+  #members: ReadonlySet<string> | null = null;
+  #isRoot = false;
+  /** Root has made items of the files of all entries up to this number. */
+  #adoptedUpTo = 0;
+  #hasEntered = false;
+  #isAdopting = false;
+  #isDraining = false;
+  #polling: Promise<void> | null = null;
+  #polledAtMs = Number.NEGATIVE_INFINITY;
+  /** The size of the map, and since when this master has known it. */
+  #growth = { features: -1, atMs: 0 };
+  #batches = 0;
+  #hasWarnedOfMemory = false;
+
+  constructor(context: ExplorerContext) {
+    this.#context = context;
+    this.#keeper = new Keeper(context);
+    const hasSanitizer = context.explore.coverage?.sanitizerArgv !== undefined;
+    this.#sanitizing = hasSanitizer ? new Sanitizing(this.#keeper, context.children) : null;
+    this.#seeds = new Seeds(context, {
+      keep: async (batch, candidates) => {
+        if (!this.#keeper.isOpen) await this.#keeper.refresh();
+        return this.#keep(batch, candidates);
+      },
+      isKept: (content) => this.#keeper.map.hasContent(content),
+    });
+    this.#firstView = context.ledger.view;
+    this.#startedAtMs = context.clock.now();
+  }
+
+  /** The number of the last entry that this master has read. `entriesOf` yields the kept files. */
+  get position(): number {
+    return this.#keeper.map.number;
+  }
+
+  /** False until the log has been read; `campaign` has only zeros until then. */
+  get isOpen(): boolean {
+    return this.#keeper.isOpen;
+  }
+
+  /** False while root still selects the kept files or measures them again, so that its counts are too low. */
+  get hasFigures(): boolean {
+    return this.isOpen && (!this.#isRoot || this.#hasEntered);
+  }
+
+  get campaign(): Campaign {
+    const { map, discards } = this.#keeper;
+    const { totals } = discards.addTo({ totals: map.totals }, map.bugs);
+    const campaign = campaignOf(totals, this.#context.clock.wall());
+    const open = [...map.bugs.values()].filter(({ kind, kept }) => kind === 'crash' && kept > 0);
+    const places = byPlace(open).length;
+    return places < open.length ? { ...campaign, places } : campaign;
+  }
+
+  /** Call this in each proved view, once the ledger is fenced. `members` are in rank order. */
+  async enterView(members: readonly string[]): Promise<void> {
+    this.#members = new Set(members);
+    this.#isRoot = members[0] === this.#context.incarnation;
+    this.#keeper.adoption.mayDefer = !this.#isRoot && !this.#isDraining;
+    // A listing may lack the last entry of a lost master. Root's own entry comes after it.
+    const { coverage: build } = this.#context.explore;
+    await (this.#isRoot
+      ? this.#keeper.mark(build === null ? {} : { build })
+      : this.#keeper.refresh());
+    await this.#keeper.finishOthers(this.#members);
+    if (this.#isRoot) await (this.#adoptedUpTo === 0 ? this.#selectAll() : this.#adoptNewer());
+    this.#hasEntered = true;
+  }
+
+  /** Brings all kept files into this run, and measures them again if the coverage build is new. */
+  async #selectAll(): Promise<void> {
+    const { epoch, explore, warn } = this.#context;
+    const { isStale, number: last } = this.#keeper.map;
+    const isMeasured = isStale && explore.coverage !== null;
+    if (isMeasured) warn('the coverage build or its arguments are new: measuring the corpus again');
+    if (explore.engine === 'symcc' && explore.coverage === null)
+      warn('without --coverage, every new child is kept, and the exploration may never end');
+    let isWhole = await this.#examineFindings(isMeasured, last);
+    let inputs: KeptInput[] = [];
+    for await (const entry of entriesOf(this.#context, epoch, { last })) {
+      if (this.#isDraining) return;
+      inputs.push(...entry.inputs);
+      if (inputs.length < FILES_AT_ONCE && entry.number < last) continue;
+      const others = inputs.filter(({ finding }) => finding?.signature === undefined);
+      if (isMeasured && !(await this.#take(await this.#filesOf(others), 'again'))) isWhole = false;
+      await this.#keeper.adoption.addAll(inputs);
+      inputs = [];
+    }
+    this.#adoptedUpTo = last;
+    if (isMeasured && isWhole) await this.#keeper.mark({ remeasured: true });
+  }
+
+  /**
+   * Runs all findings on a new build, and otherwise those without a bug or a verdict on this build.
+   * They come before the corpus, because their crashes say where each bug lies now.
+   */
+  async #examineFindings(isNewBuild: boolean, last: number): Promise<boolean> {
+    const { epoch, explore } = this.#context;
+    const { totals, bugs } = this.#keeper.map;
+    if (!isNewBuild && totals.crashes + totals.hangs === 0) return true;
+    const entries = entriesOf(this.#context, epoch, { last });
+    const due = await formerFindings(entries, { isNewBuild, build: explore.coverage, bugs });
+    let isWhole = true;
+    for (let at = 0; at < due.length && !this.#isDraining; at += FILES_AT_ONCE) {
+      const some = due.slice(at, at + FILES_AT_ONCE);
+      const files = await this.#filesOf(some);
+      if (explore.coverage === null) await this.#keep('', unmeasuredFindings(some, files));
+      else if (!(await this.#take(files, 'former-finding', some))) isWhole = false;
+    }
+    return isWhole;
+  }
+
+  async #adoptNewer(): Promise<void> {
+    const { epoch } = this.#context;
+    const range = { first: this.#adoptedUpTo + 1, last: this.position };
+    const inputs: KeptInput[] = [];
+    for await (const entry of entriesOf(this.#context, epoch, range)) inputs.push(...entry.inputs);
+    await this.#keeper.adoption.addAll(inputs);
+    this.#adoptedUpTo = Math.max(this.#adoptedUpTo, range.last);
+  }
+
+  /** True while this master must add items before it may count as idle. */
+  get hasDeferred(): boolean {
+    return this.#keeper.adoption.hasDeferred;
+  }
+
+  /** Call this often, while the ledger may be written. Starts adding items if that is due. */
+  adoptIfDue(): Promise<void> | null {
+    const flushed = this.#keeper.adoption.flushIfDue();
+    const hasPeers = this.#context.ledger.owners.masters > 1;
+    const isBehind = hasPeers && this.#adoptedUpTo > 0 && this.#adoptedUpTo < this.position;
+    if (flushed !== null || !isBehind || this.#isAdopting || this.#isDraining) return flushed;
+    this.#isAdopting = true;
+    return this.#adoptNewer().finally(() => (this.#isAdopting = false));
+  }
+
+  /** Leaves out a file that someone has removed. */
+  async #filesOf(inputs: readonly KeptInput[]): Promise<(LocalFile & { content: string })[]> {
+    const files = [];
+    for (const { content, name, finding } of inputs) {
+      const opened = await this.#context.corpus.open({ id: content, name, adopted: true });
+      const suspected =
+        finding?.kind === 'crash'
+          ? {
+              suspected: plainFinding(finding),
+              isStored: true as const,
+              ...(finding.variables && { variables: finding.variables }),
+            }
+          : {};
+      if ('path' in opened) files.push({ name, path: opened.path, content, ...suspected });
+    }
+    return files;
+  }
+
+  /** Call this often. Starts measuring a batch of seeds if that is due. */
+  measureSeedsIfDue(mayStart: boolean): Promise<void> | null {
+    return this.#seeds.measureIfDue(mayStart && this.#members !== null);
+  }
+
+  get holdsClaims(): boolean {
+    return this.#seeds.holdsClaims;
+  }
+
+  get reportsMeasuring(): boolean {
+    return this.#seeds.isReported;
+  }
+
+  outOf(lease: Lease): string {
+    return this.#context.children.outOf(batchOf(lease));
+  }
+
+  async copyInput(lease: Lease, path: string): Promise<CopiedInput> {
+    return (await this.#context.children.copyInput?.(batchOf(lease), path)) ?? {};
+  }
+
+  equip(worker: number, assignment: Assignment): Assignment {
+    return this.#context.children.equip(batchOf(assignment), worker, assignment);
+  }
+
+  /**
+   * Keeps the children of an execution that has ended, however it ended. Resolves to its result, or
+   * to a failure if the executor did not start or they could not be measured.
+   */
+  async judge(execution: Execution): Promise<CommandResult> {
+    const { children, explore } = this.#context;
+    const { lease } = execution;
+    const result = explore.readsStdin ? withStartError(execution.result) : execution.result;
+    const isCutShort = result.isStopped === true || result.interruptedBy !== undefined;
+    try {
+      if (result.released === true || isCutShort) return result;
+      if (result.startError !== null) return { ...result, isOfHost: true };
+      if (result.exceededMemory === true) this.#warnOfMemory();
+      const failure = await this.#judgeChildren(execution);
+      if (failure === null) return result;
+      return this.#isDraining ? { ...result, isStopped: true } : { ...result, ...failure };
+    } finally {
+      await children.remove(batchOf(lease));
+    }
+  }
+
+  #warnOfMemory(): void {
+    if (this.#hasWarnedOfMemory) return;
+    this.#hasWarnedOfMemory = true;
+    this.#context.warn(
+      'an executor above --memory-limit was ended, and its children count; `flockstep results` names each such input',
+    );
+  }
+
+  async #judgeChildren(execution: Execution): Promise<Unmeasured | null> {
+    const { lease, assignment, result, hasCrashed, listedStatuses } = execution;
+    const { children, explore } = this.#context;
+    const keeper = this.#keeper;
+    if (!keeper.isOpen) await keeper.refresh();
+    // If there is a coverage build, only its crashes count, because a symbolic executor has crashes of its own.
+    const crash = explore.coverage === null ? crashOf(result, hasCrashed) : null;
+    const path = assignment.environment['FLOCKSTEP_INPUT'] ?? '';
+    // A failing seed has been counted, even if it was not kept.
+    const isNew =
+      lease.rank !== RANKS.failingSeed && !keeper.map.hasContent(lease.content ?? lease.item);
+    const input = isNew || crash !== null ? { name: lease.name ?? lease.item, path } : null;
+    const batch = await children.collect(batchOf(lease), input, (id) => keeper.map.hasContent(id));
+    if ('failed' in batch) return batch;
+    const hasChildren = batch.skipped > 0 || batch.files.some(({ isInput }) => !isInput);
+    if (!hasChildren && isUnstarted(result, listedStatuses))
+      return {
+        failed: `the executor did not start (exit status ${result.exitStatus})`,
+        isOfHost: true,
+      };
+    // A trap in the target is SIGILL too, but the coverage build would have it as well.
+    const runsWell =
+      explore.coverage !== null &&
+      lease.rank !== RANKS.failingSeed &&
+      batch.files.every(({ finding }) => finding === undefined);
+    if (!hasChildren && runsWell && lacksInstruction(result, listedStatuses))
+      return { failed: ILLEGAL_INSTRUCTION, isOfHost: true };
+    const candidateOf = (file: MeasuredFile): LocalCandidate =>
+      file.isInput
+        ? {
+            ...file,
+            source: 'seed',
+            parent: lease.parent ?? null,
+            ...crash,
+          }
+        : {
+            ...file,
+            name: `${file.content.slice(0, ID_CHARACTERS)}/${file.name}`,
+            source: 'child',
+            parent: lease.item,
+          };
+    keeper.discards.children += batch.skipped;
+    return this.#keep(batchOf(lease), batch.files.map(candidateOf));
+  }
+
+  /**
+   * Judges files from outside like children, and counts those that are kept as imports. Resolves to
+   * false if they could not be measured.
+   */
+  offer(files: readonly LocalFile[]): Promise<boolean> {
+    return this.#take(files, 'import');
+  }
+
+  async #take(
+    files: readonly LocalFile[],
+    source: 'import' | Remeasured,
+    former: readonly FormerFinding[] = [],
+  ): Promise<boolean> {
+    const { children, warn } = this.#context;
+    const keeper = this.#keeper;
+    if (!keeper.isOpen) await keeper.refresh();
+    const name = `${source}-${++this.#batches}`;
+    const { map } = keeper;
+    // A fuzzer may have crashed on a content that has run well before.
+    const hasSuspected = files.some(({ suspected }) => suspected !== undefined);
+    const isKnown = (id: string): boolean =>
+      source === 'import' && (hasSuspected ? map.bugOf(id) !== undefined : map.hasContent(id));
+    const ungrouped = new Map(former.map((each) => [each.content, each.ungrouped]));
+    try {
+      const batch = await children.measure(name, files, isKnown);
+      const candidateOf = (file: MeasuredFile): LocalCandidate => ({
+        ...file,
+        source,
+        parent: null,
+        ungrouped: ungrouped.get(file.content),
+        ...(source === 'import' && file.suspected && { finding: file.finding ?? file.suspected }),
+      });
+      const findings = (): number => map.totals.crashes + map.totals.hangs;
+      const before = findings();
+      const failure =
+        'failed' in batch ? batch : await this.#keep(name, batch.files.map(candidateOf));
+      if (failure !== null) {
+        if (!this.#isDraining) warn(failure.failed);
+        return false;
+      }
+      const sound = before - findings();
+      if (source === 'former-finding' && sound > 0)
+        warn(`findings that this build runs well join the corpus: ${sound} of ${files.length}`);
+      return true;
+    } finally {
+      await children.remove(name);
+    }
+  }
+
+  async #keep(batch: string, candidates: readonly LocalCandidate[]): Promise<Unmeasured | null> {
+    if (this.#sanitizing === null) await this.#keeper.keep(candidates);
+    else {
+      const failure = await this.#sanitizing.keep(batch, candidates);
+      if (failure !== null) return failure;
+    }
+    // A dropped master may have linked an entry after root's, which has now discarded a file here.
+    if (this.#members !== null) await this.#keeper.finishOthers(this.#members);
+    if (this.end !== null) this.#context.stop();
+    return null;
+  }
+
+  /** Why the campaign ends before its work does, or null. */
+  get end(): FlockstepError | null {
+    const { end } = this.#keeper.map;
+    if (end === undefined || end.view < this.#firstView) return null;
+    if (end.cause === 'finding')
+      return new FlockstepError('E_FINDING', 'stopped at a new finding (--stop-on-finding)');
+    const { plateauMs } = this.#context.explore;
+    const time = plateauMs === null ? '' : ` for ${timeText(plateauMs)}`;
+    return new FlockstepError('E_INTERRUPTED', `stopped without new coverage${time} (--plateau)`);
+  }
+
+  /** Call this often. It reads the log when that is due, and never writes to the ledger. */
+  tick(isPaused: boolean): void {
+    const { clock, fatal } = this.#context;
+    const pauseMs = POLL_MS[this.#isRoot ? 'root' : 'other'];
+    const isDue = clock.now() - this.#polledAtMs >= pauseMs;
+    if (!isDue || this.#polling !== null || this.#members === null || this.#isDraining) return;
+    this.#polledAtMs = clock.now();
+    this.#polling = this.#poll(isPaused)
+      .catch(fatal)
+      .finally(() => (this.#polling = null));
+  }
+
+  async #poll(isPaused: boolean): Promise<void> {
+    const { clock, ledger, explore, stop } = this.#context;
+    const keeper = this.#keeper;
+    await keeper.refresh();
+    const now = clock.now();
+    const { features } = keeper.map.totals;
+    // The time counts neither in a pause nor before the first measurement, which may take long.
+    const isSearching =
+      !isPaused && !this.holdsClaims && (features > 0 || keeper.map.totals.kept > 0);
+    if (features !== this.#growth.features || !isSearching) this.#growth = { features, atMs: now };
+    const isFlat = this.#isRoot && now - this.#growth.atMs >= (explore.plateauMs ?? Infinity);
+    const { least, most, partOfRun } = REPORT_MS;
+    const reportMs = Math.min(most, Math.max(least, partOfRun * (now - this.#startedAtMs)));
+    if (isFlat && this.end === null && !this.#seeds.areUnmeasured)
+      await keeper.mark({ end: { cause: 'plateau', view: ledger.view } });
+    else if (
+      !keeper.discards.isEmpty &&
+      now - keeper.writtenAtMs >= reportMs * ledger.owners.masters
+    )
+      await keeper.mark();
+    if (this.end !== null) stop();
+  }
+
+  /** The master starts nothing more. With `isNow`, running measurements are ended too. */
+  drain(isNow = false): void {
+    this.#isDraining = true;
+    this.#keeper.adoption.mayDefer = false;
+    this.#seeds.stop();
+    if (isNow) this.#context.children.abort();
+  }
+
+  /** Call this when the master has no work left: reports what it has discarded. */
+  async report(): Promise<void> {
+    this.drain();
+    await this.#polling;
+    const { discards, map } = this.#keeper;
+    if (!discards.isEmpty || map.lastEntries.has(this.#context.incarnation))
+      await this.#keeper.mark();
+  }
+
+  /** Reads the last entries of the other masters, for the final figures. */
+  async refresh(): Promise<void> {
+    if (this.#keeper.isOpen) await this.#keeper.refresh();
+  }
+
+  async close(): Promise<void> {
+    this.drain(true);
+    await this.#context.children.close();
+  }
+}

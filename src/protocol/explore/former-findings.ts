@@ -1,0 +1,69 @@
+/** Chooses the stored findings that root judges again when a run begins. */
+import type { LocalFile } from '../../base/ports/children.ts';
+import { isCoarse } from '../../base/records/exploration/coarse-bugs.ts';
+import type { CoverageEntry, KeptInput } from '../../base/records/exploration/entry.ts';
+import { plainFinding } from '../../base/records/exploration/features.ts';
+import type { CoverageBuild } from '../../base/records/exploration/options.ts';
+import type { LocalCandidate } from './keeper.ts';
+import type { BugStates } from './rules/bug-table.ts';
+
+export type FormerFinding = KeptInput & Pick<LocalCandidate, 'ungrouped'>;
+
+interface Run {
+  readonly isNewBuild: boolean;
+  readonly build: CoverageBuild | null;
+  readonly bugs: BugStates;
+}
+
+/**
+ * With `isNewBuild` all, also those that were fixed: only a sanitizer build may see that they return.
+ * Otherwise those that an earlier release has left without a bug, and the crashes on which this build
+ * has given no answer so far. The inputs of a coarse bug get one more examination.
+ */
+export const formerFindings = async (
+  entries: AsyncIterable<CoverageEntry>,
+  { isNewBuild, build, bugs }: Run,
+): Promise<FormerFinding[]> => {
+  const found = new Map<string, FormerFinding>();
+  const unanswered = new Set<string>();
+  const programs = new Map<string, string>();
+  for await (const { inputs, program } of entries)
+    for (const input of inputs) {
+      const { content, finding } = input;
+      const earlier = found.get(content);
+      if (finding?.signature !== undefined) {
+        found.set(content, {
+          ...input,
+          ungrouped: finding.bug === undefined ? finding : undefined,
+        });
+        const bug = bugs.get(finding.bug ?? '');
+        const isDue =
+          bug?.kind === 'crash' &&
+          build !== null &&
+          (program !== build.digest || (isCoarse(bug) && programs.get(content) !== program));
+        if (isDue) unanswered.add(content);
+        else unanswered.delete(content);
+        programs.set(content, program);
+      } else if (finding === undefined && earlier !== undefined) {
+        found.set(content, { ...earlier, ungrouped: undefined });
+        unanswered.delete(content);
+      }
+    }
+  return [...found.values()].filter(
+    ({ content, ungrouped }) => isNewBuild || ungrouped !== undefined || unanswered.has(content),
+  );
+};
+
+/** Without a coverage build nothing can run them, so they are grouped by what is stored. */
+export const unmeasuredFindings = (
+  former: readonly FormerFinding[],
+  files: readonly (LocalFile & Pick<KeptInput, 'content'>)[],
+): LocalCandidate[] => {
+  const paths = new Map(files.map(({ content, path }) => [content, path]));
+  return former.flatMap(({ content, name, bytes, parent, ungrouped }): LocalCandidate[] => {
+    const path = paths.get(content);
+    if (path === undefined || ungrouped === undefined) return [];
+    const file = { content, name, bytes, parent, path, features: null };
+    return [{ ...file, source: 'former-finding', finding: plainFinding(ungrouped), ungrouped }];
+  });
+};

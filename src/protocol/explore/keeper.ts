@@ -1,0 +1,255 @@
+/**
+ * Takes measured files to the coverage log, and from there into the ledger.
+ *
+ *   step                                        a crash after it leaves
+ *   1 judge by this master's copy of the map    nothing; most files end here
+ *   2 read the newest entries, and judge again  nothing
+ *   3 store the kept files and reports, durably files that no record names
+ *   4 link an entry with files and features     an entry whose files are no items yet
+ *   5 add the items, and link the flat names    a leased parent, which runs again
+ *
+ * A master that loses the number in step 4 repeats 2 to 4. It finishes step 5 before it writes its
+ * next entry, so only its last entry can be unfinished. Once it has left the view, the others
+ * repeat step 5 for that entry. adoption.ts says who adds the items of other masters' shards.
+ *
+ * Guarantee: every feature in the map belongs to a stored file that is or becomes an item, and no
+ * two entries claim the same feature or finding as new.
+ */
+import type { Clock } from '../../base/ports/clock.ts';
+import type { CorpusPort } from '../../base/ports/corpus.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type { ExposedFile } from '../../base/ports/results.ts';
+import { Batcher, SerialQueue } from '../../base/ports/queues.ts';
+import {
+  contentsOf,
+  ENTRY_INPUTS_MAX,
+  folderOf,
+  reportPlaceOf,
+  type KeptInput,
+} from '../../base/records/exploration/entry.ts';
+import type { ExploreOptions } from '../../base/records/exploration/options.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { Adoption, type AdoptionContext } from './adoption.ts';
+import { CoverageLog, readEntry, type NewEntry, type OnEntry } from './log.ts';
+import type { CoverageMap } from './rules/coverage-map.ts';
+import { Discards } from './rules/discards.ts';
+import { judge, type Candidate, type Policy } from './rules/judge.ts';
+
+/** By default the reserve lasts for two rounds of all workers, but has at least this many items. */
+const RESERVE_MIN = 64;
+
+export interface KeeperContext extends AdoptionContext {
+  readonly explore: ExploreOptions;
+  readonly epoch: string;
+  readonly incarnation: string;
+  readonly workers: number;
+  readonly directory: SharedDirectory;
+  readonly clock: Clock;
+  readonly corpus: CorpusPort;
+  readonly awaitValidProof: () => Promise<void>;
+  readonly onEntry?: OnEntry;
+}
+
+export type LocalCandidate = Candidate & { readonly path: string };
+
+type Marks = Pick<NewEntry, 'end' | 'remeasured' | 'build'>;
+
+/** The local files of the candidates, by their digests. */
+const pathsOf = (candidates: readonly LocalCandidate[]): Map<string, string> => {
+  const paths = new Map<string, string>();
+  for (const candidate of candidates) {
+    const { examination } = candidate.sanitizerCrash ?? candidate;
+    paths.set(candidate.content, candidate.path);
+    if (typeof examination === 'object' && examination.report !== undefined)
+      paths.set(examination.report.content, examination.report.path);
+  }
+  return paths;
+};
+
+export class Keeper {
+  /** What no entry counts yet. */
+  readonly discards = new Discards();
+  writtenAtMs: number;
+  readonly adoption: Adoption;
+  readonly #context: KeeperContext;
+  readonly #log: CoverageLog;
+  /** The digest of this run's coverage build. */
+  readonly #program: string;
+  readonly #queue = new SerialQueue();
+  /** Executions that end while an entry is written share the next one. */
+  readonly #batcher = new Batcher<readonly LocalCandidate[]>((_, batches) =>
+    this.#queue.run(() => this.#commitAll(batches.flat())),
+  );
+  /** The entries of other masters for which this master has done step 5. */
+  readonly #finished = new Set<number>();
+  /** Set once a commit has failed: a later entry would hide that its step 5 is missing. */
+  #failure: { readonly error: unknown } | null = null;
+
+  constructor(context: KeeperContext) {
+    this.#context = context;
+    this.adoption = new Adoption(context);
+    this.#log = new CoverageLog(context, context.epoch);
+    this.#program = context.explore.coverage?.digest ?? '';
+    this.writtenAtMs = context.clock.now();
+  }
+
+  get map(): CoverageMap {
+    return this.#log.map;
+  }
+
+  get isOpen(): boolean {
+    return this.#log.isOpen;
+  }
+
+  refresh(): Promise<void> {
+    return this.#queue.run(() => this.#log.refresh());
+  }
+
+  /**
+   * The candidates that would now join the corpus, and those of the corpus that are measured again.
+   * No later map makes another one join, except to fill the reserve.
+   */
+  async chosenForCorpus(candidates: readonly LocalCandidate[]): Promise<LocalCandidate[]> {
+    const choose = (): LocalCandidate[] => {
+      const { inputs } = judge(this.map, candidates, this.#policy()).entry;
+      const kept = new Set(inputs.flatMap(({ content, finding }) => (finding ? [] : content)));
+      return candidates.filter(({ content, source, finding }) =>
+        source === 'again' ? !finding && !this.map.bugOf(content) : kept.has(content),
+      );
+    };
+    if (this.map.program === this.#program && choose().length === 0) return [];
+    await this.#context.awaitValidProof();
+    await this.#queue.run(async () => {
+      if (this.#failure !== null) throw this.#failure.error;
+      await this.#refreshForProgram();
+    });
+    return choose();
+  }
+
+  /** All steps. When this resolves, the kept files are durable, and will become items. */
+  async keep(candidates: readonly LocalCandidate[]): Promise<void> {
+    const { entry, discards } = judge(this.map, candidates, this.#policy());
+    if (entry.inputs.length + entry.features.length > 0 || this.map.program !== this.#program)
+      return this.#batcher.add('', candidates);
+    this.discards.add(discards);
+  }
+
+  /** Writes an entry without files. It reports the discarded children, and proves where the log ends. */
+  mark(marks: Marks = {}): Promise<void> {
+    return this.#queue.run(async () => {
+      if (this.#failure !== null) throw this.#failure.error;
+      await this.#refreshForProgram();
+      while (
+        !(await this.#append({ inputs: [], features: [], totals: this.map.totals, ...marks }))
+      );
+    });
+  }
+
+  /** Step 5 for the last entries of masters that are not among `members`. */
+  async finishOthers(members: ReadonlySet<string>): Promise<void> {
+    for (const [incarnation, number] of Array.from(this.map.lastEntries)) {
+      if (members.has(incarnation) || this.#finished.has(number)) continue;
+      const { inputs } = await readEntry(this.#context, this.#context.epoch, number);
+      await Promise.all([this.adoption.addAll(inputs), this.#expose(inputs)]);
+      this.#finished.add(number);
+    }
+  }
+
+  #policy(): Policy {
+    const { explore, ledger, workers } = this.#context;
+    const reserve = explore.reserve ?? Math.max(RESERVE_MIN, 2 * workers * ledger.owners.masters);
+    // The counts of other masters may be old, and must not end a campaign that has nothing to run.
+    const isLow = ledger.counts().pending < reserve || !ledger.claims.has('any');
+    // The reserve is refilled whole or not at all, so that refilling it takes few entries.
+    return { keep: explore.keep, reserveRoom: isLow ? reserve : 0 };
+  }
+
+  async #commitAll(candidates: readonly LocalCandidate[]): Promise<void> {
+    if (this.#failure !== null) throw this.#failure.error;
+    // An entry names a file twice if it joins the corpus and crashes the sanitizer build.
+    const size = ENTRY_INPUTS_MAX / (candidates.some((each) => each.sanitizerCrash) ? 2 : 1);
+    try {
+      for (let at = 0; at < candidates.length; at += size)
+        await this.#commit(candidates.slice(at, at + size));
+    } catch (error) {
+      this.#failure = { error };
+      throw error;
+    }
+  }
+
+  async #commit(candidates: readonly LocalCandidate[]): Promise<void> {
+    const { awaitValidProof, explore, ledger } = this.#context;
+    const unstored = pathsOf(candidates);
+    await awaitValidProof();
+    await this.#refreshForProgram();
+    for (;;) {
+      const { entry, discards, hasNewFinding } = judge(this.map, candidates, this.#policy());
+      const { inputs, features } = entry;
+      if (inputs.length + features.length === 0) {
+        this.discards.add(discards);
+        return;
+      }
+      const contents = inputs.flatMap(contentsOf);
+      const hasUnstored = contents.some((content) => unstored.has(content));
+      await Promise.all(contents.map((content) => this.#store(content, unstored)));
+      // Others write while the files are synced, and a listing costs far less than a refused entry.
+      if (hasUnstored && ledger.owners.masters > 1) {
+        await this.#refreshForProgram();
+        continue;
+      }
+      const isEnd = explore.stopsOnFinding && hasNewFinding;
+      const marks: Marks = isEnd ? { end: { cause: 'finding', view: ledger.view } } : {};
+      await awaitValidProof();
+      if (!(await this.#append({ ...entry, ...marks }, discards))) continue;
+      await Promise.all([this.adoption.addOrDefer(inputs), this.#expose(inputs)]);
+      return;
+    }
+  }
+
+  /** An entry for this program empties a map that another program has filled. */
+  async #refreshForProgram(): Promise<void> {
+    await this.#log.refresh();
+    while (this.map.program !== this.#program) {
+      const totals = { ...this.map.totals, edges: 0, features: 0 };
+      await this.#append({ inputs: [], features: [], totals });
+    }
+  }
+
+  /** The entry also counts `own`, and what was discarded before. */
+  async #append(
+    entry: Omit<NewEntry, 'incarnation' | 'at' | 'program'>,
+    own = new Discards(),
+  ): Promise<boolean> {
+    const { incarnation, clock } = this.#context;
+    const earlier = new Discards().add(this.discards);
+    const counts = new Discards().add(earlier).add(own).addTo(entry, this.map.bugs);
+    const at = Math.round(clock.wall());
+    const { edges, newEdgeAt } = entry.totals;
+    const totals = { ...counts.totals, newEdgeAt: edges > this.map.totals.edges ? at : newEdgeAt };
+    const program = this.#program;
+    const whole = { incarnation, at, program, ...entry, ...counts, totals };
+    if (!(await this.#log.append(whole))) return false;
+    this.discards.add(earlier, -1);
+    this.writtenAtMs = clock.now();
+    return true;
+  }
+
+  async #store(content: string, unstored: Map<string, string>): Promise<void> {
+    const path = unstored.get(content);
+    if (path === undefined) return;
+    unstored.delete(content);
+    const kept = await this.#context.corpus.keep({ path });
+    if ('id' in kept && kept.id === content) return;
+    const why = 'refused' in kept ? kept.refused : 'has changed';
+    throw new FlockstepError('E_STORE', `${path} ${why} after it was measured`);
+  }
+
+  async #expose(inputs: readonly KeptInput[]): Promise<void> {
+    const shown = inputs.flatMap((input): ExposedFile[] => {
+      const [folder, report] = [folderOf(input), reportPlaceOf(input)];
+      if (folder === null) return [];
+      return [{ folder, sha256: input.content, bytes: input.bytes }, ...(report ? [report] : [])];
+    });
+    await this.#context.corpus.expose?.(shown);
+  }
+}

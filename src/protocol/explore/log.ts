@@ -1,0 +1,169 @@
+/**
+ * The coverage log: numbered, create-once entries, each with kept files and their features. It is
+ * one log for the whole job, apart from the sharded ledger, so that one link decides novelty and a
+ * master follows the map without reading the claims and results of the others.
+ *
+ * The first entry of a segment also holds the state before it, so a master that starts reads one
+ * segment at most. No entry is ever removed. The directory of a segment is created before the entry
+ * that precedes it, so no reader looks up an absent name [P-2].
+ */
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { pacer } from '../../base/ports/pacer.ts';
+import { readRecord, withRemedy } from '../../base/ports/record-reader.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import { COVERAGE_BYTES_MAX, type CoverageEntry } from '../../base/records/exploration/entry.ts';
+import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
+import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { invariant } from '../../base/records/assert.ts';
+import { layout } from '../../base/records/layout.ts';
+import { highestNumber, TRANSACTION_NAME } from '../../base/records/segment.ts';
+import { CoverageMap } from './rules/coverage-map.ts';
+import { COVERAGE } from '../../base/records/generated/coverage.ts';
+
+export const SEGMENT_ENTRIES = 256;
+const BOUND = { maxBytes: COVERAGE_BYTES_MAX };
+
+type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };
+
+export type NewEntry = Omit<CoverageEntry, 'schema' | 'epoch' | 'number' | 'before' | 'digest'>;
+
+const segmentOf = (number: number): number => Math.floor((number - 1) / SEGMENT_ENTRIES);
+const firstOf = (segment: number): number => segment * SEGMENT_ENTRIES + 1;
+export const startsSegment = (number: number): boolean =>
+  number > 1 && number === firstOf(segmentOf(number));
+export const entryPath = (epoch: string, number: number): string =>
+  `${layout.coverageSegment(epoch, segmentOf(number))}/${number}.json`;
+
+const list = async ({ directory }: Ports, path: string): Promise<string[]> =>
+  (await withRetry(directory, () => directory.listFresh(path))) ?? [];
+
+const highestIn = async (ports: Ports, epoch: string, segment: number): Promise<number> =>
+  highestNumber(await list(ports, layout.coverageSegment(epoch, segment)), TRANSACTION_NAME);
+
+/** The highest number that listings show, or 0. */
+const lastNumber = async (ports: Ports, epoch: string): Promise<number> => {
+  const names = await list(ports, layout.coverage(epoch));
+  const segments = names.filter((name) => /^\d+$/.test(name)).map(Number);
+  for (const segment of segments.toSorted((a, b) => b - a)) {
+    const number = await highestIn(ports, epoch, segment);
+    if (number > 0) return number;
+  }
+  return 0;
+};
+
+const damaged = ({ directory }: Ports, path: string, reason: string): FlockstepError => {
+  const remedy = 'restore it from a copy, or explore corpus/ into a new output directory';
+  return new FlockstepError(
+    'E_RECORD',
+    `${directory.hostPath(path)}: ${withRemedy(reason, remedy)}`,
+  );
+};
+
+/** Reads an entry that is known to exist. */
+export const readEntry = async (
+  ports: Ports,
+  epoch: string,
+  number: number,
+): Promise<CoverageEntry> => {
+  const path = entryPath(epoch, number);
+  const entry = await readRecord(ports, path, COVERAGE, BOUND).catch((error: unknown) => {
+    if (!isFlockstepError(error) || typeof error.details['reason'] !== 'string') throw error;
+    throw damaged(ports, path, error.details['reason']);
+  });
+  if (entry.epoch !== epoch || entry.number !== number)
+    throw damaged(ports, path, 'it belongs to another job or has another number');
+  return entry;
+};
+
+/** Yields the entries in order. Without `last`, up to the last one that listings show. */
+export async function* entriesOf(
+  ports: Ports,
+  epoch: string,
+  { first = 1, last }: { readonly first?: number; readonly last?: number } = {},
+): AsyncGenerator<CoverageEntry> {
+  const end = last ?? (await lastNumber(ports, epoch));
+  const pace = pacer(ports.clock);
+  for (let number = first; number <= end; number++) {
+    yield await readEntry(ports, epoch, number);
+    await pace();
+  }
+}
+
+/** The last entry has the totals of the campaign. The cost does not depend on the log's length. */
+export const lastEntry = async (ports: Ports, epoch: string): Promise<CoverageEntry | null> => {
+  const number = await lastNumber(ports, epoch);
+  return number === 0 ? null : readEntry(ports, epoch, number);
+};
+
+/** `isPast` is true for an entry that the log already had when this master opened it. */
+export type OnEntry = (entry: CoverageEntry, before: CoverageMap, isPast: boolean) => void;
+
+/** One master's copy of the log. Calls must not overlap. */
+export class CoverageLog {
+  readonly map = new CoverageMap();
+  readonly #ports: Ports & { readonly onEntry?: OnEntry };
+  readonly #epoch: string;
+  #isOpen = false;
+
+  constructor(ports: Ports & { readonly onEntry?: OnEntry }, epoch: string) {
+    this.#ports = ports;
+    this.#epoch = epoch;
+  }
+
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  /** Reads what fresh listings show. They may be stale, so only `append` proves where the log ends. */
+  async refresh(): Promise<void> {
+    if (!this.#isOpen) return this.#open();
+    for (;;) {
+      const segment = segmentOf(this.map.number + 1);
+      await this.#read(this.map.number + 1, await highestIn(this.#ports, this.#epoch, segment));
+      if (segmentOf(this.map.number + 1) === segment) return;
+    }
+  }
+
+  async #open(): Promise<void> {
+    await this.#ports.directory.makeDirectory(layout.coverageSegment(this.#epoch, 0));
+    const last = await lastNumber(this.#ports, this.#epoch);
+    if (last > 0) await this.#read(firstOf(segmentOf(last)), last);
+    this.#isOpen = true;
+  }
+
+  async #read(first: number, last: number): Promise<void> {
+    for await (const entry of entriesOf(this.#ports, this.#epoch, { first, last }))
+      this.#apply(entry);
+  }
+
+  #apply(entry: CoverageEntry): void {
+    if (entry.number === this.map.number + 1) this.#ports.onEntry?.(entry, this.map, !this.#isOpen);
+    this.map.apply(entry);
+  }
+
+  /**
+   * Durably links an entry that was made for the current map. Returns false if another master has
+   * taken its number; the map is then newer, and the caller must decide again.
+   */
+  async append(entry: NewEntry): Promise<boolean> {
+    const { directory } = this.#ports;
+    const epoch = this.#epoch;
+    const number = this.map.number + 1;
+    const before = startsSegment(number) ? { before: this.map.capture() } : {};
+    const body = { schema: COVERAGE.schema, epoch, number, ...entry, ...before };
+    const bytes = sealRecord(body);
+    const own = { ...body, digest: sealedDigest(bytes) };
+    invariant(COVERAGE.is(own), `a written entry can be read: ${COVERAGE.why()}`);
+    if (segmentOf(number + 1) !== segmentOf(number))
+      await directory.makeDirectory(layout.coverageSegment(epoch, segmentOf(number + 1)));
+    const { outcome } = await directory.createOnce(entryPath(epoch, number), bytes, BOUND);
+    if (outcome === 'created') {
+      this.#apply(own);
+      return true;
+    }
+    await this.#read(number, number);
+    await this.refresh();
+    return false;
+  }
+}

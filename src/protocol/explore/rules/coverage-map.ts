@@ -1,0 +1,143 @@
+/**
+ * The state that the entries of the coverage log add up to. It depends on the entries alone, so all
+ * readers of a log reach the same state.
+ *
+ * The map has a fixed size. Besides it, the state has 8 bytes for each kept file, 24 more for each
+ * finding, and the bugs.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import type { BugState } from '../../../base/records/exploration/bugs.ts';
+import {
+  NO_TOTALS,
+  type CoverageEntry,
+  type CoverageTotals,
+} from '../../../base/records/exploration/entry.ts';
+import { MAP_BYTES } from '../../../base/records/exploration/features.ts';
+
+type Before = NonNullable<CoverageEntry['before']>;
+
+const PREFIX_DIGITS = 16;
+
+export class CoverageMap {
+  /** The number of the last applied entry. */
+  number = 0;
+  program = '';
+  totals: CoverageTotals = NO_TOTALS;
+  /** True while files that were kept under another program have not been measured again. */
+  isStale = false;
+  end: CoverageEntry['end'];
+  /** The number of each incarnation's last entry, if that entry keeps files. */
+  readonly lastEntries = new Map<string, number>();
+  #bits = new Uint8Array(MAP_BYTES);
+  #contents = new Set<string>();
+  #signatures = new Set<string>();
+  #bugs = new Map<string, BugState>();
+  /** The bug that each stored file shows, by the beginning of the file's digest. */
+  #findings = new Map<string, string>();
+
+  get bugs(): ReadonlyMap<string, BugState> {
+    return this.#bugs;
+  }
+
+  /** Undefined also for a finding that an earlier release has stored. */
+  bugOf(content: string): string | undefined {
+    return this.#findings.get(content.slice(0, PREFIX_DIGITS));
+  }
+
+  has(feature: number): boolean {
+    return ((this.#bits[feature >> 3] as number) & (1 << (feature & 7))) !== 0;
+  }
+
+  /** The eight classes of an edge are one byte. */
+  hasEdge(edge: number): boolean {
+    return this.#bits[edge] !== 0;
+  }
+
+  hasContent(content: string): boolean {
+    return this.#contents.has(content.slice(0, PREFIX_DIGITS));
+  }
+
+  hasFinding(signature: string): boolean {
+    return this.#signatures.has(signature);
+  }
+
+  /** `entry` is the next one, or any later one that has `before`. */
+  apply(entry: CoverageEntry): void {
+    const { number, incarnation, program, inputs, before } = entry;
+    if (before !== undefined && number !== this.number + 1) this.#restore(before);
+    if (program !== this.program) {
+      this.#bits = new Uint8Array(MAP_BYTES);
+      this.#signatures.clear();
+      this.isStale = this.#contents.size > 0;
+      this.program = program;
+    }
+    for (const feature of entry.features)
+      this.#bits[feature >> 3] = (this.#bits[feature >> 3] as number) | (1 << (feature & 7));
+    for (const { content, finding } of inputs) {
+      const prefix = content.slice(0, PREFIX_DIGITS);
+      this.#contents.add(prefix);
+      if (finding?.signature !== undefined) this.#signatures.add(finding.signature);
+      if (finding === undefined) this.#findings.delete(prefix);
+      else if (finding.bug !== undefined) this.#findings.set(prefix, finding.bug);
+    }
+    for (const state of entry.bugs ?? []) this.#bugs.set(state.bug, state);
+    if (inputs.length > 0) this.lastEntries.set(incarnation, number);
+    else this.lastEntries.delete(incarnation);
+    if (entry.remeasured === true) this.isStale = false;
+    this.end = entry.end ?? this.end;
+    this.totals = entry.totals;
+    this.number = number;
+  }
+
+  /** The value of `before` for the next entry. */
+  capture(): Before {
+    const { program, isStale, end } = this;
+    return {
+      map: deflateRawSync(this.#bits).toString('base64'),
+      program,
+      contents: [...this.#contents].join(''),
+      signatures: [...this.#signatures],
+      lastEntries: Array.from(this.lastEntries, ([incarnation, number]) => ({
+        incarnation,
+        number,
+      })),
+      isStale,
+      ...(end === undefined ? {} : { end }),
+      ...(this.#bugs.size === 0 ? {} : { bugs: [...this.#bugs.values()] }),
+      ...(this.#findings.size === 0 ? {} : { findings: [...this.#findings].flat().join('') }),
+    };
+  }
+
+  /** Compares through a restored copy, because another version of zlib may deflate differently. */
+  isCapturedBy(before: Before): boolean {
+    const restored = new CoverageMap();
+    try {
+      restored.#restore(before);
+    } catch {
+      return false;
+    }
+    return isDeepStrictEqual(restored.capture(), this.capture());
+  }
+
+  #restore(before: Before): void {
+    this.#bits = new Uint8Array(MAP_BYTES);
+    this.#bits.set(
+      inflateRawSync(Buffer.from(before.map, 'base64'), { maxOutputLength: MAP_BYTES }),
+    );
+    this.#contents = new Set();
+    for (let at = 0; at < before.contents.length; at += PREFIX_DIGITS)
+      this.#contents.add(before.contents.slice(at, at + PREFIX_DIGITS));
+    this.#signatures = new Set(before.signatures);
+    this.#bugs = new Map(before.bugs?.map((state) => [state.bug, state]));
+    this.#findings = new Map();
+    for (const [, prefix = '', bug = ''] of (before.findings ?? '').matchAll(/(.{16})(.{16})/g))
+      this.#findings.set(prefix, bug);
+    this.lastEntries.clear();
+    for (const { incarnation, number } of before.lastEntries)
+      this.lastEntries.set(incarnation, number);
+    this.program = before.program;
+    this.isStale = before.isStale;
+    this.end = before.end;
+  }
+}

@@ -1,0 +1,315 @@
+/**
+ * Decides which files are kept, and with which rank. Each file is compared with the map and with
+ * the files that were kept before it.
+ *
+ * Invariant: a file that is discarded on an older map would be discarded on every later map of the
+ * same program. So a master needs the newest map only if it keeps something.
+ */
+import {
+  shortHash,
+  type Examination,
+  type SanitizerCrash,
+} from '../../../base/records/exploration/bugs.ts';
+import {
+  INPUT_NAME_CHARACTERS_MAX,
+  type CoverageEntry,
+  type CoverageTotals,
+  type KeptInput,
+} from '../../../base/records/exploration/entry.ts';
+import {
+  edgeOf,
+  findingSignature,
+  signatureFeature,
+  SIGNATURES_FROM,
+  type Finding,
+  type Measurement,
+} from '../../../base/records/exploration/features.ts';
+import {
+  BugTable,
+  hasRoom,
+  needsSample,
+  signalGroupOf,
+  type Group,
+  type Sample,
+} from './bug-table.ts';
+import type { CoverageMap } from './coverage-map.ts';
+import { Discards } from './discards.ts';
+
+/** What is new about an item. Lower ranks start first. */
+export const RANKS = { edge: 0, count: 1, signature: 2, nothing: 3, failingSeed: 4 } as const;
+
+const COUNTERS = { crash: 'crashes', unreproduced: 'crashes', hang: 'hangs' } as const;
+
+export interface Candidate extends Measurement, Pick<KeptInput, 'content' | 'name' | 'bytes'> {
+  readonly parent: string | null;
+  /**
+   * `again` is a file that was kept under another program. It is an item already. `former-finding`
+   * has crashed or hung another program.
+   */
+  readonly source: KeptInput['source'] | 'again' | 'former-finding';
+  readonly examination?: Examination;
+  /** The file runs well in the coverage build, but not in the sanitizer build. */
+  readonly sanitizerCrash?: SanitizerCrash | undefined;
+  /** A seed that has just been executed. */
+  readonly isInput?: boolean;
+  /** What an earlier release, which knew no bugs, has stored about a former finding. */
+  readonly ungrouped?: KeptInput['finding'];
+}
+
+const STORED_SOURCES: Readonly<Record<Candidate['source'], KeptInput['source']>> = {
+  seed: 'seed',
+  child: 'child',
+  import: 'import',
+  again: 'seed',
+  'former-finding': 'child',
+};
+
+export interface Policy {
+  readonly keep: 'new' | 'all';
+  /** How many files may be kept that have nothing new but their signature. */
+  readonly reserveRoom: number;
+}
+
+export interface Verdict {
+  /** The parts of the entry that would follow the map, without the discards. */
+  readonly entry: Pick<CoverageEntry, 'inputs' | 'features' | 'totals' | 'bugs'>;
+  readonly discards: Discards;
+  /** A file has crashed or hung on a path on which none has before. */
+  readonly hasNewFinding: boolean;
+}
+
+const groupOf = (finding: Finding, { examination }: Candidate): Group => {
+  if (examination === 'unreproduced') return { ...signalGroupOf(finding), kind: 'unreproduced' };
+  if (typeof examination !== 'object') return signalGroupOf(finding);
+  const { type, frames, isCheck } = examination;
+  return { kind: 'crash', type, frames, ...(isCheck && { isCheck }) };
+};
+
+const sampleOf = ({ bytes, examination }: Candidate): Sample => ({
+  bytes,
+  line: typeof examination === 'object' ? examination.frames[0]?.line : undefined,
+});
+
+const reportOf = ({ examination }: Candidate): Partial<KeptInput['finding']> => {
+  if (typeof examination !== 'object') return {};
+  const { report, isOfSanitizerBuild, variables } = examination;
+  return {
+    ...(report && { report: report.content, reportBytes: report.bytes }),
+    ...(isOfSanitizerBuild && { isOfSanitizerBuild }),
+    ...(variables && { variables: [...variables] }),
+  };
+};
+
+/** Two bugs may lie on the same edges. Without a second run, the signal stands for the bug. */
+const signatureOf = (finding: Finding, candidate: Candidate, bug: string): string => {
+  const path = findingSignature(finding, candidate);
+  if (candidate.examination !== undefined) return shortHash(`${bug} ${path}`);
+  return (candidate.features === null ? candidate.ungrouped?.signature : undefined) ?? path;
+};
+
+/** A map with the changes of one batch on top. */
+class Draft {
+  readonly inputs: KeptInput[] = [];
+  readonly features = new Set<number>();
+  readonly totals: CoverageTotals;
+  readonly bugs: BugTable;
+  readonly discards = new Discards();
+  hasNewFinding = false;
+  readonly #map: CoverageMap;
+  readonly #keepsAll: boolean;
+  readonly #edges = new Set<number>();
+  readonly #contents = new Set<string>();
+  readonly #signatures = new Set<string>();
+  /** The contents whose bug this batch has decided. */
+  readonly #decided = new Set<string>();
+  #reserveRoom: number;
+
+  constructor(map: CoverageMap, { keep, reserveRoom }: Policy) {
+    this.#map = map;
+    this.#keepsAll = keep === 'all';
+    this.#reserveRoom = reserveRoom;
+    this.totals = { ...map.totals };
+    this.bugs = new BugTable(map.bugs, map.program);
+  }
+
+  take(candidate: Candidate): void {
+    const { source, content, features, finding } = candidate;
+    if (source === 'former-finding') return this.#takeFormerFinding(candidate);
+    if (source === 'again' && finding === undefined) return this.#cover(features);
+    const isKnown = this.#contents.has(content) || this.#map.hasContent(content);
+    if (finding !== undefined) return this.#takeFinding(candidate, finding, isKnown);
+    if (isKnown) return this.#discard(candidate);
+    if (source === 'seed') return this.#takeSeed(candidate);
+    const rank = this.#rankOf(features);
+    if (rank === null) return this.#discard(candidate);
+    this.#cover(features);
+    this.#keep(candidate, { rank });
+  }
+
+  /**
+   * Call this after `take`. The file stays in the corpus, because an error that only a sanitizer sees
+   * must not hide the code behind it.
+   */
+  takeSanitizerCrash(candidate: Candidate): void {
+    const { content, sanitizerCrash } = candidate;
+    if (sanitizerCrash === undefined) return;
+    const last = this.inputs.findLast((input) => input.content === content);
+    if ((last === undefined ? this.#map.bugOf(content) : last.finding) !== undefined) return;
+    const crashed = { ...candidate, ...sanitizerCrash };
+    const bug = this.#admit(crashed, crashed.finding);
+    if (bug !== null) this.#keepFinding(crashed, crashed.finding, bug, {});
+  }
+
+  /** A seed is an item already. If it is kept, the fuzzers get it. */
+  #takeSeed(candidate: Candidate): void {
+    const { features, bytes } = candidate;
+    const isMeasured = this.#map.program !== '' && features !== null && features.length > 0;
+    if (isMeasured && features.every((feature) => this.#has(feature))) {
+      // Once it has run, only the log brings it to a later build.
+      if (candidate.isInput === true) this.#keep(candidate, { isRedundant: true });
+      return;
+    }
+    // Fuzzers ignore an empty file, so it must not make the other seeds redundant.
+    if (!isMeasured || bytes > 0) this.#cover(features);
+    this.#keep(candidate, {});
+  }
+
+  #takeFormerFinding(candidate: Candidate): void {
+    const { content, finding, examination, ungrouped, bytes } = candidate;
+    const former = this.#map.bugOf(content);
+    // A dropped root and its successor may both report the same file.
+    const formerKind = former === undefined ? ungrouped?.kind : this.bugs.get(former)?.kind;
+    if (this.#decided.has(content)) return;
+    if (formerKind === undefined) return this.take({ ...candidate, source: 'again' });
+    // That a crash which never repeated does not repeat now shows no fix.
+    if (finding === undefined && formerKind === 'unreproduced') return;
+    const isUnclear = examination === 'unexamined' || (finding && examination === 'unreproduced');
+    if (isUnclear === true && (former !== undefined || finding === undefined)) return;
+    this.#decided.add(content);
+    this.totals[COUNTERS[formerKind]] = Math.max(0, this.totals[COUNTERS[formerKind]] - 1);
+    if (finding === undefined) return this.#takeFixed(candidate, former);
+    const bug = this.bugs.find(groupOf(finding, candidate), bytes, former);
+    if (former !== undefined && former !== bug.bug) this.bugs.release(former, bug.bug);
+    this.bugs.keep(bug, sampleOf(candidate), former === bug.bug ? 0 : 1);
+    this.#keepFinding(candidate, finding, bug.bug, {});
+  }
+
+  /** Its content is known, so no child would ever lead to the code behind a fixed bug. */
+  #takeFixed(candidate: Candidate, bug: string | undefined): void {
+    if (bug !== undefined) this.bugs.release(bug);
+    const rank = this.#rankOf(candidate.features) ?? RANKS.nothing;
+    this.#cover(candidate.features);
+    this.#keep(candidate, { rank });
+  }
+
+  /** Null if the file is not worth running. */
+  #rankOf(features: Candidate['features']): number | null {
+    if (features === null) return RANKS.nothing;
+    const fresh = features.filter((feature) => !this.#has(feature));
+    if (fresh.some((feature) => !this.#hasEdge(edgeOf(feature)))) return RANKS.edge;
+    if (fresh.length > 0) return RANKS.count;
+    if (!this.#keepsAll && this.#reserveRoom <= 0) return null;
+    if (this.#has(signatureFeature(features))) return this.#keepsAll ? RANKS.nothing : null;
+    this.#reserveRoom -= 1;
+    return RANKS.signature;
+  }
+
+  /** The features of a finding stay out of the map, so that a passing input with them is still new. */
+  #takeFinding(candidate: Candidate, finding: Finding, isKnown: boolean): void {
+    const { content, source, examination } = candidate;
+    if (this.#decided.has(content) || this.#map.bugOf(content) !== undefined)
+      return this.#discard(candidate);
+    const isItem = this.#keepsAll && !isKnown && source !== 'seed';
+    const ranked = isItem ? { rank: RANKS.nothing } : {};
+    const bug = examination === 'unexamined' ? null : this.#admit(candidate, finding);
+    if (bug !== null) return this.#keepFinding(candidate, finding, bug, ranked);
+    if (examination === 'unexamined') this.discards.unexamined += 1;
+    // A later build must try each seed, or a bug could count as fixed while a seed still crashes.
+    if (isItem || (source === 'seed' && !isKnown)) this.#keep(candidate, { ...ranked, finding });
+    else this.#discard(candidate);
+  }
+
+  /** Adds a finding to its bug. Returns the bug's id, or null if the finding is only counted. */
+  #admit(candidate: Candidate, finding: Finding): string | null {
+    const { bytes } = candidate;
+    const bug = this.bugs.find(groupOf(finding, candidate), bytes);
+    const signature = signatureOf(finding, candidate, bug.bug);
+    const isNewPath = !this.#signatures.has(signature) && !this.#map.hasFinding(signature);
+    if (!needsSample(bug, sampleOf(candidate)) && !(isNewPath && hasRoom(bug))) {
+      this.discards.addFinding(bug.bug);
+      return null;
+    }
+    this.hasNewFinding ||= isNewPath;
+    this.bugs.keep(bug, sampleOf(candidate), 1);
+    return bug.bug;
+  }
+
+  #keepFinding(
+    candidate: Candidate,
+    finding: Finding,
+    bug: string,
+    ranked: Pick<KeptInput, 'rank'>,
+  ): void {
+    const signature = signatureOf(finding, candidate, bug);
+    this.#signatures.add(signature);
+    this.#decided.add(candidate.content);
+    this.totals[COUNTERS[finding.kind]] += 1;
+    const stored = { ...finding, signature, bug, ...reportOf(candidate) };
+    this.#keep(candidate, { ...ranked, finding: stored });
+  }
+
+  #has(feature: number): boolean {
+    return this.#map.has(feature) || this.features.has(feature);
+  }
+
+  #hasEdge(edge: number): boolean {
+    return this.#map.hasEdge(edge) || this.#edges.has(edge);
+  }
+
+  #cover(features: Candidate['features']): void {
+    if (features === null) return;
+    for (const feature of [...features, signatureFeature(features)]) {
+      if (this.#has(feature)) continue;
+      this.features.add(feature);
+      if (feature >= SIGNATURES_FROM) continue;
+      this.totals.features += 1;
+      if (!this.#hasEdge(edgeOf(feature))) this.totals.edges += 1;
+      this.#edges.add(edgeOf(feature));
+    }
+  }
+
+  #keep(candidate: Candidate, about: Pick<KeptInput, 'rank' | 'finding' | 'isRedundant'>): void {
+    const { content, bytes, parent } = candidate;
+    const source = STORED_SOURCES[candidate.source];
+    const name = Array.from(candidate.name).slice(-INPUT_NAME_CHARACTERS_MAX).join('') || content;
+    this.inputs.push({ content, name, bytes, parent, source, ...about });
+    this.#contents.add(content);
+    if (about.rank !== undefined) this.totals[source === 'import' ? 'imported' : 'kept'] += 1;
+  }
+
+  #discard({ source }: Candidate): void {
+    if (source === 'child') this.discards.children += 1;
+  }
+}
+
+/** The caller sets `newEdgeAt`. */
+export const judge = (
+  map: CoverageMap,
+  candidates: readonly Candidate[],
+  policy: Policy,
+): Verdict => {
+  const draft = new Draft(map, policy);
+  for (const candidate of candidates) {
+    draft.take(candidate);
+    draft.takeSanitizerCrash(candidate);
+  }
+  const { inputs, totals, bugs, discards, hasNewFinding } = draft;
+  const entry = { inputs, features: [...draft.features], totals };
+  if (bugs.changed.size === 0) return { entry, discards, hasNewFinding };
+  const { newestBug, ...counts } = totals;
+  const ofBugs = {
+    totals: { ...counts, ...bugs.totals(newestBug?.id) },
+    bugs: [...bugs.changed.values()],
+  };
+  return { entry: { ...entry, ...ofBugs }, discards, hasNewFinding };
+};

@@ -1,0 +1,260 @@
+/**
+ * Measures seeds with the coverage build, ahead of their executions. A seed is an item without a
+ * rank, however it was added. The owner of its shard takes it through these steps, in a batch:
+ *
+ *   step                                          a crash after it leaves
+ *   1 measure it on this host                     nothing
+ *   2 keep it if it is new or a finding           a seed that the shard's next owner measures again
+ *   3 store its rank in the ledger                a seed that no later batch takes
+ *
+ * A seed that cannot be measured here keeps no rank. It then runs among the first, and is measured
+ * with its children. So is a seed that a worker claims before step 1.
+ *
+ * At the start of a run no master claims items until root has seen that all seeds have a rank, so a
+ * crashing seed is reported before the first execution. If measuring is slow, each master measures as
+ * many batches at once as it has workers.
+ */
+import { hasReadOwnShards } from '../ledger/rules/shard-owners.ts';
+import { shardOf } from '../ledger/rules/ledger.ts';
+import { positionOf } from '../ledger/rules/order.ts';
+import { contentOf, openedItemOf, type NewItem } from '../ledger/rules/requests.ts';
+import type {
+  ChildrenPort,
+  LocalFile,
+  MeasuredFile,
+  Unmeasured,
+} from '../../base/ports/children.ts';
+import { pacer } from '../../base/ports/pacer.ts';
+import { ENTRY_INPUTS_MAX } from '../../base/records/exploration/entry.ts';
+import { inputOf } from '../../base/records/items/item-input.ts';
+import type { KeeperContext, LocalCandidate } from './keeper.ts';
+import { RANKS } from './rules/judge.ts';
+
+/** Until then, batches follow each other, so that the smallest of equal seeds is the one kept. */
+const IN_ORDER_MS = 10_000;
+/** How long the workers wait for a listing or a report while no master has a seed to measure. */
+const IDLE_MS_MAX = 60_000;
+/** Batches grow from `first` files until one takes `ms`, so that a slow target yields results too. */
+const BATCH = { first: 16, growth: 4, ms: 2_000, bytes: 64 * 1024 * 1024 };
+/** Once the workers run, the ledger changes too often to search it after each transaction. */
+const SEARCH_PAUSE_MS = 250;
+/** One search takes at most this many seeds, so that it does not delay a heartbeat. */
+const SEARCH_SEEDS_MAX = 32_768;
+const OPENS_AT_ONCE = 16;
+
+export interface SeedsContext extends Pick<
+  KeeperContext,
+  'explore' | 'ledger' | 'clock' | 'corpus' | 'workers'
+> {
+  readonly children: ChildrenPort;
+  /** For root: whether the inputs that the run began with are all in the ledger. */
+  readonly isListed: () => boolean;
+  readonly warn: (text: string) => void;
+}
+
+interface SeedKeeping {
+  readonly keep: (
+    batch: string,
+    candidates: readonly LocalCandidate[],
+  ) => Promise<Unmeasured | null>;
+  readonly isKept: (content: string) => boolean;
+}
+
+export class Seeds {
+  /** True while this master claims no items. Once false, it stays false. */
+  holdsClaims: boolean;
+  readonly #context: SeedsContext;
+  readonly #keeping: SeedKeeping;
+  /** The seeds of the last search that no batch has taken yet. */
+  #waiting: NewItem[] = [];
+  readonly #unmeasurable = new Set<string>();
+  /** The contents that have the first rank. Another name for one of them adds nothing. */
+  readonly #first = new Set<string>();
+  /** The view and the positions of the last search that found nothing. Null while seeds may wait. */
+  #searched: { readonly state: string; readonly atMs: number } | null = null;
+  #waitingSinceMs: number | null = null;
+  #idleSinceMs: number | null = null;
+  /** The running batches, by name. */
+  readonly #running = new Map<string, readonly NewItem[]>();
+  #batchSize = BATCH.first;
+  #batches = 0;
+  #isStopped = false;
+  #hasWarned = false;
+
+  constructor(context: SeedsContext, keeping: SeedKeeping) {
+    this.#context = context;
+    this.#keeping = keeping;
+    this.holdsClaims = context.explore.coverage !== null;
+  }
+
+  get #isRoot(): boolean {
+    return this.#context.ledger.owners.isOwn(0);
+  }
+
+  get #hasWork(): boolean {
+    const maySeedsWait = this.#searched === null || this.#running.size > 0;
+    return this.#context.explore.coverage !== null && maySeedsWait && !this.#isStopped;
+  }
+
+  /** The value of `measuring` in this master's work report. */
+  get isReported(): boolean {
+    return this.#isRoot ? this.holdsClaims : this.#hasWork;
+  }
+
+  /** For root: whether any master has seeds to measure. */
+  get areUnmeasured(): boolean {
+    const { owners } = this.#context.ledger;
+    return this.#hasWork || owners.reports.some((each, rank) => rank > 0 && each?.measuring);
+  }
+
+  /** Call this often. Starts a batch if `mayStart` and seeds wait, and otherwise returns null. */
+  measureIfDue(mayStart: boolean): Promise<void> | null {
+    if (this.#context.explore.coverage === null || this.#isStopped) return null;
+    if (!mayStart) {
+      if (this.holdsClaims) this.#searched = this.#waitingSinceMs = this.#idleSinceMs = null;
+      return null;
+    }
+    const { clock, workers } = this.#context;
+    const waitedMs = clock.now() - (this.#waitingSinceMs ??= clock.now());
+    const room = this.holdsClaims && waitedMs >= IN_ORDER_MS ? Math.max(1, workers) : 1;
+    const started: Promise<void>[] = [];
+    while (this.#running.size < room) {
+      const seeds = this.#nextBatch();
+      if (seeds.length === 0) break;
+      const name = `seeds-${++this.#batches}`;
+      this.#running.set(name, seeds);
+      started.push(this.#take(name, seeds).finally(() => this.#running.delete(name)));
+    }
+    if (this.holdsClaims) this.holdsClaims = this.#mustWait();
+    return started.length === 0 ? null : Promise.all(started).then(() => undefined);
+  }
+
+  #mustWait(): boolean {
+    const { clock, ledger, isListed } = this.#context;
+    const { reports, masters: size } = ledger.owners;
+    if (this.#isRoot ? this.areUnmeasured : reports[0]?.measuring === true) {
+      this.#idleSinceMs = null;
+      return true;
+    }
+    if (clock.now() - (this.#idleSinceMs ??= clock.now()) >= IDLE_MS_MAX) return false;
+    if (!this.#isRoot) return (reports[0] ?? null) === null;
+    if (!isListed()) return true;
+    // An owner knows of the seeds that others have added only once it has read them.
+    const known = ledger.owners.knownPositions();
+    return Array.from({ length: size }, (_, rank) => rank).some((rank) => {
+      const positions = rank === 0 ? ledger.positions() : (reports[rank]?.positions ?? []);
+      return !hasReadOwnShards(positions, known, { rank, size });
+    });
+  }
+
+  #nextBatch(): NewItem[] {
+    const { ledger } = this.#context;
+    const shards = ledger.states().length;
+    const isDue = ({ item }: NewItem): boolean =>
+      ledger.owners.isOwn(shardOf(item, shards)) && ledger.item(item)?.phase !== 'done';
+    if (this.#waiting.length === 0) this.#search();
+    let bytes = 0;
+    const fitting = this.#waiting
+      .slice(0, this.#batchSize)
+      .filter((seed, index) => (bytes += seed.bytes) <= BATCH.bytes || index === 0);
+    return this.#waiting.splice(0, fitting.length).filter(isDue);
+  }
+
+  #search(): void {
+    const { clock, ledger } = this.#context;
+    const states = ledger.owners.own.map((log) => log.state);
+    const now = {
+      state: [ledger.view, ...states.map(({ number }) => number)].join(),
+      atMs: clock.now(),
+    };
+    const last = this.#searched;
+    const pauseMs = this.holdsClaims ? 0 : SEARCH_PAUSE_MS;
+    if (last !== null && (last.state === now.state || now.atMs - last.atMs < pauseMs)) return;
+    const found: NewItem[] = [];
+    const taken = new Set([...this.#running.values()].flat().map(({ item }) => item));
+    for (const { leased, pending, items } of states)
+      for (const index of [leased, pending])
+        for (const item of index) {
+          const state = items.get(item);
+          // Pending items come by rank, and one without a rank counts as rank 0.
+          const isPastSeeds = index === pending && (state?.rank ?? 0) > 0;
+          if (isPastSeeds || found.length >= SEARCH_SEEDS_MAX) break;
+          const isLeftOut = this.#unmeasurable.has(item) || taken.has(item);
+          if (state !== undefined && state.rank === undefined && !isLeftOut)
+            found.push({ item, ...inputOf(state) });
+        }
+    // Only the first seed with a given coverage is kept, and fuzzers do best with small inputs.
+    this.#waiting = found.sort((a, b) => a.bytes - b.bytes || positionOf(a) - positionOf(b) || 0);
+    this.#searched = found.length === 0 ? now : null;
+  }
+
+  async #take(name: string, seeds: readonly NewItem[]): Promise<void> {
+    const { children, clock, ledger } = this.#context;
+    const beganMs = clock.now();
+    let files: readonly MeasuredFile[];
+    try {
+      files = await this.#measure(name, await this.#open(seeds));
+      const tookMs = Math.max(1, clock.now() - beganMs);
+      const size = Math.min(BATCH.growth * this.#batchSize, (seeds.length * BATCH.ms) / tookMs);
+      this.#batchSize = Math.min(ENTRY_INPUTS_MAX, Math.max(BATCH.first, Math.floor(size)));
+      const parents = new Map(seeds.map((seed) => [contentOf(seed), seed.parent]));
+      const candidates = files.map((file): LocalCandidate => ({
+        ...file,
+        source: 'seed',
+        parent: parents.get(file.content) ?? null,
+      }));
+      const failure = files.length === 0 ? null : await this.#keeping.keep(name, candidates);
+      if (failure !== null) files = this.#giveUp(failure);
+    } finally {
+      await children.remove(name);
+    }
+    const byContent = new Map(files.map((file) => [file.content, file]));
+    const ranked = seeds.flatMap((seed): NewItem[] => {
+      const file = byContent.get(contentOf(seed));
+      if (file === undefined) this.#unmeasurable.add(seed.item);
+      return file === undefined ? [] : [{ ...seed, rank: this.#rankOf(file) }];
+    });
+    await ledger.inputs.rank(ranked);
+  }
+
+  #rankOf({ content, finding }: MeasuredFile): number {
+    if (finding !== undefined) return RANKS.failingSeed;
+    if (!this.#keeping.isKept(content) || this.#first.has(content)) return RANKS.nothing;
+    this.#first.add(content);
+    return RANKS.edge;
+  }
+
+  async #open(seeds: readonly NewItem[]): Promise<LocalFile[]> {
+    const { clock, corpus } = this.#context;
+    const open = async (seed: NewItem): Promise<LocalFile[]> => {
+      const opened = await corpus.open(openedItemOf(seed));
+      return 'path' in opened ? [{ name: seed.name ?? seed.item, path: opened.path }] : [];
+    };
+    const files: LocalFile[] = [];
+    const pace = pacer(clock);
+    for (let at = 0; at < seeds.length && !this.#isStopped; at += OPENS_AT_ONCE) {
+      files.push(...(await Promise.all(seeds.slice(at, at + OPENS_AT_ONCE).map(open))).flat());
+      await pace();
+    }
+    return files;
+  }
+
+  async #measure(name: string, files: readonly LocalFile[]): Promise<readonly MeasuredFile[]> {
+    const { children } = this.#context;
+    if (this.#isStopped) return [];
+    const batch = await children.measure(name, files, () => false);
+    return 'failed' in batch ? this.#giveUp(batch) : batch.files;
+  }
+
+  #giveUp({ failed }: Unmeasured): [] {
+    if (!this.#isStopped && !this.#hasWarned) this.#context.warn(failed);
+    this.#hasWarned = true;
+    return [];
+  }
+
+  /** Ends the running batches, which may hold many seeds that hang. The next run measures them. */
+  stop(): void {
+    this.#isStopped = true;
+    for (const name of this.#running.keys()) this.#context.children.abort(name);
+  }
+}

@@ -1,0 +1,349 @@
+/**
+ * Chooses which items a master claims next, and from which shards.
+ *
+ * An item that must run alone is claimed only with the filter `alone`, which the caller uses when
+ * it holds no other lease. An item that appears claimable may be gone by the time of the claim.
+ */
+import { invariant } from '../../base/records/assert.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import { helperWaitMs, shardToHelp } from './rules/helping.ts';
+import { HostHealth, type Failure } from './rules/host-health.ts';
+import { lossesAlone } from './rules/lease.ts';
+import { inStartOrder, priorityOf, sharesOf } from './rules/order.ts';
+import { Draft, claimableIn, type Choice, type ShardState } from './rules/ledger.ts';
+import { REQUEST_OPERATIONS_MAX, type Outcome, type Request } from './rules/requests.ts';
+import { RetryWaits } from './rules/retry-waits.ts';
+import type { ItemState, Lease } from '../../base/records/items/item.ts';
+import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
+import type { Transaction } from '../../base/records/record-kinds.ts';
+import type { ShardOwners } from './shard-owners.ts';
+import type { ShardLog } from './shard/shard.ts';
+
+/**
+ * `alone` claims items that must run alone. `trial` claims items that have an attempt left after
+ * this one. `too-large` claims items that no host can hold, in order to fail them.
+ */
+export type ClaimFilter = 'any' | 'alone' | 'trial' | 'too-large';
+
+/** Restricts claims by the needs of items (protocol/scheduler/admission.ts). */
+export interface ClaimLimits {
+  /** Whether this master could run the item if it ran nothing else. */
+  canHold(item: ItemState, key: string): boolean;
+  isTooLarge(item: ItemState): boolean;
+  /** Returns a test that accepts the items of one claim while there is room for them. */
+  newBudget(): (item: ItemState) => boolean;
+}
+
+export interface ClaimContext {
+  readonly incarnation: string;
+  readonly host: string;
+  readonly maxAttempts: number;
+  readonly retryDelaysMs: readonly number[];
+  readonly round: number | undefined;
+  readonly clock: Clock;
+  readonly members: () => ReadonlySet<string>;
+  readonly owners: ShardOwners;
+  readonly isAheadOfList: (item: ItemState) => boolean;
+  readonly submit: (log: ShardLog, request: Request) => Promise<Outcome>;
+}
+
+/** A log with at most this many unread transactions is cheap to catch up with. */
+const NEAR_TRANSACTIONS = 64;
+/** A master counts as working for this long after its last claim. */
+const WORKING_MS = 5_000;
+const SEARCH_PAUSE_FACTOR = 20;
+const LONG_SEARCH_MS = 5;
+
+/** The state of a master whose commands all fail quickly while another master is healthy. */
+export interface Trouble {
+  readonly failures: number;
+  readonly last: Failure | null;
+  /** Whether a healthy master is claiming items. */
+  readonly othersWork: boolean;
+}
+
+export class Claims {
+  readonly health = new HostHealth();
+  readonly waits: RetryWaits;
+  limits: ClaimLimits | null = null;
+  /** See `WorkerPool.wants`. */
+  wants: ((item: string) => boolean) | null = null;
+  /** Until when a search without a result is not repeated. */
+  private readonly noneUntilMs = new Map<ClaimFilter, number>();
+  private readonly context: ClaimContext;
+  /** In a large view, the shard in which this master claims while its preferred ones have no item. */
+  private helped: ShardLog | null = null;
+  /** Since when this master has waited for its turn to help in another shard. */
+  private waitingSinceMs: number | null = null;
+  /** The shards to which this master has moved since its last lease. */
+  private misses = 0;
+
+  constructor(context: ClaimContext) {
+    this.context = context;
+    this.waits = new RetryWaits(context.clock, context.host, context.retryDelaysMs);
+  }
+
+  /** Call this before each transaction is applied. */
+  note(transaction: Transaction, { items }: ShardState): void {
+    const { clock, incarnation } = this.context;
+    const isCounted = transaction.incarnation === incarnation;
+    this.health.note(transaction, { items, atMs: clock.now(), isCounted });
+    this.waits.note(transaction.operations);
+  }
+
+  /** Updates the health of the other members from their work reports. */
+  updateHealth(): void {
+    const { clock, members, owners } = this.context;
+    const atMs = clock.now();
+    for (const [rank, member] of [...members()].entries()) {
+      const report = owners.healthOf(rank);
+      if (report !== null) this.health.recordReport(member, { ...report, atMs });
+    }
+  }
+
+  /**
+   * Counts this master's failure at once. Failures that wait to be published and written would
+   * otherwise count in a row, although successes lay between them.
+   */
+  recordFailure(
+    name: string,
+    {
+      reason,
+      said = '',
+      result,
+      exhausted,
+    }: Pick<Extract<Request, { kind: 'fail' }>, 'reason' | 'said' | 'result' | 'exhausted'>,
+    isOfHost = false,
+  ): void {
+    if (result === undefined || exhausted !== undefined) return;
+    const failure = { name, reason, said };
+    this.health.recordFailure(this.context.incarnation, failure, result.durationMs, isOfHost);
+  }
+
+  /** Counts this master's success at once, because it ends a run of failures. */
+  recordSuccess(): void {
+    this.health.recordSuccess(this.context.incarnation);
+  }
+
+  private choiceOf(filter: ClaimFilter): Choice {
+    const { incarnation, maxAttempts, clock, members, owners, isAheadOfList } = this.context;
+    const actor = { incarnation, members: members() };
+    const nowMs = clock.now();
+    if (filter === 'too-large') return (_, state) => this.limits?.isTooLarge(state) === true;
+    return (item, state) =>
+      this.wants?.(item) !== false &&
+      !this.waits.isWaiting(item, state, nowMs) &&
+      this.limits?.canHold(state, item) !== false &&
+      (lossesAlone(state) !== null) === (filter === 'alone') &&
+      (filter !== 'trial' || state.attempts + 1 < maxAttempts) &&
+      !(owners.masters === 1 && isAheadOfList(state)) &&
+      !this.health.isForOthers(item, actor, nowMs);
+  }
+
+  /** Whether any shard may have an item for this master. */
+  has(filter: ClaimFilter): boolean {
+    const now = this.context.clock.now();
+    if (now < (this.noneUntilMs.get(filter) ?? now)) return false;
+    const has = this.candidateShards(this.choiceOf(filter)).length > 0;
+    if (has) return true;
+    // Every pending item may be too large, wait or be unwanted, and passing over them all is too slow
+    // to repeat for each question.
+    const searchedMs = this.context.clock.now() - now;
+    const isLong = this.wants !== null && searchedMs > LONG_SEARCH_MS;
+    if (isLong || this.limits !== null || this.waits.size > 0)
+      this.noneUntilMs.set(filter, now + SEARCH_PAUSE_FACTOR * searchedMs);
+    return false;
+  }
+
+  /** Whether a preferred shard has an item of rank 0, which no item of another shard precedes. */
+  hasFirstRank(): boolean {
+    const { owners } = this.context;
+    const isWanted = this.choiceOf('any');
+    return owners.inOrder.some(
+      (log) => owners.prefers(log.state.shard) && this.startsWithFirstRank(log, isWanted),
+    );
+  }
+
+  private startsWithFirstRank({ state }: ShardLog, isWanted: Choice): boolean {
+    const [first] = new Draft(state, this.context.incarnation).pending(isWanted);
+    return first !== undefined && priorityOf(first[1]).rank === 0;
+  }
+
+  /**
+   * The preferred shards that may have a claimable item or, if there are none, the other shards
+   * that may.
+   */
+  private candidateShards(isWanted: Choice): ShardLog[] {
+    const { owners } = this.context;
+    const logs = owners.inOrder;
+    const preferred = logs.filter(
+      (log) => owners.prefers(log.state.shard) && this.mayHold(log, isWanted),
+    );
+    if (preferred.length > 0) {
+      this.waitingSinceMs = null;
+      return preferred;
+    }
+    if (this.isLargeView) return this.shardsToHelp(isWanted);
+    return logs.filter((log) => this.mayHold(log, isWanted));
+  }
+
+  /** At most one shard, because each costs the reading of its log (rules/helping.ts). */
+  private shardsToHelp(isWanted: Choice): ShardLog[] {
+    const { owners, clock } = this.context;
+    if (this.helped !== null && this.mayHold(this.helped, isWanted)) return [this.helped];
+    if (owners.all?.pendingIn.length === 0) this.waitingSinceMs = null;
+    const logs = owners.byBacklog.filter((log) => this.mayHold(log, isWanted));
+    const log = shardToHelp(logs, owners.rank);
+    if (log === undefined) return [];
+    const { leased, pending } = owners.counts();
+    const waitMs = helperWaitMs(owners.rank, {
+      masters: owners.masters,
+      leased,
+      pending,
+      misses: this.misses,
+      shards: logs.length,
+      unread: this.unread(log),
+    });
+    const now = clock.now();
+    this.waitingSinceMs ??= now;
+    return now - this.waitingSinceMs >= waitMs ? [log] : [];
+  }
+
+  /** Uses the local state, unless the shard's owner has reported a later position. */
+  private mayHold(log: ShardLog, isWanted: Choice): boolean {
+    const hint = this.context.owners.hintOf(log);
+    if (hint !== null && hint.number > log.state.number) return hint.hasPending;
+    return claimableIn(log.state, this.context.incarnation, { count: 1, isWanted }) > 0;
+  }
+
+  get isFailing(): boolean {
+    return this.health.isFailing(this.context.incarnation);
+  }
+
+  /** Null if this master is healthy, or if no other master is. */
+  get trouble(): Trouble | null {
+    const { incarnation, members, clock } = this.context;
+    if (!this.isFailing) return null;
+    const healthy = [...members()].filter((member) => !this.health.isFailing(member));
+    if (healthy.length === 0) return null;
+    const { failures, last } = this.health.healthOf(incarnation);
+    const takes = (member: string): boolean =>
+      clock.now() - this.health.healthOf(member).claimedAtMs < WORKING_MS;
+    return { failures, last, othersWork: healthy.some(takes) };
+  }
+
+  async take(count: number, filter: ClaimFilter, isBulk = false): Promise<Lease[]> {
+    const { incarnation, owners, round, submit } = this.context;
+    const isWanted = this.choiceOf(filter);
+    const logs = owners.inOrder;
+    const claimable = ({ state }: ShardLog, most: number): number =>
+      claimableIn(state, incarnation, { count: most, isWanted });
+    const leases: Lease[] = [];
+    // A failed claim updates the state, so each turn chooses from newer information.
+    for (let turn = 0; turn <= logs.length && leases.length === 0; turn++) {
+      const submitted: Promise<Outcome>[] = [];
+      const found = await this.shardsWithItems({ count, claimable, isWanted });
+      const queues = found.map(({ state }) => new Draft(state, incarnation).pending(isWanted));
+      const admits = filter === 'too-large' ? undefined : this.limits?.newBudget();
+      const shares = sharesOf(queues, { count, fewQueues: isBulk && owners.masters > 1, admits });
+      for (const [index, log] of found.entries()) {
+        const share = Math.min(shares[index] ?? 0, REQUEST_OPERATIONS_MAX);
+        if (share <= 0) continue;
+        const about = round === undefined ? {} : { round };
+        submitted.push(submit(log, { kind: 'claim', count: share, isWanted, ...about }));
+      }
+      if (submitted.length === 0) break;
+      for (const outcome of await Promise.all(submitted)) {
+        invariant(outcome.kind === 'claim', 'a claim request has a claim outcome');
+        leases.push(...outcome.leases);
+      }
+    }
+    if (leases.length > 0) this.misses = 0;
+    return inStartOrder(leases);
+  }
+
+  /**
+   * The preferred shards that have a claimable item or, if there are none, enough other shards for
+   * `count` items. Other shards are refreshed first: a claim on a stale state would be synced and
+   * refused while the shard's owner waits for the lock.
+   */
+  private async shardsWithItems(about: {
+    readonly count: number;
+    readonly claimable: (log: ShardLog, most: number) => number;
+    readonly isWanted: Choice;
+  }): Promise<ShardLog[]> {
+    const { count, claimable, isWanted } = about;
+    const logs = this.candidateShards(isWanted);
+    const preferred = logs.filter(
+      (log) => this.context.owners.prefers(log.state.shard) && claimable(log, 1) > 0,
+    );
+    if (preferred.length > 0)
+      return [...preferred, ...(await this.betterThan(preferred, isWanted))];
+    const found: ShardLog[] = [];
+    let open = count;
+    for (const log of this.nearestFirst(logs)) {
+      if (open <= 0) break;
+      if (!(await this.catchUp(log))) continue;
+      const held = claimable(log, open);
+      if (held > 0) found.push(log);
+      open -= held;
+      if (this.isLargeView) break;
+    }
+    return found;
+  }
+
+  /** Returns false if the shard's last item was claimed before its log was read. */
+  private async catchUp(log: ShardLog): Promise<boolean> {
+    const { owners } = this.context;
+    if (!owners.prefers(log.state.shard) && log !== this.helped) {
+      this.helped = log;
+      this.misses += 1;
+    }
+    const isEmptied = (): boolean => this.isLargeView && owners.hintOf(log)?.hasPending === false;
+    const number = owners.hintOf(log)?.number ?? 0;
+    // Wait for a position that is known to exist, or a stale listing would cause a busy loop.
+    if (number > log.state.number) await log.readUntil(number, isEmptied);
+    else await log.refresh();
+    this.waitingSinceMs = null;
+    return log.state.number >= number;
+  }
+
+  /**
+   * Another shard with an item of rank 0, if the preferred ones have none. Its owner may learn of
+   * the item only seconds later. The choice rests on what this master has read anyway, so it follows
+   * no further log.
+   */
+  private async betterThan(preferred: readonly ShardLog[], isWanted: Choice): Promise<ShardLog[]> {
+    const hasFirstRank = (log: ShardLog): boolean => this.startsWithFirstRank(log, isWanted);
+    if (preferred.some(hasFirstRank)) return [];
+    for (const log of this.context.owners.inOrder.filter(hasFirstRank)) {
+      await log.refresh();
+      if (hasFirstRank(log)) return [log];
+    }
+    return [];
+  }
+
+  private get isLargeView(): boolean {
+    return this.context.owners.masters > MASTERS_INLINE_MAX;
+  }
+
+  /** Whether the log of this shard is cheap to catch up with. */
+  isNear(shard: number): boolean {
+    return this.context.owners.inOrder.some(
+      (log) => log.state.shard === shard && this.unread(log) <= NEAR_TRANSACTIONS,
+    );
+  }
+
+  private unread(log: ShardLog): number {
+    return Math.max(0, (this.context.owners.hintOf(log)?.number ?? 0) - log.state.number);
+  }
+
+  /**
+   * Puts logs that are nearly up to date first. The sort is stable, so masters begin the rest at
+   * different shards.
+   */
+  private nearestFirst(logs: readonly ShardLog[]): ShardLog[] {
+    const isFar = (log: ShardLog): boolean => this.unread(log) > NEAR_TRANSACTIONS;
+    return [...logs].sort((a, b) => Number(isFar(a)) - Number(isFar(b)));
+  }
+}

@@ -1,0 +1,70 @@
+/**
+ * An in-memory copy of a job's ledger, as a master would see it at the start of a run. A dry run
+ * selects items in this copy with the code of a real run, so the two cannot disagree.
+ */
+import { invariant } from '../../base/records/assert.ts';
+import { applyTransaction, type ShardState } from './rules/ledger.ts';
+import { prepare, type Outcome, type Request, type Writer } from './rules/requests.ts';
+import { isOutdated } from './rules/selection.ts';
+import type { Verdicts } from './rules/dependencies.ts';
+import { TRANSACTION, type Transaction } from '../../base/records/record-kinds.ts';
+import type { Log } from '../../base/ports/log.ts';
+import type { SelectorLedger } from './selection/selector.ts';
+
+const DRY_RUN_ID = '0'.repeat(32);
+
+const applyRequest = (state: ShardState, writer: Writer, request: Request): Outcome => {
+  const prepared = prepare(state, writer, [request]);
+  const [outcome] = prepared.ok ? prepared.outcomes : [];
+  invariant(prepared.ok && outcome !== undefined, 'the only member of the newest view may write');
+  if (prepared.operations.length === 0) return outcome;
+  const applied = applyTransaction(state, {
+    schema: TRANSACTION.schema as Transaction['schema'],
+    epoch: state.epoch,
+    shard: state.shard,
+    number: state.number + 1,
+    previous: state.last,
+    view: writer.view,
+    incarnation: writer.incarnation,
+    nonce: DRY_RUN_ID,
+    operations: prepared.operations,
+    digest: '',
+  });
+  invariant(applied.ok, 'prepared operations apply to their state');
+  return outcome;
+};
+
+interface CopiedRun {
+  /** A number above every view of the job. */
+  readonly view: number;
+  readonly selection: number;
+  /** The rounds whose finished items run again. */
+  readonly outdated: ReadonlySet<number>;
+  readonly verdicts?: Verdicts | undefined;
+}
+
+/** Changes `states` in place. */
+export const ledgerCopy = (
+  states: readonly ShardState[],
+  { view, selection, ...rule }: CopiedRun,
+  log: Log,
+): SelectorLedger => {
+  const writer = { incarnation: DRY_RUN_ID, view, members: [DRY_RUN_ID], selection };
+  for (const state of states) {
+    applyRequest(state, writer, { kind: 'fence' });
+    // A run finishes the commits of killed masters first, so that `--rerun` applies to them. The other
+    // commits stay, because only they hold the names of the files that are not published yet.
+    for (const item of Array.from(state.committing)) {
+      const known = state.items.get(item);
+      if (known !== undefined && isOutdated(item, known, rule))
+        applyRequest(state, writer, { kind: 'finish', item, token: known.grants });
+    }
+  }
+  return {
+    log,
+    logs: states.map((state) => ({ state })),
+    readAll: () => Promise.resolve(),
+    submit: (shard, request) =>
+      Promise.resolve(applyRequest(states[shard] as ShardState, writer, request)),
+  };
+};

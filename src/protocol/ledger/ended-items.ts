@@ -1,0 +1,38 @@
+/**
+ * Searches a shard for ended items. The state of a done item has little more than its key, so its name
+ * and its attempt come from its ending. To follow items as they end, use follower.ts.
+ */
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type { ItemState } from '../../base/records/items/item.ts';
+import { endingsBetween, type Ending, type EndingsQuery } from './endings.ts';
+import type { ShardState } from './rules/ledger.ts';
+
+/** By default, the search covers all transactions that the shard's state has. */
+interface EndedQuery extends Partial<EndingsQuery> {
+  /** Is asked before the item's state is decoded, which costs more. */
+  readonly isWanted?: (ending: Ending) => boolean;
+}
+
+export interface FoundEnding {
+  readonly ending: Ending;
+  /** The item's present state, or null if the item has had a later attempt. */
+  readonly state: ItemState | null;
+}
+
+/** Searching the endings for more texts than this costs more than parsing them. */
+const MENTIONS_MAX = 32;
+
+/** Yields newer segments first, and some endings perhaps twice. */
+export function* searchEnded(
+  directory: SharedDirectory,
+  shard: ShardState,
+  { isWanted, mentioning: texts, ...rest }: EndedQuery,
+): Generator<FoundEnding> {
+  const mentioning = (texts?.length ?? 0) > MENTIONS_MAX ? undefined : texts;
+  const query = { after: 0, until: shard.number, mentioning, ...rest };
+  for (const ending of endingsBetween(directory, shard, query)) {
+    if (isWanted?.(ending) === false) continue;
+    const state = shard.items.get(ending.item);
+    yield { ending, state: state?.grants === ending.token ? state : null };
+  }
+}

@@ -1,0 +1,294 @@
+/**
+ * How items ended according to the ledger: exit status, time, host and attempts. For an item
+ * without output or files, this is the only record.
+ *
+ * Before a segment is retired, the endings in its transactions are saved to one file. A damaged or
+ * missing transaction is reported (E_RECORD), and its segment is not retired.
+ *
+ * Releases that wrote version 1 of the transactions retired segments without saving their endings.
+ */
+import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type { Finding } from './rules/invariants.ts';
+import { openRecord, sealRecord } from '../../base/records/envelope.ts';
+import { layout } from '../../base/records/layout.ts';
+import { SNAPSHOT_BYTES_MAX, TRANSACTION_BYTES_MAX } from '../../base/records/limits.ts';
+import {
+  ENDINGS,
+  TRANSACTION,
+  type Endings,
+  type Transaction,
+} from '../../base/records/record-kinds.ts';
+import { attemptIn, parseInlineResult, lastLineOfResult } from '../../base/records/result.ts';
+import {
+  highestNumber,
+  segmentStart,
+  snapshotNumber,
+  TRANSACTION_NAME,
+} from '../../base/records/segment.ts';
+import { withRemedy } from '../../base/ports/record-reader.ts';
+import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { partsOfEndings } from './endings-file.ts';
+
+export type Ending = Endings['endings'][number];
+type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
+
+interface Shard {
+  readonly epoch: string;
+  readonly shard: number;
+}
+
+/** The endings in one file of the ledger, or why that file cannot be used. */
+type Reading = { readonly endings: readonly Ending[] } | { readonly damage: Finding };
+
+const RETIRED = /^retired-/;
+
+const lastOf = (last: string): Pick<Ending, 'last'> => (last === '' ? {} : { last });
+
+export const endingsOf = ({
+  operations,
+  number: transaction,
+}: Pick<Transaction, 'operations' | 'number'>): Ending[] =>
+  operations.flatMap((operation): Ending[] => {
+    switch (operation.kind) {
+      case 'complete': {
+        const { item, token, result } = operation;
+        return [{ item, token, result, transaction }];
+      }
+      case 'commit': {
+        const { item, token, record, sealed } = operation;
+        const held = sealed === undefined ? null : parseInlineResult(sealed);
+        const result = held === null ? operation.result : attemptIn(held);
+        const last = lastOf(held === null ? '' : lastLineOfResult(held));
+        return result === undefined ? [] : [{ item, token, record, ...last, result, transaction }];
+      }
+      case 'fail': {
+        const { item, token, reason, said = '', result, final } = operation;
+        return result === undefined || !final
+          ? []
+          : [{ item, token, reason, ...lastOf(said), result, transaction }];
+      }
+      default:
+        return [];
+    }
+  });
+
+/** Which endings a reader wants. */
+export interface EndingsQuery {
+  /** The search covers the transactions beyond `after`, and up to `until`. */
+  readonly after: number;
+  readonly until: number;
+  /** If given, only failures, and the endings in which a value has one of these texts. */
+  readonly mentioning?: readonly string[] | undefined;
+  /** Transactions that the reader has read already. */
+  readonly isKnown?: (number: number) => boolean;
+  /** Also validates the transactions whose bytes show no wanted ending. */
+  readonly checksAll?: boolean;
+  /** Receives the error of a damaged file, which is then skipped. */
+  readonly onDamage?: (error: FlockstepError) => void;
+}
+
+const escaped = (text: string): string => JSON.stringify(text).slice(1, -1);
+
+/** Tests the JSON of an ending against `EndingsQuery.mentioning`. */
+export const mentionsAny = (mentioning: readonly string[]): ((json: string) => boolean) => {
+  const texts = ['"reason":', ...mentioning.map(escaped)];
+  return (json) => texts.some((text) => json.includes(text));
+};
+
+/** A roll is the last operation, and only the counts and the digest follow it. */
+const ROLL_BYTES_MAX = 1024;
+
+/** Whether the bytes of a transaction show that it has no wanted ending, and closes no segment. */
+const isIrrelevant = (bytes: Buffer, { mentioning }: EndingsQuery): boolean => {
+  const end = bytes.toString('latin1', Math.max(0, bytes.length - ROLL_BYTES_MAX));
+  if (end.includes('"roll"') || !/"digest":"[0-9a-f]{64}"\}\n$/.test(end)) return false;
+  // A search is several times as fast if the first letter is rare.
+  if (!bytes.includes('Status') || !bytes.includes('exitStatus')) return true;
+  // A transaction holds a sealed result as a string, so its texts are escaped twice.
+  const texts = mentioning?.map(escaped).flatMap((text) => [text, escaped(text)]);
+  return texts !== undefined && !['"fail"', ...texts].some((text) => bytes.includes(text));
+};
+
+/** The bytes of a file, or why there are none. */
+const readBytes = (directory: Readable, path: string, bytesMax: number): Buffer | string => {
+  try {
+    const bytes = directory.readFresh(path, bytesMax);
+    return bytes === null
+      ? 'is missing'
+      : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  } catch (error) {
+    if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
+    return 'is too large, or not a regular file';
+  }
+};
+
+function* readEndingsFile(
+  directory: Readable,
+  path: string,
+  { mentioning }: EndingsQuery,
+): Generator<Reading> {
+  const bytes = readBytes(directory, path, SNAPSHOT_BYTES_MAX);
+  if (typeof bytes === 'string') return yield { damage: { path, text: bytes } };
+  for (const part of partsOfEndings(bytes, mentioning && mentionsAny(mentioning)))
+    yield 'reason' in part ? { damage: { path, text: part.reason } } : part;
+}
+
+/**
+ * Reads the wanted transactions of a segment, up to the one that closes it. It counts instead of
+ * trusting the listing, so that it detects a missing transaction.
+ */
+function* readSegment(
+  directory: Readable,
+  { path: folder, start }: { readonly path: string; readonly start: number },
+  query: EndingsQuery,
+): Generator<Reading> {
+  const first = Math.max(start, query.after + 1);
+  if (first > query.until) return;
+  const listed = highestNumber(directory.listFresh(folder) ?? [], TRANSACTION_NAME);
+  // A writer that lost the race to open a segment leaves an empty directory.
+  if (listed === 0) return;
+  for (let number = Math.min(first, listed); number <= query.until; number++) {
+    if (number < listed && query.isKnown?.(number) === true) continue;
+    const path = `${folder}/${number}.json`;
+    const bytes = readBytes(directory, path, TRANSACTION_BYTES_MAX);
+    if (typeof bytes === 'string') return yield { damage: { path, text: bytes } };
+    if (query.checksAll !== true && isIrrelevant(bytes, query)) continue;
+    const opened = openRecord(bytes, TRANSACTION);
+    if (!opened.ok) return yield { damage: { path, text: opened.reason } };
+    yield { endings: endingsOf(opened.value) };
+    if (opened.value.operations.at(-1)?.kind === 'roll') return;
+  }
+}
+
+/** The first transaction of the segment whose endings the file holds; 0 for any other name. */
+const endingsStart = (name: string): number =>
+  Number(/^endings-([1-9][0-9]{0,15})\.json$/.exec(name)?.[1] ?? 0);
+
+/** Reads the segments of a shard, and then the files of endings, each kind with the newest first. */
+function* readShard(directory: Readable, shard: Shard, query: EndingsQuery): Generator<Reading> {
+  const folder = layout.shard(shard.epoch, shard.shard);
+  const newestFirst = (startOf: (name: string) => number): { name: string; start: number }[] =>
+    (directory.listFresh(folder) ?? [])
+      .map((name) => ({ name, start: startOf(name) }))
+      .filter(({ start }) => start > 0 && start <= query.until)
+      .toSorted((a, b) => b.start - a.start);
+  const damaged = new Map<string, Reading>();
+  /** The first transaction of the segment that holds the first wanted one, once that is known. */
+  let oldest = 0;
+  for (const { name, start } of newestFirst((each) => segmentStart(each.replace(RETIRED, '')))) {
+    if (start < oldest) break;
+    for (const reading of readSegment(directory, { path: `${folder}/${name}`, start }, query)) {
+      if (start <= query.after + 1) oldest = start;
+      if ('endings' in reading) yield reading;
+      // Damage in a retired segment is expected: the segment is being removed, and its endings are
+      // saved.
+      else if (!RETIRED.test(name)) damaged.set(name, reading);
+    }
+  }
+  // List again, because a segment that was retired during the read has its endings file by now.
+  for (const { name, start } of newestFirst((each) => segmentStart(each) || endingsStart(each))) {
+    const reading = damaged.get(name);
+    if (reading !== undefined) yield reading;
+    if (start < oldest || !isEndingsName(name)) continue;
+    yield* readEndingsFile(directory, `${folder}/${name}`, query);
+    if (start <= query.after + 1) oldest = start;
+  }
+}
+
+const everythingUntil = (until: number): EndingsQuery => ({ after: 0, until, checksAll: true });
+
+/** The last transaction in the newest snapshot. A later one may still be in the middle of its write. */
+const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
+  Math.max(0, ...(directory.listFresh(layout.shard(epoch, shard)) ?? []).map(snapshotNumber));
+
+const damageError = (directory: Readable, { path, text }: Finding): FlockstepError => {
+  const lost = isEndingsName(path.slice(path.lastIndexOf('/') + 1)) ? 'it' : 'its directory';
+  const remedy = `put it back from a copy, or move ${lost} away and lose the exit statuses and times recorded there`;
+  return new FlockstepError(
+    'E_RECORD',
+    `${directory.hostPath(path)}: ${withRemedy(text, remedy)}`,
+    {
+      details: { path, reason: text },
+    },
+  );
+};
+
+/**
+ * Yields the wanted endings, newer segments first and some perhaps twice. Throws E_RECORD for a
+ * damaged file, unless the query has `onDamage`.
+ */
+export function* endingsBetween(
+  directory: Readable,
+  shard: Shard,
+  query: EndingsQuery,
+): Generator<Ending> {
+  const { after, until, mentioning } = query;
+  const isWanted = mentioning && mentionsAny(mentioning);
+  for (const reading of readShard(directory, shard, query)) {
+    if ('damage' in reading) {
+      const error = damageError(directory, reading.damage);
+      if (query.onDamage === undefined) throw error;
+      query.onDamage(error);
+      continue;
+    }
+    for (const ending of reading.endings) {
+      // Older versions of the file lack the number.
+      const { transaction = until } = ending;
+      if (transaction <= after || transaction > until) continue;
+      if (isWanted?.(JSON.stringify(ending)) !== false) yield ending;
+    }
+  }
+}
+
+/** The files of a shard that hold endings and cannot be read. */
+export const damagedEndings = (directory: Readable, shard: Shard): Finding[] => {
+  const findings: Finding[] = [];
+  for (const reading of readShard(directory, shard, everythingUntil(lastCovered(directory, shard))))
+    if ('damage' in reading) findings.push(reading.damage);
+  return findings;
+};
+
+/**
+ * Saves the endings of a closed segment, so that the segment may be retired. Resolves to false if
+ * no transaction is visible in it. `pace` yields to timers.
+ */
+export const saveEndings = async (
+  directory: SharedDirectory,
+  { epoch, shard, segment }: Shard & { readonly segment: string },
+  pace: () => Promise<void>,
+): Promise<boolean> => {
+  const start = segmentStart(segment);
+  const folder = layout.segment(epoch, shard, segment);
+  const endings: Ending[] = [];
+  let transactions = 0;
+  for (const reading of readSegment(
+    directory,
+    { path: folder, start },
+    everythingUntil(Infinity),
+  )) {
+    if ('damage' in reading) {
+      const isRetired = !directory.listFresh(layout.shard(epoch, shard))?.includes(segment);
+      // Another master has saved the endings and retired the segment meanwhile.
+      if (isRetired) return false;
+      if (isFaultInjected('damaged-transaction-skipped')) return true;
+      throw damageError(directory, reading.damage);
+    }
+    endings.push(...reading.endings);
+    transactions += 1;
+    await pace();
+  }
+  if (endings.length === 0) return transactions > 0;
+  const path = layout.endings(epoch, shard, start);
+  const record = { schema: ENDINGS.schema, epoch, shard, segment, endings };
+  const options = { maxBytes: SNAPSHOT_BYTES_MAX };
+  const written = await directory.createOnce(path, sealRecord(record), options);
+  if (written.outcome === 'created') return true;
+  // Compare counts, not bytes, because another release encodes the same endings differently.
+  const kept = openRecord(written.bytes, ENDINGS);
+  if (kept.ok && kept.value.endings.length >= endings.length) return true;
+  const text = kept.ok ? 'lacks endings that its segment holds' : kept.reason;
+  throw damageError(directory, { path, text });
+};
+
+export const isEndingsName = (name: string): boolean => endingsStart(name) > 0;

@@ -1,0 +1,178 @@
+/**
+ * Follows the items of a job as they end, from outside the job. It writes nothing and takes no lock.
+ *
+ * Guarantee: a consumer that applies all changes in order knows the ended items as the ledger had
+ * them at the last poll. The position names transactions and no master, so it outlasts compaction,
+ * views and runs. After a stored position, a change may repeat what the consumer already knows.
+ *
+ * The first poll loads each shard's newest snapshot. A later poll costs one listing for each shard,
+ * a few requests for the job, and the new transactions.
+ */
+import { latestView } from '../members/stored-view.ts';
+import { pacer } from '../../base/ports/pacer.ts';
+import { readUnlessRemoved } from '../../base/ports/record-reader.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import { JOB, type Job } from '../../base/records/record-kinds.ts';
+import { hasShards, readerContext, type LedgerReaderOptions } from './reader.ts';
+import type { ShardState } from './rules/ledger.ts';
+import { lastSelection } from './selection/selections.ts';
+import { ShardFollower, START, type ItemChange, type ShardPosition } from './shard/follower.ts';
+import type { LedgerPorts } from './types.ts';
+
+/** Plain JSON, which another process can continue from. */
+export interface FollowPosition {
+  /** The digest of the job record, which no other job has. */
+  readonly job: string;
+  readonly shards: readonly ShardPosition[];
+}
+
+interface FollowOptions {
+  readonly from?: FollowPosition | undefined;
+  /** The first poll reports only the failed items, and the done ones with one of these texts in a value. */
+  readonly mentioning?: readonly string[] | undefined;
+  /** Given the number of shards, chooses the only one that is read. */
+  readonly only?: (shards: number) => number;
+  /** Uses no summaries, so that every transaction after the newest snapshots is read. */
+  readonly replays?: boolean;
+  /** Called for each transaction that is read, shard by shard and in order. */
+  readonly applied?: LedgerReaderOptions['applied'];
+}
+
+/** A stale handle reads as an absent file, so a job must be absent several times to be removed. */
+const LOOKS_BEFORE_REMOVED = 3;
+const LOOK_PAUSE_MS = 100;
+
+const findJobRecord = async (ports: LedgerPorts): Promise<Job | null> => {
+  const { directory } = ports;
+  const view = await latestView(ports);
+  if (view === null) return null;
+  const names = await withRetry(directory, () => directory.listFresh(layout.state(view.epoch)));
+  if (names?.includes('job.json') !== true) return null;
+  return readUnlessRemoved(ports, layout.job(view.epoch), JOB);
+};
+
+export class LedgerFollower {
+  readonly #ports: LedgerPorts;
+  readonly #options: FollowOptions;
+  #job: Job | null = null;
+  #shards: readonly ShardFollower[] = [];
+  /** The rest of a shard's changes, if the consumer has left a poll early. */
+  #unreported: Generator<ItemChange, void> | null = null;
+  #isListing = true;
+
+  constructor(ports: LedgerPorts, options: FollowOptions = {}) {
+    this.#ports = ports;
+    this.#options = options;
+  }
+
+  /** Moves when all changes of a shard have been consumed. Undefined until the job has a ledger. */
+  get position(): FollowPosition | undefined {
+    if (this.#job === null) return this.#options.from;
+    const { digest: job, shards: length } = this.#job;
+    const shards = Array.from({ length }, (_, shard) => this.#options.from?.shards[shard] ?? START);
+    for (const { state, position } of this.#shards) shards[state.shard] = position;
+    return { job, shards };
+  }
+
+  get epoch(): string | null {
+    return this.#job?.epoch ?? null;
+  }
+
+  /**
+   * Whether the last run had not listed all its inputs at the last poll. A run begins with an empty
+   * selection, so an item outside it may still return while this is true.
+   */
+  get isListing(): boolean {
+    return this.#isListing;
+  }
+
+  /** The shards that are read, as of the last poll. */
+  states(): readonly ShardState[] {
+    return this.#shards.map(({ state }) => state);
+  }
+
+  /**
+   * One poll; polls must not overlap. Yields nothing while the job has no ledger. Throws E_DIRECTORY,
+   * with `details.job` 'removed' or 'replaced', once the job that it has followed is gone.
+   */
+  changes(): AsyncGenerator<ItemChange> {
+    return this.#poll((shard) => (this.#unreported = shard.changes()));
+  }
+
+  /** A poll for a caller that needs only `states`. */
+  async advance(): Promise<void> {
+    for await (const _ of this.#poll((shard) => shard.skip()));
+  }
+
+  async *#poll(onRead: (shard: ShardFollower) => void): AsyncGenerator<ItemChange> {
+    const job = await this.#identify();
+    if (job === null) return;
+    if (this.#job === null) {
+      const ports = this.#ports;
+      if (!(await withRetry(ports.directory, () => hasShards(ports, job.epoch)))) return;
+      this.#open(job);
+    }
+    try {
+      yield* this.#report();
+      const { selection, isIncomplete } = await lastSelection(this.#ports.directory, job.epoch);
+      for (const shard of this.#shards) {
+        await shard.read(job.incarnation);
+        this.#isListing ||= isIncomplete || shard.state.selection > selection;
+        onRead(shard);
+        yield* this.#report();
+      }
+      this.#isListing = isIncomplete || this.states().some((it) => it.selection > selection);
+    } catch (error) {
+      // The removal of a job during the poll first shows as a damaged ledger.
+      await this.#identify();
+      throw error;
+    }
+  }
+
+  #open(job: Job): void {
+    const { from, mentioning, applied, only, replays = false } = this.#options;
+    const deltasUntil = replays ? 0 : Infinity;
+    const context = readerContext(
+      { ...job, deltasUntil, ...(applied && { applied }) },
+      this.#ports,
+    );
+    this.#job = job;
+    const chosen = only
+      ? [only(job.shards)]
+      : Array.from({ length: job.shards }, (_, shard) => shard);
+    this.#shards = chosen.map(
+      (shard) => new ShardFollower(context, shard, { position: from?.shards[shard], mentioning }),
+    );
+  }
+
+  /** Calls `next` itself, because a `for` loop would close the generator if the consumer leaves. */
+  async *#report(): AsyncGenerator<ItemChange> {
+    const { clock } = this.#ports;
+    const pace = pacer(clock);
+    for (;;) {
+      const next = this.#unreported?.next();
+      if (next === undefined || next.done === true) return;
+      yield next.value;
+      await pace();
+    }
+  }
+
+  async #identify(): Promise<Job | null> {
+    const followed = this.#job?.digest ?? this.#options.from?.job;
+    for (let look = 1; ; look++) {
+      const job = await findJobRecord(this.#ports);
+      if (followed === undefined || job?.digest === followed) return job;
+      if (job !== null) throw this.#gone('replaced');
+      if (look === LOOKS_BEFORE_REMOVED) throw this.#gone('removed');
+      await this.#ports.clock.sleep(LOOK_PAUSE_MS);
+    }
+  }
+
+  #gone(job: 'removed' | 'replaced'): FlockstepError {
+    const place = this.#ports.directory.hostPath(layout.marker).slice(0, -layout.marker.length - 1);
+    const what = job === 'removed' ? 'was removed' : 'was replaced by another';
+    return new FlockstepError('E_DIRECTORY', `the job in ${place} ${what}`, { details: { job } });
+  }
+}

@@ -1,0 +1,51 @@
+import { identityOf } from '../../base/records/items/item-input.ts';
+import type { Transaction } from '../../base/records/record-kinds.ts';
+
+/** Counts the inputs that any master has added since this master read the log. */
+export class AddedInputs {
+  isRead = false;
+  private count = 0;
+  private readonly names = new Set<string>();
+
+  /** The number of items from earlier runs. */
+  before = 0;
+
+  /** Call this once the log is read. Later additions count as new. */
+  begin(before: number): void {
+    this.isRead = true;
+    this.before = before;
+  }
+
+  /**
+   * Keeps identities only if the view has several masters, because a single master does not need
+   * them.
+   */
+  note({ operations }: Pick<Transaction, 'operations'>, isAlone: boolean): void {
+    if (!this.isRead) return;
+    for (const operation of operations) {
+      if (operation.kind !== 'add' || operation.adopted) continue;
+      this.count += 1;
+      const identity = identityOf(operation);
+      if (!isAlone && identity !== null) this.names.add(identity);
+    }
+  }
+
+  /** Counts items that were skipped by loading a snapshot. Their identities are unknown. */
+  skip(items: number): void {
+    if (this.isRead) this.count += items;
+  }
+
+  /** The number of inputs added since the last call. */
+  takeCount(): number {
+    const { count } = this;
+    this.count = 0;
+    return count;
+  }
+
+  /** The identities of the inputs added since the last call. */
+  takeNames(): Set<string> {
+    const names = new Set(this.names);
+    this.names.clear();
+    return names;
+  }
+}

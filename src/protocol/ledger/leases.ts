@@ -1,0 +1,143 @@
+/**
+ * Lists and revokes leases from outside the job, for `leases` and `leases release`.
+ *
+ * A revocation is an ordinary ledger transaction. So the former holder's completion is refused, and
+ * the next grant has a higher token. A committed result is never revoked.
+ *
+ * Revoking does not stop the running command. The item may then run twice at the same time, and one
+ * completion counts.
+ */
+import { isFlockstepError } from '../../base/records/errors.ts';
+import type { Outcome, Writer } from './rules/requests.ts';
+import { shardOf, type ShardState } from './rules/ledger.ts';
+import type { TakenLease } from './rules/lease.ts';
+import { isOnItem, type ItemState } from '../../base/records/items/item.ts';
+import type { Transaction } from '../../base/records/record-kinds.ts';
+import { readerContext, readLedger, recoverShards, type LedgerReaderOptions } from './reader.ts';
+import { SNAPSHOT_EVERY_DEFAULT } from '../../base/records/limits.ts';
+import { LOCK_TIMEOUT_MS } from './shard/lock.ts';
+import { ShardLog } from './shard/shard.ts';
+import type { LedgerContext, LedgerPorts } from './types.ts';
+
+export interface HeldLease {
+  readonly item: string;
+  readonly state: ItemState;
+  /** The transaction that granted the lease; null if a snapshot or a summary has replaced it. */
+  readonly since: { readonly view: number; readonly transaction: number } | null;
+}
+
+export interface LeaseSurvey {
+  readonly states: readonly ShardState[];
+  /** Ordered by shard, then by grant as far as the records show it. */
+  readonly held: readonly HeldLease[];
+}
+
+/** Reads the ledger without locks. */
+export const surveyLeases = async (
+  options: LedgerReaderOptions,
+  ports: LedgerPorts,
+): Promise<LeaseSurvey> => {
+  const grants = new Map<string, { token: number; since: HeldLease['since'] }>();
+  const note = (transaction: Transaction): void => {
+    options.applied?.(transaction);
+    const { view, number, operations } = transaction;
+    for (const operation of operations) {
+      if (!isOnItem(operation)) continue;
+      if (operation.kind === 'claim')
+        grants.set(operation.item, {
+          token: operation.token,
+          since: { view, transaction: number },
+        });
+      else if (operation.kind !== 'commit' && operation.kind !== 'add')
+        grants.delete(operation.item);
+    }
+  };
+  const states = await readLedger({ ...options, applied: note }, ports);
+  const held = states.flatMap(({ items, leased, committing }) =>
+    [...leased, ...committing].flatMap((item) => {
+      const state = items.get(item);
+      if (state === undefined) return [];
+      // A summary may have skipped a later grant.
+      const grant = grants.get(item);
+      return [{ item, state, since: grant?.token === state.grants ? grant.since : null }];
+    }),
+  );
+  return { states, held };
+};
+
+/**
+ * `decided`: the item has a result or is committing one. `moved`: the lease was released or granted
+ * again.
+ */
+export type Released = 'released' | 'decided' | 'moved';
+
+/** Each attempt reads the ledger again. */
+const ATTEMPTS_MAX = 3;
+
+/** Revokes each lease, but only under the given token. Returns one outcome per lease, in order. */
+export const revokeLeases = async (
+  options: LedgerReaderOptions,
+  ports: LedgerPorts,
+  leases: readonly TakenLease[],
+): Promise<Released[]> => {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await tryRelease(options, ports, leases);
+    } catch (error) {
+      // The state was so stale that its segment has been retired.
+      const isPassed =
+        isFlockstepError(error) && (error.code === 'E_EVICTED' || error.code === 'E_CONTROL');
+      if (!isPassed || attempt === ATTEMPTS_MAX) throw error;
+    }
+  }
+};
+
+/** The shard logs of a writer that is no member of the job. For `view`, see `Writer.outside`. */
+export const outsideLogs = (
+  options: LedgerReaderOptions,
+  ports: LedgerPorts,
+  view = 0,
+): ShardLog[] => {
+  const incarnation = ports.random.hex(16);
+  const writer: Writer = { incarnation, view, members: [], outside: true };
+  let end: Error | null = null;
+  const context: LedgerContext = {
+    ...readerContext(options, ports),
+    incarnation,
+    snapshotEvery: SNAPSHOT_EVERY_DEFAULT,
+    lockTimeoutMs: LOCK_TIMEOUT_MS,
+    halted: () => end !== null,
+    ended: () => end,
+    fail: (error) => {
+      end ??= error instanceof Error ? error : new Error(String(error));
+      for (const log of logs) log.wake();
+    },
+  };
+  const logs = Array.from(
+    { length: options.shards },
+    (_, shard) => new ShardLog(context, shard, writer),
+  );
+  return logs;
+};
+
+const tryRelease = async (
+  options: LedgerReaderOptions,
+  ports: LedgerPorts,
+  leases: readonly TakenLease[],
+): Promise<Released[]> => {
+  const logs = outsideLogs(options, ports);
+  await recoverShards(logs, options, ports);
+  const outcomes = await Promise.all(
+    leases.map(async ({ item, token }) =>
+      logs[shardOf(item, options.shards)]?.submit({ kind: 'revoke', item, token }),
+    ),
+  );
+  return outcomes.map(releasedOf);
+};
+
+/** The ledger's 'moved' is a successful transition; ours means that the lease has changed hands. */
+const releasedOf = (outcome: Outcome | undefined): Released => {
+  if (outcome?.kind === 'moved') return 'released';
+  const refusal = outcome?.kind === 'refused' ? outcome.refusal : 'unknown';
+  return refusal === 'conflict' || refusal === 'duplicate' ? 'decided' : 'moved';
+};

@@ -1,0 +1,491 @@
+/**
+ * A master's interface to the ledger of one epoch: which items exist, who holds each, and how each
+ * ended.
+ *
+ * No token is granted twice, a request is durable when it resolves, and a refusal is returned as a
+ * value and counted. This holds even if the shard locks do not exclude (shard/shard.ts).
+ *
+ * After the first failed file operation, every call rejects with that error. A transaction in
+ * progress may or may not be in the log, and the next view finds out.
+ */
+import { invariant } from '../../base/records/assert.ts';
+import { FlockstepError, boundedText } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import { shardOf, type ShardState } from './rules/ledger.ts';
+import type { NewItem, Outcome, Request, Writer } from './rules/requests.ts';
+import type {
+  Lease,
+  AttemptResult,
+  ItemState,
+  CommittingItem,
+  Interruption,
+  LedgerCounts,
+  OperationOf,
+} from '../../base/records/items/item.ts';
+import { isFollower } from '../../base/records/items/input-share.ts';
+import { leasesOf } from './rules/lease.ts';
+import type { WorkReport } from './rules/shard-owners.ts';
+import { committingIn, failedIn, ledgerDigest, type FailedItem } from './rules/counts.ts';
+import {
+  SHARDS_MAX,
+  SNAPSHOT_EVERY_DEFAULT,
+  VISIBILITY_TIMEOUT_MS,
+} from '../../base/records/limits.ts';
+import { CommitBatch, isBatchable } from './commit-batch.ts';
+import { readJob } from './selection/job-record.ts';
+import { Claims, type ClaimFilter } from './claims.ts';
+import { ShardOwners } from './shard-owners.ts';
+import { LostLeases, type LeaseName } from './lost-leases.ts';
+import { AddedInputs } from './input-count.ts';
+import { Selector, type Added } from './selection/selector.ts';
+import { ShardLog } from './shard/shard.ts';
+import {
+  freshCounters,
+  type LedgerContext,
+  type LedgerCounters,
+  type LedgerOptions,
+  type LedgerPorts,
+  type LedgerView,
+  type Moved,
+} from './types.ts';
+import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
+import { LOCK_TIMEOUT_MS } from './shard/lock.ts';
+
+export type { AttemptResult, Lease, Moved };
+
+const LARGE_ITEMS = 100_000;
+
+export class Ledger {
+  readonly counters: LedgerCounters = freshCounters();
+  readonly #options: LedgerOptions;
+  readonly #ports: LedgerPorts;
+  readonly #logs: readonly ShardLog[];
+  readonly claims: Claims;
+  readonly batch: CommitBatch;
+  /** Which member owns which shard, and what is known about the shards of the others. */
+  readonly owners: ShardOwners;
+  /** In rank order. */
+  #members: ReadonlySet<string>;
+  #rank: number;
+  #size: number;
+  #view: number;
+  /** The last view in which this master fenced its own shards. */
+  #fenced = 0;
+  /** The reasons for which the ledger is frozen. */
+  readonly #freezes = new Set<'probe' | 'view'>();
+  readonly lost: LostLeases;
+  #revocationChecks = 0;
+  readonly inputs: Selector;
+  readonly addedInputs = new AddedInputs();
+  /** Called when a request that ends a lease has been queued. */
+  onMove: (lease: LeaseName) => void = () => undefined;
+  /** Set once. Every later call rejects with this error. */
+  #end: Error | null = null;
+
+  constructor(options: LedgerOptions, ports: LedgerPorts) {
+    const { shards, epoch, members, incarnation, view } = options;
+    invariant(Number.isInteger(shards) && shards >= 1 && shards <= SHARDS_MAX, 'shards in range');
+    this.#options = options;
+    this.#ports = ports;
+    this.#members = new Set(members);
+    this.#rank = members.indexOf(incarnation);
+    this.#size = members.length;
+    this.#view = view;
+    this.batch = new CommitBatch(ports.clock, options.batchDelayMs ?? (() => 0));
+    invariant(this.#rank >= 0, 'the writer is a member of its view');
+    this.lost = new LostLeases(incarnation, ports.clock);
+    const context: LedgerContext = {
+      ports,
+      epoch,
+      shards,
+      incarnation,
+      snapshotEvery: options.snapshotEvery ?? SNAPSHOT_EVERY_DEFAULT,
+      stretchBytes: options.stretchBytes,
+      packedItemsMin: options.packedItemsMin,
+      lockTimeoutMs: options.lockTimeoutMs ?? LOCK_TIMEOUT_MS,
+      visibilityPatienceMs: options.visibilityPatienceMs ?? VISIBILITY_TIMEOUT_MS,
+      counters: this.counters,
+      deltasUntil: Infinity,
+      batchDelay: (queued) =>
+        queued.every(({ request }) => isBatchable(request, options)) ? this.batch.wait() : null,
+      halted: () => this.#freezes.size > 0 || this.#end !== null,
+      mayPublish: options.mayPublish ?? (() => true),
+      ended: () => this.#end,
+      fail: (error) => this.#fail(error),
+      beforeApply: (transaction, state) => {
+        this.lost.note(transaction, state);
+        this.addedInputs.note(transaction, this.#size === 1);
+        this.claims.note(transaction, state);
+      },
+      onSnapshotLoaded: (before, after) => {
+        this.lost.compare(before, after);
+        this.claims.waits.noteSnapshot(after);
+        this.addedInputs.skip(after.items.size - before.items.size);
+      },
+      isFollowed: (shard) => this.owners.isOwn(shard),
+    };
+    const writer: Writer = { incarnation, view, members, selection: options.selection ?? 0 };
+    this.#logs = Array.from({ length: shards }, (_, shard) => new ShardLog(context, shard, writer));
+    this.owners = new ShardOwners(this.#logs, { rank: this.#rank, size: this.#size, view });
+    this.inputs = new Selector(options, {
+      log: ports.log,
+      logs: this.#logs,
+      readAll: () => this.recoverDeferred(),
+      submit: (shard, request) => this.#submit(this.#log(shard), request),
+    });
+    this.claims = new Claims({
+      incarnation,
+      host: options.host ?? '',
+      retryDelaysMs: options.retryDelaysMs ?? [],
+      maxAttempts: options.maxAttempts,
+      round: options.round,
+      clock: ports.clock,
+      members: () => this.#members,
+      owners: this.owners,
+      isAheadOfList: (item) => this.inputs.isAheadOfList(item),
+      submit: (log, request) => this.#submit(log, request),
+    });
+  }
+
+  /**
+   * Reads the logs and fences this master's own shards. Once every member has recovered, no master
+   * of an earlier view can write to any shard, and the leases of such masters have expired.
+   */
+  async recover(): Promise<void> {
+    const { epoch } = this.#options;
+    try {
+      await this.#ports.directory.makeDirectory(layout.locks(epoch));
+      const job = this.#options.origin === undefined ? await readJob(this.#ports, epoch) : null;
+      const origin = this.#options.origin ?? job?.incarnation ?? '';
+      if (job !== null) this.inputs.identity = identityRuleOf(job);
+      const isNew = this.#members.has(origin) && this.isFounder;
+      const isDeferred = isNew || isFollower(this.#rank);
+      for (const log of this.#logs)
+        await log.recover(origin, isDeferred && !this.owners.isOwn(log.state.shard));
+      for (const { state } of this.#logs) this.claims.waits.noteSnapshot(state);
+      if (isNew || !isDeferred)
+        this.addedInputs.begin(this.#members.has(origin) ? 0 : this.inputs.count);
+    } catch (error) {
+      this.#fail(error);
+      throw error;
+    }
+    await this.fence();
+  }
+
+  /** Reads the logs that `recover` deferred. Call this before adding inputs. */
+  async recoverDeferred(): Promise<void> {
+    if (this.addedInputs.isRead) return;
+    await this.refresh();
+    this.addedInputs.begin(this.inputs.count);
+  }
+
+  get isFounder(): boolean {
+    return this.#options.isFirstView === true;
+  }
+
+  /**
+   * Switches to a newer view of the job. The ledger must be frozen. Masters that are not in the
+   * view lose their leases in each shard when that shard is fenced.
+   */
+  enterView(view: LedgerView): void {
+    const { incarnation } = this.#options;
+    this.#view = view.view;
+    this.#members = new Set(view.members);
+    this.#rank = view.members.indexOf(incarnation);
+    this.#size = view.members.length;
+    invariant(this.#rank >= 0, 'the writer is a member of its view');
+    this.inputs.selection = view.selection ?? 0;
+    this.owners.enterView({ rank: this.#rank, size: this.#size });
+    for (const log of this.#logs) log.enterView({ incarnation, ...view });
+  }
+
+  /**
+   * Takes the work reports from the registers that this master reads, by rank; null where there is
+   * none.
+   */
+  updateReports(reports: readonly (WorkReport | null)[]): void {
+    if (this.owners.updateReports(reports)) this.claims.updateHealth();
+  }
+
+  /**
+   * Fences this master's own shards in the current view. Linking the next number also proves where
+   * a log ends. A listing alone may be stale, and must not make a job appear finished.
+   */
+  async fence(): Promise<void> {
+    const view = this.#view;
+    if (this.#fenced === view) return;
+    await Promise.all(this.owners.own.map((log) => this.#submit(log, { kind: 'fence' })));
+    if (view !== this.#view) return;
+    this.#fenced = view;
+    this.owners.fenced();
+  }
+
+  /** The view in which this master writes. */
+  get view(): number {
+    return this.#view;
+  }
+
+  /** The number of the last applied transaction of each shard. */
+  positions(): number[] {
+    return this.#logs.map((log) => log.state.number);
+  }
+
+  /** Reads each shard up to a position that is known to exist. */
+  async catchUp(positions: readonly number[]): Promise<void> {
+    invariant(positions.length === this.#logs.length, 'one position per shard');
+    this.#checkAlive();
+    for (const [shard, position] of positions.entries()) await this.#log(shard).readUntil(position);
+  }
+
+  /**
+   * Reads what fresh listings show. They may be stale, so this does not prove that a log has ended.
+   */
+  async refresh(): Promise<void> {
+    this.#checkAlive();
+    for (const log of this.#logs) await log.refresh();
+  }
+
+  /**
+   * Refreshes one of the shards in which this master holds leases, in rotation. Polling is needed
+   * because a process that revokes leases has no register. A shard that this master wrote within
+   * `freshMs` is skipped.
+   */
+  async checkRevocations(freshMs = 0): Promise<void> {
+    this.#checkAlive();
+    const { incarnation } = this.#options;
+    const sinceMs = this.#ports.clock.now() - freshMs;
+    const holding = this.#logs.filter(
+      ({ state, writtenAtMs }) => writtenAtMs <= sinceMs && leasesOf(state, incarnation).length > 0,
+    );
+    if (holding.length > 0) await holding[this.#revocationChecks++ % holding.length]?.refresh();
+  }
+
+  /** Reads the chosen shards up to their known positions, and as far as fresh listings show. */
+  async readShards(isChosen: (state: ShardState) => boolean): Promise<void> {
+    this.#checkAlive();
+    const known = this.owners.knownPositions();
+    for (const log of this.#logs.filter(({ state }) => isChosen(state))) {
+      await log.readUntil(known[log.state.shard] ?? 0);
+      await log.refresh();
+    }
+  }
+
+  /** Whether this master's lease was revoked. */
+  wasRevoked(lease: LeaseName): boolean {
+    return this.lost.wasRevoked(lease);
+  }
+
+  /** Compacts the logs of this master's own shards. */
+  compact(isImporting = false): void {
+    if (this.#end !== null) return;
+    const { own } = this.owners;
+    // A snapshot takes several times its size in memory, so large shards take turns, the oldest first.
+    for (const log of own.toSorted((a, b) => a.state.rolled - b.state.rolled))
+      if (log.state.items.size * own.length < LARGE_ITEMS || !own.some((each) => each.isCompacting))
+        log.compact(isImporting);
+  }
+
+  /** True if no request of this master is queued or being written. */
+  get isIdle(): boolean {
+    return this.#logs.every((log) => log.idle);
+  }
+
+  /** See `Selector.add`. */
+  async add(items: readonly NewItem[], signal?: AbortSignal): Promise<Added> {
+    this.#checkAlive();
+    return this.inputs.add(items, signal);
+  }
+
+  /**
+   * Claims at most `count` items, in start order (rules/order.ts). The shards of other masters are
+   * used when this master's preferred shards have nothing to claim, or nothing of rank 0. `isBulk` says that the
+   * items are quick, so that one of several masters takes them from as few shards as possible.
+   */
+  async claim(count: number, filter: ClaimFilter = 'any', isBulk = false): Promise<Lease[]> {
+    this.#checkAlive();
+    return this.claims.take(count, filter, isBulk);
+  }
+
+  /** Ends an attempt that has no result to publish. */
+  complete(lease: LeaseName, result: AttemptResult): Promise<Moved> {
+    const { item, token } = lease;
+    return this.#move({ kind: 'complete', item, token, result });
+  }
+
+  /**
+   * Commits the item to this attempt's result. Publish the result only after `ok`. `about` holds
+   * either the sealed result, if the ledger is to store it, or how the attempt ended.
+   */
+  beginCommit(
+    { item, token }: LeaseName,
+    record: string,
+    about: { readonly sealed?: string; readonly result?: AttemptResult } = {},
+  ): Promise<Moved> {
+    return this.#move({ kind: 'commit', item, token, record, ...about });
+  }
+
+  /**
+   * Records that the result is published and durable. Also finishes the commit of a master that has
+   * left.
+   */
+  finishCommit(lease: LeaseName): Promise<Moved> {
+    const { item, token } = lease;
+    return this.#move({ kind: 'finish', item, token });
+  }
+
+  /** Returns the item to pending, or fails it if no attempt is left or `final` is set. */
+  fail(
+    lease: LeaseName,
+    reason: string,
+    options: Pick<OperationOf<'fail'>, 'said' | 'result' | 'exhausted'> & {
+      readonly final?: boolean;
+      /** Replaces `maxAttempts`. */
+      readonly limit?: number;
+      /** The wait before the next attempt. */
+      readonly delayMs?: number;
+    } = {},
+  ): Promise<Moved> {
+    const { item, token } = lease;
+    const { final = false, said = '', result, exhausted, delayMs = 0 } = options;
+    const limit = final ? 1 : (options.limit ?? this.#options.maxAttempts);
+    const request: Extract<Request, { kind: 'fail' }> = {
+      kind: 'fail',
+      item,
+      token,
+      reason: boundedText(reason),
+      limit,
+      ...(said === '' ? {} : { said }),
+      ...(result === undefined ? {} : { result }),
+      ...(delayMs === 0 ? {} : { delay: this.claims.waits.delayOf(delayMs) }),
+      ...(exhausted === undefined ? {} : { exhausted }),
+    };
+    return this.#move(request);
+  }
+
+  /**
+   * Records that this master cannot find the input. Once every member has missed it, the item fails
+   * or is set aside.
+   */
+  miss(lease: LeaseName, reason: string, setsAside = false): Promise<Moved> {
+    const { item, token } = lease;
+    const end = setsAside ? ({ setAside: true } as const) : {};
+    return this.#move({ kind: 'miss', item, token, reason: boundedText(reason), ...end });
+  }
+
+  /** Returns an item that was not started, or was `interrupted`, to pending without using an attempt. */
+  release(lease: LeaseName, interrupted?: Interruption): Promise<Moved> {
+    const { item, token } = lease;
+    return this.#move({ kind: 'release', item, token, ...(interrupted && { interrupted }) });
+  }
+
+  async #move(request: Extract<Request, { token: number }>): Promise<Moved> {
+    this.#checkAlive();
+    const submitted = this.#submit(this.#logOf(request.item), request);
+    this.onMove(request);
+    const outcome = await submitted;
+    if (outcome.kind === 'moved') return { ok: true, phase: outcome.phase };
+    invariant(outcome.kind === 'refused', 'a move request is either done or refused');
+    if (outcome.refusal === 'duplicate') this.counters.duplicatesRefused++;
+    else this.counters.staleRefused++;
+    return { ok: false, refusal: outcome.refusal };
+  }
+
+  /** The counts of the whole job, as far as this master knows them. */
+  counts(): LedgerCounts {
+    return this.owners.counts();
+  }
+
+  item(id: string): ItemState | null {
+    return this.#logOf(id).state.items.get(id) ?? null;
+  }
+
+  /** The unfinished commits of departed masters in this master's own shards. */
+  committing(): CommittingItem[] {
+    const own = this.owners.own.map(({ state }) => state);
+    return committingIn(own, this.#members);
+  }
+
+  /** Reads other masters' shards that hold failed items, until `limit` failed items are known. */
+  async readFailed(limit: number): Promise<void> {
+    this.#checkAlive();
+    for (const log of this.owners.failing())
+      if (this.failedItems(limit).length < limit) await log.refresh();
+  }
+
+  failedItems(limit: number): FailedItem[] {
+    return failedIn(this.states(), limit);
+  }
+
+  /**
+   * Resolves when this master has no transaction in progress. Later requests wait until `thaw`. The
+   * ledger is frozen during a quiescence probe, and while work is paused.
+   */
+  async freeze(why: 'probe' | 'view' = 'probe'): Promise<void> {
+    this.#freezes.add(why);
+    this.batch.flush();
+    await Promise.all(this.#logs.map((log) => log.settled()));
+  }
+
+  thaw(why: 'probe' | 'view' = 'probe'): void {
+    this.#freezes.delete(why);
+    this.wake();
+  }
+
+  /** Writes the requests that have waited for `mayPublish`, if it is true again. */
+  wake(): void {
+    for (const log of this.#logs) log.wake();
+  }
+
+  /**
+   * The value that masters compare in a quiescence vote. Equal digests mean that they know of the
+   * same transactions.
+   */
+  digest(): string {
+    return ledgerDigest(this.#options.epoch, this.owners.knownPositions());
+  }
+
+  /** The live shard states, which later transactions mutate. */
+  states(): readonly ShardState[] {
+    return this.#logs.map((log) => log.state);
+  }
+
+  /** Rejects queued requests, and waits for writes in progress. */
+  async stop(): Promise<void> {
+    this.#fail(new FlockstepError('E_INTERRUPTED', 'the ledger was stopped'));
+    await Promise.all(this.#logs.map((log) => log.settled()));
+    await Promise.all(this.#logs.map((log) => log.compacted()));
+  }
+
+  /**
+   * Stops writing after a control failure. A transaction that is being linked may still succeed.
+   */
+  abandon(cause: Error): void {
+    this.#fail(cause);
+  }
+
+  #fail(error: unknown): void {
+    if (this.#end !== null) return;
+    this.#end = error instanceof Error ? error : new Error(String(error));
+    for (const log of this.#logs) log.wake();
+  }
+
+  #checkAlive(): void {
+    if (this.#end !== null) throw this.#end;
+  }
+
+  #submit(log: ShardLog, request: Request): Promise<Outcome> {
+    this.#checkAlive();
+    if (!isBatchable(request, this.#options)) this.batch.flush();
+    return log.submit(request);
+  }
+
+  #log(shard: number): ShardLog {
+    const log = this.#logs[shard];
+    invariant(log !== undefined, 'the shard exists');
+    return log;
+  }
+
+  #logOf(item: string): ShardLog {
+    return this.#log(shardOf(item, this.#logs.length));
+  }
+}

@@ -1,0 +1,88 @@
+/**
+ * Reads the ledger from outside the job, for status, results and lists of leases. It writes nothing
+ * and takes no lock.
+ *
+ * Every state that it returns is one that the log went through. It may not be the latest, because a
+ * listing can be stale.
+ */
+import { layout } from '../../base/records/layout.ts';
+import type { ItemState } from '../../base/records/items/item.ts';
+import { shardOf, type ShardState } from './rules/ledger.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import type { Transaction } from '../../base/records/record-kinds.ts';
+import { readJob } from './selection/job-record.ts';
+import { ShardReader } from './shard/reader.ts';
+import { freshCounters, type LedgerPorts, type ReaderContext } from './types.ts';
+
+export interface LedgerReaderOptions {
+  readonly epoch: string;
+  readonly shards: number;
+  readonly visibilityPatienceMs?: number;
+  /** See `LedgerOptions.origin`. */
+  readonly origin?: string;
+  /** See `ReaderContext`. */
+  readonly deltasUntil?: number;
+  /** Called for each transaction that is read, shard by shard and in order. */
+  readonly applied?: (transaction: Transaction) => void;
+}
+
+export const readerContext = (options: LedgerReaderOptions, ports: LedgerPorts): ReaderContext => ({
+  ports,
+  epoch: options.epoch,
+  shards: options.shards,
+  visibilityPatienceMs: options.visibilityPatienceMs ?? VISIBILITY_TIMEOUT_MS,
+  deltasUntil: options.deltasUntil,
+  counters: freshCounters(),
+  ended: () => null,
+  beforeApply: (transaction) => options.applied?.(transaction),
+});
+
+/** False if the job ended before it created its ledger. A job that has begun to work must have one. */
+export const hasShards = ({ directory }: LedgerPorts, epoch: string): boolean => {
+  if (directory.listFresh(layout.shard(epoch, 0)) !== null) return true;
+  const names = directory.listFresh(layout.state(epoch)) ?? [];
+  return names.includes('job.json') && (names.includes('selections') || names.includes('logs'));
+};
+
+/** Reads each shard as far as fresh listings show it. */
+export const recoverShards = async (
+  shards: readonly Pick<ShardReader, 'recover'>[],
+  { epoch, origin }: LedgerReaderOptions,
+  ports: LedgerPorts,
+): Promise<void> => {
+  if (!hasShards(ports, epoch)) return;
+  const creator = origin ?? (await readJob(ports, epoch)).incarnation;
+  for (const shard of shards) await shard.recover(creator);
+};
+
+export const readItem = async (
+  options: LedgerReaderOptions,
+  ports: LedgerPorts,
+  item: string,
+): Promise<ItemState | undefined> => {
+  const reader = new ShardReader(readerContext(options, ports), shardOf(item, options.shards));
+  await recoverShards([reader], options, ports);
+  return reader.state.items.get(item);
+};
+
+/** Like `readLedger` for a caller that needs only `options.applied`. It holds one shard at a time. */
+export const replayLedger = async (
+  options: LedgerReaderOptions,
+  ports: LedgerPorts,
+): Promise<void> => {
+  for (let shard = 0; shard < options.shards; shard++)
+    await recoverShards([new ShardReader(readerContext(options, ports), shard)], options, ports);
+};
+
+export const readLedger = async (
+  options: LedgerReaderOptions,
+  ports: LedgerPorts,
+): Promise<readonly ShardState[]> => {
+  const context = readerContext(options, ports);
+  const readers = Array.from(
+    { length: options.shards },
+    (_, shard) => new ShardReader(context, shard),
+  );
+  await recoverShards(readers, options, ports);
+  return readers.map(({ state }) => state);
+};

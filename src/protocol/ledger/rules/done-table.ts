@@ -1,0 +1,280 @@
+/**
+ * The done items of one shard, in pages of bytes:
+ *
+ *   row of 60 bytes    key (32) ‖ token (4) ‖ round (4) ‖ digest of its identity (16)
+ *                      ‖ 1 + index of its record, or 0 (4)
+ *   mark of 12 bytes   selection (4) ‖ digest of size and modification time (8)
+ *   8 bytes            in a hash index that is between 3/8 and 3/4 full
+ *   32 bytes           the digest of its record, if it has a result
+ *
+ * That is enough to recognise the input, to refuse a late request and to verify the result. A done
+ * item loses its name, size, parent, owner and attempts.
+ *
+ * Rows are append-only, so a row count and a copy of the marks capture the table at one moment. An
+ * item that is done again gets a new row, and the row with the highest token counts.
+ */
+import { check } from '../../../base/records/assert.ts';
+import { NAME_DIGEST_BYTES } from '../../../base/records/items/item-key.ts';
+import type { DigestSet } from './digest-set.ts';
+import { HashIndex, hashOfKey, isSameKey, KEY_BYTES, keyView, viewOf } from './hash-index.ts';
+import { MARK_BYTES } from './row-mark.ts';
+
+export const RECORD_BYTES = 32;
+const ROUND_AT = KEY_BYTES + 4;
+const NAME_AT = ROUND_AT + 4;
+const NAME_END = NAME_AT + NAME_DIGEST_BYTES;
+const ROW_BYTES = NAME_END + 4;
+/** A file has the row up to its identity, then the mark, and then any record digest. */
+export const STORED_ROW_BYTES = NAME_END + MARK_BYTES;
+const PAGE_ROWS = 4096;
+const TOKEN_MAX = 0xffff_ffff;
+
+/** Fixed-size entries in pages. An entry never moves. */
+class Pages {
+  readonly entryBytes: number;
+  readonly pages: DataView[] = [];
+  count = 0;
+
+  constructor(entryBytes: number) {
+    this.entryBytes = entryBytes;
+  }
+
+  get bytes(): number {
+    return this.pages.length * PAGE_ROWS * this.entryBytes;
+  }
+
+  pageOf(entry: number): DataView {
+    const page = this.pages[Math.floor(entry / PAGE_ROWS)];
+    check(page !== undefined, 'the page of an added entry exists');
+    return page;
+  }
+
+  offsetOf(entry: number): number {
+    return (entry % PAGE_ROWS) * this.entryBytes;
+  }
+
+  /** A writable view. */
+  at(entry: number): Buffer {
+    return Buffer.from(this.pageOf(entry).buffer, this.offsetOf(entry), this.entryBytes);
+  }
+
+  add(): number {
+    if (this.count === this.pages.length * PAGE_ROWS)
+      this.pages.push(new DataView(new ArrayBuffer(PAGE_ROWS * this.entryBytes)));
+    return this.count++;
+  }
+
+  /** For so few bytes, a loop is several times as fast as `Buffer.copy`. */
+  write(entry: number, source: DataView, from: number, bytes = this.entryBytes): void {
+    const page = this.pageOf(entry);
+    const at = this.offsetOf(entry);
+    for (let offset = 0; offset < bytes; offset += 4)
+      page.setInt32(at + offset, source.getInt32(from + offset));
+  }
+
+  read(entry: number, target: DataView, to: number, bytes = this.entryBytes): void {
+    const page = this.pageOf(entry);
+    const at = this.offsetOf(entry);
+    for (let offset = 0; offset < bytes; offset += 4)
+      target.setInt32(to + offset, page.getInt32(at + offset));
+  }
+
+  copy(): Pages {
+    const copy = new Pages(this.entryBytes);
+    for (const { buffer } of this.pages) copy.pages.push(new DataView(buffer.slice(0)));
+    copy.count = this.count;
+    return copy;
+  }
+}
+
+export interface DoneRow {
+  readonly id: Uint8Array;
+  readonly token: number;
+  /** Null if the item has no result. */
+  readonly record: Uint8Array | null;
+  /** 0 if the release that ran the item recorded no rounds. */
+  readonly round: number;
+  /**
+   * The digest of the identity. Zeros for an item without a name, and for a file that a command
+   * wrote.
+   */
+  readonly name: Uint8Array;
+}
+
+/** The rows as they were at one moment. */
+export interface CapturedRows {
+  hasRecord(entry: number): boolean;
+  /** Writes a row as a file has it. */
+  store(entry: number, target: DataView, at: number): void;
+}
+
+const newRow = Buffer.alloc(STORED_ROW_BYTES + RECORD_BYTES);
+const newRowView = viewOf(newRow);
+
+export class DoneTable {
+  private readonly rows = new Pages(ROW_BYTES);
+  private readonly records = new Pages(RECORD_BYTES);
+  private readonly marks = new Pages(MARK_BYTES);
+  private readonly index = new HashIndex();
+  /** The number of rows that another row of the same item supersedes. */
+  private stale = 0;
+
+  /** The number of rows, including superseded ones. */
+  get count(): number {
+    return this.rows.count;
+  }
+
+  get items(): number {
+    return this.rows.count - this.stale;
+  }
+
+  /** Memory in use, for measurements. */
+  get bytes(): number {
+    return this.rows.bytes + this.marks.bytes + this.records.bytes + this.index.bytes;
+  }
+
+  /** The row number of an item, or -1. */
+  find(item: string): number {
+    return this.findKey(keyView(item), 0);
+  }
+
+  /** Makes room for this many items in all. */
+  reserve(count: number): void {
+    this.index.reserve(count);
+  }
+
+  findKey(key: DataView, at: number): number {
+    const { rows } = this;
+    if (rows.count === 0) return -1;
+    return this.index.find(hashOfKey(key, at), (entry) =>
+      isSameKey(key, at, rows.pageOf(entry), rows.offsetOf(entry)),
+    );
+  }
+
+  /** Returns false and changes nothing if the item already has a row with this token. */
+  add({ id, token, record, round, name }: DoneRow): boolean {
+    check(token <= TOKEN_MAX, 'a token of a done item fits its row');
+    newRow.set(id);
+    newRow.writeUInt32BE(token, KEY_BYTES);
+    newRow.writeUInt32BE(round, ROUND_AT);
+    newRow.set(name, NAME_AT);
+    if (record !== null) newRow.set(record, STORED_ROW_BYTES);
+    const { count } = this;
+    return this.entryFor(newRowView, 0, record !== null) === count;
+  }
+
+  /** Takes a row from a file. If the item has a row with this token, only its mark changes. */
+  restore(source: DataView, at: number, hasRecord: boolean): void {
+    this.marks.write(this.entryFor(source, at, hasRecord), source, at + NAME_END);
+  }
+
+  row(entry: number): DoneRow {
+    const row = this.rows.at(entry);
+    const record = this.recordOf(entry);
+    return {
+      id: row.subarray(0, KEY_BYTES),
+      token: row.readUInt32BE(KEY_BYTES),
+      record: record < 0 ? null : this.records.at(record),
+      round: row.readUInt32BE(ROUND_AT),
+      name: row.subarray(NAME_AT, NAME_END),
+    };
+  }
+
+  /** A writable view of a row's mark (row-mark.ts). */
+  mark(entry: number): Buffer {
+    return this.marks.at(entry);
+  }
+
+  /** Like `row`, but several times as fast, because it makes no views. `record` is hex, or ''. */
+  ending(entry: number): { token: number; round: number; record: string } {
+    const [page, at] = [this.rows.pageOf(entry), this.rows.offsetOf(entry)];
+    const record = this.recordOf(entry);
+    return {
+      token: page.getUint32(at + KEY_BYTES),
+      round: page.getUint32(at + ROUND_AT),
+      record: record < 0 ? '' : this.records.at(record).toString('hex'),
+    };
+  }
+
+  hasIdentity(entry: number, digest: Buffer): boolean {
+    const [page, at] = [this.rows.pageOf(entry), this.rows.offsetOf(entry) + NAME_AT];
+    for (let offset = 0; offset < NAME_DIGEST_BYTES; offset += 4)
+      if (page.getInt32(at + offset) !== digest.readInt32BE(offset)) return false;
+    return true;
+  }
+
+  selection(entry: number): number {
+    return this.marks.pageOf(entry).getUint32(this.marks.offsetOf(entry));
+  }
+
+  select(entry: number, selection: number): void {
+    this.marks.pageOf(entry).setUint32(this.marks.offsetOf(entry), selection);
+  }
+
+  key(entry: number): string {
+    return this.rows.at(entry).toString('hex', 0, KEY_BYTES);
+  }
+
+  /** Whether no other row of its item has a higher token. */
+  isNewest(entry: number): boolean {
+    const { rows, stale } = this;
+    return stale === 0 || this.findKey(rows.pageOf(entry), rows.offsetOf(entry)) === entry;
+  }
+
+  keyStart(entry: number): number {
+    return this.rows.pageOf(entry).getUint32(this.rows.offsetOf(entry));
+  }
+
+  /** The first four bytes of a row's identity digest. */
+  identityHash(entry: number): number {
+    return this.rows.pageOf(entry).getUint32(this.rows.offsetOf(entry) + NAME_AT);
+  }
+
+  /** Adds the identities of the rows in this selection or a later one. */
+  collectIdentities(into: DigestSet, selection: number): void {
+    const { rows } = this;
+    for (let entry = 0; entry < rows.count; entry++)
+      if (this.selection(entry) >= selection)
+        into.add(rows.pageOf(entry), rows.offsetOf(entry) + NAME_AT);
+  }
+
+  capture(): CapturedRows {
+    const marks = this.marks.copy();
+    return {
+      hasRecord: (entry) => this.recordOf(entry) >= 0,
+      store: (entry, target, at) => {
+        const record = this.recordOf(entry);
+        this.rows.read(entry, target, at, NAME_END);
+        marks.read(entry, target, at + NAME_END);
+        if (record >= 0) this.records.read(record, target, at + STORED_ROW_BYTES);
+      },
+    };
+  }
+
+  /** The number of the row with this key and token, which is added if it is new. */
+  private entryFor(source: DataView, at: number, hasRecord: boolean): number {
+    const { rows, records, index } = this;
+    const token = source.getUint32(at + KEY_BYTES);
+    const before = this.findKey(source, at);
+    const earlier =
+      before < 0 ? -1 : rows.pageOf(before).getUint32(rows.offsetOf(before) + KEY_BYTES);
+    if (earlier === token) return before;
+    const entry = rows.add();
+    this.marks.add();
+    rows.write(entry, source, at, NAME_END);
+    if (hasRecord) {
+      records.write(records.add(), source, at + STORED_ROW_BYTES);
+      rows.pageOf(entry).setUint32(rows.offsetOf(entry) + NAME_END, records.count);
+    }
+    if (before >= 0) this.stale += 1;
+    if (earlier > token) return entry;
+    const hash = hashOfKey(source, at);
+    if (before >= 0) index.delete(hash, before);
+    index.add(hash, entry);
+    return entry;
+  }
+
+  private recordOf(entry: number): number {
+    return this.rows.pageOf(entry).getUint32(this.rows.offsetOf(entry) + NAME_END) - 1;
+  }
+}

@@ -1,0 +1,155 @@
+/**
+ * Tracks on which members an item has failed, and which members fail every item, for example
+ * because their host lacks the program.
+ *
+ * A member leaves an item to others only while one of them may succeed, and for at most
+ * ELSEWHERE_MS. Members may judge differently. That only affects which of them claims an item
+ * first.
+ */
+import type { Transaction } from '../../../base/records/record-kinds.ts';
+import type { Items } from './lease.ts';
+
+/** How long an item that failed on this member is left to the others, which may be busy. */
+const ELSEWHERE_MS = 10_000;
+/** A command that fails faster than this has probably not processed its input. */
+export const QUICK_MS = 1_000;
+/** This many consecutive quick failures point to the host rather than the items. */
+export const FAILURES_MIN = 5;
+const EXAMPLES_MAX = 3;
+
+export interface Failure {
+  readonly name: string;
+  readonly reason: string;
+  /** The last line on standard error, or ''. */
+  readonly said: string;
+}
+
+interface MemberHealth {
+  /** Quick failures since the last success. */
+  failures: number;
+  /**
+   * The longest run of quick failures that ended with a success, which shows what the items alone
+   * can cause.
+   */
+  longest: number;
+  last: Failure | null;
+  /** A failure since the last success was certainly the host's. */
+  isUnfit: boolean;
+  claimedAtMs: number;
+  /**
+   * The number of items that the member has claimed, from the logs or its own report, whichever is
+   * higher.
+   */
+  taken: number;
+  reportedFailing: boolean | null;
+}
+
+export class HostHealth {
+  /** When each item failed on each member. */
+  private readonly failed = new Map<string, Map<string, number>>();
+  private readonly members = new Map<string, MemberHealth>();
+  /** The latest items that have failed for good. */
+  readonly examples: Failure[] = [];
+
+  /**
+   * `items` is the state before the transaction. `isCounted` means that its failures were passed to
+   * `hasFailed`.
+   */
+  note(
+    { incarnation, operations }: Pick<Transaction, 'incarnation' | 'operations'>,
+    {
+      items,
+      atMs,
+      isCounted = false,
+    }: { readonly items: Items; readonly atMs: number; readonly isCounted?: boolean },
+  ): void {
+    for (const operation of operations) {
+      const { kind } = operation;
+      if (kind === 'claim') this.recordClaim(incarnation, atMs);
+      if (kind === 'complete' || kind === 'commit') this.recordSuccess(incarnation);
+      if (kind !== 'fail') {
+        const isOver = kind === 'complete' || kind === 'commit' || kind === 'again';
+        if (isOver || kind === 'withdraw') this.failed.delete(operation.item);
+        continue;
+      }
+      // An item that needs the next value of a list says nothing about the host.
+      if (operation.exhausted !== undefined) continue;
+      const { item, reason, said = '', result, final } = operation;
+      const failure = { name: items.get(item)?.name ?? item, reason, said };
+      if (result !== undefined && !isCounted)
+        this.recordFailure(incarnation, failure, result.durationMs);
+      if (final) {
+        this.failed.delete(item);
+        this.examples.push(failure);
+        if (this.examples.length > EXAMPLES_MAX) this.examples.shift();
+      } else this.failed.set(item, (this.failed.get(item) ?? new Map()).set(incarnation, atMs));
+    }
+  }
+
+  private recordClaim(incarnation: string, atMs: number): void {
+    const health = this.healthOf(incarnation);
+    health.claimedAtMs = atMs;
+    health.taken += 1;
+  }
+
+  /**
+   * Takes a member's own report, which is needed because this master does not read most of that
+   * member's transactions.
+   */
+  recordReport(
+    incarnation: string,
+    report: { readonly failing: boolean; readonly taken: number; readonly atMs: number },
+  ): void {
+    const health = this.healthOf(incarnation);
+    health.reportedFailing = report.failing;
+    if (report.taken > health.taken) health.claimedAtMs = report.atMs;
+    health.taken = Math.max(health.taken, report.taken);
+  }
+
+  recordFailure(incarnation: string, failure: Failure, durationMs: number, isOfHost = false): void {
+    const health = this.healthOf(incarnation);
+    health.isUnfit ||= isOfHost;
+    health.failures = isOfHost || durationMs < QUICK_MS ? health.failures + 1 : 0;
+    health.last = failure;
+  }
+
+  recordSuccess(incarnation: string): void {
+    const health = this.healthOf(incarnation);
+    health.longest = Math.max(health.longest, health.failures);
+    health.failures = 0;
+    health.isUnfit = false;
+  }
+
+  healthOf(incarnation: string): MemberHealth {
+    const health = this.members.get(incarnation) ?? {
+      failures: 0,
+      longest: 0,
+      last: null,
+      isUnfit: false,
+      taken: 0,
+      reportedFailing: null,
+      claimedAtMs: Number.NEGATIVE_INFINITY,
+    };
+    this.members.set(incarnation, health);
+    return health;
+  }
+
+  /** Whether all recent commands of the member have failed quickly, or one for a lack of its host. */
+  isFailing(incarnation: string): boolean {
+    const { failures, longest, isUnfit, reportedFailing } = this.healthOf(incarnation);
+    return reportedFailing ?? (isUnfit || failures >= Math.max(FAILURES_MIN, 2 * longest));
+  }
+
+  /** Whether the item recently failed on this member, and a healthy member has not tried it yet. */
+  isForOthers(
+    item: string,
+    { incarnation, members }: { readonly incarnation: string; readonly members: Iterable<string> },
+    nowMs: number,
+  ): boolean {
+    const failed = this.failed.get(item);
+    const atMs = failed?.get(incarnation);
+    if (failed === undefined || atMs === undefined || nowMs - atMs >= ELSEWHERE_MS) return false;
+    for (const member of members) if (!failed.has(member) && !this.isFailing(member)) return true;
+    return false;
+  }
+}

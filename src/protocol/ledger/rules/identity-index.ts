@@ -1,0 +1,84 @@
+/**
+ * Finds the held and the done items of a shard by the identity of their input. Done rows are chained by the first bytes
+ * of their identity digest, which takes at most 16 bytes per row.
+ */
+import { identityOf } from '../../../base/records/items/item-input.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+
+/** The part of DoneTable that the index reads. */
+interface Rows {
+  readonly count: number;
+  find(item: string): number;
+  identityHash(entry: number): number;
+  row(entry: number): { readonly id: Uint8Array; readonly name: Uint8Array };
+}
+
+const viewOf = (bytes: Uint8Array): Buffer =>
+  Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+
+const keptIdentity = (state: ItemState | undefined): string | null =>
+  state === undefined || state.phase === 'done' || state.adopted ? null : identityOf(state);
+
+export class IdentityIndex {
+  private readonly rows: Rows;
+  private readonly kept = new Map<string, readonly string[]>();
+  /** These hold 1 + a row number, or 0: the last row of each chain, and the row before each row. */
+  private last = new Uint32Array(2);
+  private previous = new Uint32Array(1);
+  private indexedRows = 0;
+
+  constructor(rows: Rows, kept: ReadonlyMap<string, ItemState>) {
+    this.rows = rows;
+    for (const [item, state] of kept) this.replace(item, undefined, state);
+  }
+
+  /** Call this for every change of a held item. */
+  replace(item: string, before: ItemState | undefined, after: ItemState | undefined): void {
+    const [from, to] = [keptIdentity(before), keptIdentity(after)];
+    if (from === to) return;
+    if (to !== null) this.kept.set(to, [...this.keptKeys(to), item]);
+    if (from === null) return;
+    const others = this.keptKeys(from).filter((key) => key !== item);
+    if (others.length === 0) this.kept.delete(from);
+    else this.kept.set(from, others);
+  }
+
+  /** The held items. */
+  keptKeys(identity: string): readonly string[] {
+    return this.kept.get(identity) ?? [];
+  }
+
+  /** The items whose newest row has this identity digest. */
+  doneKeys(digest: Buffer): string[] {
+    this.indexNewRows();
+    const keys: string[] = [];
+    for (let link = this.last[this.chainOf(digest.readUInt32BE(0))] ?? 0; link > 0;) {
+      const entry = link - 1;
+      link = this.previous[entry] ?? 0;
+      const { id, name } = this.rows.row(entry);
+      if (!digest.equals(name)) continue;
+      const key = viewOf(id).toString('hex');
+      if (this.rows.find(key) === entry) keys.push(key);
+    }
+    return keys;
+  }
+
+  private indexNewRows(): void {
+    const { count } = this.rows;
+    if (count > this.previous.length) {
+      this.last = new Uint32Array(2 * count);
+      this.previous = new Uint32Array(2 * count);
+      this.indexedRows = 0;
+    }
+    for (; this.indexedRows < count; this.indexedRows++) {
+      const chain = this.chainOf(this.rows.identityHash(this.indexedRows));
+      this.previous[this.indexedRows] = this.last[chain] ?? 0;
+      this.last[chain] = this.indexedRows + 1;
+    }
+  }
+
+  /** Chain 0 is reserved for the many rows without an identity, so that they slow no search. */
+  private chainOf(number: number): number {
+    return number === 0 ? 0 : 1 + (number % (this.last.length - 1));
+  }
+}

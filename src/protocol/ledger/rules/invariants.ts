@@ -1,0 +1,56 @@
+/**
+ * The invariants of a shard state. A check returns the first violation, or null. Only the offline
+ * audit runs them, because they take time linear in the number of items.
+ */
+import type { ItemIndex } from './item-table.ts';
+import type { ShardState } from './ledger.ts';
+import { indexOf, shardOf } from './ledger.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import { isEarlierResult } from './selection.ts';
+
+const checkItem = (state: ShardState, id: string, item: ItemState): string | null => {
+  if (shardOf(id, state.shards) !== state.shard) return `${id} stands in the wrong shard`;
+  if (item.attempts > item.grants) return `${id} has more attempts than grants`;
+  const owned = item.phase !== 'pending';
+  // A done item does not keep its owner.
+  if (item.phase !== 'done' && owned !== (item.owner !== ''))
+    return `${id} is ${item.phase} with owner '${item.owner}'`;
+  if (owned && item.grants === 0) return `${id} is ${item.phase} without a grant`;
+  if (item.phase === 'committing' && item.record === '') return `${id} commits to no record`;
+  if (item.record !== '' && item.phase !== 'committing' && item.phase !== 'done')
+    return `${id} is ${item.phase} with a record`;
+  if (item.phase === 'leased' && !state.members.has(item.owner))
+    return `${id} is leased by ${item.owner}, who is not a member of view ${state.view}`;
+  return null;
+};
+
+const INDEXES = ['pending', 'leased', 'committing', 'failed', 'withdrawn', 'setAside'] as const;
+
+export const checkState = (state: ShardState): string | null => {
+  const counted = new Map<ItemIndex | null, number>();
+  let earlier = 0;
+  for (const [id, item] of state.items) {
+    const broken = checkItem(state, id, item);
+    if (broken !== null) return broken;
+    const index = indexOf(state, item);
+    counted.set(index, (counted.get(index) ?? 0) + 1);
+    if (index?.has(id) === false) return `${id} is missing from ${item.phase}`;
+    if (isEarlierResult(item, state.selection)) earlier++;
+  }
+  for (const name of INDEXES) {
+    const count = counted.get(state[name]) ?? 0;
+    if (state[name].size !== count)
+      return `index ${name} holds ${state[name].size}, items say ${count}`;
+  }
+  if (earlier !== state.earlier)
+    return `${state.earlier} results are counted outside the selection, items say ${earlier}`;
+  if ((state.number === 0) !== (state.last === '')) return 'number and last digest disagree';
+  if ((state.number === 0) !== (state.view === 0)) return 'number and view disagree';
+  return null;
+};
+
+export interface Finding {
+  /** The relative path of the record, or of a directory if the finding concerns several records. */
+  readonly path: string;
+  readonly text: string;
+}

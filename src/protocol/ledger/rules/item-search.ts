@@ -1,0 +1,48 @@
+/**
+ * Narrows a search among the items that are not done, so that few of them are decoded. Each function
+ * yields at least the items that it describes, and the caller picks among them.
+ */
+import type { ItemState } from '../../../base/records/items/item.ts';
+import type { ItemTable } from './item-table.ts';
+import { ANY_LAST_PART, ANY_PHASE, hashOfLastPart, hashOfName, type Pack } from './pack.ts';
+import type { RowTest } from './packed-table.ts';
+
+type Entries = Generator<[string, ItemState]>;
+
+function* heldAnd(items: ItemTable, test: RowTest): Entries {
+  for (const item of [...items.leased, ...items.committing])
+    yield [item, items.get(item) as ItemState];
+  yield* items.packedWhere(ANY_PHASE, test);
+}
+
+/** The items with one of these names. */
+export const maybeNamed = (items: ItemTable, names: Iterable<string>): Entries => {
+  const hashes = new Set(Array.from(names, hashOfName));
+  return heldAnd(items, (pack, row) => hashes.has(pack.nameHash(row)));
+};
+
+/** The items whose name or origin has the last part of one of these paths. */
+export const maybeWithLastPart = (items: ItemTable, paths: Iterable<string>): Entries => {
+  const hashes = new Set([ANY_LAST_PART, ...Array.from(paths, hashOfLastPart)]);
+  return heldAnd(items, (pack, row) => hashes.has(pack.lastPartHash(row)));
+};
+
+/** The items whose key begins with one of the texts, or that have one in a name or a value. */
+export const maybeMentioning = (items: ItemTable, texts: readonly string[]): Entries => {
+  const escaped = texts.map((text) => JSON.stringify(text).slice(1, -1));
+  const keyStarts = texts
+    .filter((text) => /^[0-9a-f]+$/.test(text))
+    .map((text) => text.slice(0, 8))
+    .map((digits) => ({ bits: 32 - 4 * digits.length, value: Number.parseInt(digits, 16) }));
+  let searched: Pack | undefined;
+  let isMentioned = false;
+  return heldAnd(items, (pack, row) => {
+    if (pack !== searched) {
+      const lines = (searched = pack).inflated();
+      isMentioned = escaped.some((text) => lines.includes(text));
+    }
+    return (
+      isMentioned || keyStarts.some(({ bits, value }) => pack.keyStart(row) >>> bits === value)
+    );
+  });
+};

@@ -1,0 +1,308 @@
+/**
+ * The items of one shard. Each is in one of three places:
+ *
+ *   leased, committing            an object, because masters hold few items
+ *   pending, failed, withdrawn    a row of a pack (packed-table.ts)
+ *   done                          a row of the done table (done-table.ts)
+ *
+ * An item that runs again also keeps its done row, which then does not count.
+ */
+import { identityOf } from '../../../base/records/items/item-input.ts';
+import { nameDigest } from '../../../base/records/items/item-key.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import type { DoneRows } from '../../../base/records/legacy/snapshot-rows.ts';
+import type { DigestSet } from './digest-set.ts';
+import { DoneTable, RECORD_BYTES, STORED_ROW_BYTES } from './done-table.ts';
+import { HashIndex, hashOfKey, KEY_BYTES, keyView, viewOf } from './hash-index.ts';
+import { IdentityIndex } from './identity-index.ts';
+import { ANY_PHASE, FLAG, type Pack, type PackedState } from './pack.ts';
+import { PackedTable, type Group, type RowTest } from './packed-table.ts';
+import { writeMark } from './row-mark.ts';
+import { isSelected } from './selection.ts';
+
+/**
+ * The identity digest of an item that a program added. It cannot collide, because no input name
+ * contains NUL.
+ */
+const ADDED_BY_PROGRAM = nameDigest('\0brought');
+const NO_IDENTITY = nameDigest(null);
+const HASHES_WITHOUT_IDENTITY = [0, ADDED_BY_PROGRAM.readUInt32BE(0)];
+
+/** The state of a done item, with defaults for the fields that a row does not store. */
+export const doneState = (token: number, record: string, round = 0): ItemState => ({
+  phase: 'done',
+  name: null,
+  bytes: 0,
+  parent: null,
+  adopted: false,
+  grants: token,
+  attempts: 0,
+  owner: '',
+  record,
+  reason: '',
+  ...(round === 0 ? {} : { round }),
+});
+
+/** The keys of the items in one phase. */
+export interface ItemIndex extends Iterable<string> {
+  readonly size: number;
+  has(item: string): boolean;
+}
+
+/** What has changed in a table since some moment. */
+export interface Changes {
+  /** The first packed row that is newer. */
+  readonly firstRow: number;
+  /** The items that became held or done, or changed while they were, in the order of that change. */
+  readonly others: Set<string>;
+}
+
+type Entries = Generator<[string, ItemState]>;
+
+/** All items of a shard, with an interface like that of a Map. */
+export class ItemTable {
+  readonly packed: PackedTable;
+  readonly done = new DoneTable();
+  readonly leased = new Set<string>();
+  readonly committing = new Set<string>();
+  private readonly held = new Map<string, ItemState>();
+  /** The hashes of the held keys, each as row 0, so that few rows of a file need their key as text. */
+  private readonly heldHashes = new HashIndex();
+  /** The number of held and packed items that also have a done row, because they are run again. */
+  private again = 0;
+  /** Built on first use, because only a scan of files needs it. */
+  private identities: IdentityIndex | null = null;
+  private changes: Changes | null = null;
+
+  /** `shards` is the number of tables that share the job's memory. */
+  constructor(shards = 1) {
+    this.packed = new PackedTable(shards);
+  }
+
+  get size(): number {
+    return this.notDone + this.done.items - this.again;
+  }
+
+  get notDone(): number {
+    return this.held.size + this.packed.size;
+  }
+
+  index(group: Group): ItemIndex {
+    const { packed } = this;
+    return {
+      get size() {
+        return packed.counts[group];
+      },
+      has: (item) => packed.isIn(group, item),
+      [Symbol.iterator]: () => packed.keysIn(group),
+    };
+  }
+
+  has(item: string): boolean {
+    return this.isNotDone(item) || this.done.find(item) >= 0;
+  }
+
+  get(item: string): ItemState | undefined {
+    const state = this.unlessDone(item);
+    if (state !== undefined) return state;
+    const entry = this.done.find(item);
+    return entry < 0 ? undefined : this.doneAt(entry);
+  }
+
+  /**
+   * Whether the item is the input with this identity. An adopted item matches every identity, and
+   * so does one whose row has no identity digest.
+   */
+  isNamed(item: string, identity: string | null): boolean {
+    const state = this.unlessDone(item);
+    if (state !== undefined) return state.adopted || identityOf(state) === identity;
+    const entry = this.done.find(item);
+    if (entry < 0) return false;
+    const digests = [nameDigest(identity), NO_IDENTITY, ADDED_BY_PROGRAM];
+    return digests.some((digest) => this.done.hasIdentity(entry, digest));
+  }
+
+  /** The keys of the items that are inputs with this identity. `digest` is its name digest. */
+  keysOf(identity: string, digest: Buffer): string[] {
+    this.identities ??= new IdentityIndex(this.done, this.held);
+    const packed = this.packed
+      .withIdentity(digest)
+      .filter((entry) => identityOf(this.packed.state(entry)) === identity)
+      .map((entry) => this.packed.key(entry));
+    const done = this.identities.doneKeys(digest).filter((item) => !this.isNotDone(item));
+    return [...packed, ...this.identities.keptKeys(identity), ...done];
+  }
+
+  /** Whether the item is done, and its row was made for this identity and not just for its content. */
+  isDoneAs(item: string, identity: string | null): boolean {
+    const entry = this.doneRow(item);
+    return entry >= 0 && this.done.hasIdentity(entry, nameDigest(identity));
+  }
+
+  /** False only if every done row has an identity, and none has one with these digests. */
+  mayHaveDone(digests: readonly Buffer[]): boolean {
+    const hashes = new Set([
+      ...HASHES_WITHOUT_IDENTITY,
+      ...digests.map((it) => it.readUInt32BE(0)),
+    ]);
+    for (let entry = 0; entry < this.done.count; entry++)
+      if (hashes.has(this.done.identityHash(entry))) return true;
+    return false;
+  }
+
+  /** Adds the identity digests of all items in this selection or a later one. */
+  collectIdentities(into: DigestSet, selection: number): void {
+    for (const state of this.held.values())
+      if (isSelected(state, selection)) into.add(viewOf(nameDigest(identityOf(state))), 0);
+    this.packed.collectIdentities(into, selection);
+    this.done.collectIdentities(into, selection);
+  }
+
+  /**
+   * The items that a program added. An old row without an identity digest counts too, because it
+   * may be one.
+   */
+  *addedByPrograms(): Entries {
+    for (const [item, state] of this.held)
+      if (state.adopted && state.parent === null) yield [item, state];
+    yield* this.packedWhere(FLAG.fromProgram);
+    const { done } = this;
+    yield* this.doneWhere(
+      (entry) =>
+        done.hasIdentity(entry, ADDED_BY_PROGRAM) ||
+        (done.hasIdentity(entry, NO_IDENTITY) && done.selection(entry) === 0),
+    );
+  }
+
+  /** The failed items, also those that are set aside. */
+  failures(): Entries {
+    return this.packedWhere(FLAG.failed);
+  }
+
+  /** The items that were granted or cancelled at least once. */
+  *started(): Entries {
+    yield* this.held;
+    yield* this.packedWhere(FLAG.started);
+    yield* this.doneWhere();
+  }
+
+  *[Symbol.iterator](): Entries {
+    yield* this.held;
+    yield* this.packedWhere(ANY_PHASE);
+    yield* this.doneWhere();
+  }
+
+  /** Decodes only the rows that have one of these flags and pass the test. */
+  *packedWhere(flags: number, test?: RowTest): Entries {
+    const { packed } = this;
+    for (const entry of packed.where(flags, test)) yield [packed.key(entry), packed.state(entry)];
+  }
+
+  /** The done items whose rows pass the test. */
+  *doneWhere(test?: (entry: number) => boolean): Entries {
+    for (let entry = 0; entry < this.done.count; entry++)
+      if (test?.(entry) !== false && this.isCountedRow(entry))
+        yield [this.done.key(entry), this.doneAt(entry)];
+  }
+
+  /** Whether this done row is the state of its item. */
+  isCountedRow(entry: number): boolean {
+    const { done, again } = this;
+    return done.isNewest(entry) && (again === 0 || !this.isNotDone(done.key(entry)));
+  }
+
+  /** The row of an item that is done, or -1. */
+  doneRow(item: string): number {
+    return this.again > 0 && this.isNotDone(item) ? -1 : this.done.find(item);
+  }
+
+  /** Decodes no packed item. */
+  selectionOf(item: string): number {
+    const entry = this.packed.find(item);
+    return entry < 0 ? (this.get(item)?.selection ?? 0) : this.packed.selectionAt(entry);
+  }
+
+  set(item: string, state: ItemState): void {
+    const { phase } = state;
+    this.makeWay(keyView(item), 0, phase === 'done');
+    if (phase !== 'done' && phase !== 'leased' && phase !== 'committing')
+      return this.packed.add(item, state as PackedState);
+    this.changes?.others.delete(item);
+    this.changes?.others.add(item);
+    if (phase === 'done') return this.setDone(item, state);
+    this.held.set(item, state);
+    this[phase].add(item);
+    this.heldHashes.add(hashOfKey(keyView(item), 0), 0);
+    this.identities?.replace(item, undefined, state);
+  }
+
+  /** Like `set` for each item of a pack from a file. */
+  restorePack(pack: Pack): void {
+    this.packed.restore(pack, (key, at) => this.makeWay(key, at, false));
+  }
+
+  /** Like `set` for each of these whole rows from a file. */
+  restoreDone({ rows, hasRecords }: DoneRows & { readonly rows: Buffer }): void {
+    const view = viewOf(rows);
+    const rowBytes = STORED_ROW_BYTES + (hasRecords ? RECORD_BYTES : 0);
+    for (let at = 0; at < rows.length; at += rowBytes) {
+      if (this.notDone > 0) this.makeWay(view, at, true);
+      this.done.restore(view, at, hasRecords);
+    }
+  }
+
+  /** Returns the changes from now on, which grow until the next call. */
+  trackChanges(): Changes {
+    return (this.changes = { firstRow: this.packed.end, others: new Set() });
+  }
+
+  /** Removes the held or packed state of an item that is about to get a new one. */
+  private makeWay(key: DataView, at: number, becomesDone: boolean): void {
+    const entry = this.packed.findKey(key, at);
+    if (entry >= 0) this.packed.delete(entry);
+    const wasNotDone = entry >= 0 || this.deleteHeld(key, at);
+    if (wasNotDone === becomesDone && this.done.findKey(key, at) >= 0)
+      this.again += becomesDone ? -1 : 1;
+  }
+
+  private deleteHeld(key: DataView, at: number): boolean {
+    const hash = hashOfKey(key, at);
+    if (this.heldHashes.find(hash) < 0) return false;
+    const item = Buffer.from(key.buffer, key.byteOffset + at, KEY_BYTES).toString('hex');
+    const state = this.held.get(item);
+    if (state === undefined) return false;
+    for (const index of [this.held, this.leased, this.committing]) index.delete(item);
+    this.heldHashes.delete(hash, 0);
+    this.identities?.replace(item, state, undefined);
+    return true;
+  }
+
+  private setDone(item: string, state: ItemState): void {
+    const record = state.record === '' ? null : Buffer.from(state.record, 'hex');
+    const { grants: token, round = 0 } = state;
+    const isFromProgram = state.adopted && state.parent === null;
+    const name = isFromProgram
+      ? ADDED_BY_PROGRAM
+      : nameDigest(state.adopted ? null : identityOf(state));
+    this.done.add({ id: Buffer.from(item, 'hex'), token, record, round, name });
+    writeMark(this.done.mark(this.done.find(item)), state);
+  }
+
+  private isNotDone(item: string): boolean {
+    return this.held.has(item) || this.packed.find(item) >= 0;
+  }
+
+  private unlessDone(item: string): ItemState | undefined {
+    const held = this.held.get(item);
+    if (held !== undefined) return held;
+    const entry = this.packed.find(item);
+    return entry < 0 ? undefined : this.packed.state(entry);
+  }
+
+  private doneAt(entry: number): ItemState {
+    const { token, record, round } = this.done.ending(entry);
+    const selection = this.done.selection(entry);
+    const state = doneState(token, record, round);
+    return selection === 0 ? state : Object.assign(state, { selection });
+  }
+}

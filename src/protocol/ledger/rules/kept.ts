@@ -1,0 +1,141 @@
+/**
+ * The operation `keep` selects the finished items of an earlier selection all at once, and lists only
+ * the exceptions. So a run writes for what has changed, and not for what has not.
+ *
+ * Guarantee: it selects only items that the run has named. The exceptions are computed from the very
+ * state to which the transaction applies, so other writers cannot add to what it covers.
+ */
+import type { OperationOf } from '../../../base/records/items/item.ts';
+import type { DoneTable } from './done-table.ts';
+import type { ItemTable } from './item-table.ts';
+import { FLAG } from './pack.ts';
+
+type Keep = OperationOf<'keep'>;
+
+export type KeptShare = NonNullable<Keep['share']>;
+
+/** The limits of one transaction. What exceeds them is selected item by item. */
+export const KEEPS_MAX = 64;
+export const EXCEPTIONS_MAX = 50_000;
+
+/** Row numbers in the done table and in the packed table. */
+interface Rows {
+  readonly done: readonly number[];
+  readonly failed: readonly number[];
+}
+
+const sizeOf = ({ done, failed }: Rows): number => done.length + failed.length;
+
+/** The done and the failed items of the share that selection `from` has named last. */
+const finishedRows = (items: ItemTable, { from, share }: Pick<Keep, 'from' | 'share'>): Rows => {
+  const { rank, size } = share ?? { rank: 0, size: 1 };
+  const done: number[] = [];
+  for (let entry = 0; entry < items.done.count; entry++) {
+    const isCovered =
+      items.done.selection(entry) === from && items.done.identityHash(entry) % size === rank;
+    if (isCovered && items.isCountedRow(entry)) done.push(entry);
+  }
+  const failed = items.packed.where(
+    FLAG.failed,
+    (pack, row) => pack.selection(row) === from && (pack.identityHash(row) >>> 0) % size === rank,
+  );
+  return { done, failed: [...failed] };
+};
+
+const keysOf = (items: ItemTable, { done, failed }: Rows): string[] => [
+  ...done.map((entry) => items.done.key(entry)),
+  ...failed.map((entry) => items.packed.key(entry)),
+];
+
+/** The keys of the items that this operation would cover without exceptions. */
+export const coveredKeys = (items: ItemTable, keep: Pick<Keep, 'from' | 'share'>): string[] =>
+  keysOf(items, finishedRows(items, keep));
+
+/** Moves the covered items into the table's `selection`, except those with the keys `skipped`. */
+export const applyKeep = (
+  items: ItemTable,
+  keep: Keep,
+  selection: number,
+  skipped: Iterable<string>,
+): { readonly done: number; readonly failed: number } => {
+  const except = [...keep.except, ...skipped];
+  const rows = finishedRows(items, keep);
+  const [exceptDone, exceptFailed] = [items.done, items.packed].map(
+    (table) => new Set(except.map((item) => table.find(item))),
+  ) as [Set<number>, Set<number>];
+  const done = rows.done.filter((entry) => !exceptDone.has(entry));
+  const failed = rows.failed.filter((entry) => !exceptFailed.has(entry));
+  for (const entry of done) items.done.select(entry, selection);
+  for (const entry of failed) items.packed.selectFailed(entry);
+  return { done: done.length, failed: failed.length };
+};
+
+/** The finished items of one shard that a run has named. A done item takes one byte. */
+export class NamedItems {
+  private table: DoneTable | null = null;
+  /** 1 for each named row of `table`. */
+  private rows = new Uint8Array(0);
+  private readonly keys = new Set<string>();
+
+  add(items: ItemTable, item: string): void {
+    const entry = items.doneRow(item);
+    if (entry < 0) this.keys.add(item);
+    else this.rowsIn(items)[entry] = 1;
+  }
+
+  /** The keys of the named items that are outside this selection. */
+  *unselected(items: ItemTable, selection: number): Generator<string> {
+    const rows = this.rowsIn(items);
+    for (let entry = 0; entry < rows.length; entry++)
+      if (rows[entry] === 1 && items.done.selection(entry) < selection) yield items.done.key(entry);
+    yield* [...this.keys].filter((item) => items.selectionOf(item) < selection);
+  }
+
+  /** The operations that select named items with fewer keys than `select` needs. */
+  keeps(items: ItemTable, selection: number, share?: KeptShare): Keep[] {
+    const keeps: Keep[] = [];
+    let room = EXCEPTIONS_MAX;
+    for (const from of this.selections(items)) {
+      if (from >= selection || keeps.length === KEEPS_MAX) continue;
+      const [best] = [{ from }, ...(share === undefined ? [] : [{ from, share }])]
+        .map((covered) => ({ covered, ...this.split(items, finishedRows(items, covered)) }))
+        .filter(({ saved, others }) => saved > 0 && sizeOf(others) <= room)
+        .toSorted((a, b) => b.saved - a.saved);
+      if (best === undefined) continue;
+      keeps.push({ kind: 'keep', ...best.covered, except: keysOf(items, best.others) });
+      room -= sizeOf(best.others);
+    }
+    return keeps;
+  }
+
+  private selections(items: ItemTable): Set<number> {
+    const selections = new Set([...this.keys].map((item) => items.selectionOf(item)));
+    const rows = this.rowsIn(items);
+    for (let entry = 0; entry < rows.length; entry++)
+      if (rows[entry] === 1) selections.add(items.done.selection(entry));
+    return selections;
+  }
+
+  /** `others` are the rows that were not named. The operation itself counts as one key. */
+  private split(items: ItemTable, covered: Rows): { others: Rows; saved: number } {
+    const rows = this.rowsIn(items);
+    const others = {
+      done: covered.done.filter((entry) => rows[entry] !== 1),
+      failed: covered.failed.filter((entry) => !this.keys.has(items.packed.key(entry))),
+    };
+    return { others, saved: sizeOf(covered) - 2 * sizeOf(others) - 1 };
+  }
+
+  /** A shard that continues from a snapshot has a new table, whose rows are in another order. */
+  private rowsIn({ done }: ItemTable): Uint8Array {
+    const { table, rows } = this;
+    if (table === done && rows.length >= done.count) return rows;
+    this.table = done;
+    this.rows = new Uint8Array(2 * done.count);
+    if (table === done) this.rows.set(rows);
+    else
+      for (let entry = 0; table !== null && entry < rows.length; entry++)
+        if (rows[entry] === 1) this.rows[done.find(table.key(entry))] = 1;
+    return this.rows;
+  }
+}

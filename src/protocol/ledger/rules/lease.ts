@@ -1,0 +1,365 @@
+/**
+ * The state machine of one item. Each transition is a function that returns the next state or a
+ * refusal.
+ *
+ *   pending -> leased -> done                 (complete: there is no result to publish)
+ *                     -> committing -> done   (commit is irreversible, finish can be replayed)
+ *                     -> pending              (fail, release, revoke, or the owner left the view)
+ *                     -> failed               (fail with no attempt left)
+ *                     -> withdrawn            (the content of its input has changed)
+ *   done, failed, withdrawn -> pending        (again: the item runs once more)
+ *   pending, leased -> failed                 (cancel)
+ *
+ * A token is the number of grants of its item. It only grows, and a request with an older token is
+ * refused. These functions do not ensure that two writers saw the same state: the create-once
+ * transaction log (ledger.ts) gives each transition exactly one predecessor.
+ */
+import type { Transaction } from '../../../base/records/generated/transaction.ts';
+import { inputOf } from '../../../base/records/items/item-input.ts';
+import type { Interruption, OperationOf, ItemState } from '../../../base/records/items/item.ts';
+import { isFaultInjected } from '../../../base/records/fault-points.ts';
+import { merged } from '../../../base/records/merged.ts';
+
+export type Refusal =
+  /** The item was never added. */
+  | 'unknown'
+  /** A claim of an item that is not pending. */
+  | 'not-pending'
+  /** A claim whose token is not the number of grants plus one. */
+  | 'wrong-token'
+  /** The token is outdated, another master owns the lease, or the lease was revoked. */
+  | 'stale'
+  /** This grant is already completed. */
+  | 'duplicate'
+  /** This grant already has a different outcome, such as a commit of another record. */
+  | 'conflict'
+  /** The `final` flag of a failure contradicts the attempts and the limit. */
+  | 'wrong-limit';
+
+export type Step = ItemState | Refusal;
+
+export const isRefusal = (step: Step): step is Refusal => typeof step === 'string';
+
+export interface Actor {
+  readonly incarnation: string;
+  readonly members: ReadonlySet<string>;
+}
+
+export const addItem = (operation: OperationOf<'add'> | OperationOf<'again'>): ItemState => ({
+  phase: 'pending',
+  ...inputOf(operation),
+  grants: 0,
+  attempts: 0,
+  owner: '',
+  record: '',
+  reason: '',
+});
+
+/**
+ * Makes a finished item pending, with all its attempts. The token check keeps a repeated request
+ * from rerunning it.
+ */
+export const againItem = (item: ItemState, operation: OperationOf<'again'>): Step => {
+  if (operation.token !== item.grants) return 'stale';
+  const { phase } = item;
+  if (phase !== 'done' && phase !== 'failed' && phase !== 'withdrawn') return 'conflict';
+  // A failed item that was interrupted may have a checkpoint, so its attempts keep their numbers.
+  const { interruptions } = item;
+  const kept = phase === 'failed' && interruptions !== undefined;
+  return {
+    ...addItem(operation),
+    grants: item.grants,
+    ...(kept ? { interruptions: interruptions + item.attempts } : {}),
+    ...(operation.request === undefined ? {} : { request: operation.request }),
+  };
+};
+
+/** The holder may withdraw a leased item, and any member may withdraw a failed one. */
+export const withdrawItem = (item: ItemState, token: number, actor: Actor): Step => {
+  const isFailed = item.phase === 'failed' && token === item.grants;
+  const refusal = isFailed ? null : refuseHolder(item, token, actor);
+  return refusal ?? { ...item, phase: 'withdrawn' };
+};
+
+/**
+ * The reason of a miss when the holder found other content under the item's name and added that as
+ * a new item.
+ */
+export const REPLACED = 'its input has another content';
+
+/**
+ * The holder cannot find the input, so the item returns to pending for other members. Once every
+ * member has missed it, the item:
+ * - leaves the selection, if the last holder's command line does not name its directory
+ *   (`setAside`);
+ * - is withdrawn, if a member found other content in its place;
+ * - fails otherwise.
+ */
+export const missItem = (
+  item: ItemState,
+  { token, reason, setAside }: Pick<OperationOf<'miss'>, 'token' | 'reason' | 'setAside'>,
+  actor: Actor,
+): Step => {
+  const refusal = refuseHolder(item, token, actor);
+  if (refusal !== null) return refusal;
+  const unseenBy = [...new Set([...(item.unseenBy ?? []), actor.incarnation])];
+  const isSeen = [...actor.members].some((member) => !unseenBy.includes(member));
+  const why = item.reason === REPLACED ? REPLACED : reason;
+  const attempts = item.attempts - 1;
+  if (!isSeen && setAside === true && item.selection !== undefined) {
+    const { selection: _selection, unseenBy: _unseenBy, ...unselected } = item;
+    return { ...unselected, phase: 'pending', owner: '', attempts };
+  }
+  if (!isSeen) return { ...item, phase: why === REPLACED ? 'withdrawn' : 'failed', reason: why };
+  return { ...item, phase: 'pending', owner: '', attempts, reason: why, unseenBy };
+};
+
+/** Whether this member has missed the item's input while another member has not tried yet. */
+export const isForOthers = ({ unseenBy }: ItemState, actor: Actor): boolean =>
+  unseenBy?.includes(actor.incarnation) === true &&
+  [...actor.members].some((member) => !unseenBy.includes(member));
+
+export const nextToken = ({ grants }: ItemState): number =>
+  isFaultInjected('token-reused') ? 1 : grants + 1;
+
+const withoutDelay = (item: ItemState): ItemState => {
+  if (item.delay === undefined) return item;
+  const { delay: _, ...others } = item;
+  return others;
+};
+
+export const claimItem = (item: ItemState, token: number, actor: Actor, round?: number): Step => {
+  if (item.phase !== 'pending') return 'not-pending';
+  if (token !== nextToken(item)) return 'wrong-token';
+  return merged(withoutDelay(item), {
+    phase: 'leased',
+    grants: token,
+    attempts: item.attempts + 1,
+    owner: actor.incarnation,
+    ...(round === undefined ? {} : { round }),
+  });
+};
+
+/** Returns null if `actor` holds the lease under `token`, and otherwise the refusal. */
+const refuseHolder = (item: ItemState, token: number, actor: Actor): Refusal | null => {
+  if (token !== item.grants) return 'stale';
+  switch (item.phase) {
+    case 'leased':
+      return item.owner === actor.incarnation ? null : 'stale';
+    case 'committing':
+      return item.owner === actor.incarnation ? 'conflict' : 'stale';
+    case 'done':
+    case 'failed':
+      return 'duplicate';
+    case 'pending':
+    case 'withdrawn':
+      return 'stale';
+  }
+};
+
+export const completeItem = (item: ItemState, token: number, actor: Actor): Step =>
+  refuseHolder(item, token, actor) ?? { ...item, phase: 'done', reason: '' };
+
+export const commitItem = (
+  item: ItemState,
+  { token, record, sealed }: Pick<OperationOf<'commit'>, 'token' | 'record' | 'sealed'>,
+  actor: Actor,
+): Step =>
+  refuseHolder(item, token, actor) ??
+  merged(item, {
+    phase: 'committing',
+    record,
+    reason: '',
+    ...(sealed === undefined ? {} : { sealed }),
+  });
+
+/**
+ * The owner may finish, and so may any member once the owner has left the view, because publication
+ * is create-once.
+ */
+export const finishItem = (item: ItemState, token: number, actor: Actor): Step => {
+  if (token !== item.grants) return 'stale';
+  if (item.phase === 'done') return 'duplicate';
+  if (item.phase !== 'committing') return 'stale';
+  if (item.owner !== actor.incarnation && actor.members.has(item.owner)) return 'stale';
+  const { sealed: _, ...others } = item;
+  return merged<ItemState>(others, { phase: 'done' });
+};
+
+export const failItem = (item: ItemState, operation: OperationOf<'fail'>, actor: Actor): Step => {
+  const refusal = refuseHolder(item, operation.token, actor);
+  if (refusal !== null) return refusal;
+  const isLastAttempt = item.attempts >= operation.limit;
+  if (operation.final !== isLastAttempt) return 'wrong-limit';
+  const { reason, delay, exhausted } = operation;
+  const after = { ...item, reason, ...(exhausted === undefined ? {} : { exhausted }) };
+  return operation.final
+    ? { ...after, phase: 'failed' }
+    : { ...after, phase: 'pending', owner: '', ...(delay === undefined ? {} : { delay }) };
+};
+
+/** Ends a lease without using an attempt. */
+export const unleaseItem = (item: ItemState, interrupted?: Interruption): ItemState => ({
+  ...item,
+  phase: 'pending',
+  owner: '',
+  attempts: item.attempts - 1,
+  ...(interrupted === undefined ? {} : { interruptions: (item.interruptions ?? 0) + 1 }),
+  ...(interrupted === 'overrun' ? { overruns: (item.overruns ?? 0) + 1 } : {}),
+});
+
+export const releaseItem = (
+  item: ItemState,
+  token: number,
+  actor: Actor,
+  interrupted?: Interruption,
+): Step => refuseHolder(item, token, actor) ?? unleaseItem(item, interrupted);
+
+/**
+ * Any process may revoke a lease. The grant uses no attempt, and its completion will be refused as
+ * stale.
+ */
+export const revokeItem = (item: ItemState, token: number): Step => {
+  if (token !== item.grants) return 'stale';
+  switch (item.phase) {
+    case 'leased':
+      return { ...item, phase: 'pending', owner: '', attempts: item.attempts - 1 };
+    case 'committing':
+      return 'conflict';
+    case 'done':
+    case 'failed':
+      return 'duplicate';
+    case 'pending':
+    case 'withdrawn':
+      return 'stale';
+  }
+};
+
+/** Consumes the next token, so that a current holder of the item is refused as stale. */
+export const cancelItem = (
+  item: ItemState,
+  { token, reason, request }: OperationOf<'cancel'>,
+  actor: Actor,
+): Step => {
+  if (token !== item.grants) return 'stale';
+  if (item.phase !== 'pending' && item.phase !== 'leased') return 'conflict';
+  const owner = actor.incarnation;
+  const lease = item.phase === 'leased' ? ({ wasLeased: true } as const) : {};
+  const mark = request === undefined ? {} : { request, ...lease };
+  return { ...item, phase: 'failed', grants: token + 1, owner, reason, cancelled: true, ...mark };
+};
+
+export type Items = Pick<ReadonlyMap<string, ItemState>, 'get'>;
+
+export interface TakenLease {
+  readonly item: string;
+  readonly token: number;
+}
+
+/**
+ * The leases of `owner` that a transaction revokes or cancels. `items` is the state before the
+ * transaction.
+ */
+export const revokedFrom = (
+  owner: string,
+  { operations }: Pick<Transaction, 'operations'>,
+  items: Items,
+): TakenLease[] =>
+  operations.flatMap((operation) =>
+    (operation.kind === 'revoke' || operation.kind === 'cancel') &&
+    items.get(operation.item)?.owner === owner
+      ? [{ item: operation.item, token: operation.token }]
+      : [],
+  );
+
+export const leasesOf = (
+  state: { readonly leased: Iterable<string>; readonly items: Items },
+  owner: string,
+): TakenLease[] => {
+  const found: TakenLease[] = [];
+  for (const item of state.leased) {
+    const held = state.items.get(item);
+    if (held?.owner === owner) found.push({ item, token: held.grants });
+  }
+  return found;
+};
+
+/** Whether a lease was revoked in transactions that were skipped by loading a snapshot. */
+export const wasRevokedSince = (after: ItemState | undefined, token: number): boolean =>
+  after === undefined || after.grants !== token || after.phase === 'pending';
+
+/**
+ * Whether a transaction of `owner` is among those that were skipped by loading a snapshot. Only a
+ * claim leaves proof of that. For other operations the result is false, which is safe because
+ * repeating them changes nothing.
+ */
+export const wasApplied = (
+  { operations }: Pick<Transaction, 'operations'>,
+  items: Items,
+  owner: string,
+): boolean =>
+  operations.some((operation) => {
+    if (operation.kind !== 'claim') return false;
+    const { phase, owner: holder, grants } = items.get(operation.item) ?? {};
+    return phase === 'leased' && holder === owner && grants === operation.token;
+  });
+
+/**
+ * The leases that expire when a transaction opens a view. `state` is the state before the
+ * transaction.
+ */
+export const expiringWith = (
+  { operations: [first] }: Pick<Transaction, 'operations'>,
+  state: { readonly leased: Iterable<string>; readonly items: Items },
+): TakenLease[] => {
+  if (first?.kind !== 'view') return [];
+  const members = new Set(first.members);
+  const expiring: TakenLease[] = [];
+  for (const item of state.leased) {
+    const { owner, grants } = state.items.get(item) ?? { owner: '', grants: 0 };
+    if (owner !== '' && !members.has(owner)) expiring.push({ item, token: grants });
+  }
+  return expiring;
+};
+
+/**
+ * Ends the lease of an owner that left the view, and counts the attempt. A view operation without
+ * `lone` does this.
+ */
+export const expireItem = (item: ItemState): ItemState => ({
+  ...item,
+  phase: 'pending',
+  owner: '',
+});
+
+/**
+ * After an item was lost with this many masters, it runs alone. One loss usually has another cause,
+ * such as a node failure or the job's time limit. Waiting for a second loss may cost one more
+ * master, but saves hours of idle processors.
+ */
+const LOSSES_BEFORE_ALONE = 2;
+
+/**
+ * How often the item was lost while it ran alone, and so caused the loss. Null if it may run beside
+ * other items.
+ */
+export const lossesAlone = ({ losses = 0 }: Pick<ItemState, 'losses'>): number | null =>
+  losses < LOSSES_BEFORE_ALONE ? null : losses - LOSSES_BEFORE_ALONE;
+
+/**
+ * The number of a lease's attempt among all that may have started, including those that were
+ * interrupted or lost and so do not count against the limit.
+ */
+export const attemptNumber = ({
+  attempts,
+  interruptions = 0,
+  losses = 0,
+}: Pick<ItemState, 'attempts' | 'interruptions' | 'losses'>): number =>
+  attempts + interruptions + Math.min(losses, LOSSES_BEFORE_ALONE);
+
+/** Ends the lease of an owner that left the view. The attempt counts only if the item ran alone. */
+export const loseItem = (item: ItemState): ItemState => ({
+  ...expireItem(item),
+  attempts: item.attempts - (lossesAlone(item) === null ? 1 : 0),
+  losses: (item.losses ?? 0) + 1,
+});

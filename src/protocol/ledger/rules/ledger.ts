@@ -1,0 +1,379 @@
+/**
+ * The state of one ledger shard, and how a transaction changes it.
+ *
+ * `applyTransaction` depends only on the state and the transaction, so all readers of a log reach
+ * the same state. It applies a transaction completely or not at all. Each transaction number is
+ * created once, so a token is granted once even if locks or caches misbehave.
+ */
+import { check } from '../../../base/records/assert.ts';
+import type { Transaction } from '../../../base/records/generated/transaction.ts';
+import { identityOf } from '../../../base/records/items/item-input.ts';
+import { ItemTable, type ItemIndex } from './item-table.ts';
+import { applyKeep } from './kept.ts';
+import {
+  addItem,
+  againItem,
+  cancelItem,
+  claimItem,
+  commitItem,
+  completeItem,
+  expireItem,
+  failItem,
+  finishItem,
+  isForOthers,
+  isRefusal,
+  loseItem,
+  missItem,
+  releaseItem,
+  revokeItem,
+  unleaseItem,
+  withdrawItem,
+  type Actor,
+  type Refusal,
+  type Step,
+} from './lease.ts';
+import {
+  isOnItem,
+  type ItemOperation,
+  type ItemState,
+  type Operation,
+  type OperationOf,
+} from '../../../base/records/items/item.ts';
+import { PACK_ROWS } from './pack.ts';
+import { segmentName, segmentStart } from '../../../base/records/segment.ts';
+import { inSelection, isEarlierResult, isSelected, isSetAside, selectItem } from './selection.ts';
+
+export interface ShardState {
+  readonly epoch: string;
+  readonly shard: number;
+  /** The number of shards in the ledger. */
+  readonly shards: number;
+  /** The number and digest of the last applied transaction; 0 and '' before the first. */
+  number: number;
+  last: string;
+  /**
+   * The directory of the next transaction, and the number of the last transaction that ended a
+   * segment, or 0.
+   */
+  segment: string;
+  rolled: number;
+  /** The view of the last transaction, and its members. */
+  view: number;
+  members: ReadonlySet<string>;
+  /** The current selection (selection.ts); 0 until a run has recorded one. */
+  selection: number;
+  /** The number of items with a result that are outside the selection. */
+  earlier: number;
+  /** The number of failed items that this selection inherited from an earlier one. */
+  failedBefore: number;
+  /** Every stored request up to this position is in the ledger. Shard 0 has the highest value. */
+  applied: number;
+  /** The coverage features of all added items. */
+  readonly features: Set<number>;
+  readonly items: ItemTable;
+  /** Invariant: an item that is not done is in exactly the index that `indexOf` returns. */
+  readonly pending: PendingIndex;
+  readonly leased: ItemIndex;
+  readonly committing: ItemIndex;
+  readonly failed: ItemIndex;
+  readonly withdrawn: ItemIndex;
+  readonly setAside: ItemIndex;
+}
+
+/** Iterates in start order (order.ts). */
+interface PendingIndex extends ItemIndex {
+  /** The items whose last failure asked for a wait. */
+  readonly delayed: ReadonlySet<string>;
+}
+
+/** Null for a done item, which is in no index. */
+export const indexOf = (state: ShardState, item: ItemState): ItemIndex | null => {
+  if (item.phase === 'done') return null;
+  return isSetAside(item, state.selection) ? state.setAside : state[item.phase];
+};
+
+export const beginSelection = (state: ShardState, selection: number): void => {
+  state.items.packed.beginSelection(selection);
+  state.selection = selection;
+  state.earlier = state.items.size - state.setAside.size - state.leased.size - state.withdrawn.size;
+  state.failedBefore = 0;
+};
+
+const withIndexes = (
+  items: ItemTable,
+): Pick<ShardState, 'items' | 'setAside' | Exclude<ItemState['phase'], 'done'>> => ({
+  items,
+  pending: Object.assign(items.index('pending'), { delayed: items.packed.delayed }),
+  leased: items.leased,
+  committing: items.committing,
+  failed: items.index('failed'),
+  withdrawn: items.index('withdrawn'),
+  setAside: items.index('setAside'),
+});
+
+const NO_INCARNATION = '0'.repeat(32);
+
+/** `origin` is the incarnation of the master that created the job. */
+export const emptyShard = (
+  epoch: string,
+  shard: number,
+  shards: number,
+  origin = NO_INCARNATION,
+): ShardState => ({
+  epoch,
+  shard,
+  shards,
+  number: 0,
+  last: '',
+  segment: segmentName(1, origin),
+  rolled: 0,
+  view: 0,
+  members: new Set(),
+  selection: 0,
+  earlier: 0,
+  failedBefore: 0,
+  applied: 0,
+  features: new Set(),
+  ...withIndexes(new ItemTable(shards)),
+});
+
+/** Whether a member wants to claim this pending item now. */
+export type Choice = (item: string, state: ItemState) => boolean;
+
+/** Counts the pending items that this member may claim and wants, up to `count`. */
+export const claimableIn = (
+  state: ShardState,
+  incarnation: string,
+  { count, isWanted }: { readonly count: number; readonly isWanted: Choice },
+): number => {
+  let found = 0;
+  if (count > 0)
+    for (const _ of new Draft(state, incarnation).pending(isWanted)) if (++found >= count) break;
+  return found;
+};
+
+/** The shard of an item: the first 32 bits of its key, modulo the number of shards. */
+export const shardOf = (item: string, shards: number): number =>
+  Number.parseInt(item.slice(0, 8), 16) % shards;
+
+/**
+ * Uncommitted changes on top of a shard state, so that a refused transaction leaves the state
+ * untouched.
+ */
+export class Draft {
+  readonly changes = new Map<string, ItemState>();
+  readonly base: ShardState;
+  actor: Actor;
+  selection: number;
+  applied: number;
+  private failedBefore = 0;
+  private readonly keeps: OperationOf<'keep'>[] = [];
+  private readonly features: (readonly number[])[] = [];
+
+  constructor(base: ShardState, incarnation: string) {
+    this.base = base;
+    this.actor = { incarnation, members: base.members };
+    this.selection = base.selection;
+    this.applied = base.applied;
+  }
+
+  get(item: string): ItemState | undefined {
+    return this.changes.get(item) ?? this.base.items.get(item);
+  }
+
+  /**
+   * Returns the leases of masters that the view drops. `lone` selects the rule that an item which
+   * was lost twice runs alone; in transactions without it, each loss counts as an attempt. The
+   * items of `stopped` masters are not lost, but interrupted.
+   */
+  enterView({ members, lone, stopped, selection = 0 }: Omit<OperationOf<'view'>, 'kind'>): void {
+    this.selection = Math.max(this.selection, selection);
+    this.actor = { incarnation: this.actor.incarnation, members: new Set(members) };
+    for (const item of this.base.leased) {
+      const state = this.base.items.get(item);
+      check(state !== undefined, 'a leased item is known');
+      if (this.actor.members.has(state.owner)) continue;
+      if (stopped?.includes(state.owner) === true)
+        this.changes.set(item, unleaseItem(state, 'stop'));
+      else this.changes.set(item, lone === true ? loseItem(state) : expireItem(state));
+    }
+  }
+
+  /** Returns null on success, and otherwise the refusal. Adding a known item changes nothing. */
+  apply(operation: Operation): Refusal | null {
+    if (operation.kind === 'applied') {
+      this.applied = Math.max(this.applied, operation.position);
+      return null;
+    }
+    if (operation.kind === 'keep') {
+      if (operation.from >= this.selection) return 'conflict';
+      this.keeps.push(operation);
+      return null;
+    }
+    check(isOnItem(operation), 'the operation concerns an item');
+    const item = this.get(operation.item);
+    if (operation.kind === 'add') {
+      if (item !== undefined) return null;
+      this.changes.set(operation.item, inSelection(addItem(operation), this.selection));
+      if (operation.features !== undefined) this.features.push(operation.features);
+      return null;
+    }
+    if (item === undefined) return 'unknown';
+    const step = stepItem(item, operation, this);
+    if (isRefusal(step)) return step;
+    if (operation.kind === 'select' && item.phase === 'failed' && !isSelected(item, this.selection))
+      this.failedBefore += 1;
+    this.changes.set(operation.item, step);
+    return null;
+  }
+
+  /** Like `ItemTable.isNamed`, including the draft's changes. */
+  isNamed(item: string, identity: string | null): boolean {
+    const changed = this.changes.get(item);
+    // The state of a done item has no name: only its row knows the identity.
+    if (changed === undefined || changed.phase === 'done')
+      return this.base.items.isNamed(item, identity);
+    return changed.adopted || identityOf(changed) === identity;
+  }
+
+  /** The pending items that the actor may claim and wants, in start order (order.ts). */
+  *pending(isWanted: Choice): Generator<readonly [string, ItemState]> {
+    const isOpen = (item: string, state: ItemState): boolean =>
+      state.phase === 'pending' &&
+      isSelected(state, this.selection) &&
+      !isForOthers(state, this.actor) &&
+      isWanted(item, state);
+    let passed = 0;
+    for (const item of this.base.pending) {
+      const state = this.get(item);
+      if (state !== undefined && isOpen(item, state)) yield [item, state];
+      // Every claim passes the items that this host cannot run, so they must not be decoded each time.
+      else if (++passed > PACK_ROWS) this.base.items.packed.keepDecoded(item);
+    }
+    for (const [item, state] of this.changes)
+      if (!this.base.pending.has(item) && isOpen(item, state)) yield [item, state];
+  }
+
+  merge(): void {
+    const { base, selection } = this;
+    if (selection > base.selection) beginSelection(base, selection);
+    for (const keep of this.keeps) {
+      const kept = applyKeep(base.items, keep, selection, this.changes.keys());
+      base.earlier -= kept.done;
+      base.failedBefore += kept.failed;
+    }
+    for (const [item, after] of this.changes) {
+      const prior = base.items.get(item);
+      if (prior !== undefined && isEarlierResult(prior, selection)) base.earlier -= 1;
+      if (isEarlierResult(after, selection)) base.earlier += 1;
+      base.items.set(item, after);
+    }
+    base.failedBefore += this.failedBefore;
+    base.applied = this.applied;
+    for (const feature of this.features.flat()) base.features.add(feature);
+  }
+}
+
+const stepItem = (
+  item: ItemState,
+  operation: Exclude<ItemOperation, { kind: 'add' }>,
+  { actor, selection }: Pick<Draft, 'actor' | 'selection'>,
+): Step => {
+  switch (operation.kind) {
+    case 'claim':
+      if (!isSelected(item, selection)) return 'not-pending';
+      return claimItem(item, operation.token, actor, operation.round);
+    case 'complete':
+      return completeItem(item, operation.token, actor);
+    case 'commit':
+      return commitItem(item, operation, actor);
+    case 'finish':
+      return finishItem(item, operation.token, actor);
+    case 'fail':
+      return failItem(item, operation, actor);
+    case 'release':
+      return releaseItem(item, operation.token, actor, operation.interrupted);
+    case 'revoke':
+      return revokeItem(item, operation.token);
+    case 'again': {
+      const step = againItem(item, operation);
+      if (isRefusal(step)) return step;
+      return inSelection(step, operation.request === undefined ? selection : (item.selection ?? 0));
+    }
+    case 'select':
+      return selectItem(item, operation, selection);
+    case 'cancel':
+      return cancelItem(item, operation, actor);
+    case 'withdraw':
+      return withdrawItem(item, operation.token, actor);
+    case 'miss':
+      return missItem(item, operation, actor);
+  }
+};
+
+export type Applied = { readonly ok: true } | { readonly ok: false; readonly invalid: string };
+
+const invalid = (reason: string): Applied => ({ ok: false, invalid: reason });
+
+const OUTSIDE_OPERATIONS: ReadonlySet<string> = new Set([
+  'keep',
+  'add',
+  'select',
+  'again',
+  'withdraw',
+  'cancel',
+  'applied',
+]);
+
+/** Whether the transaction only revokes leases [P-59], or only steers a stored job [P-247]. */
+export const needsNoMember = ({
+  operations,
+  outside,
+}: Pick<Transaction, 'operations' | 'outside'>): boolean =>
+  operations.every(({ kind }) =>
+    outside === true ? OUTSIDE_OPERATIONS.has(kind) : kind === 'revoke',
+  );
+
+/**
+ * Applies the next transaction of the log to `state` in place, or returns why it cannot be the
+ * next.
+ */
+export const applyTransaction = (state: ShardState, transaction: Transaction): Applied => {
+  if (transaction.epoch !== state.epoch) return invalid('it belongs to another epoch');
+  if (transaction.shard !== state.shard) return invalid('it belongs to another shard');
+  if (transaction.number !== state.number + 1) return invalid('its number is not the next one');
+  if (transaction.previous !== state.last) return invalid('it does not follow its predecessor');
+  if (transaction.view < state.view) return invalid('its view is older than the shard');
+  const [first, ...others] = transaction.operations;
+  const opensView = transaction.view > state.view;
+  if (opensView !== (first?.kind === 'view'))
+    return invalid('a view operation stands first exactly when the view is new');
+  if (others.some((operation) => operation.kind === 'view'))
+    return invalid('a view operation stands elsewhere than first');
+  const last = transaction.operations.at(-1);
+  if (transaction.operations.slice(0, -1).some((operation) => operation.kind === 'roll'))
+    return invalid('a roll operation stands elsewhere than last');
+  if (last?.kind === 'roll' && segmentStart(last.segment) !== transaction.number + 1)
+    return invalid('a roll operation names a segment that does not follow');
+  const draft = new Draft(state, transaction.incarnation);
+  if (first?.kind === 'view') draft.enterView(first);
+  if (!needsNoMember(transaction) && !draft.actor.members.has(transaction.incarnation))
+    return invalid('its writer is not a member of the view');
+  for (const [index, operation] of transaction.operations.entries()) {
+    if (operation.kind === 'view' || operation.kind === 'roll') continue;
+    if (isOnItem(operation) && shardOf(operation.item, state.shards) !== state.shard)
+      return invalid(`operation ${index} is about an item of another shard`);
+    const refusal = draft.apply(operation);
+    if (refusal !== null) return invalid(`operation ${index} (${operation.kind}): ${refusal}`);
+  }
+  draft.merge();
+  state.number = transaction.number;
+  state.last = transaction.digest;
+  if (last?.kind === 'roll') {
+    state.segment = last.segment;
+    state.rolled = transaction.number;
+  }
+  state.view = transaction.view;
+  state.members = draft.actor.members;
+  return { ok: true };
+};

@@ -1,0 +1,148 @@
+/**
+ * The order in which pending items start: by rank, then by list position, then by arrival. An item
+ * without a rank has rank 0. An item without a position comes last in its rank, and so does one
+ * that has failed or was lost with its master, so that it cannot hold up the others. An item that
+ * needs more memory comes first, or all the smaller items would overtake it.
+ *
+ * The order is advice. A log may claim any pending item, and replay never consults the order.
+ */
+import type { ItemState, Lease } from '../../../base/records/items/item.ts';
+import { placeOf } from '../../../base/records/items/values.ts';
+
+export interface Priority {
+  readonly rank: number;
+  readonly position: number;
+}
+
+/** Larger than every position, and small enough for V8 to store without a heap allocation. */
+const LAST = 2 ** 30 - 1;
+
+/** `position` is stored only where it differs from the parameter "#", which never changes. */
+export const positionOf = ({
+  position,
+  parameters,
+}: Pick<Lease, 'position' | 'parameters'>): number => position ?? placeOf(parameters);
+
+type Ordered = Pick<
+  ItemState,
+  'rank' | 'position' | 'parameters' | 'attempts' | 'losses' | 'exhausted'
+>;
+
+const turnOf = (item: Ordered): number => {
+  if (item.losses !== undefined) return LAST;
+  if (item.exhausted?.memory !== undefined) return 0;
+  return item.attempts > 0 ? LAST : Math.min(LAST, positionOf(item));
+};
+
+export const priorityOf = (item: Ordered): Priority => ({
+  rank: item.rank ?? 0,
+  position: turnOf(item),
+});
+
+const byRank = (one: Priority, other: Priority): number => one.rank - other.rank;
+
+const byPriority = (one: Priority, other: Priority): number =>
+  byRank(one, other) || one.position - other.position;
+
+/** Sorts leases as their items were sorted while they were pending. */
+export const inStartOrder = (leases: readonly Lease[]): Lease[] =>
+  leases
+    .map((lease) => ({ lease, ...priorityOf({ ...lease, attempts: lease.attempts - 1 }) }))
+    .toSorted(byPriority)
+    .map(({ lease }) => lease);
+
+/**
+ * How many items to take from each queue to get the first `count` of all. With `fewQueues` only
+ * ranks are merged: within a rank, the queue with the first item is emptied before the next one.
+ * The shares end before the first item that `admits` refuses.
+ */
+export const sharesOf = (
+  queues: readonly Iterator<readonly [string, ItemState]>[],
+  {
+    count,
+    fewQueues,
+    admits,
+  }: {
+    readonly count: number;
+    readonly fewQueues: boolean;
+    readonly admits?: ((item: ItemState) => boolean) | undefined;
+  },
+): number[] => {
+  const shares = queues.map(() => 0);
+  const headOf = (
+    queue: number,
+  ): (Priority & { readonly queue: number; readonly item: ItemState })[] => {
+    const next = queues[queue]?.next();
+    return next === undefined || next.done === true
+      ? []
+      : [{ queue, item: next.value[1], ...priorityOf(next.value[1]) }];
+  };
+  const compare = fewQueues ? byRank : byPriority;
+  const heads = queues.flatMap((_, queue) => headOf(queue)).toSorted(byPriority);
+  for (let taken = 0; taken < count && heads.length > 0; taken++) {
+    const first = heads.reduce((best, head) => (compare(head, best) < 0 ? head : best));
+    if (admits?.(first.item) === false) break;
+    shares[first.queue] = (shares[first.queue] ?? 0) + 1;
+    heads.splice(heads.indexOf(first), 1, ...headOf(first.queue));
+  }
+  return shares;
+};
+
+const BLOCK_ROWS_MAX = 512;
+
+/** The first index below `length` that is not `isBefore`, or `length`. */
+const firstNot = (length: number, isBefore: (index: number) => boolean): number => {
+  let [low, high] = [0, length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (isBefore(middle)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+};
+
+/** The numbers of a shard's pending rows in start order. A row that arrived later has a higher number. */
+export class PendingQueue {
+  /** Sorted, and split so that a change moves few rows. Invariant: no block is empty. */
+  private readonly blocks: number[][] = [];
+  private readonly compare: (one: number, other: number) => number;
+
+  /** The priority of a row must not change while it is in the queue. */
+  constructor(priorityOfRow: (row: number) => number, rows: Iterable<number>) {
+    this.compare = (one, other) => priorityOfRow(one) - priorityOfRow(other) || one - other;
+    const sorted = [...rows].toSorted(this.compare);
+    for (let at = 0; at < sorted.length; at += BLOCK_ROWS_MAX)
+      this.blocks.push(sorted.slice(at, at + BLOCK_ROWS_MAX));
+  }
+
+  add(row: number): void {
+    if (this.blocks.length === 0) return void this.blocks.push([row]);
+    const { block, blockAt, at } = this.locate(row);
+    block.splice(at, 0, row);
+    if (block.length > BLOCK_ROWS_MAX)
+      this.blocks.splice(blockAt + 1, 0, block.splice(BLOCK_ROWS_MAX / 2));
+  }
+
+  /** The row must be in the queue. */
+  delete(row: number): void {
+    const { block, blockAt, at } = this.locate(row);
+    block.splice(at, 1);
+    if (block.length === 0) this.blocks.splice(blockAt, 1);
+  }
+
+  *[Symbol.iterator](): Generator<number> {
+    for (const block of this.blocks) yield* block;
+  }
+
+  /** Where the row is, or belongs. There must be a block. */
+  private locate(row: number): { block: number[]; blockAt: number; at: number } {
+    const { blocks, compare } = this;
+    const blockAt = firstNot(
+      blocks.length - 1,
+      (index) => compare(blocks[index]?.at(-1) as number, row) < 0,
+    );
+    const block = blocks[blockAt] as number[];
+    const at = firstNot(block.length, (index) => compare(block[index] as number, row) < 0);
+    return { block, blockAt, at };
+  }
+}

@@ -1,0 +1,273 @@
+/**
+ * A pack holds up to 128 pending, failed or withdrawn items, in the same form in memory and in files.
+ * Each item has a row with what counting, ordering and searching need:
+ *
+ *   key (32) ‖ start of its identity digest (8) ‖ selection (4) ‖ turn within its rank (4)
+ *   ‖ parameter "#" (4) ‖ hash of its name (2) ‖ hash of the name's last part (2) ‖ rank (1)
+ *   ‖ flags (1) ‖ number of its line (1)
+ *
+ * Its whole state is one line of JSON in the pack's deflated text, which is decoded on demand.
+ *
+ * Nothing in a row changes, except that its flags become 0 when the item leaves it, and that `keep`
+ * raises its selection. The selection of the row overrides that of the line.
+ */
+import { basename } from 'node:path';
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { FlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { isSnapshotItem, whySnapshotItem } from '../../../base/records/generated/snapshot-item.ts';
+import { identityOf } from '../../../base/records/items/item-input.ts';
+import { nameDigest } from '../../../base/records/items/item-key.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import { placeOf } from '../../../base/records/items/values.ts';
+import { merged } from '../../../base/records/merged.ts';
+import { parseJson } from '../../../base/strings/json.ts';
+import { KEY_BYTES, viewOf } from './hash-index.ts';
+import { priorityOf } from './order.ts';
+
+export const PACK_ROWS = 128;
+/** A pack with values of this length takes no more items, because its text must fit one string. */
+const VALUE_CHARACTERS_MAX = 4 * 1024 * 1024;
+/** The length of V8's longest string. */
+const TEXT_BYTES_MAX = 2 ** 29 - 24;
+
+export const IDENTITY_AT = KEY_BYTES;
+const SELECTION_AT = IDENTITY_AT + 8;
+const TURN_AT = SELECTION_AT + 4;
+const PLACE_AT = TURN_AT + 4;
+const NAME_AT = PLACE_AT + 4;
+const LAST_PART_AT = NAME_AT + 2;
+const RANK_AT = LAST_PART_AT + 2;
+const FLAGS_AT = RANK_AT + 1;
+const LINE_AT = FLAGS_AT + 1;
+export const ROW_BYTES = LINE_AT + 1;
+
+const NO_PLACE = 0xffff_ffff;
+
+export const FLAG = {
+  pending: 1,
+  failed: 2,
+  withdrawn: 4,
+  /** It has a `delay`. */
+  delayed: 8,
+  /** It was granted or cancelled at least once. */
+  started: 16,
+  /** It has an identity, and is not adopted. */
+  input: 32,
+  /** It is adopted, and has no parent. */
+  fromProgram: 64,
+  cancelled: 128,
+} as const;
+
+export const ANY_PHASE = FLAG.pending | FLAG.failed | FLAG.withdrawn;
+
+export type PackedState = ItemState & { readonly phase: 'pending' | 'failed' | 'withdrawn' };
+
+const flagsOf = (state: PackedState): number =>
+  FLAG[state.phase] |
+  (state.delay === undefined ? 0 : FLAG.delayed) |
+  (state.grants === 0 ? 0 : FLAG.started) |
+  (state.adopted || identityOf(state) === null ? 0 : FLAG.input) |
+  (state.adopted && state.parent === null ? FLAG.fromProgram : 0) |
+  (state.cancelled === true ? FLAG.cancelled : 0);
+
+/** The upper half of 32-bit FNV-1a over the UTF-16 code units, XORed with its lower half. */
+export const hashOfName = (name: string): number => {
+  let hash = 0x811c_9dc5;
+  for (let at = 0; at < name.length; at++)
+    hash = Math.imul(hash ^ name.charCodeAt(at), 0x0100_0193);
+  return (hash ^ (hash >>> 16)) & 0xffff;
+};
+
+export const hashOfLastPart = (path: string): number => hashOfName(basename(path));
+
+/** Stands for the hash of an item whose name and origin have different last parts. */
+export const ANY_LAST_PART = 0;
+
+const lastPartHashOf = ({ name, origin }: ItemState): number => {
+  const hash = hashOfLastPart(name ?? '');
+  return origin === undefined || hashOfLastPart(origin) === hash ? hash : ANY_LAST_PART;
+};
+
+/** The checksum of the file was right, so its writer was at fault. */
+const malformed = (reason: string): FlockstepError =>
+  new FlockstepError('E_RECORD', `a summary of the job holds a malformed item: ${reason}`, {
+    details: { reason },
+  });
+
+export class Pack {
+  readonly view: DataView;
+  /** The number of rows, including those that their items have left. */
+  count = 0;
+  /** The number of rows that still have their item, which the table keeps. */
+  used = 0;
+  /** Every flag that any row has had, so that a search can skip the pack. */
+  allFlags = 0;
+  private valueCharacters = 0;
+  private readonly rows: Buffer;
+  /** Null while `states` has the only copy of the states. */
+  private text: Uint8Array | null = null;
+  private lines: readonly string[] | null = null;
+  /** The index is the number of the line. */
+  private states: (ItemState | undefined)[] = [];
+
+  constructor(rows: Buffer = Buffer.alloc(PACK_ROWS * ROW_BYTES)) {
+    this.rows = rows;
+    this.view = viewOf(rows);
+  }
+
+  /** `bytes` are the number of rows (1), the rows and the text. Null if they are no pack. */
+  static decode(bytes: Buffer): Pack | null {
+    const count = bytes[0] ?? 0;
+    const end = 1 + count * ROW_BYTES;
+    if (count === 0 || count > PACK_ROWS || end >= bytes.length) return null;
+    const pack = new Pack(bytes.subarray(1, end));
+    pack.count = count;
+    pack.text = bytes.subarray(end);
+    for (let at = 1 + FLAGS_AT; at < end; at += ROW_BYTES) {
+      const flags = bytes[at] as number;
+      const phase = flags & ANY_PHASE;
+      if (phase !== FLAG.pending && phase !== FLAG.failed && phase !== FLAG.withdrawn) return null;
+      pack.allFlags |= flags;
+    }
+    return pack;
+  }
+
+  /**
+   * Returns a function that encodes the rows from `first` on as they are now, or null if none of
+   * them has an item.
+   */
+  capture(first: number): (() => Buffer) | null {
+    const flags = new Uint8Array(this.count);
+    const selections = new Uint32Array(this.count);
+    for (let row = first; row < this.count; row++) {
+      flags[row] = this.flags(row);
+      selections[row] = this.selection(row);
+    }
+    return flags.some((each) => each !== 0) ? () => this.encode(flags, selections) : null;
+  }
+
+  private encode(flags: Uint8Array, selections: Uint32Array): Buffer {
+    const rows = Buffer.from(this.rows);
+    let count = 0;
+    for (let row = 0; row < flags.length; row++) {
+      if (flags[row] === 0) continue;
+      if (count < row) rows.copyWithin(count * ROW_BYTES, row * ROW_BYTES, (row + 1) * ROW_BYTES);
+      rows.writeUInt32BE(selections[row] as number, count * ROW_BYTES + SELECTION_AT);
+      rows[count++ * ROW_BYTES + FLAGS_AT] = flags[row] as number;
+    }
+    return Buffer.concat([Buffer.of(count), rows.subarray(0, count * ROW_BYTES), this.deflated()]);
+  }
+
+  get isFull(): boolean {
+    return this.count === PACK_ROWS || this.valueCharacters >= VALUE_CHARACTERS_MAX;
+  }
+
+  /** Only for a pack that was neither decoded from a file nor shrunk. */
+  add(item: string, state: PackedState): number {
+    const { rows, view } = this;
+    const at = this.count * ROW_BYTES;
+    const { rank, position } = priorityOf(state);
+    const place = placeOf(state.parameters);
+    const flags = flagsOf(state);
+    rows.write(item, at, KEY_BYTES, 'hex');
+    nameDigest(identityOf(state)).copy(rows, at + IDENTITY_AT, 0, SELECTION_AT - IDENTITY_AT);
+    view.setUint32(at + SELECTION_AT, state.selection ?? 0);
+    view.setUint32(at + TURN_AT, position);
+    view.setUint32(at + PLACE_AT, place < NO_PLACE ? place : NO_PLACE);
+    view.setUint16(at + NAME_AT, hashOfName(state.name ?? ''));
+    view.setUint16(at + LAST_PART_AT, lastPartHashOf(state));
+    view.setUint8(at + RANK_AT, rank);
+    view.setUint8(at + FLAGS_AT, flags);
+    view.setUint8(at + LINE_AT, this.count);
+    this.allFlags |= flags;
+    for (const { value } of state.parameters ?? []) this.valueCharacters += value.length;
+    this.states.push(state);
+    this.text = null;
+    return this.count++;
+  }
+
+  clear(row: number): void {
+    this.view.setUint8(row * ROW_BYTES + FLAGS_AT, 0);
+  }
+
+  select(row: number, selection: number): void {
+    this.view.setUint32(row * ROW_BYTES + SELECTION_AT, selection);
+  }
+
+  key(row: number): string {
+    return this.rows.toString('hex', row * ROW_BYTES, row * ROW_BYTES + KEY_BYTES);
+  }
+
+  flags(row: number): number {
+    return this.view.getUint8(row * ROW_BYTES + FLAGS_AT);
+  }
+
+  selection(row: number): number {
+    return this.view.getUint32(row * ROW_BYTES + SELECTION_AT);
+  }
+
+  /** Rank and turn as one number. A lower one starts first. */
+  priority(row: number): number {
+    const at = row * ROW_BYTES;
+    return this.view.getUint8(at + RANK_AT) * 2 ** 32 + this.view.getUint32(at + TURN_AT);
+  }
+
+  place(row: number): number {
+    const place = this.view.getUint32(row * ROW_BYTES + PLACE_AT);
+    return place === NO_PLACE ? Infinity : place;
+  }
+
+  nameHash(row: number): number {
+    return this.view.getUint16(row * ROW_BYTES + NAME_AT);
+  }
+
+  lastPartHash(row: number): number {
+    return this.view.getUint16(row * ROW_BYTES + LAST_PART_AT);
+  }
+
+  keyStart(row: number): number {
+    return this.view.getUint32(row * ROW_BYTES);
+  }
+
+  identityHash(row: number): number {
+    return this.view.getInt32(row * ROW_BYTES + IDENTITY_AT);
+  }
+
+  /** Throws E_RECORD. The state stays in memory until `shrink`. */
+  state(row: number): ItemState {
+    const line = this.view.getUint8(row * ROW_BYTES + LINE_AT);
+    const state = (this.states[line] ??= this.parse(this.key(row), line));
+    const selection = this.selection(row);
+    return selection === (state.selection ?? 0) ? state : merged(state, { selection });
+  }
+
+  /** The lines of all items that the pack has ever had. */
+  inflated(): Buffer {
+    try {
+      return inflateRawSync(this.deflated(), { maxOutputLength: TEXT_BYTES_MAX });
+    } catch (error) {
+      throw malformed(messageOf(error));
+    }
+  }
+
+  /** Frees the decoded states. */
+  shrink(): void {
+    this.deflated();
+    this.states = [];
+    this.lines = null;
+  }
+
+  private parse(item: string, line: number): ItemState {
+    this.lines ??= this.inflated().toString().split('\n');
+    const state = parseJson(this.lines[line] ?? '') as ItemState | undefined;
+    if (!isSnapshotItem({ item, ...state })) throw malformed(whySnapshotItem());
+    return state as ItemState;
+  }
+
+  private deflated(): Uint8Array {
+    if (this.text !== null) return this.text;
+    const lines = this.states.map((state) => JSON.stringify(state)).join('\n');
+    // The copy lets go of zlib's output buffer, which is ten times as large.
+    return (this.text = new Uint8Array(deflateRawSync(lines, { level: 1 })));
+  }
+}

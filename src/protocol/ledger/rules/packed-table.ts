@@ -1,0 +1,292 @@
+/**
+ * The pending, failed and withdrawn items of one shard, in packs (pack.ts).
+ *
+ * An item that changes leaves its row and gets a new one at the end. So the numbers of the rows are
+ * the order of arrival, and the rows from some number on are all that has changed since, except
+ * by `selectFailed`. A pack is freed when its last item has left.
+ */
+import type { ItemState } from '../../../base/records/items/item.ts';
+import type { DigestSet } from './digest-set.ts';
+import { HashIndex, hashOfKey, isSameKey, keyView } from './hash-index.ts';
+import { PendingQueue } from './order.ts';
+import {
+  ANY_PHASE,
+  FLAG,
+  IDENTITY_AT,
+  Pack,
+  PACK_ROWS,
+  ROW_BYTES,
+  type PackedState,
+} from './pack.ts';
+
+/** So many packs of a job stay decoded, which takes about 10 MB. */
+const DECODED_PACKS = 128;
+const DECODED_PACKS_OF_SHARD_MIN = 4;
+
+const GROUP_FLAGS = {
+  pending: FLAG.pending,
+  failed: FLAG.failed,
+  withdrawn: FLAG.withdrawn,
+  setAside: FLAG.pending | FLAG.failed,
+} as const;
+
+export type Group = keyof typeof GROUP_FLAGS;
+
+export type RowTest = (pack: Pack, row: number) => boolean;
+
+const hashes = new Int32Array(PACK_ROWS);
+
+export class PackedTable {
+  readonly counts: Record<Group, number> = { pending: 0, failed: 0, withdrawn: 0, setAside: 0 };
+  /** The pending items of the selection whose last failure asked for a wait. */
+  readonly delayed = new Set<string>();
+  private selection = 0;
+  /** Row n of the table is row n % PACK_ROWS of pack n / PACK_ROWS. */
+  private readonly packs: (Pack | undefined)[] = [];
+  /** The last pack, while it takes new rows. */
+  private growing: Pack | null = null;
+  /** The other packs that hold decoded states, oldest first. */
+  private readonly decoded = new Set<Pack>();
+  /** These keep their decoded states until they are freed. */
+  private readonly kept = new WeakSet<Pack>();
+  private readonly decodedMax: number;
+  private readonly byKey = new HashIndex();
+  /** These two are built on first use, because most readers need neither. */
+  private byIdentity: HashIndex | null = null;
+  private queue: PendingQueue | null = null;
+
+  constructor(shards: number) {
+    this.decodedMax = Math.max(DECODED_PACKS_OF_SHARD_MIN, DECODED_PACKS / shards);
+  }
+
+  get size(): number {
+    const { pending, failed, withdrawn, setAside } = this.counts;
+    return pending + failed + withdrawn + setAside;
+  }
+
+  /** No row has this number or a higher one yet. */
+  get end(): number {
+    return (this.packs.length - 1) * PACK_ROWS + (this.growing?.count ?? PACK_ROWS);
+  }
+
+  /** The number of an item's row, or -1. */
+  find(item: string): number {
+    return this.findKey(keyView(item), 0);
+  }
+
+  findKey(key: DataView, at: number): number {
+    return this.byKey.find(hashOfKey(key, at), (entry) =>
+      isSameKey(key, at, this.packOf(entry).view, (entry % PACK_ROWS) * ROW_BYTES),
+    );
+  }
+
+  key(entry: number): string {
+    return this.packOf(entry).key(entry % PACK_ROWS);
+  }
+
+  state(entry: number): ItemState {
+    const pack = this.packOf(entry);
+    if (pack !== this.growing) this.noteDecoded(pack);
+    return pack.state(entry % PACK_ROWS);
+  }
+
+  selectionAt(entry: number): number {
+    return this.packOf(entry).selection(entry % PACK_ROWS);
+  }
+
+  /** Moves a failed item that is set aside into the selection. It keeps its row. */
+  selectFailed(entry: number): void {
+    this.packOf(entry).select(entry % PACK_ROWS, this.selection);
+    this.counts.setAside -= 1;
+    this.counts.failed += 1;
+  }
+
+  /** The item must have a row. */
+  keepDecoded(item: string): void {
+    this.kept.add(this.packOf(this.find(item)));
+  }
+
+  isIn(group: Group, item: string): boolean {
+    const entry = this.find(item);
+    return entry >= 0 && this.groupOf(this.packOf(entry), entry % PACK_ROWS) === group;
+  }
+
+  /** Pending items come in start order, and the others in the order of arrival. */
+  *keysIn(group: Group): Generator<string> {
+    if (this.counts[group] === 0) return;
+    const entries = group === 'pending' ? this.pendingQueue() : this.entriesIn(group);
+    for (const entry of entries) yield this.key(entry);
+  }
+
+  /** The rows that have one of these flags and pass the test, in the order of arrival. */
+  *where(flags: number, test?: RowTest): Generator<number> {
+    for (const [index, pack] of this.packs.entries()) {
+      if (pack === undefined || (pack.allFlags & flags) === 0) continue;
+      for (let row = 0; row < pack.count; row++)
+        if ((pack.flags(row) & flags) !== 0 && test?.(pack, row) !== false)
+          yield index * PACK_ROWS + row;
+    }
+  }
+
+  /** The rows of the inputs whose identity digest begins like this one. */
+  withIdentity(digest: Buffer): number[] {
+    if (this.byIdentity === null) {
+      const index = (this.byIdentity = new HashIndex());
+      index.reserve(this.size);
+      this.each(FLAG.input, (pack, row, entry) => index.add(pack.identityHash(row), entry));
+    }
+    const entries: number[] = [];
+    this.byIdentity.find(digest.readInt32BE(0), (entry) => {
+      entries.push(entry);
+      return false;
+    });
+    return entries.toSorted((a, b) => a - b);
+  }
+
+  /** Adds the identities of the items in this selection or a later one. */
+  collectIdentities(into: DigestSet, selection: number): void {
+    this.each(ANY_PHASE, (pack, row) => {
+      if (pack.selection(row) >= selection) into.add(pack.view, row * ROW_BYTES + IDENTITY_AT);
+    });
+  }
+
+  /** The lowest parameter "#" of the selection's pending items, or Infinity. */
+  firstPendingPlace(): number {
+    let first = Infinity;
+    this.each(FLAG.pending, (pack, row) => {
+      if (pack.selection(row) >= this.selection) first = Math.min(first, pack.place(row));
+    });
+    return first;
+  }
+
+  /** Sets all pending and failed items aside. No item may be in the new selection yet. */
+  beginSelection(selection: number): void {
+    const { counts } = this;
+    counts.setAside += counts.pending + counts.failed;
+    counts.pending = 0;
+    counts.failed = 0;
+    this.selection = selection;
+    this.delayed.clear();
+    this.queue = null;
+  }
+
+  /** Makes room for this many items in all. */
+  reserve(count: number): void {
+    this.byKey.reserve(count);
+  }
+
+  /** The item must have no row. */
+  add(item: string, state: PackedState): void {
+    if (this.growing === null) this.packs.push((this.growing = new Pack()));
+    const pack = this.growing;
+    const row = pack.add(item, state);
+    this.byKey.add(hashOfKey(pack.view, row * ROW_BYTES), this.end - 1);
+    this.enter(pack, this.end - 1);
+    if (pack.isFull) this.endGrowing();
+  }
+
+  /**
+   * Appends a pack from a file. `makeWay` must remove the item of a row from where it was. It is called
+   * only if the hash of the key is known here, or if the pack has an item that was started, because no
+   * other can be held or done.
+   */
+  restore(pack: Pack, makeWay: (key: DataView, at: number) => void): void {
+    const { byKey } = this;
+    const { view, count } = pack;
+    this.endGrowing();
+    const first = this.end;
+    for (let row = 0; row < count; row++) hashes[row] = hashOfKey(view, row * ROW_BYTES);
+    // The pack counts as growing, so that it is not freed if it names an item twice.
+    this.packs.push((this.growing = pack));
+    const hasStarted = (pack.allFlags & FLAG.started) !== 0;
+    for (let row = 0; row < count; row++) {
+      const known = hasStarted ? row : byKey.addWhileNew(hashes, first, row, count);
+      for (; row < known; row++) this.enter(pack, first + row);
+      if (row === count) break;
+      makeWay(view, row * ROW_BYTES);
+      byKey.add(hashes[row] as number, first + row);
+      this.enter(pack, first + row);
+    }
+    this.growing = null;
+  }
+
+  delete(entry: number): void {
+    const pack = this.packOf(entry);
+    const row = entry % PACK_ROWS;
+    const flags = pack.flags(row);
+    const group = this.groupOf(pack, row);
+    this.counts[group] -= 1;
+    this.byKey.delete(hashOfKey(pack.view, row * ROW_BYTES), entry);
+    if ((flags & FLAG.input) !== 0) this.byIdentity?.delete(pack.identityHash(row), entry);
+    if (group === 'pending') this.queue?.delete(entry);
+    if ((flags & FLAG.delayed) !== 0) this.delayed.delete(pack.key(row));
+    pack.clear(row);
+    pack.used -= 1;
+    if (pack.used > 0 || pack === this.growing) return;
+    this.packs[Math.floor(entry / PACK_ROWS)] = undefined;
+    this.decoded.delete(pack);
+  }
+
+  /** For each pack with a row from `first` on, a function that encodes it as it is now. */
+  capture(first: number): (() => Buffer)[] {
+    return this.packs
+      .slice(Math.floor(first / PACK_ROWS))
+      .flatMap((pack, index) => pack?.capture(index === 0 ? first % PACK_ROWS : 0) ?? []);
+  }
+
+  /** Counts a new row, and adds it to the indexes other than `byKey`. */
+  private enter(pack: Pack, entry: number): void {
+    const row = entry % PACK_ROWS;
+    const flags = pack.flags(row);
+    const group = this.groupOf(pack, row);
+    pack.used += 1;
+    // Access by a computed name is slow, and nearly all rows are pending.
+    if (group === 'pending') this.counts.pending += 1;
+    else this.counts[group] += 1;
+    if ((flags & FLAG.input) !== 0) this.byIdentity?.add(pack.identityHash(row), entry);
+    if (group !== 'pending') return;
+    this.queue?.add(entry);
+    if ((flags & FLAG.delayed) !== 0) this.delayed.add(pack.key(row));
+  }
+
+  private endGrowing(): void {
+    if (this.growing !== null) this.noteDecoded(this.growing);
+    this.growing = null;
+  }
+
+  private noteDecoded(pack: Pack): void {
+    const { decoded } = this;
+    if (decoded.add(pack).size <= this.decodedMax) return;
+    const [oldest = pack] = decoded;
+    decoded.delete(oldest);
+    if (!this.kept.has(oldest)) oldest.shrink();
+  }
+
+  private pendingQueue(): PendingQueue {
+    const priorityOf = (entry: number): number => this.packOf(entry).priority(entry % PACK_ROWS);
+    return (this.queue ??= new PendingQueue(priorityOf, this.entriesIn('pending')));
+  }
+
+  private entriesIn(group: Group): Generator<number> {
+    return this.where(GROUP_FLAGS[group], (pack, row) => this.groupOf(pack, row) === group);
+  }
+
+  private each(flags: number, visit: (pack: Pack, row: number, entry: number) => void): void {
+    this.packs.forEach((pack, index) => {
+      if (pack === undefined) return;
+      for (let row = 0; row < pack.count; row++)
+        if ((pack.flags(row) & flags) !== 0) visit(pack, row, index * PACK_ROWS + row);
+    });
+  }
+
+  private groupOf(pack: Pack, row: number): Group {
+    const flags = pack.flags(row);
+    if ((flags & FLAG.withdrawn) !== 0) return 'withdrawn';
+    if (pack.selection(row) < this.selection) return 'setAside';
+    return (flags & FLAG.pending) === 0 ? 'failed' : 'pending';
+  }
+
+  private packOf(entry: number): Pack {
+    return this.packs[Math.floor(entry / PACK_ROWS)] as Pack;
+  }
+}

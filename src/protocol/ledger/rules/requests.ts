@@ -1,0 +1,528 @@
+/**
+ * Turns requests into the operations of one transaction.
+ *
+ * Operations that are prepared for a state can always be applied to it. If another transaction
+ * takes the number first, the requests are prepared again and may then be refused.
+ */
+import type { OpenedItem } from '../../../base/ports/inputs.ts';
+import { check } from '../../../base/records/assert.ts';
+import { identityOf, inputOf, type ItemInput } from '../../../base/records/items/item-input.ts';
+import type { ItemTable } from './item-table.ts';
+import { Draft, type Choice, type ShardState } from './ledger.ts';
+import type {
+  AttemptVersions,
+  ItemState,
+  Operation,
+  OperationOf,
+  Phase,
+  Lease,
+  LeaseRefusal,
+} from '../../../base/records/items/item.ts';
+import { TRANSACTION_BYTES_MAX, TRANSACTION_OPERATIONS_MAX } from '../../../base/records/limits.ts';
+import { EXCEPTIONS_MAX, KEEPS_MAX, type KeptShare, type NamedItems } from './kept.ts';
+import { nextToken } from './lease.ts';
+import { isMarkedWith } from './row-mark.ts';
+import {
+  changedInput,
+  isOutdated,
+  withPlaceOf,
+  isSelected,
+  isSetAside,
+  operationFor,
+  type RerunRule,
+} from './selection.ts';
+
+export interface NewItem extends ItemInput {
+  /** SHA-256 of the content. It becomes the key, unless another input already has it. */
+  readonly item: string;
+  /**
+   * True if the item is identified by identity and content, so that another input with equal
+   * content is distinct.
+   */
+  readonly isNamed?: boolean;
+  /** `item` is the key of a done item whose file was not read, so its content is not known. */
+  readonly isFinished?: true;
+}
+
+/** The ledger needs no values to select a done item, and a list of items is half as long without them. */
+export const finishedItemOf = (item: string, name: string | null = null): NewItem => ({
+  item,
+  name,
+  bytes: 0,
+  parent: null,
+  adopted: false,
+  isFinished: true,
+});
+
+export const contentOf = ({ item, content }: Pick<Lease, 'item' | 'content'>): string =>
+  content ?? item;
+
+export const openedItemOf = (input: Omit<NewItem, 'parent'>): OpenedItem => {
+  const { name, adopted, stored, origin, bytes, modifiedNs, inode, unhashed } = input;
+  return {
+    id: contentOf(input),
+    name,
+    adopted,
+    bytes,
+    modifiedNs,
+    inode,
+    unhashed,
+    ...(stored === undefined ? {} : { stored }),
+    ...(origin === undefined ? {} : { origin }),
+    ...(input.parameters === undefined ? {} : { parameters: input.parameters }),
+  };
+};
+
+/**
+ * Makes a request part of the stored request at this position. A shard that has applied that position
+ * refuses it, so a writer that was stalled cannot repeat it after a later one.
+ */
+interface Steered {
+  readonly position?: number;
+}
+
+/** See protocol/steering/held-cancels.ts. */
+export interface HeldCancel {
+  readonly position: number;
+  /** An item that a later selection has named already is not cancelled again. */
+  readonly selection: number;
+  readonly reason: string;
+}
+
+export type Request =
+  /** Writes only the view operation, if the shard has not entered the view yet. */
+  | { readonly kind: 'fence' }
+  /** Selects the items, and adds those that are new. With `cancel`, none of them becomes pending. */
+  | ({
+      readonly kind: 'add';
+      readonly items: readonly NewItem[];
+      readonly cancel?: HeldCancel;
+    } & RerunRule &
+      Steered)
+  /** Selects those of the named items for which `keep` takes fewer keys than `select`. */
+  | { readonly kind: 'keep'; readonly named: NamedItems; readonly share?: KeptShare | undefined }
+  /** Gives their `rank` to those of the items that are pending or leased, and have none. */
+  | { readonly kind: 'rank'; readonly items: readonly NewItem[] }
+  | {
+      readonly kind: 'claim';
+      readonly count: number;
+      readonly round?: number;
+      /** The default accepts every item. */
+      readonly isWanted?: Choice;
+    }
+  | OperationOf<'complete' | 'commit' | 'finish' | 'miss' | 'release' | 'revoke' | 'withdraw'>
+  /** Withdraws a pending item that has had `token` grants. */
+  | { readonly kind: 'retract'; readonly item: string; readonly token: number }
+  /** The item's attempts decide whether the failure is final. */
+  | Omit<OperationOf<'fail'>, 'final'>
+  /** Fails a pending or leased item, whichever token it has. */
+  | ({ readonly kind: 'cancel'; readonly item: string; readonly reason: string } & Steered)
+  /** Makes a failed item pending again, at most once for each stored request. */
+  | ({ readonly kind: 'retry'; readonly item: string } & Steered)
+  /** Always writes, which proves that the writer has read the whole shard. */
+  | OperationOf<'applied'>;
+
+export type Outcome =
+  | { readonly kind: 'fence' }
+  | {
+      readonly kind: 'add';
+      readonly added: number;
+      readonly known: number;
+      /** Finished items that run again. */
+      readonly again: number;
+      /** Items that need a twin key, because another item has their content. */
+      readonly twins: readonly NewItem[];
+    }
+  | { readonly kind: 'claim'; readonly leases: readonly Lease[] }
+  | { readonly kind: 'cancel'; readonly wasLeased: boolean }
+  | { readonly kind: 'moved'; readonly phase: Exclude<Phase, 'leased'> }
+  | { readonly kind: 'refused'; readonly refusal: LeaseRefusal };
+
+export interface Writer {
+  readonly incarnation: string;
+  readonly view: number;
+  readonly members: readonly string[];
+  /** The selection of the writer's run. If it is absent or 0, each shard keeps its selection. */
+  readonly selection?: number;
+  /**
+   * The writer belongs to no view, and writes in the shard's current view. With `view` 0 it can only
+   * revoke leases. Otherwise it can add and cancel items, until the shard enters a later view.
+   */
+  readonly outside?: true;
+  /** The holders of leases that the view drops, and that had been asked to stop. */
+  readonly stopped?: readonly string[];
+}
+
+/** The view of this writer's next transaction. */
+export const viewOf = (state: Pick<ShardState, 'view'>, writer: Writer): number =>
+  writer.outside === true ? state.view : writer.view;
+
+export type Prepared =
+  /**
+   * The shard is in a view that this writer has not entered. The writer must wait until it enters
+   * that view, or stop for good if the view excludes it (`evicted`).
+   */
+  | { readonly ok: false; readonly view: number; readonly evicted: boolean }
+  | {
+      readonly ok: true;
+      /** Empty when the outcomes need no write. */
+      readonly operations: Operation[];
+      /** One for each request that fitted, in order. */
+      readonly outcomes: Outcome[];
+    };
+
+const OPERATION_BYTES = 640;
+/** A key in a JSON array. */
+const LISTED_KEY_BYTES = 67;
+/** An upper bound of an AttemptResult in JSON, without its name, origin and parameters. */
+const RESULT_BYTES = 1408;
+
+/** Upper bounds of a request's operations and of their bytes in a transaction. */
+const costOf = (request: Request): { operations: number; bytes: number } => {
+  if (request.kind === 'claim')
+    return { operations: request.count, bytes: request.count * OPERATION_BYTES };
+  if (request.kind === 'add' || request.kind === 'rank') {
+    const bytes = request.items.reduce((sum, item) => sum + addedBytes(item), 0);
+    const times = request.kind === 'add' && request.cancel !== undefined ? 2 : 1;
+    return { operations: times * request.items.length, bytes: times * bytes };
+  }
+  if (request.kind === 'keep') {
+    const bytes = KEEPS_MAX * OPERATION_BYTES + EXCEPTIONS_MAX * LISTED_KEY_BYTES;
+    return { operations: KEEPS_MAX, bytes };
+  }
+  if (request.kind === 'retract') return { operations: 2, bytes: 2 * OPERATION_BYTES };
+  const reason = 'reason' in request ? request.reason.length : 0;
+  const said = 'said' in request ? (request.said?.length ?? 0) : 0;
+  // `sealed` is already JSON, so each character takes at most three bytes even when it is quoted
+  // again.
+  const sealed = 'sealed' in request ? 3 * (request.sealed?.length ?? 0) : 0;
+  const host = 'delay' in request ? (request.delay?.host?.length ?? 0) : 0;
+  const bytes = OPERATION_BYTES + resultBytes(request) + 6 * (reason + said + host) + sealed;
+  return { operations: 1, bytes };
+};
+
+const resultBytes = (request: Request): number =>
+  'result' in request
+    ? RESULT_BYTES + inputBytes(request.result ?? {}) + versionBytes(request.result ?? {})
+    : 0;
+
+/** The keys, digest, size and time of one program or file in JSON. */
+const VERSION_BYTES = 96;
+
+const versionBytes = ({ programs = [], namedFiles = [], paths, made }: AttemptVersions): number =>
+  [...programs, ...namedFiles].reduce((sum, { name }) => sum + VERSION_BYTES + 6 * name.length, 0) +
+  ((paths ?? made) === undefined ? 0 : Buffer.byteLength(JSON.stringify({ paths, made })));
+
+/** One result of another job that an item reads, in JSON. */
+const FROM_BYTES = 200;
+
+/** An upper bound of the bytes of an input's texts. A character takes at most six bytes in JSON. */
+const inputBytes = ({
+  name,
+  origin,
+  parameters = [],
+  from = [],
+}: Partial<Pick<ItemInput, 'name' | 'origin' | 'parameters' | 'from'>>): number => {
+  const values = parameters.reduce(
+    (sum, each) => sum + each.name.length + each.value.length + (each.origin?.length ?? 0) + 8,
+    0,
+  );
+  return 6 * ((name?.length ?? 0) + (origin?.length ?? 0) + values) + FROM_BYTES * from.length;
+};
+
+/** An upper bound of the bytes of one add operation. */
+export const addedBytes = (item: NewItem): number => OPERATION_BYTES + inputBytes(item);
+
+// Two operations and half the bytes are reserved for the view, the roll and the enclosing record.
+export const REQUEST_OPERATIONS_MAX = TRANSACTION_OPERATIONS_MAX - 2;
+export const REQUEST_BYTES_MAX = TRANSACTION_BYTES_MAX / 2;
+
+/**
+ * Turns as many requests as fit into the operations of one transaction. Each request sees the
+ * effects of the earlier ones. `state` is not changed.
+ */
+export const prepare = (
+  state: ShardState,
+  writer: Writer,
+  requests: readonly Request[],
+): Prepared => {
+  const isOutside = writer.outside === true;
+  check(
+    !isOutside || writer.view > 0 || requests.every(({ kind }) => kind === 'revoke'),
+    'an outside writer without a view only revokes',
+  );
+  const evicted = state.view > 0 && !state.members.has(writer.incarnation);
+  if ((!isOutside || writer.view > 0) && state.view > writer.view)
+    return { ok: false, view: state.view, evicted };
+  const draft = new Draft(state, writer.incarnation);
+  const entering = !isOutside && state.view < writer.view;
+  const { selection = 0, stopped = [] } = writer;
+  const entry: OperationOf<'view'> = {
+    kind: 'view',
+    members: [...writer.members],
+    lone: true,
+    ...(selection === 0 ? {} : { selection }),
+    ...(stopped.length === 0 ? {} : { stopped: [...stopped] }),
+  };
+  if (entering) draft.enterView(entry);
+  if (!isOutside && !draft.actor.members.has(writer.incarnation))
+    return { ok: false, view: writer.view, evicted: true };
+  const operations: Operation[] = [];
+  const outcomes: Outcome[] = [];
+  // A new selection must be written even without operations, or the writer would keep claiming the
+  // old pending items.
+  let fenced = draft.selection > state.selection;
+  let room = REQUEST_OPERATIONS_MAX;
+  let roomBytes = REQUEST_BYTES_MAX;
+  for (const request of requests) {
+    const cost = costOf(request);
+    room -= cost.operations;
+    roomBytes -= cost.bytes;
+    if ((room < 0 || roomBytes < 0) && outcomes.length > 0) break;
+    if (request.kind === 'fence') fenced = true;
+    outcomes.push(prepareOne(draft, request, operations));
+  }
+  if (entering && (fenced || operations.length > 0)) operations.unshift(entry);
+  check(operations.length < TRANSACTION_OPERATIONS_MAX, 'a transaction has a bounded length');
+  return { ok: true, operations, outcomes };
+};
+
+const prepareOne = (draft: Draft, request: Request, operations: Operation[]): Outcome => {
+  if (request.kind !== 'applied' && 'position' in request && request.position <= draft.applied)
+    return request.kind === 'add'
+      ? { kind: 'add', added: 0, again: 0, known: request.items.length, twins: [] }
+      : { kind: 'refused', refusal: 'duplicate' };
+  switch (request.kind) {
+    case 'fence':
+      return { kind: 'fence' };
+    case 'applied':
+      draft.apply(request);
+      operations.push(request);
+      return { kind: 'fence' };
+    case 'add':
+      return prepareAdd(draft, request, operations);
+    case 'keep':
+      for (const keep of request.named.keeps(draft.base.items, draft.selection, request.share)) {
+        check(draft.apply(keep) === null, 'items are kept from an earlier selection');
+        operations.push(keep);
+      }
+      return { kind: 'fence' };
+    case 'rank':
+      return prepareRank(draft, request.items, operations);
+    case 'claim':
+      return prepareClaim(draft, request, operations);
+    case 'cancel':
+      return prepareCancel(draft, request, operations);
+    case 'retry':
+      return prepareRetry(draft, request, operations);
+    case 'retract':
+      return prepareRetract(draft, request, operations);
+    case 'complete':
+    case 'commit':
+    case 'finish':
+    case 'fail':
+    case 'release':
+    case 'revoke':
+    case 'withdraw':
+    case 'miss':
+      return prepareMove(draft, request, operations);
+  }
+};
+
+const prepareAdd = (
+  draft: Draft,
+  { items, cancel, ...rule }: Extract<Request, { kind: 'add' }>,
+  operations: Operation[],
+): Outcome => {
+  let added = 0;
+  let again = 0;
+  const twins: NewItem[] = [];
+  for (const item of items) {
+    const known = draft.get(item.item);
+    if (
+      known !== undefined &&
+      item.isNamed === true &&
+      !draft.isNamed(item.item, identityOf(item))
+    ) {
+      twins.push(item);
+      continue;
+    }
+    const operation = namingOf(item, draft, rule);
+    if (operation === null) continue;
+    if (operation.kind === 'add') added++;
+    if (operation.kind === 'again') again++;
+    check(draft.apply(operation) === null, 'an item can be added, selected or run again');
+    operations.push(operation);
+    if (cancel !== undefined && (known?.selection ?? 0) <= cancel.selection)
+      prepareCancel(draft, { kind: 'cancel', item: item.item, ...cancel }, operations);
+  }
+  return { kind: 'add', added, again, known: items.length - added - again - twins.length, twins };
+};
+
+/** The operation that brings an item into the selection; null if it needs none. */
+const namingOf = (found: NewItem, draft: Draft, rule: RerunRule): Operation | null => {
+  const { item } = found;
+  const known = draft.get(item);
+  if (known === undefined) return { kind: 'add', item, ...inputOf(found) };
+  const kind = operationFor(item, known, draft.selection, rule);
+  if (kind === null) return null;
+  // The scan may have seen an older state. An input without its content must replace no other.
+  const isUnread = found.isFinished === true;
+  if (isUnread && known.phase === 'done') return { kind: 'select', item };
+  const named = isUnread ? known : found;
+  if (kind === 'again') {
+    // A rerun numbers done items anew, because their rows lack the number, and so the failed ones too.
+    const isRetry = known.phase === 'failed' && !isOutdated(item, known, rule);
+    return {
+      kind,
+      item,
+      ...inputOf(isRetry ? withPlaceOf(known, named) : named),
+      token: known.grants,
+    };
+  }
+  const input = isUnread ? null : selectedInput(known, found, draft.base.items);
+  return input === null ? { kind, item } : { kind, item, input };
+};
+
+/** The input that a `select` of this item must store, or null. */
+export const selectedInput = (
+  known: ItemState,
+  found: NewItem,
+  items: ItemTable,
+): ItemInput | null => {
+  const { item, bytes, modifiedNs, inode } = found;
+  if (known.phase !== 'done' || modifiedNs === undefined) return changedInput(known, found);
+  // A done item takes the time of its own file, so that the next run need not read it.
+  const entry = items.doneRow(item);
+  const isKnown = entry < 0 || isMarkedWith(items.done.mark(entry), { bytes, modifiedNs, inode });
+  return !isKnown && items.isDoneAs(item, identityOf(found)) ? inputOf(found) : null;
+};
+
+const prepareRank = (draft: Draft, items: readonly NewItem[], operations: Operation[]): Outcome => {
+  for (const { item, rank = 0 } of items) {
+    const known = draft.get(item);
+    const isOpen = known?.phase === 'pending' || known?.phase === 'leased';
+    if (!isOpen || known.rank !== undefined || !isSelected(known, draft.selection)) continue;
+    const operation: Operation = { kind: 'select', item, input: inputOf({ ...known, rank }) };
+    check(draft.apply(operation) === null, 'a known item can be selected');
+    operations.push(operation);
+  }
+  return { kind: 'fence' };
+};
+
+const prepareCancel = (
+  draft: Draft,
+  { item, reason, position }: Extract<Request, { kind: 'cancel' }>,
+  operations: Operation[],
+): Outcome => {
+  const state = draft.get(item);
+  if (state === undefined) return { kind: 'refused', refusal: 'unknown' };
+  const mark = position === undefined ? {} : { request: position };
+  const operation: Operation = { kind: 'cancel', item, token: state.grants, reason, ...mark };
+  if (draft.apply(operation) !== null) return { kind: 'refused', refusal: 'conflict' };
+  operations.push(operation);
+  return { kind: 'cancel', wasLeased: state.phase === 'leased' };
+};
+
+const prepareRetry = (
+  draft: Draft,
+  { item, position }: Extract<Request, { kind: 'retry' }>,
+  operations: Operation[],
+): Outcome => {
+  const state = draft.get(item);
+  if (state === undefined) return { kind: 'refused', refusal: 'unknown' };
+  // A stored request may be applied when the next run has not selected the item yet.
+  const isDue =
+    position === undefined ? !isSetAside(state, draft.selection) : (state.request ?? 0) < position;
+  if (state.phase !== 'failed' || !isDue) return { kind: 'refused', refusal: 'conflict' };
+  const operation: Operation = {
+    kind: 'again',
+    item,
+    ...inputOf(state),
+    token: state.grants,
+    ...(position === undefined ? {} : { request: position }),
+  };
+  check(draft.apply(operation) === null, 'a failed item can be run again');
+  operations.push(operation);
+  return { kind: 'moved', phase: 'pending' };
+};
+
+const prepareClaim = (
+  draft: Draft,
+  { count, round, isWanted = () => true }: Extract<Request, { kind: 'claim' }>,
+  operations: Operation[],
+): Outcome => {
+  const chosen: (readonly [string, ItemState])[] = [];
+  if (count > 0)
+    for (const candidate of draft.pending(isWanted)) {
+      chosen.push(candidate);
+      if (chosen.length === count) break;
+    }
+  const leases: Lease[] = [];
+  for (const [item, state] of chosen) {
+    const token = nextToken(state);
+    const operation: Operation = {
+      kind: 'claim',
+      item,
+      token,
+      ...(round === undefined ? {} : { round }),
+    };
+    check(draft.apply(operation) === null, 'a pending item can be claimed');
+    operations.push(operation);
+    const { losses, interruptions, overruns, exhausted } = state;
+    leases.push({
+      item,
+      ...inputOf(state),
+      token,
+      attempts: state.attempts + 1,
+      ...(losses === undefined ? {} : { losses }),
+      ...(interruptions === undefined ? {} : { interruptions }),
+      ...(overruns === undefined ? {} : { overruns }),
+      ...(exhausted === undefined ? {} : { exhausted }),
+    });
+  }
+  return { kind: 'claim', leases };
+};
+
+/** Only its holder can withdraw an open item, so the writer claims it first. */
+const prepareRetract = (
+  draft: Draft,
+  { item, token }: Extract<Request, { kind: 'retract' }>,
+  operations: Operation[],
+): Outcome => {
+  const claim: Operation = { kind: 'claim', item, token: token + 1 };
+  if (draft.apply(claim) !== null) return { kind: 'refused', refusal: 'stale' };
+  operations.push(claim);
+  return prepareMove(draft, { kind: 'withdraw', item, token: token + 1 }, operations);
+};
+
+type Move = Exclude<Extract<Request, { token: number }>, { kind: 'retract' }>;
+
+const prepareMove = (draft: Draft, request: Move, operations: Operation[]): Outcome => {
+  const prior = draft.get(request.item);
+  // The same commit is repeated after a lost answer, so it succeeds without a write.
+  if (
+    request.kind === 'commit' &&
+    prior?.phase === 'committing' &&
+    prior.grants === request.token &&
+    prior.record === request.record &&
+    prior.owner === draft.actor.incarnation
+  )
+    return { kind: 'moved', phase: 'committing' };
+  const operation: Operation =
+    request.kind === 'fail'
+      ? { ...request, final: prior !== undefined && prior.attempts >= request.limit }
+      : request;
+  const refusal = draft.apply(operation);
+  if (refusal !== null) {
+    check(
+      refusal !== 'not-pending' && refusal !== 'wrong-token' && refusal !== 'wrong-limit',
+      'a prepared operation fits its item',
+    );
+    return { kind: 'refused', refusal };
+  }
+  operations.push(operation);
+  const after = draft.get(request.item)?.phase;
+  check(after !== undefined && after !== 'leased', 'a move ends the lease');
+  return { kind: 'moved', phase: after };
+};

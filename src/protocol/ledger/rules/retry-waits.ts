@@ -1,0 +1,89 @@
+/**
+ * When the items that wait for another attempt may be claimed, by this master's monotonic clock.
+ *
+ * Guarantee: clocks of different hosts are never compared. On the host where the attempt failed, the
+ * wait counts from the failure. Elsewhere it counts from when the master read the failure, so it may
+ * be longer, but never shorter. A wait that an earlier run has stored lasts at most as long as this
+ * run's option says.
+ */
+import type { Clock } from '../../../base/ports/clock.ts';
+import type { Delay, ItemState, Operation } from '../../../base/records/items/item.ts';
+import { stepOf } from '../../../base/records/items/needs.ts';
+import type { ShardState } from './ledger.ts';
+
+/** What is left of a wait, as far as the clock of `host` can tell. */
+export const delayLeftMs = (delay: Delay, host: string, wallMs: number): number =>
+  delay.host === host ? Math.max(0, delay.ms - Math.max(0, wallMs - delay.since)) : delay.ms;
+
+export class RetryWaits {
+  private readonly clock: Pick<Clock, 'now' | 'wall'>;
+  private readonly host: string;
+  private readonly delaysMs: readonly number[];
+  /** The token of each item's failed attempt, and when its wait began. */
+  private readonly waits = new Map<string, { readonly token: number; readonly sinceMs: number }>();
+
+  constructor(clock: RetryWaits['clock'], host: string, delaysMs: readonly number[]) {
+    this.clock = clock;
+    this.host = host;
+    this.delaysMs = delaysMs;
+  }
+
+  get size(): number {
+    return this.waits.size;
+  }
+
+  /** The delay to store with an attempt that has just failed on this host. */
+  delayOf(ms: number): Delay {
+    const { clock, host } = this;
+    return { ms, since: Math.ceil(clock.wall()), ...(host === '' ? {} : { host }) };
+  }
+
+  note(operations: readonly Operation[]): void {
+    for (const operation of operations) {
+      if (operation.kind === 'claim' || operation.kind === 'cancel')
+        this.waits.delete(operation.item);
+      if (operation.kind === 'fail' && operation.delay !== undefined)
+        this.sinceMs(operation.item, operation.token, operation.delay);
+    }
+  }
+
+  noteSnapshot({ pending, items }: ShardState): void {
+    for (const item of pending.delayed) {
+      const { grants = 0, delay } = items.get(item) ?? {};
+      if (delay !== undefined) this.sinceMs(item, grants, delay);
+    }
+  }
+
+  /** The token of each failed attempt whose wait is known by now. */
+  tokens(): ReadonlyMap<string, number> {
+    return new Map(Array.from(this.waits, ([item, { token }]) => [item, token]));
+  }
+
+  isWaiting(item: string, state: ItemState, nowMs: number): boolean {
+    return this.leftMs(item, state, nowMs) > 0;
+  }
+
+  leftMs(item: string, { grants, attempts, delay }: ItemState, nowMs: number): number {
+    if (delay === undefined) return 0;
+    const ms = Math.min(delay.ms, Math.ceil(stepOf(this.delaysMs, attempts - 1)));
+    return ms === 0 ? 0 : Math.max(0, this.sinceMs(item, grants, delay) + ms - nowMs);
+  }
+
+  /** Lets this master claim the waiting items that pass the test at once. */
+  endWhere(states: readonly ShardState[], test: (item: string, state: ItemState) => boolean): void {
+    for (const { pending, items } of states)
+      for (const item of pending.delayed) {
+        const state = items.get(item);
+        if (state !== undefined && test(item, state))
+          this.waits.set(item, { token: state.grants, sinceMs: -Infinity });
+      }
+  }
+
+  private sinceMs(item: string, token: number, delay: Delay): number {
+    const known = this.waits.get(item);
+    if (known?.token === token) return known.sinceMs;
+    const sinceMs = this.clock.now() + delayLeftMs(delay, this.host, this.clock.wall()) - delay.ms;
+    this.waits.set(item, { token, sinceMs });
+    return sinceMs;
+  }
+}

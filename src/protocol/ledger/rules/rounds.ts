@@ -1,0 +1,93 @@
+/**
+ * The rules of rounds. A round is one command, with the programs that it names, applied to the
+ * items of a job.
+ *
+ * The same command line continues an interrupted `--rerun` in its round, so each item runs again
+ * only once. An edit of a program is not detected if it precedes the first run that recorded the
+ * programs.
+ */
+import { createHash } from 'node:crypto';
+import type { Round, Program } from '../../../base/records/record-kinds.ts';
+import { upgradeRounds } from '../../../base/records/legacy/rounds.ts';
+import { escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { editedPrograms } from './dependencies.ts';
+
+/** The part of a round's record that a run's command line determines. */
+export type RoundRequest = Pick<Round, 'command' | 'sha256' | 'programs' | 'rerun' | 'declared'>;
+
+/** How the command of an earlier round differs from the current one. */
+export interface CommandChange {
+  /** The text of the earlier command. */
+  readonly before: string;
+  /** The programs whose content differs. Empty if the arguments of the command differ. */
+  readonly edited: readonly string[];
+}
+
+export interface JobRound {
+  readonly round: number;
+  /** All rounds up to this one, oldest first. */
+  readonly rounds: readonly RoundRequest[];
+  /** The rounds whose finished items run again in this one. */
+  readonly outdated: ReadonlySet<number>;
+  /** The earlier rounds that had another command, by number. */
+  readonly changes: ReadonlyMap<number, CommandChange>;
+}
+
+const COMMAND_TEXT_MAX = 1024;
+
+export const roundRequest = (
+  command: readonly string[],
+  programs: readonly Program[],
+  rerun: Round['rerun'],
+  declared?: Round['declared'],
+): RoundRequest => {
+  const text = escapeRawBytes(command.join(' ')).replaceAll('\0', '');
+  return {
+    command: text.length > COMMAND_TEXT_MAX ? `${text.slice(0, COMMAND_TEXT_MAX)} …` : text,
+    sha256: createHash('sha256').update(JSON.stringify(command)).digest('hex'),
+    programs: [...programs],
+    rerun,
+    ...(declared && { declared }),
+  };
+};
+
+const changeOf = (earlier: RoundRequest, present: RoundRequest): CommandChange | null => {
+  const before = earlier.command;
+  if (earlier.sha256 !== present.sha256) return { before, edited: [] };
+  const edited = editedPrograms(earlier.programs ?? [], present.programs ?? []);
+  return edited.length === 0 ? null : { before, edited };
+};
+
+/**
+ * Whether a run continues the last round. `hasEnded` is true if that round had no open item left.
+ */
+export const continuesRound = (
+  last: RoundRequest,
+  request: RoundRequest,
+  hasEnded: boolean,
+): boolean => {
+  if (changeOf(last, request) !== null || last.rerun !== request.rerun) return false;
+  // Other declarations leave the results up to date, but readers take them from the last round.
+  if (last.declared?.makes.join('\0') !== request.declared?.makes.join('\0')) return false;
+  if (request.rerun !== null) return !hasEnded;
+  // Begin a new round to record programs that the last one lacks, so that their next edit is
+  // detected.
+  return (last.programs?.length ?? 0) >= (request.programs?.length ?? 0);
+};
+
+/** Describes the last of `rounds`, which are all rounds of a job, oldest first. */
+export const jobRoundOf = (rounds: readonly RoundRequest[]): JobRound => {
+  const present = rounds.at(-1);
+  const outdated = new Set<number>();
+  const changes = new Map<number, CommandChange>();
+  if (present === undefined) return { round: 0, rounds, outdated, changes };
+  // Round 0 holds the items of releases that recorded no command.
+  if (present.rerun !== null) outdated.add(0);
+  for (const [index, earlier] of [...upgradeRounds(rounds).entries()].slice(0, -1).toReversed()) {
+    const change = changeOf(earlier, present);
+    if (change !== null) changes.set(index + 1, change);
+    if (present.rerun === 'all' || (present.rerun === 'changed' && change !== null))
+      outdated.add(index + 1);
+  }
+  return { round: rounds.length, rounds, outdated, changes };
+};

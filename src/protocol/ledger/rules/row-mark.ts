@@ -1,0 +1,28 @@
+/**
+ * The mark is the part of a done item's row that later runs change:
+ *
+ *   4 bytes   its selection, big-endian
+ *   8 bytes   the start of the SHA-256 of "<size> <time> <inode>" of its file, or zeros
+ */
+import { hash } from 'node:crypto';
+import type { SizeAndTime } from '../../../base/records/items/item-input.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+
+const SELECTION_BYTES = 4;
+export const MARK_BYTES = SELECTION_BYTES + 8;
+
+const digestOf = ({ bytes, modifiedNs, inode }: SizeAndTime): Buffer =>
+  hash('sha256', [bytes, modifiedNs, inode].join(' ').trimEnd(), 'buffer').subarray(
+    0,
+    MARK_BYTES - SELECTION_BYTES,
+  );
+
+export const isMarkedWith = (mark: Buffer, file: SizeAndTime): boolean =>
+  digestOf(file).equals(mark.subarray(SELECTION_BYTES));
+
+/** Leaves the digest unchanged if the state has no modification time. */
+export const writeMark = (mark: Buffer, state: ItemState): void => {
+  const { selection = 0, bytes, modifiedNs, inode } = state;
+  mark.writeUInt32BE(selection, 0);
+  if (modifiedNs !== undefined) digestOf({ bytes, modifiedNs, inode }).copy(mark, SELECTION_BYTES);
+};

@@ -1,0 +1,101 @@
+/**
+ * The selection is the set of items that the command lines of the current run name.
+ *
+ * Each shard stores its selection number, and each item the number of the last selection that named
+ * it. A run with input options begins a selection with a higher number, which is empty until
+ * masters find the inputs again. A job that predates selections has the number 0, as do all its
+ * items.
+ *
+ * Only a selected item can be claimed. A pending or failed item outside the selection is set aside:
+ * it keeps its state and is left out of the counts.
+ */
+import { inputOf, withInput, type ItemInput } from '../../../base/records/items/item-input.ts';
+import type { ItemState, OperationOf, Parameters } from '../../../base/records/items/item.ts';
+import { PLACE, valuesOf } from '../../../base/records/items/values.ts';
+import { positionOf } from './order.ts';
+import { editedFor, type Verdicts } from './dependencies.ts';
+import { merged } from '../../../base/records/merged.ts';
+
+export const isSelected = (item: Pick<ItemState, 'selection'>, selection: number): boolean =>
+  (item.selection ?? 0) >= selection;
+
+export const isSetAside = (item: ItemState, selection: number): boolean =>
+  (item.phase === 'pending' || item.phase === 'failed') && !isSelected(item, selection);
+
+/** A committing item counts, because its commit is irreversible. */
+export const hasResult = ({ phase }: ItemState): boolean =>
+  phase === 'done' || phase === 'committing';
+
+export const isEarlierResult = (item: ItemState, selection: number): boolean =>
+  hasResult(item) && !isSelected(item, selection);
+
+export const inSelection = (item: ItemState, selection: number): ItemState =>
+  selection === 0 ? item : merged(item, { selection });
+
+export const selectItem = (
+  item: ItemState,
+  { input }: OperationOf<'select'>,
+  selection: number,
+): ItemState => inSelection(input === undefined ? item : withInput(item, input), selection);
+
+/** Which finished items a run repeats. */
+export interface RerunRule {
+  /** Finished items that last started in one of these rounds run again. */
+  readonly outdated?: ReadonlySet<number> | undefined;
+  /** The exceptions to `outdated`. */
+  readonly verdicts?: Verdicts | undefined;
+  /** Items that failed in an earlier selection run again. */
+  readonly retriesFailed?: boolean | undefined;
+}
+
+/** Whether the item runs again if it is finished. */
+export const isOutdated = (key: string, item: ItemState, rule: RerunRule): boolean => {
+  const edited = editedFor(rule.verdicts, key, item);
+  return edited === undefined ? rule.outdated?.has(item.round ?? 0) === true : edited.length > 0;
+};
+
+/** The operation that a known item needs when a run names it, or null. */
+export const operationFor = (
+  key: string,
+  item: ItemState,
+  selection: number,
+  rule: RerunRule,
+): 'again' | 'select' | null => {
+  const { phase } = item;
+  if (phase === 'withdrawn') return 'again';
+  if ((phase === 'done' || phase === 'failed') && isOutdated(key, item, rule)) return 'again';
+  if (isSelected(item, selection)) return null;
+  return phase === 'failed' && rule.retriesFailed === true ? 'again' : 'select';
+};
+
+/** A known item keeps its `{#}`, because commands name their output after it. */
+export const withPlaceOf = (known: ItemState, found: ItemInput): ItemInput => {
+  const place = known.parameters?.find(({ name }) => name === PLACE);
+  if (place === undefined || found.parameters === undefined) return found;
+  const { position: _, ...others } = found;
+  const position = positionOf(found);
+  return {
+    ...others,
+    parameters: [place, ...valuesOf(found.parameters)] as Parameters,
+    ...(position === Number(place.value) || position === Infinity ? {} : { position }),
+  };
+};
+
+/**
+ * The input with which a known item enters a selection. Null if it is unchanged, or if the item has
+ * a result. The item keeps its rank unless it gets another.
+ */
+export const changedInput = (known: ItemState, found: ItemInput): ItemInput | null => {
+  if (hasResult(known)) return null;
+  const placed = withPlaceOf(known, found);
+  const input = inputOf(known.rank === undefined ? placed : { rank: known.rank, ...placed });
+  return JSON.stringify(input) === JSON.stringify(inputOf(known)) ? null : input;
+};
+
+/**
+ * One new line moves all later ones. A failed item need not follow, because the position only orders
+ * starts, and a run that retries the item gives it the present one.
+ */
+export const hasOnlyMoved = (known: ItemState, input: ItemInput): boolean =>
+  JSON.stringify(inputOf({ ...known, position: 0 })) ===
+  JSON.stringify(inputOf({ ...input, position: 0 }));

@@ -1,0 +1,165 @@
+/**
+ * Which member of a view owns which shard, and what members report about their shards.
+ *
+ * Each shard has exactly one owner, for any number of members and shards.
+ */
+import type { ShardState } from './ledger.ts';
+import { countsOf, selectionCounts } from './counts.ts';
+import type { LedgerCounts } from '../../../base/records/items/item.ts';
+import { largestOf } from '../../../base/records/items/needs.ts';
+import type { Frame } from '../../../base/records/record-kinds.ts';
+
+/** The report on a master's work in its register. */
+export type WorkReport = NonNullable<Frame['work']>;
+export type OwnShardsReport = NonNullable<WorkReport['home']>;
+/** The part of a report that is only displayed. */
+export type StatusReport = NonNullable<WorkReport['shown']>;
+/** Root's summary of all members. */
+export type ViewSummary = NonNullable<WorkReport['all']>;
+
+/** Ignores `shown`, because a change that is only displayed is not worth a write. */
+export const isSameReport = (a: WorkReport, b: WorkReport | null): boolean =>
+  JSON.stringify({ ...a, shown: undefined }) === JSON.stringify({ ...b, shown: undefined });
+
+/**
+ * The rank of a shard's owner, which reads all of it, fences it, compacts it and reports when
+ * nothing is open in it.
+ */
+export const shardOwner = (shard: number, size: number): number => shard % size;
+
+export interface Place {
+  readonly rank: number;
+  readonly size: number;
+  readonly view: number;
+}
+
+const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
+
+/** A fraction below 1. Those of any run of consecutive numbers lie about evenly apart. */
+export const spreadOf = (number: number): number => (number * GOLDEN_RATIO) % 1;
+
+/**
+ * The shard that a member prefers while it owns none. The view counts because masters that replace
+ * others one at a time all join with the same rank.
+ */
+export const sharedShard = ({ rank, view }: Place, shards: number): number =>
+  (rank + Math.floor(spreadOf(Math.max(0, view - 1)) * shards)) % shards;
+
+interface Sized {
+  readonly size: number;
+}
+
+/** Whether an owner has read its shards up to their known positions and found no open item. */
+export const areShardsQuiet = (
+  own: readonly (Pick<ShardState, 'shard' | 'number'> &
+    Readonly<Record<'pending' | 'leased' | 'committing', Sized>>)[],
+  knownPositions: readonly number[],
+): boolean =>
+  own.every(
+    ({ shard, number, pending, leased, committing }) =>
+      number >= (knownPositions[shard] ?? 0) && pending.size + leased.size + committing.size === 0,
+  );
+
+/** Whether a member has read its own shards up to `knownPositions`. */
+export const hasReadOwnShards = (
+  positions: readonly number[],
+  knownPositions: readonly number[],
+  place: { readonly rank: number; readonly size: number },
+): boolean =>
+  positions.length === knownPositions.length &&
+  knownPositions.every(
+    (number, shard) =>
+      shardOwner(shard, place.size) !== place.rank || (positions[shard] ?? 0) >= number,
+  );
+
+export const ownShardsReport = (states: readonly ShardState[]): OwnShardsReport => {
+  const shardsWith = (phase: 'pending' | 'failed'): number[] =>
+    states.filter((state) => state[phase].size > 0).map(({ shard }) => shard);
+  return {
+    ...countsOf(states),
+    pendingIn: shardsWith('pending'),
+    failedIn: shardsWith('failed'),
+  };
+};
+
+/**
+ * The report of a silent owner, in which its shards that were written since count as having pending
+ * items. Otherwise no master would look for new items there until the owner is dropped.
+ */
+export const withUnreadPending = (
+  report: WorkReport,
+  knownPositions: readonly number[],
+  { rank, size }: Pick<Place, 'rank' | 'size'>,
+): WorkReport => {
+  const { home, positions } = report;
+  if (home === undefined) return report;
+  const unread = knownPositions.flatMap((number, shard) =>
+    shardOwner(shard, size) === rank && number > (positions[shard] ?? 0) ? [shard] : [],
+  );
+  return { ...report, home: { ...home, pendingIn: [...home.pendingIn, ...unread] } };
+};
+
+export const sumOf = (parts: readonly LedgerCounts[]): LedgerCounts => {
+  const sum = (key: keyof LedgerCounts): number =>
+    parts.reduce((total, part) => total + (part[key] ?? 0), 0);
+  return {
+    items: sum('items'),
+    pending: sum('pending'),
+    leased: sum('leased'),
+    committing: sum('committing'),
+    done: sum('done'),
+    failed: sum('failed'),
+    ...selectionCounts(sum),
+    ...(sum('delayed') > 0 && { delayed: sum('delayed') }),
+  };
+};
+
+/** The most ranks that root lists, so that its register fits one page for any number of members. */
+const RANKS_NAMED_MAX = 64;
+
+const inOrder = (numbers: Iterable<number>): number[] =>
+  [...new Set(numbers)].sort((a, b) => a - b);
+
+/** Pending items per lease, which estimates how long the masters that work there need for them. */
+const backlogOf = ({ pending, leased }: OwnShardsReport): number => pending / (leased + 1);
+
+/** The shards with pending items, those of the owner with the largest backlog first. */
+const byBacklog = (homes: readonly OwnShardsReport[]): number[] => {
+  const sorted = homes.toSorted((a, b) => backlogOf(b) - backlogOf(a));
+  return [...new Set(sorted.flatMap(({ pendingIn }) => pendingIn))];
+};
+
+/** `reports` is indexed by rank, with null for a member that has not reported in this view. */
+export const summarizeReports = (
+  reports: readonly (WorkReport | null)[],
+  mail: Pick<ViewSummary, 'calling' | 'mailed'>,
+): ViewSummary => {
+  const sum = (of: (report: WorkReport) => number): number =>
+    reports.reduce((total, report) => total + (report === null ? 0 : of(report)), 0);
+  const homes = reports.flatMap((report) => report?.home ?? []);
+  const capacities = reports.flatMap((report) => report?.capacity ?? []);
+  return {
+    imported: reports.every((report) => report?.imported === true),
+    hungry: sum(({ hungry = 0 }) => hungry),
+    taken: sum(({ taken = 0, failing }) => (failing === true ? 0 : taken)),
+    pendingIn: byBacklog(homes),
+    failedIn: inOrder(homes.flatMap(({ failedIn }) => failedIn)),
+    failing: reports
+      .flatMap((report, rank) => (report?.failing === true ? [rank] : []))
+      .slice(0, RANKS_NAMED_MAX),
+    calling: mail.calling.slice(0, RANKS_NAMED_MAX),
+    mailed: mail.mailed,
+    ...(capacities.length === reports.length ? { capacities: largestOf(capacities) } : {}),
+  };
+};
+
+/**
+ * Whether a dead root, given its last frame, was still listing inputs. Then the job is unfinished
+ * even without open items. This also covers runs that record no selection. A root that exited
+ * normally has the lifecycle `left`.
+ */
+export const diedWhileListing = (root: Pick<Frame, 'lifecycle' | 'work'> | null): boolean => {
+  const work = root?.work ?? null;
+  if (root === null || work === null || root.lifecycle === 'left') return false;
+  return !(work.all?.imported ?? work.imported);
+};

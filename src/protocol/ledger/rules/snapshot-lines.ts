@@ -1,0 +1,103 @@
+/**
+ * The lines that follow the header of a snapshot, a summary or a checkpoint:
+ *
+ *   item lines    one flockstep-snapshot-item-v7 for an item that is not done
+ *   pack lines    the tag `p` and a pack of such items (pack.ts)
+ *   done lines    `f` and rows: key (32) ‖ token (4) ‖ round (4) ‖ identity digest (16) ‖ mark (12),
+ *                 or `t` and the same rows, each followed by its record digest (32)
+ *
+ * An item that was done more than once has several rows. The row with the highest token counts,
+ * unless the item is also in an item line or a pack. base/records/legacy/snapshot-rows.ts upgrades the
+ * done lines of older versions.
+ */
+import { isSnapshotItem, whySnapshotItem } from '../../../base/records/generated/snapshot-item.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import { upgradeDoneRows, type DoneRows } from '../../../base/records/legacy/snapshot-rows.ts';
+import { UNTAGGED, type Line } from '../../../base/records/items/snapshot-forms.ts';
+import { parseJson } from '../../../base/strings/json.ts';
+import { RECORD_BYTES, STORED_ROW_BYTES, type CapturedRows } from './done-table.ts';
+import { viewOf } from './hash-index.ts';
+import type { ItemTable } from './item-table.ts';
+import { Pack } from './pack.ts';
+
+/** A multiple of three, so that base64 needs no padding. */
+const ROWS_PER_LINE = 768;
+
+export interface CapturedLines {
+  readonly items: readonly (readonly [string, ItemState])[];
+  readonly packs: readonly (() => Buffer)[];
+  readonly rows: CapturedRows;
+  /** The numbers of the done rows to write. */
+  readonly entries: Uint32Array;
+}
+
+export interface ParsedLines {
+  readonly items: Map<string, ItemState>;
+  readonly packs: Pack[];
+  readonly done: (DoneRows & { readonly rows: Buffer })[];
+  doneRows: number;
+}
+
+const rowBytesOf = (hasRecords: boolean): number =>
+  STORED_ROW_BYTES + (hasRecords ? RECORD_BYTES : 0);
+
+function* doneLines({ rows, entries }: CapturedLines, hasRecords: boolean): Generator<Line> {
+  const rowBytes = rowBytesOf(hasRecords);
+  const ofKind = entries.filter((entry) => rows.hasRecord(entry) === hasRecords);
+  for (let first = 0; first < ofKind.length; first += ROWS_PER_LINE) {
+    const ofLine = ofKind.subarray(first, first + ROWS_PER_LINE);
+    const bytes = Buffer.alloc(ofLine.length * rowBytes);
+    const view = viewOf(bytes);
+    ofLine.forEach((entry, index) => rows.store(entry, view, index * rowBytes));
+    yield { tag: hasRecords ? 't' : 'f', bytes };
+  }
+}
+
+export function* encodeLines(captured: CapturedLines): Generator<Line> {
+  for (const [item, { phase, ...others }] of captured.items)
+    yield { tag: UNTAGGED, bytes: Buffer.from(JSON.stringify({ item, phase, ...others })) };
+  for (const encode of captured.packs) yield { tag: 'p', bytes: encode() };
+  yield* doneLines(captured, false);
+  yield* doneLines(captured, true);
+}
+
+const parseItem = ({ items }: ParsedLines, text: string): string => {
+  const line = parseJson(text);
+  if (line === undefined) return 'a line is not whole JSON';
+  if (!isSnapshotItem(line)) return `a line is malformed: ${whySnapshotItem()}`;
+  const { item, ...state } = line;
+  if (items.has(item)) return `it names ${item} twice`;
+  items.set(item, state);
+  return '';
+};
+
+const parseDone = (parsed: ParsedLines, { rows, hasRecords }: DoneRows): string => {
+  const count = (rows?.length ?? 0) / rowBytesOf(hasRecords);
+  if (rows === null || count === 0 || !Number.isInteger(count))
+    return 'a line of done items is not whole';
+  parsed.done.push({ rows, hasRecords });
+  parsed.doneRows += count;
+  return '';
+};
+
+/** Returns why the line is invalid, or ''. */
+export const parseLine = (parsed: ParsedLines, { tag, bytes }: Line): string => {
+  if (tag === UNTAGGED) {
+    const older = upgradeDoneRows(bytes, STORED_ROW_BYTES);
+    return older === null ? parseItem(parsed, bytes.toString('utf8')) : parseDone(parsed, older);
+  }
+  if (tag !== 'p') return parseDone(parsed, { rows: bytes, hasRecords: tag === 't' });
+  const pack = Pack.decode(bytes);
+  if (pack === null) return 'a line of packed items is not whole';
+  parsed.packs.push(pack);
+  return '';
+};
+
+/** Sets the items in steps. Done rows go first, because the other lines override them. */
+export function* applyLines(table: ItemTable, lines: ParsedLines): Generator<void, void> {
+  table.done.reserve(lines.doneRows);
+  table.packed.reserve(lines.packs.reduce((sum, { count }) => sum + count, 0));
+  for (const rows of lines.done) yield table.restoreDone(rows);
+  for (const [item, state] of lines.items) yield table.set(item, state);
+  for (const pack of lines.packs) yield table.restorePack(pack);
+}

@@ -1,0 +1,257 @@
+/**
+ * A snapshot is the state of a shard after its transactions 1 .. n, in one file. A summary has the
+ * same format, but only the items that have changed `since` an earlier transaction. A checkpoint is
+ * a snapshot in the binary form (base/records/items/snapshot-forms.ts), after any transaction.
+ *
+ * The first line is a sealed flockstep-snapshot-v7 header with the length and SHA-256 of the other
+ * lines (snapshot-lines.ts).
+ *
+ * A shard restored from these files behaves like one that read its whole log. A file that fails
+ * validation is refused with a reason.
+ *
+ * Capturing the state is synchronous and copies no rows. Encoding and decoding are generators, so
+ * that the caller can yield to other work between their steps.
+ */
+import { createHash } from 'node:crypto';
+import { check } from '../../../base/records/assert.ts';
+import { openText, sealRecord } from '../../../base/records/envelope.ts';
+import { SNAPSHOT, type Snapshot } from '../../../base/records/generated/snapshot.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import { segmentStart } from '../../../base/records/segment.ts';
+import type { Changes } from './item-table.ts';
+import { beginSelection, emptyShard, type ShardState } from './ledger.ts';
+import { NEWLINE, TEXT, type Form } from '../../../base/records/items/snapshot-forms.ts';
+import {
+  applyLines,
+  encodeLines,
+  parseLine,
+  type CapturedLines,
+  type ParsedLines,
+} from './snapshot-lines.ts';
+
+export { SNAPSHOT };
+
+/** Runs all steps without a pause. */
+export const atOnce = <T>(steps: Generator<void, T>): T => {
+  let step = steps.next();
+  while (step.done !== true) step = steps.next();
+  return step.value;
+};
+
+/** The state of a shard, captured for a snapshot or a summary. */
+export interface CapturedShard extends CapturedLines {
+  readonly header: Omit<Snapshot, 'schema' | 'incarnation' | 'bytes' | 'sha256' | 'digest'>;
+}
+
+const headerOf = (state: ShardState): Omit<CapturedShard['header'], 'done'> => {
+  const { epoch, shard, shards, number, last, segment, view } = state;
+  const { selection, earlier, failedBefore, applied, features } = state;
+  return {
+    epoch,
+    shard,
+    shards,
+    number,
+    last,
+    segment,
+    view,
+    members: [...state.members],
+    ...(selection === 0 ? {} : { selection }),
+    ...(earlier === 0 ? {} : { earlier }),
+    ...(failedBefore === 0 ? {} : { failedBefore }),
+    ...(features.size === 0 ? {} : { features: [...features] }),
+    ...(applied === 0 ? {} : { applied }),
+    kept: state.items.notDone,
+  };
+};
+
+const withStates = ({ items }: ShardState, keys: readonly string[]): [string, ItemState][] =>
+  keys.map((item) => {
+    const state = items.get(item);
+    check(state !== undefined, 'an indexed item is known');
+    return [item, state];
+  });
+
+/** Unless `isPacked`, the snapshot needs no capability, and every item that is not done is decoded. */
+export const captureShard = (state: ShardState, isPacked = false): CapturedShard => {
+  const { pending, leased, committing, failed, withdrawn, setAside } = state;
+  const { packed, done } = state.items;
+  // Indexes and packs keep their order, so that a restored shard grants items in the same order.
+  const keys = isPacked
+    ? [...leased, ...committing]
+    : [...pending, ...leased, ...committing, ...failed, ...withdrawn, ...setAside];
+  return {
+    header: {
+      ...headerOf(state),
+      done: done.count,
+      ...(isPacked && { requires: ['packed-items'] }),
+    },
+    items: withStates(state, keys),
+    packs: isPacked ? packed.capture(0) : [],
+    rows: done.capture(),
+    entries: new Uint32Array(done.count).map((_, entry) => entry),
+  };
+};
+
+/** Captures a summary of the `changes` that followed the transaction with the digest `since`. */
+export const captureChanges = (
+  state: ShardState,
+  since: string,
+  changes: Changes,
+): CapturedShard => {
+  const { packed, done, leased, committing } = state.items;
+  const keys = [...changes.others];
+  const held = keys.filter((item) => leased.has(item) || committing.has(item));
+  const entries = keys.map((item) => done.find(item)).filter((entry) => entry >= 0);
+  return {
+    header: { ...headerOf(state), done: entries.length, requires: ['packed-items'], since },
+    items: withStates(state, held),
+    packs: packed.capture(changes.firstRow),
+    rows: done.capture(),
+    entries: Uint32Array.from(entries),
+  };
+};
+
+/** Encodes a snapshot or a summary in steps, and returns the bytes of its file. */
+export function* encodeSnapshot(
+  captured: CapturedShard,
+  incarnation: string,
+  form: Form = TEXT,
+): Generator<void, Uint8Array> {
+  const chunks: Buffer[] = [];
+  const sum = createHash('sha256');
+  for (const line of encodeLines(captured)) {
+    chunks.push(...form.write(line, sum));
+    yield;
+  }
+  const header = sealRecord({
+    schema: SNAPSHOT.schema as Snapshot['schema'],
+    ...captured.header,
+    incarnation,
+    bytes: chunks.reduce((bytes, { length }) => bytes + length, 0),
+    sha256: sum.digest('hex'),
+  });
+  return Buffer.concat([header, ...chunks]);
+}
+
+type Place = Pick<ShardState, 'epoch' | 'shard' | 'shards'>;
+
+export interface ParsedSnapshot extends ParsedLines {
+  readonly header: Snapshot;
+}
+
+/** Checks and parses a snapshot or a summary in steps. Returns the reason if it is invalid. */
+export function* parseSnapshot(
+  bytes: Uint8Array,
+  { epoch, shard, shards }: Place,
+  form: Form = TEXT,
+): Generator<void, ParsedSnapshot | string> {
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const end = buffer.indexOf(NEWLINE);
+  if (end < 0) return buffer.length === 0 ? 'empty' : 'truncated (no whole header)';
+  const opened = openText(buffer.toString('utf8', 0, end), SNAPSHOT);
+  if (!opened.ok) return opened.reason;
+  const header = opened.value;
+  if (header.epoch !== epoch) return 'it belongs to another epoch';
+  if (header.shard !== shard || header.shards !== shards) return 'it belongs to another shard';
+  const body = buffer.subarray(end + 1);
+  if (body.length !== header.bytes)
+    return `truncated: ${body.length} bytes follow the header, which says ${header.bytes}`;
+  const sum = createHash('sha256');
+  const lines: ParsedLines = { items: new Map(), packs: [], done: [], doneRows: 0 };
+  let reason = '';
+  for (let start = 0; start < body.length;) {
+    const line = form.read(body, start, sum);
+    if (line === null) return form === TEXT ? 'its last line is not whole' : 'a line is damaged';
+    reason ||= parseLine(lines, line);
+    start = line.end;
+    yield;
+  }
+  if (sum.digest('hex') !== header.sha256) return 'its checksum does not fit its content';
+  return reason === '' ? { ...lines, header } : reason;
+}
+
+/** Changes `state` in steps. It must be empty for a snapshot, and at `since` for a summary. */
+export function* applySnapshot(state: ShardState, parsed: ParsedSnapshot): Generator<void, void> {
+  const { number, last, segment, view, members, features = [] } = parsed.header;
+  const { selection = 0, earlier = 0, failedBefore = 0, applied = 0 } = parsed.header;
+  if (selection > state.selection) beginSelection(state, selection);
+  Object.assign(state, { number, last, segment, view, earlier, failedBefore, applied });
+  state.rolled = segmentStart(segment) - 1;
+  state.members = new Set(members);
+  for (const feature of features) state.features.add(feature);
+  yield* applyLines(state.items, parsed);
+}
+
+export type Restored =
+  | { readonly ok: true; readonly state: ShardState; readonly header: Snapshot }
+  | { readonly ok: false; readonly reason: string };
+
+const refuse = (reason: string): Restored => ({ ok: false, reason });
+
+/** Restores a shard from a snapshot or a checkpoint, in steps. */
+export function* decodeSnapshot(
+  bytes: Uint8Array,
+  place: Place,
+  form: Form = TEXT,
+): Generator<void, Restored> {
+  const parsed = yield* parseSnapshot(bytes, place, form);
+  if (typeof parsed === 'string') return refuse(parsed);
+  const { header, items, packs, doneRows } = parsed;
+  if (header.since !== undefined) return refuse('it holds only changes');
+  if (form === TEXT && segmentStart(header.segment) !== header.number + 1)
+    return refuse('the segment it names does not follow');
+  const state = emptyShard(place.epoch, place.shard, place.shards);
+  yield* applySnapshot(state, parsed);
+  const kept = packs.reduce((sum, { count }) => sum + count, items.size);
+  if (state.items.notDone !== kept) return refuse('it names a packed item twice');
+  if (state.items.done.count !== doneRows) return refuse('it names a done item twice');
+  if (kept !== header.kept || doneRows !== header.done)
+    return refuse('it does not hold as many items as it says');
+  return { ok: true, state, header };
+}
+
+/** Describes the first difference between two states of a shard. Returns null if they are equal. */
+export const difference = (one: ShardState, other: ShardState): string | null => {
+  for (const key of ['epoch', 'shard', 'shards', 'number', 'last', 'segment', 'rolled'] as const)
+    if (one[key] !== other[key]) return `${key} is ${other[key]} instead of ${one[key]}`;
+  for (const key of ['view', 'selection', 'earlier', 'failedBefore', 'applied'] as const)
+    if (one[key] !== other[key]) return `${key} is ${other[key]} instead of ${one[key]}`;
+  if ([...one.members].toSorted().join() !== [...other.members].toSorted().join())
+    return 'the members differ';
+  for (const [item, state] of one.items) {
+    const found = other.items.get(item);
+    if (found === undefined) return `item ${item} is missing`;
+    for (const key of ITEM_KEYS) {
+      if (found[key] === state[key]) continue;
+      const [actual, expected] = [found[key], state[key]].map((value) => JSON.stringify(value));
+      if (actual !== expected) return `item ${item} has ${key} ${actual} instead of ${expected}`;
+    }
+  }
+  return one.items.size === other.items.size ? null : 'it holds items that were never added';
+};
+
+const ITEM_KEYS = [
+  'phase',
+  'name',
+  'bytes',
+  'parent',
+  'adopted',
+  'grants',
+  'attempts',
+  'owner',
+  'record',
+  'sealed',
+  'reason',
+  'content',
+  'stored',
+  'round',
+  'losses',
+  'interruptions',
+  'overruns',
+  'request',
+  'origin',
+  'selection',
+  'from',
+  'delay',
+  'exhausted',
+] as const;

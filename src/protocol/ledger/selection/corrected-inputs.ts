@@ -1,0 +1,54 @@
+/**
+ * Withdraws the failed items of files whose content has changed, because the user has corrected
+ * those inputs.
+ */
+import type { TakenLease } from '../rules/lease.ts';
+import type { NewItem } from '../rules/requests.ts';
+import { valuesOf } from '../../../base/records/items/values.ts';
+import type { Selector } from './selector.ts';
+
+/** Values with an origin, as in a step or with `--name`, can change under one name, as a file can. */
+const isFile = ({
+  adopted,
+  parameters,
+  origin,
+}: Pick<NewItem, 'adopted' | 'parameters' | 'origin'>): boolean =>
+  !adopted && (origin !== undefined || valuesOf(parameters).length === 0);
+
+export class CorrectedInputs {
+  private readonly selector: Selector;
+  /** The failed items by the identity of their file, collected on first use. */
+  private failed: Map<string, TakenLease[]> | null = null;
+
+  constructor(selector: Selector) {
+    this.selector = selector;
+  }
+
+  /** `found` are items that were just selected. Resolves to the items that were withdrawn. */
+  async withdrawFailed(found: readonly NewItem[]): Promise<TakenLease[]> {
+    const { selector } = this;
+    if (!found.some(isFile)) return [];
+    const failed = (this.failed ??= this.failedByIdentity());
+    const older = found.flatMap((item) => {
+      if (failed.size === 0 || !isFile(item)) return [];
+      const leases = failed.get(selector.identityOf(item.name ?? '', item.origin)) ?? [];
+      return leases.filter((lease) => lease.item !== selector.keyOf(item));
+    });
+    const outcomes = await Promise.all(
+      older.map((lease) => selector.submit({ kind: 'withdraw', ...lease })),
+    );
+    return older.filter((_, index) => outcomes[index]?.kind === 'moved');
+  }
+
+  private failedByIdentity(): Map<string, TakenLease[]> {
+    const { selector } = this;
+    const found = new Map<string, TakenLease[]>();
+    for (const { items } of selector.states)
+      for (const [item, state] of items.failures()) {
+        if (state.name === null || !isFile(state)) continue;
+        const identity = selector.identityOf(state.name, state.origin);
+        found.set(identity, [...(found.get(identity) ?? []), { item, token: state.grants }]);
+      }
+    return found;
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * job.json holds the settings that an epoch can never change. The first master creates it. Every
+ * other master, and every later run of the epoch, reads it and must match it.
+ */
+import { FlockstepError } from '../../../base/records/errors.ts';
+import type { SharedDirectory } from '../../../base/ports/directory.ts';
+import { openRecord, sealRecord } from '../../../base/records/envelope.ts';
+import type { Log } from '../../../base/ports/log.ts';
+import type { Clock } from '../../../base/ports/clock.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { segmentName } from '../../../base/records/segment.ts';
+import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
+import { JOB, type Job } from '../../../base/records/record-kinds.ts';
+import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { damagedRecord, readRecord } from '../../../base/ports/record-reader.ts';
+
+export interface JobOptions {
+  readonly epoch: string;
+  /** Null accepts the shards of the existing job, and uses `shardsOfNew` for a new one. */
+  readonly shards: number | null;
+  readonly shardsOfNew: number;
+  /** The digest of the options (64 hex). A resumed job may have other options. */
+  readonly configuration: string;
+  readonly incarnation: string;
+  /**
+   * Whether a new job identifies an input by name and content (the default), or by content alone.
+   */
+  readonly items?: 'named' | 'content';
+}
+
+export interface OpenedJob {
+  readonly job: Job;
+  readonly created: boolean;
+}
+
+/**
+ * Creates the first segment of each shard. The segment is named after the job's creator and is
+ * created before the job record, so no master creates it again after it was retired, even with a
+ * stale listing.
+ */
+export const makeLedger = async (
+  directory: Pick<SharedDirectory, 'makeDirectory'>,
+  about: { readonly epoch: string; readonly shards: number; readonly origin: string },
+): Promise<void> => {
+  const { epoch, shards, origin } = about;
+  for (let shard = 0; shard < shards; shard++)
+    await directory.makeDirectory(layout.segment(epoch, shard, segmentName(1, origin)));
+};
+
+export const readJob = (
+  ports: { readonly directory: SharedDirectory; readonly clock: Clock },
+  epoch: string,
+): Promise<Job> => readRecord(ports, layout.job(epoch), JOB);
+
+/** A job keeps the rule by which it tells items apart, so a later run cannot ask for another. */
+export const warnOfUnusedIdentity = (
+  job: Job,
+  oncePerContent: boolean | undefined,
+  log: Log,
+): void => {
+  if (oncePerContent === true && job.items === 'named')
+    log.warn(
+      { isAboutOption: true },
+      '--once-per-content has no effect on a job that began without it; ' +
+        '`flockstep gc --retire` or another --output begins a new job',
+    );
+};
+
+export const ensureJobRecord = async (
+  directory: SharedDirectory,
+  options: JobOptions,
+): Promise<OpenedJob> => {
+  const { epoch, shards, shardsOfNew, configuration, incarnation, items = 'named' } = options;
+  const path = layout.job(epoch);
+  await directory.makeDirectory(layout.state(epoch));
+  const names = await withRetry(directory, () => directory.listFresh(layout.state(epoch)));
+  const isThere = names?.includes('job.json') === true;
+  if (!isThere)
+    await makeLedger(directory, { epoch, shards: shards ?? shardsOfNew, origin: incarnation });
+  const bytes = sealRecord({
+    schema: JOB.schema,
+    epoch,
+    shards: shards ?? shardsOfNew,
+    configuration,
+    incarnation,
+    items,
+  });
+  const outcome = await directory.createOnce(path, bytes, { maxBytes: RECORD_BYTES_MAX });
+  const created = outcome.outcome === 'created';
+  const opened = openRecord(created ? bytes : outcome.bytes, JOB);
+  if (!opened.ok) throw damagedRecord(directory, path, opened.reason);
+  const job = opened.value;
+  if (job.epoch !== epoch) throw damagedRecord(directory, path, `it says epoch ${job.epoch}`);
+  if (shards !== null && job.shards !== shards)
+    throw new FlockstepError(
+      'E_RENDEZVOUS',
+      `${directory.hostPath(path)}: this job has shards = ${job.shards}, this master was started with ${shards}`,
+      { details: { path, field: 'shards', expected: job.shards, received: shards } },
+    );
+  return { job, created };
+};

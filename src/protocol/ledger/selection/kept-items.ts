@@ -1,0 +1,58 @@
+/**
+ * Remembers the finished items that a run has named, until it writes them all at once
+ * (protocol/ledger/rules/kept.ts). A master that dies before has only left them outside the selection, like the
+ * inputs that it had not reached.
+ */
+import { NamedItems, type KeptShare } from '../rules/kept.ts';
+import { shardOf, type ShardState } from '../rules/ledger.ts';
+import { finishedItemOf, type NewItem, type Outcome, type Request } from '../rules/requests.ts';
+
+interface KeptLedger {
+  readonly stateOf: (shard: number) => ShardState;
+  readonly shards: number;
+  readonly selection: () => number;
+  readonly submit: (shard: number, request: Request) => Promise<Outcome>;
+}
+
+/** The items of one request that selects them one by one. */
+const SELECTED_AT_ONCE = 1024;
+
+export class KeptItems {
+  private readonly ledger: KeptLedger;
+  private named = new Map<number, NamedItems>();
+
+  constructor(ledger: KeptLedger) {
+    this.ledger = ledger;
+  }
+
+  /** The ledger must have the item. */
+  note(item: string): void {
+    const shard = shardOf(item, this.ledger.shards);
+    let named = this.named.get(shard);
+    if (named === undefined) this.named.set(shard, (named = new NamedItems()));
+    named.add(this.ledger.stateOf(shard).items, item);
+  }
+
+  /**
+   * Selects the noted items. That takes a key for each of them, or for each finished item that was not
+   * noted, whichever are fewer. `share` is the part of the inputs that this master has read.
+   */
+  async write(share?: KeptShare): Promise<void> {
+    const all = [...this.named];
+    this.named = new Map();
+    // Each master begins at another shard, and holds one lock at a time.
+    if (share !== undefined)
+      for (const [shard, named] of all) await this.writeShard(shard, named, share);
+    else await Promise.all(all.map(([shard, named]) => this.writeShard(shard, named)));
+  }
+
+  private async writeShard(shard: number, named: NamedItems, share?: KeptShare): Promise<void> {
+    const { submit, stateOf, selection } = this.ledger;
+    await submit(shard, { kind: 'keep', named, share });
+    const items: NewItem[] = [];
+    for (const item of named.unselected(stateOf(shard).items, selection()))
+      if (items.push(finishedItemOf(item)) === SELECTED_AT_ONCE)
+        await submit(shard, { kind: 'add', items: items.splice(0) });
+    if (items.length > 0) await submit(shard, { kind: 'add', items });
+  }
+}

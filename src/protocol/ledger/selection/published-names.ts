@@ -1,0 +1,108 @@
+/**
+ * Records which content a program has published last under each name.
+ *
+ * A new item has the time of its publication as `watchedNs`, which readers compare as they do for a
+ * watched file. A content that the job has already gets no transaction and must not run again. If a
+ * name changes to such a content, an empty directory holds the time instead.
+ */
+import type { SharedDirectory } from '../../../base/ports/directory.ts';
+import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { nameDigest } from '../../../base/records/items/item-key.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { searchEnded } from '../ended-items.ts';
+import type { ShardState } from '../rules/ledger.ts';
+
+interface Publication {
+  /** '' if the name has several contents whose order is unknown. */
+  readonly item: string;
+  readonly atNs: bigint;
+}
+
+/** The last publication of each name, by `keyOfName`. */
+export type Publications = Map<string, Publication>;
+
+const MARK = /^([0-9a-f]{32})\.([0-9]{1,20})\.([0-9a-f]{64})$/;
+
+export const keyOfName = (name: string): string => nameDigest(name).toString('hex');
+
+const note = (latest: Publications, key: string, { item, atNs }: Publication): void => {
+  const known = latest.get(key);
+  if (known === undefined || known.atNs < atNs) latest.set(key, { item, atNs });
+  else if (known.atNs === atNs && known.item !== item) latest.set(key, { item: '', atNs });
+};
+
+/** The publications of contents that the job had already. */
+export const readRepublished = async (
+  directory: SharedDirectory,
+  epoch: string,
+): Promise<Publications> => {
+  const latest: Publications = new Map();
+  const marks = await withRetry(directory, () => directory.listFresh(layout.republished(epoch)));
+  for (const mark of marks ?? []) {
+    const [, key, time = '', item = ''] = MARK.exec(mark) ?? [];
+    if (key !== undefined) note(latest, key, { item, atNs: BigInt(time) });
+  }
+  return latest;
+};
+
+export class PublishedNames {
+  readonly #directory: SharedDirectory;
+  readonly #epoch: string;
+  #latest: Publications = new Map();
+  /** The mark that this master has made last for each name. */
+  readonly #marks = new Map<string, string>();
+  #lastNs = 0n;
+
+  constructor(directory: SharedDirectory, epoch: string) {
+    this.#directory = directory;
+    this.#epoch = epoch;
+  }
+
+  /** Reads the publications so far. The name of a done item is only in its ending. */
+  async load(states: readonly ShardState[]): Promise<void> {
+    const [directory, epoch] = [this.#directory, this.#epoch];
+    this.#latest = await readRepublished(directory, epoch);
+    const add = (item: string, input: { name?: string | null; watchedNs?: string }): void => {
+      const { name = null, watchedNs = 0 } = input;
+      if (name !== null) note(this.#latest, keyOfName(name), { item, atNs: BigInt(watchedNs) });
+    };
+    for (const shard of states) {
+      const done = new Set<string>();
+      for (const [item, state] of shard.items.addedByPrograms())
+        if (state.phase === 'done') done.add(item);
+        else add(item, state);
+      if (done.size === 0) continue;
+      await withRetry(directory, () => {
+        const found = searchEnded(directory, shard, { isWanted: ({ item }) => done.has(item) });
+        for (const { ending } of found) add(ending.item, ending.result);
+      });
+    }
+    for (const { atNs } of this.#latest.values()) if (atNs > this.#lastNs) this.#lastNs = atNs;
+  }
+
+  /** A time after all known publications, even if this host's clock is behind. */
+  nextTime(wallMs: number): bigint {
+    const nowNs = BigInt(Math.round(wallMs)) * 1_000_000n;
+    this.#lastNs = nowNs > this.#lastNs ? nowNs : this.#lastNs + 1n;
+    return this.#lastNs;
+  }
+
+  /** `isStored` says that the ledger has this time. Resolves to the item that is replaced, or ''. */
+  async record(name: string, publication: Publication, isStored: boolean): Promise<string> {
+    const directory = this.#directory;
+    const { item, atNs } = publication;
+    const key = keyOfName(name);
+    const before = this.#latest.get(key);
+    note(this.#latest, key, publication);
+    if (before === undefined || before.item === item) return '';
+    if (!isStored) {
+      const mark = `${layout.republished(this.#epoch)}/${key}.${atNs}.${item}`;
+      await withRetry(directory, () => directory.makeDirectory(mark));
+      const outdated = this.#marks.get(key);
+      this.#marks.set(key, mark);
+      if (outdated !== undefined)
+        await withRetry(directory, () => directory.removeDirectory(outdated));
+    }
+    return before.item;
+  }
+}

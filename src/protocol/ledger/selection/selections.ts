@@ -1,0 +1,128 @@
+/**
+ * Records a job's current selection (protocol/ledger/rules/selection.ts), and whether all its inputs were
+ * listed. A selection takes the number of the view in which it began, so it needs no counter of its
+ * own.
+ */
+import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
+import type { SharedDirectory } from '../../../base/ports/directory.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
+import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { highestNumber } from '../../../base/records/segment.ts';
+
+export interface JobSelection {
+  /** 0 until a run has recorded a selection. */
+  readonly selection: number;
+  /** The run that began the selection ended before it had listed all its inputs, or is still listing them. */
+  readonly isIncomplete: boolean;
+}
+
+export const lastSelection = async (
+  directory: Pick<SharedDirectory, 'listFresh'>,
+  epoch: string,
+): Promise<JobSelection> => {
+  const path = layout.selections(epoch);
+  const names = (await withRetry(directory, () => directory.listFresh(path))) ?? [];
+  const selection = highestNumber(names, /^[1-9][0-9]{0,9}$/);
+  return { selection, isIncomplete: selection > 0 && !names.includes(`${selection}.listed`) };
+};
+
+/** 0 if no run has listed all its inputs. */
+export const lastListedSelection = async (
+  directory: Pick<SharedDirectory, 'listFresh'>,
+  epoch: string,
+): Promise<number> =>
+  highestNumber(
+    (await listInJob(directory, epoch, layout.selections(epoch))) ?? [],
+    /^[1-9][0-9]{0,9}\.listed$/,
+  );
+
+/** Throws E_USAGE if a command line without input options has no complete selection to continue. */
+export const checkContinued = ({ selection, isIncomplete }: JobSelection): void => {
+  if (selection > 0 && !isIncomplete) return;
+  const why = isIncomplete
+    ? 'the last run ended before it had listed all its inputs'
+    : 'no run has recorded the inputs of this job';
+  throw new FlockstepError(
+    'E_USAGE',
+    `which inputs? They cannot be left out, because ${why}: give the input options of that run`,
+  );
+};
+
+/** `inputOptions` is the digest of the input options, which names a directory inside the mark. */
+export const beginSelection = (
+  directory: SharedDirectory,
+  epoch: string,
+  selection: number,
+  inputOptions?: string,
+): Promise<void> => {
+  const path = layout.selection(epoch, selection);
+  return directory.makeDirectory(inputOptions === undefined ? path : `${path}/${inputOptions}`);
+};
+
+/** Lists a folder of the job that may not exist, without looking up an absent name [P-2]. */
+export const listInJob = async (
+  directory: Pick<SharedDirectory, 'listFresh'>,
+  epoch: string,
+  path: string,
+): Promise<string[] | null> => {
+  const state = layout.state(epoch);
+  const names = (await withRetry(directory, () => directory.listFresh(state))) ?? [];
+  const isThere = names.some((name) => path === `${state}/${name}`);
+  return isThere ? withRetry(directory, () => directory.listFresh(path)) : null;
+};
+
+/**
+ * Resolves to a lookup of each selection's digest of input options. A selection without one, as of
+ * an earlier release, takes that of the next selection that has one.
+ */
+export const inputOptionsOf = async (
+  directory: Pick<SharedDirectory, 'listFresh'>,
+  epoch: string,
+): Promise<(selection: number) => string | undefined> => {
+  const names = (await listInJob(directory, epoch, layout.selections(epoch))) ?? [];
+  const numbers = names.map(Number).filter(Number.isInteger);
+  const known: { readonly number: number; readonly digest: string }[] = [];
+  for (const number of numbers.toSorted((a, b) => a - b)) {
+    const path = layout.selection(epoch, number);
+    const [digest] = (await withRetry(directory, () => directory.listFresh(path))) ?? [];
+    if (digest !== undefined) known.push({ number, digest });
+  }
+  return (selection) => known.find(({ number }) => number >= selection)?.digest;
+};
+
+export const markListed = (
+  directory: SharedDirectory,
+  epoch: string,
+  selection: number,
+): Promise<void> => directory.makeDirectory(layout.selectionListed(epoch, selection));
+
+const FIRST_REFUSAL = 'first';
+
+/** `text` names an input and the reason. That of the first master stays. */
+export const markRefused = async (
+  directory: SharedDirectory,
+  epoch: string,
+  selection: number,
+  text: string,
+): Promise<void> => {
+  const mark = layout.selectionRefused(epoch, selection);
+  await directory.makeDirectory(mark);
+  await directory.createOnce(`${mark}/${FIRST_REFUSAL}`, Buffer.from(boundedText(text)));
+};
+
+/**
+ * Null unless a master has refused an input of the last selection, which therefore lacks its item.
+ * Otherwise the text of the first refusal, or '' if this host cannot read it.
+ */
+export const readRefusal = async (
+  directory: Pick<SharedDirectory, 'listFresh' | 'examine'>,
+  epoch: string,
+): Promise<string | null> => {
+  const { selection } = await lastSelection(directory, epoch);
+  const names = await listInJob(directory, epoch, layout.selections(epoch));
+  if (names?.includes(`${selection}.refused`) !== true) return null;
+  const path = `${layout.selectionRefused(epoch, selection)}/${FIRST_REFUSAL}`;
+  const reading = await withRetry(directory, () => directory.examine(path, RECORD_BYTES_MAX));
+  return reading.kind === 'bytes' ? Buffer.from(reading.bytes).toString() : '';
+};

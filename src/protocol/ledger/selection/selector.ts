@@ -1,0 +1,491 @@
+/**
+ * Brings items into the selection (protocol/ledger/rules/selection.ts): adds new items, and selects known
+ * ones and, with feedback, their descendants. It works on the live ledger and on the copy of a dry
+ * run.
+ *
+ * Invariant: an item with a result enters the selection only after the files that it produced. So a
+ * master that dies halfway leaves no gap: the next run that names the input reaches every
+ * unselected descendant.
+ */
+import { invariant } from '../../../base/records/assert.ts';
+import type { OutputFile } from '../../../base/ports/results.ts';
+import type { Log } from '../../../base/ports/log.ts';
+import type { KnownVersion } from '../../../base/ports/inputs.ts';
+import { identityOf, inputOf, type SizeAndTime } from '../../../base/records/items/item-input.ts';
+import { nameDigest, twinKey } from '../../../base/records/items/item-key.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import { DigestSet } from '../rules/digest-set.ts';
+import { shardOf, type ShardState } from '../rules/ledger.ts';
+import {
+  selectedInput,
+  type HeldCancel,
+  type NewItem,
+  type Outcome,
+  type Request,
+} from '../rules/requests.ts';
+import { chunksOf, isNewItem } from '../rules/new-items.ts';
+import { positionOf } from '../rules/order.ts';
+import { isMarkedWith } from '../rules/row-mark.ts';
+import { parseInlineResult } from '../../../base/records/result.ts';
+import {
+  hasOnlyMoved,
+  hasResult,
+  isOutdated,
+  isSelected,
+  operationFor,
+  type RerunRule,
+} from '../rules/selection.ts';
+import type { IdentityRule } from '../../../base/records/legacy/identity-rule.ts';
+import type { LedgerOptions } from '../types.ts';
+import { KeptItems } from './kept-items.ts';
+
+export interface Added {
+  readonly added: number;
+  /** Finished items that run again. */
+  readonly again: number;
+  readonly known: number;
+}
+
+type Tally = { -readonly [K in keyof Added]: number };
+
+const noTally = (): Tally => ({ added: 0, again: 0, known: 0 });
+
+export type SelectorOptions = Pick<
+  LedgerOptions,
+  | 'selection'
+  | 'outdated'
+  | 'verdicts'
+  | 'retriesFailed'
+  | 'filesOf'
+  | 'isNamed'
+  | 'heldCancels'
+  | 'onHeldCancel'
+  | 'keptItemsMin'
+>;
+
+export interface SelectorLedger {
+  readonly log: Log;
+  /** The state of each shard, as far as its log was read. */
+  readonly logs: readonly { readonly state: ShardState }[];
+  /** Resolves when all logs have been read once. */
+  readonly readAll: () => Promise<void>;
+  readonly submit: (shard: number, request: Request) => Promise<Outcome>;
+}
+
+/** The most result records that are read in parallel. */
+const READS_AT_ONCE = 16;
+/** Fewer items take a few kilobytes one by one, which every release of the format understands. */
+export const KEPT_ITEMS_MIN = 100;
+
+export class Selector {
+  identity: IdentityRule;
+  selection: number;
+  readonly kept: KeptItems;
+  private readonly options: SelectorOptions;
+  private readonly ledger: SelectorLedger;
+  /**
+   * Resolves when the possible descendants of missing results are selected. Null until a result is
+   * missing.
+   */
+  private unfollowed: Promise<void> | null = null;
+  /** The first list position of each batch that is being written. */
+  private readonly arriving = new Set<{ readonly position: number }>();
+
+  constructor(options: SelectorOptions, ledger: SelectorLedger) {
+    this.options = options;
+    this.ledger = ledger;
+    this.identity = { isNamed: options.isNamed ?? false, byName: false };
+    this.selection = options.selection ?? 0;
+    this.kept = new KeptItems({
+      shards: ledger.logs.length,
+      stateOf: (shard) => this.shardAt(shard),
+      selection: () => this.selection,
+      submit: ledger.submit,
+    });
+  }
+
+  /** The number of items in the job, including those that are set aside. */
+  get count(): number {
+    return this.states.reduce((sum, { items, withdrawn }) => sum + items.size - withdrawn.size, 0);
+  }
+
+  /**
+   * Adds or selects items. The first input with a given content gets the content's digest as its
+   * key, and later ones get twin keys. A file that a command produced is accepted only if its
+   * parent is selected. After `signal` aborts, items whose descendants were not all found stay
+   * unselected.
+   */
+  async add(items: readonly NewItem[], signal?: AbortSignal): Promise<Added> {
+    for (const item of items)
+      invariant(isNewItem(item), `an item can be written: ${JSON.stringify(item).slice(0, 256)}`);
+    const wanted = items.filter(({ parent }) => {
+      const state = parent === null ? undefined : this.stateOf(parent);
+      return state === undefined || isSelected(state, this.selection);
+    });
+    const { outdated, verdicts, retriesFailed } = this.options;
+    const inputs = wanted.map((item) => this.withIdentityRule(item));
+    return this.addWithDescendants(inputs, { outdated, verdicts, retriesFailed }, signal);
+  }
+
+  /**
+   * Notes the finished items that need only be selected in `kept`, and returns the others, for `add`.
+   * With feedback it notes none, because descendants must enter the selection first.
+   */
+  noteKept(items: readonly NewItem[]): readonly NewItem[] {
+    const { filesOf, keptItemsMin = KEPT_ITEMS_MIN } = this.options;
+    if (filesOf !== undefined || this.count < keptItemsMin) return items;
+    return items.filter((found) => {
+      const named = this.withIdentityRule(found);
+      const item = this.isTwin(named) ? twinOf(named) : named;
+      if (!this.isKept(item)) return true;
+      this.kept.note(item.item);
+      return false;
+    });
+  }
+
+  private isKept(item: NewItem): boolean {
+    const { items } = this.shardOf(item.item);
+    const known = items.get(item.item);
+    if (known?.phase !== 'done' && known?.phase !== 'failed') return false;
+    if (operationFor(item.item, known, this.selection, this.options) !== 'select') return false;
+    const input = item.isFinished === true ? null : selectedInput(known, item, items);
+    return input === null || (known.phase === 'failed' && hasOnlyMoved(known, input));
+  }
+
+  /** Adds or selects files that an exploration has kept, whether or not their parent is selected. */
+  async adopt(items: readonly NewItem[]): Promise<Added> {
+    const { outdated, verdicts, retriesFailed } = this.options;
+    const tally = noTally();
+    await this.name(items, { outdated, verdicts, retriesFailed }, tally);
+    return tally;
+  }
+
+  /** Selects an item, and runs it again if it is finished. */
+  async repeat(item: NewItem): Promise<Added> {
+    const tally = noTally();
+    const outdated = new Set([this.stateOf(this.keyOf(item))?.round ?? 0]);
+    await this.name([this.withIdentityRule(item)], { outdated }, tally);
+    return tally;
+  }
+
+  /** Stores the `rank` of items that have none yet. */
+  async rank(items: readonly NewItem[]): Promise<void> {
+    const submitted = this.states.flatMap((state) =>
+      chunksOf(items.filter(({ item }) => this.shardOf(item) === state)).map((chunk) =>
+        this.ledger.submit(state.shard, { kind: 'rank', items: chunk }),
+      ),
+    );
+    await Promise.all(submitted);
+  }
+
+  /** Selects the items that programs added, because no command line can name them. */
+  async selectAddedByPrograms(): Promise<void> {
+    const items = this.states
+      .flatMap((state) => (this.selection === 0 ? [] : [...state.items.addedByPrograms()]))
+      .filter(([, state]) => !isSelected(state, this.selection))
+      .map(([item, state]) => ({ item, ...inputOf(state), parent: null, adopted: true }));
+    await this.addWithDescendants(this.noteKept(items), {
+      retriesFailed: this.options.retriesFailed,
+    });
+    await this.kept.write();
+  }
+
+  /** Makes every failed item of the selection pending again, with all its attempts. */
+  async retryFailed(): Promise<void> {
+    const items = this.states.flatMap(({ failed }) => [...failed]);
+    await Promise.all(items.map((item) => this.submit({ kind: 'retry', item })));
+  }
+
+  /** A selector on the same ledger whose changes belong to the stored request at `position`. */
+  forRequest(position: number): Selector {
+    const submit: SelectorLedger['submit'] = (shard, request) => {
+      const isSteered =
+        request.kind === 'add' || request.kind === 'cancel' || request.kind === 'retry';
+      return this.ledger.submit(shard, isSteered ? { ...request, position } : request);
+    };
+    const options = { ...this.options, selection: this.selection };
+    const selector = new Selector(options, { ...this.ledger, submit });
+    selector.identity = this.identity;
+    return selector;
+  }
+
+  /** Every stored request up to this position is in the ledger, as far as the logs were read. */
+  get applied(): number {
+    return Math.max(...this.states.map(({ applied }) => applied));
+  }
+
+  /** Records that in these shards, which are then read to their ends. */
+  async markApplied(position: number, shards: Iterable<number>): Promise<void> {
+    const request = { kind: 'applied', position } as const;
+    await Promise.all([...new Set(shards)].map((shard) => this.ledger.submit(shard, request)));
+  }
+
+  /** Submits a request to the shard of its item. */
+  submit(request: Extract<Request, { item: string }>): Promise<Outcome> {
+    return this.ledger.submit(this.shardOf(request.item).shard, request);
+  }
+
+  /** The key of an input in the ledger, as far as the logs were read. */
+  keyOf(found: NewItem): string {
+    const item = this.withIdentityRule(found);
+    return this.isTwin(item) ? twinOf(item).item : item.item;
+  }
+
+  identityOf(name: string, origin?: string): string {
+    return this.identity.byName ? name : (origin ?? name);
+  }
+
+  /**
+   * Returns a test of whether the job, or its selection, has an item with an identity. It ignores
+   * later changes.
+   */
+  lookup(among: 'job' | 'selection'): (identity: string) => boolean {
+    const selection = among === 'job' ? 0 : this.selection;
+    const rows = this.states.reduce((sum, { items }) => sum + items.notDone + items.done.count, 0);
+    const known = new DigestSet(rows);
+    for (const { items } of this.states) items.collectIdentities(known, selection);
+    return (identity) => known.has(nameDigest(identity));
+  }
+
+  /** See `KnownFiles.versionsOf`. */
+  versionsOf(identity: string, now: SizeAndTime): KnownVersion[] {
+    const digest = nameDigest(identity);
+    return this.states.flatMap(({ items }) =>
+      items.keysOf(identity, digest).map((item): KnownVersion => {
+        const state = items.get(item);
+        invariant(state !== undefined, 'an indexed item is known');
+        const { phase, selection = 0, content = item } = state;
+        // A row lacks the content of a twin, so an item that runs again needs its file to be read.
+        const isFinished = phase === 'done' && !isOutdated(item, state, this.options);
+        const isUnchanged =
+          phase === 'done'
+            ? isFinished && isMarkedWith(items.done.mark(items.done.find(item)), now)
+            : state.bytes === now.bytes &&
+              state.modifiedNs === now.modifiedNs &&
+              state.inode === now.inode;
+        return { id: content, isFinished, isUnchanged, selection };
+      }),
+    );
+  }
+
+  get states(): ShardState[] {
+    return this.ledger.logs.map(({ state }) => state);
+  }
+
+  private withIdentityRule(item: NewItem): NewItem {
+    const { isNamed, byName } = this.identity;
+    return {
+      ...item,
+      ...(isNamed ? {} : { isNamed }),
+      ...(byName && item.origin !== undefined ? { byName } : {}),
+    };
+  }
+
+  /**
+   * Selects open items as they are found, so that workers can start, and finished ones from the
+   * deepest level up.
+   */
+  private async addWithDescendants(
+    items: readonly NewItem[],
+    rule: RerunRule,
+    signal?: AbortSignal,
+  ): Promise<Added> {
+    const tally = noTally();
+    // The first selection of a job has no earlier results to follow.
+    if (this.options.filesOf === undefined || this.selection <= 1) {
+      await this.name(items, rule, tally);
+      return tally;
+    }
+    await this.ledger.readAll();
+    const visited = new Set<string>();
+    const parents: NewItem[][] = [];
+    const tallyAt = (depth: number): Tally => (depth === 0 ? tally : noTally());
+    for (let level = items; level.length > 0;) {
+      if (signal?.aborted === true) return tally;
+      const followed = new Set(level.filter((item) => this.isFollowed(item, rule)));
+      const others = level.filter((item) => !followed.has(item));
+      await this.name(others, rule, tallyAt(parents.length));
+      parents.push([...followed]);
+      for (const item of level) visited.add(this.keyOf(item));
+      level = await this.childrenOf([...followed], visited, signal);
+    }
+    if (signal?.aborted === true) return tally;
+    for (const [depth, level] of [...parents.entries()].toReversed())
+      await this.name(level, rule, tallyAt(depth));
+    return tally;
+  }
+
+  /**
+   * Whether the item keeps a result from an earlier selection, whose files must be selected too.
+   */
+  private isFollowed(item: NewItem, rule: RerunRule): boolean {
+    const key = this.keyOf(item);
+    const state = this.stateOf(key);
+    return (
+      state !== undefined &&
+      hasResult(state) &&
+      state.record !== '' &&
+      !isSelected(state, this.selection) &&
+      operationFor(key, state, this.selection, rule) === 'select'
+    );
+  }
+
+  /** Skips the keys in `met`, and adds the others to it. */
+  private async childrenOf(
+    parents: readonly NewItem[],
+    visited: Set<string>,
+    signal?: AbortSignal,
+  ): Promise<NewItem[]> {
+    const children: NewItem[] = [];
+    for (let at = 0; at < parents.length && signal?.aborted !== true; at += READS_AT_ONCE) {
+      const keys = parents.slice(at, at + READS_AT_ONCE).map((item) => this.keyOf(item));
+      const files = await Promise.all(keys.map((key) => this.filesOf(key)));
+      for (const [index, parent] of keys.entries())
+        for (const { name, sha256: item, bytes, link } of files[index] ?? []) {
+          if (link === true) continue;
+          if (!visited.has(item)) children.push({ item, name, bytes, parent, adopted: true });
+          visited.add(item);
+        }
+    }
+    return children;
+  }
+
+  private async filesOf(item: string): Promise<readonly OutputFile[]> {
+    const { grants = 0, record = '', sealed } = this.stateOf(item) ?? {};
+    const held = sealed === undefined ? null : parseInlineResult(sealed);
+    const files = held?.files ?? (await this.options.filesOf?.(item, grants, record)) ?? null;
+    if (files !== null) return files;
+    await (this.unfollowed ??= this.selectAllProduced(item));
+    return [];
+  }
+
+  /**
+   * Selects every set-aside file that a command produced, because any of them may descend from the
+   * missing result.
+   */
+  private async selectAllProduced(missing: string): Promise<void> {
+    this.ledger.log.warn(
+      { error: `item ${missing}` },
+      'a result is missing from the output directory, so all open files that commands have left are ' +
+        'selected, whichever input they descend from',
+    );
+    const items = this.states.flatMap(({ setAside, items: table }) =>
+      [...setAside].flatMap((item) => {
+        const state = table.get(item);
+        return state === undefined || state.parent === null ? [] : [{ item, ...inputOf(state) }];
+      }),
+    );
+    await this.name(items, { retriesFailed: this.options.retriesFailed }, noTally());
+  }
+
+  private async name(items: readonly NewItem[], rule: RerunRule, tally: Tally): Promise<void> {
+    const position = items.reduce((first, item) => Math.min(first, positionOf(item)), Infinity);
+    const batch = { position };
+    if (position < Infinity) this.arriving.add(batch);
+    try {
+      const twins = await this.nameKeyed(items, rule, tally);
+      await this.nameKeyed(twins.map(twinOf), rule, tally);
+    } finally {
+      this.arriving.delete(batch);
+    }
+  }
+
+  /** Whether an item that precedes this one in the list may be on its way to another shard. */
+  isAheadOfList(item: ItemState): boolean {
+    for (const { position } of this.arriving) if (position < positionOf(item)) return true;
+    return false;
+  }
+
+  /** Resolves to the items whose key already belongs to another item. */
+  private async nameKeyed(
+    items: readonly NewItem[],
+    rule: RerunRule,
+    tally: Tally,
+  ): Promise<NewItem[]> {
+    const byShard = new Map<number, NewItem[]>();
+    const twins: NewItem[] = [];
+    const reading = this.options.heldCancels?.() ?? null;
+    const held = reading === null ? null : await reading;
+    const cancelled: Promise<Outcome>[] = [];
+    for (const item of items) {
+      const cancel = item.adopted ? undefined : held?.get(item.name ?? '');
+      const { shard, items: table } = this.shardOf(item.item);
+      const known = table.get(item.item);
+      if (this.isTwin(item)) twins.push(item);
+      else if (known !== undefined && operationFor(item.item, known, this.selection, rule) === null)
+        tally.known++;
+      else if (cancel !== undefined && !this.wasCancelled(item, cancel))
+        cancelled.push(this.nameCancelled(item, rule, cancel));
+      else {
+        const list = byShard.get(shard) ?? [];
+        byShard.set(shard, list);
+        list.push(item);
+      }
+    }
+    const submitted = [...byShard].flatMap(([shard, list]) =>
+      chunksOf(list).map((chunk) =>
+        this.ledger.submit(shard, { kind: 'add', items: chunk, ...rule }),
+      ),
+    );
+    for (const outcome of await Promise.all([...submitted, ...cancelled])) {
+      invariant(outcome.kind === 'add', 'an add request has an add outcome');
+      tally.added += outcome.added;
+      tally.again += outcome.again;
+      tally.known += outcome.known;
+      twins.push(...outcome.twins);
+    }
+    return twins;
+  }
+
+  /** Once an input is cancelled, another content of it is an item that runs. */
+  private wasCancelled(item: NewItem, { position, selection }: HeldCancel): boolean {
+    const identity = this.identityOf(item.name ?? '', item.origin);
+    return this.states.some(({ items }) =>
+      items.keysOf(identity, nameDigest(identity)).some((key) => {
+        const state = items.get(key);
+        return state?.request === position && isSelected(state, selection + 1);
+      }),
+    );
+  }
+
+  private async nameCancelled(
+    item: NewItem,
+    rule: RerunRule,
+    cancel: HeldCancel,
+  ): Promise<Outcome> {
+    const request = { kind: 'add', items: [item], cancel, ...rule } as const;
+    const outcome = await this.ledger.submit(this.shardOf(item.item).shard, request);
+    const state = this.stateOf(item.item);
+    if (outcome.kind === 'add' && outcome.again > 0 && state?.cancelled === true)
+      await this.options.onHeldCancel?.(item.item, state.grants);
+    return outcome;
+  }
+
+  private isTwin(item: NewItem): boolean {
+    const { items } = this.shardOf(item.item);
+    return (
+      item.isNamed === true && items.has(item.item) && !items.isNamed(item.item, identityOf(item))
+    );
+  }
+
+  stateOf(item: string): ItemState | undefined {
+    return this.shardOf(item).items.get(item);
+  }
+
+  private shardOf(item: string): ShardState {
+    return this.shardAt(shardOf(item, this.ledger.logs.length));
+  }
+
+  private shardAt(shard: number): ShardState {
+    const state = this.ledger.logs[shard]?.state;
+    invariant(state !== undefined, 'the shard exists');
+    return state;
+  }
+}
+
+const twinOf = (item: NewItem): NewItem => ({
+  ...item,
+  item: twinKey(identityOf(item) ?? '', item.item),
+  content: item.item,
+  isNamed: false,
+});

@@ -1,0 +1,66 @@
+/**
+ * The numbered create-once records in `sources/`. Each holds the whole catalog, so only the last
+ * one is read.
+ */
+import type { Clock } from '../../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../../base/ports/directory.ts';
+import type { KnownSources, SourceCatalog } from '../../../base/ports/sources.ts';
+import { sealRecord } from '../../../base/records/envelope.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { SOURCES_BYTES_MAX } from '../../../base/records/limits.ts';
+import { SOURCES, type Sources } from '../../../base/records/record-kinds.ts';
+import { readRecord } from '../../../base/ports/record-reader.ts';
+import { highestNumber } from '../../../base/records/segment.ts';
+
+type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };
+
+const BOUND = { maxBytes: SOURCES_BYTES_MAX };
+
+/** `atLeast` is a number that is known to exist, and that a stale listing may lack. */
+export const readSources = async (
+  ports: Ports,
+  epoch: string,
+  atLeast = 0,
+): Promise<KnownSources & { readonly number: number }> => {
+  const names = ports.directory.listFresh(layout.sources(epoch)) ?? [];
+  const number = Math.max(atLeast, highestNumber(names, /^[1-9][0-9]{0,14}\.json$/));
+  if (number === 0) return { number, roots: [], tables: [] };
+  return readRecord(ports, layout.sourcesRecord(epoch, number), SOURCES, BOUND);
+};
+
+export const sourceCatalog = (
+  ports: Ports,
+  { epoch, incarnation }: Pick<Sources, 'epoch' | 'incarnation'>,
+): SourceCatalog => {
+  const { directory } = ports;
+  let latest = 0;
+  return {
+    update: async (change) => {
+      // Create the directory before listing it, because a client caches the absence of a name.
+      if (latest === 0) await directory.makeDirectory(layout.sources(epoch));
+      for (;;) {
+        const known = await readSources(ports, epoch, latest);
+        latest = known.number;
+        const changed = change(known);
+        if (changed === known) return;
+        const { roots, tables } = changed;
+        const number = known.number + 1;
+        const bytes = sealRecord({
+          schema: SOURCES.schema,
+          epoch,
+          number,
+          roots,
+          tables,
+          incarnation,
+        });
+        const { outcome } = await directory.createOnce(
+          layout.sourcesRecord(epoch, number),
+          bytes,
+          BOUND,
+        );
+        latest = number;
+        if (outcome === 'created') return;
+      }
+    },
+  };
+};

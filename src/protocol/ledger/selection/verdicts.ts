@@ -1,0 +1,206 @@
+/**
+ * Compares the versions that attempts have recorded with the present ones (rules/dependencies.ts).
+ *
+ * The versions are in the endings, which are long to read. So a master makes a mark before it stores
+ * the first attempt with versions, and a job without the mark is not read.
+ */
+import { pacer } from '../../../base/ports/pacer.ts';
+import { withRetry } from '../../../base/ports/retry-policy.ts';
+import type { PathsNow } from '../../../base/ports/inputs.ts';
+import { capabilityMark } from '../../../base/records/capabilities.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { pathsOf } from '../../../base/records/legacy/named-files.ts';
+import { upgradeRounds } from '../../../base/records/legacy/rounds.ts';
+import type { AttemptResult, ComparedPath } from '../../../base/records/items/item.ts';
+import type { Program } from '../../../base/records/record-kinds.ts';
+import { escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { isAtOrBelow } from '../../../base/strings/paths.ts';
+import { searchEnded, type FoundEnding } from '../ended-items.ts';
+import type { ShardState } from '../rules/ledger.ts';
+import type { RoundRequest } from '../rules/rounds.ts';
+import {
+  editedPrograms,
+  exemptBy,
+  PathRule,
+  withDeclared,
+  type Verdict,
+} from '../rules/dependencies.ts';
+import type { LedgerPorts } from '../types.ts';
+
+type Ports = Pick<LedgerPorts, 'directory' | 'clock' | 'log'>;
+
+export interface Comparison extends PathsNow {
+  /** All rounds of the job. The last one has the present command and programs. */
+  readonly rounds: readonly RoundRequest[];
+  /** What `--makes` now declares for the item of an attempt. */
+  readonly declared:
+    ((result: AttemptResult, item: string) => { path: string; kind: string }[]) | null;
+  /** The programs after `--setup`. Default: those of the last round. */
+  readonly programs?: readonly Program[] | undefined;
+  /** For each shard, the last transaction whose endings count. Default: all that were read. */
+  readonly until?: readonly number[];
+  /** Gets each attempt that is read. */
+  readonly onAttempt?:
+    ((found: FoundEnding, paths: readonly ComparedPath[]) => Promise<void>) | undefined;
+}
+
+/** `doubts` says that a path has changed while a command ran, or was too large. */
+export type Mark = 'versions' | 'doubts';
+
+/** The results whose files are compared at the same time. */
+const BATCH = 32;
+
+export const markVersions = async (
+  { directory }: Pick<Ports, 'directory'>,
+  epoch: string,
+  kind: Mark,
+): Promise<void> =>
+  withRetry(directory, async () => {
+    if (kind === 'versions') await directory.makeDirectory(capabilityMark('compared-paths'));
+    await directory.makeDirectory(layout[`${kind}Mark`](epoch));
+  });
+
+export const isMarked = async (
+  { directory }: Ports,
+  epoch: string,
+  kind: Mark = 'versions',
+): Promise<boolean> => {
+  const folder = layout.rounds(epoch);
+  const names = (await withRetry(directory, () => directory.listFresh(folder))) ?? [];
+  return names.some((name) => `${folder}/${name}` === layout[`${kind}Mark`](epoch));
+};
+
+/** `visit` may get an ending twice. */
+export const visitEndings = async (
+  ports: Ports,
+  states: readonly ShardState[],
+  until: readonly number[],
+  visit: (found: FoundEnding, paths: readonly ComparedPath[]) => Promise<void> | void,
+): Promise<void> => {
+  const pace = pacer(ports.clock);
+  for (const shard of states)
+    await withRetry(ports.directory, async () => {
+      const all = searchEnded(ports.directory, shard, {
+        until: until[shard.shard] ?? 0,
+        checksAll: true,
+        onDamage: ({ message }) => ports.log.warn({}, message),
+      });
+      for (const found of all) {
+        const { ending, state } = found;
+        const hasFailed =
+          state?.phase === 'failed' &&
+          state.cancelled !== true &&
+          ending.result.exitStatus !== null;
+        await visit(found, pathsOf(ending.result, hasFailed));
+        await pace();
+      }
+    });
+};
+
+/** An attempt whose verdict needs what the others have recorded. */
+interface Open extends Verdict {
+  readonly isDone: boolean;
+  readonly round: number;
+  readonly differing: readonly ComparedPath[];
+  /** The other paths that the rule may have something to say about. */
+  readonly same: readonly ComparedPath[];
+  readonly missing: readonly ComparedPath[];
+}
+
+const verdictOn = (rule: PathRule, { token, isDone, differing, same, ...open }: Open): Verdict => {
+  const names = { edited: new Set(open.edited), doubted: new Set(), unlisted: new Set() } as Record<
+    'edited' | 'doubted' | 'unlisted',
+    Set<string>
+  >;
+  for (const path of [...differing, ...same]) {
+    const kind = rule.judge(path, differing.includes(path), open.round);
+    if (kind === 'edited' || (kind !== null && isDone)) names[kind].add(escapeRawBytes(path.name));
+  }
+  const { edited, doubted, unlisted } = names;
+  const gone = isDone ? rule.inputsAmong(open.missing).map((name) => escapeRawBytes(name)) : [];
+  return { token, edited: [...edited], doubted: [...doubted], unlisted: [...unlisted], gone };
+};
+
+/** The absolute paths that `--makes` exempts from the comparison of an attempt. */
+const exemptIn = (
+  { ending: { item, result } }: FoundEnding,
+  recorded: readonly ComparedPath[],
+  { declared, absolute }: Pick<Comparison, 'declared' | 'absolute'>,
+): string[] =>
+  (declared?.(result, item) ?? []).flatMap(({ path, kind }) =>
+    kind === 'own' ? exemptBy(absolute(path), recorded, absolute) : [absolute(path)],
+  );
+
+/** An item that is set aside counts too, because a run compares before it selects. */
+const hasUnfinished = ({ items }: ShardState): boolean => {
+  for (const [, { phase, grants }] of items.started())
+    if ((phase === 'pending' || phase === 'leased') && grants > 0) return true;
+  return false;
+};
+
+/** Has only the items for which the round alone would decide wrongly, or say too little. */
+export const readVerdicts = async (
+  ports: Ports,
+  states: readonly ShardState[],
+  { until = states.map(({ number }) => number), ...now }: Comparison,
+): Promise<Map<string, Verdict>> => {
+  const verdicts = new Map<string, Verdict>();
+  const rounds = upgradeRounds(now.rounds);
+  const [first] = states;
+  const last = rounds.at(-1);
+  if (first === undefined || last === undefined || until.every((number) => number === 0))
+    return verdicts;
+  const { programs = last.programs } = now;
+  const isRebuilt = editedPrograms(last.programs, programs).length > 0;
+  if (!isRebuilt && !(await isMarked(ports, first.epoch))) return verdicts;
+  let isUnfinished: boolean | undefined;
+  const rule = new PathRule(() => (isUnfinished ??= states.some(hasUnfinished)));
+  const open = new Map<string, Open>();
+  const roundOf = ({ state }: FoundEnding): typeof last | null => {
+    const round = rounds[(state?.round ?? 0) - 1];
+    return round?.sha256 === last.sha256 ? round : null;
+  };
+  const compare = async (found: FoundEnding, recorded: readonly ComparedPath[]): Promise<void> => {
+    const { item, token, result } = found.ending;
+    const round = roundOf(found);
+    await now.onAttempt?.(found, recorded);
+    if (round === null) return rule.noteWrites(recorded, null);
+    const declared = exemptIn(found, recorded, now);
+    const paths = withDeclared(recorded, declared, now.absolute);
+    const differing = (await now.differing(paths)).filter(
+      ({ name }) => !declared.some((path) => isAtOrBelow(now.absolute(name), path)),
+    );
+    const { round: number = 0, phase } = found.state ?? {};
+    rule.noteWrites(paths, differing, number);
+    const edited = editedPrograms([...round.programs, ...(result.programs ?? [])], programs)
+      .concat(result.inputChanged === true ? [result.name ?? 'an input'] : [])
+      .map((name) => escapeRawBytes(name));
+    if (edited.length > 0 || isRebuilt || result.programs !== undefined)
+      verdicts.set(item, { token, edited });
+    const same = paths.filter(
+      (path) =>
+        (path.during === 'changed' || path.directory?.unlisted === true) &&
+        !differing.includes(path),
+    );
+    const missing = paths.filter((path) => now.isGone?.(path) === true);
+    const isDone = phase !== 'failed';
+    if (differing.length + same.length + missing.length > 0)
+      open.set(item, { token, edited, differing, same, missing, round: number, isDone });
+  };
+  const batch: Promise<void>[] = [];
+  await visitEndings(ports, states, until, async (...given) => {
+    if (batch.push(compare(...given)) === BATCH) await Promise.all(batch.splice(0));
+  });
+  await Promise.all(batch);
+  if (open.size > 0 && rule.needsReads)
+    await visitEndings(ports, states, until, (found, paths) => {
+      if (roundOf(found) !== null)
+        rule.noteReads(found.ending.item, paths, found.state?.phase !== 'failed');
+    });
+  for (const [item, attempt] of open) {
+    const verdict = verdictOn(rule, attempt);
+    const { edited, doubted = [], unlisted = [], gone = [] } = verdict;
+    if ([edited, doubted, unlisted, gone].flat().length > 0) verdicts.set(item, verdict);
+  }
+  return verdicts;
+};

@@ -1,0 +1,308 @@
+/**
+ * Tracks the shards that this master owns, and what the other members report about theirs. So a
+ * master need not read a log in which it has no work.
+ *
+ *   shard 0   owner: rank 0   rank 0 reads all of it, and its register reports how many items are open
+ *   shard 1   owner: rank 1   rank 0 knows its position, and reads it only to claim items there
+ *
+ * `knownPositions` covers every transaction that this master wrote, read or saw reported. Reports
+ * may be stale, except when no master writes any more (protocol/master/quiescence.ts).
+ */
+import {
+  summarizeReports,
+  ownShardsReport,
+  areShardsQuiet,
+  sumOf,
+  shardOwner,
+  sharedShard,
+  withUnreadPending,
+  type Place,
+  type ViewSummary,
+  type WorkReport,
+} from './rules/shard-owners.ts';
+import { completeListing, type ListingReport } from '../../base/records/items/input-share.ts';
+import { countsOf, firstOpenIn } from './rules/counts.ts';
+import type { LedgerCounts } from '../../base/records/items/item.ts';
+import { isMapCall } from '../../base/records/items/map-call.ts';
+import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
+import type { ShardState } from './rules/ledger.ts';
+import type { ShardLog } from './shard/shard.ts';
+
+/** What is reported about a shard that another member owns. */
+export interface Hint {
+  readonly number: number;
+  readonly hasPending: boolean;
+}
+
+const areAllMapCalls = (items: Iterable<string>): boolean => {
+  for (const item of items) if (!isMapCall(item)) return false;
+  return true;
+};
+
+export class ShardOwners {
+  /**
+   * The latest listing of the inputs that is completely in the ledger. It stays valid in later
+   * views.
+   */
+  listing: ListingReport | undefined;
+  private readonly logs: readonly ShardLog[];
+  /**
+   * See `sharedShard`. It stays when the rank changes, or the loss of one member would make all
+   * later ones read another log.
+   */
+  private readonly shared: number;
+  rank = 0;
+  private size = 1;
+  /**
+   * The work reports by rank; null until a member reports in this view. Only root reads those of
+   * all members.
+   */
+  reports: readonly (WorkReport | null)[] = [];
+  /** Root's summary of all members in this view. */
+  private summary: ViewSummary | null = null;
+  private readonly reportedPositions: number[];
+  /**
+   * True once this master has fenced its own shards in this view, so that their states are current.
+   */
+  private isFenced = false;
+  private totals: LedgerCounts | null = null;
+
+  constructor(logs: readonly ShardLog[], place: Place) {
+    this.shared = sharedShard(place, logs.length);
+    this.logs = logs;
+    this.reportedPositions = logs.map(() => 0);
+    this.enterView(place);
+  }
+
+  enterView({ rank, size }: { readonly rank: number; readonly size: number }): void {
+    this.rank = rank;
+    this.size = size;
+    this.reports = [];
+    this.summary = null;
+    this.isFenced = false;
+  }
+
+  /**
+   * Call this during a view change. No member updates its report then, and in a large view the
+   * useless reads that stale hints cause would delay the proof. A master goes on in the shards in
+   * which it already works.
+   */
+  forgetPending(): void {
+    if (this.size <= MASTERS_INLINE_MAX) return;
+    const isInUse = (shard: number): boolean =>
+      this.prefers(shard) || Number.isFinite(this.logs[shard]?.writtenAtMs);
+    this.summary &&= { ...this.summary, pendingIn: this.summary.pendingIn.filter(isInUse) };
+  }
+
+  fenced(): void {
+    this.isFenced = true;
+  }
+
+  /** The number of members in the view. */
+  get masters(): number {
+    return this.size;
+  }
+
+  isOwn(shard: number): boolean {
+    return shardOwner(shard, this.size) === this.rank;
+  }
+
+  /** A master claims first in its own shards or, if it owns none, in one of another member. */
+  prefers(shard: number): boolean {
+    return this.rank < this.logs.length ? this.isOwn(shard) : shard === this.shared;
+  }
+
+  /**
+   * All shards, starting at this master's rank. That spreads masters over the shards, and keeps
+   * each master's items in few shards and so in few transactions.
+   */
+  get inOrder(): ShardLog[] {
+    const first = this.rank % this.logs.length;
+    return [...this.logs.slice(first), ...this.logs.slice(0, first)];
+  }
+
+  /** All shards. Those in which root reports pending items come first, by their backlog. */
+  get byBacklog(): ShardLog[] {
+    const reported = (this.summary?.pendingIn ?? []).flatMap((shard) => this.logs[shard] ?? []);
+    return [...new Set([...reported, ...this.inOrder])];
+  }
+
+  get own(): ShardLog[] {
+    return this.logs.filter(({ state }) => this.isOwn(state.shard));
+  }
+
+  private ownStates(): ShardState[] {
+    return this.own.map(({ state }) => state);
+  }
+
+  /**
+   * Takes the work reports that this member reads, by rank. Returns false if they are unchanged.
+   */
+  updateReports(reports: readonly (WorkReport | null)[]): boolean {
+    if (
+      reports.length === this.reports.length &&
+      reports.every((report, rank) => report === this.reports[rank])
+    )
+      return false;
+    for (const [rank, report] of reports.entries())
+      if (report !== null && report !== this.reports[rank])
+        for (const [shard, number] of report.positions.entries())
+          this.reportedPositions[shard] = Math.max(this.reportedPositions[shard] ?? 0, number);
+    this.reports = reports;
+    if (this.rank !== 0) this.summary = reports[0]?.all ?? this.summary;
+    this.listing = this.summary?.listing ?? this.listing;
+    return true;
+  }
+
+  /** The highest transaction number of each shard that this master knows to exist. */
+  knownPositions(): number[] {
+    return this.logs.map(({ state }, shard) =>
+      Math.max(state.number, this.reportedPositions[shard] ?? 0),
+    );
+  }
+
+  /**
+   * The positions to read up to, in this master's own shards or in `all`. Null if it has read that
+   * far.
+   */
+  behind(all: boolean): number[] | null {
+    const known = this.knownPositions();
+    const wanted = this.logs.map(({ state }, shard) =>
+      all || this.isOwn(shard) ? (known[shard] ?? 0) : state.number,
+    );
+    return this.logs.some(({ state }, shard) => state.number < (wanted[shard] ?? 0))
+      ? wanted
+      : null;
+  }
+
+  /**
+   * True if this master's own shards have no open item up to their known positions. The pending
+   * calls of maps do not count, because a member whose program wants them is not idle.
+   */
+  get isQuiet(): boolean {
+    const own = this.ownStates().map(({ shard, number, pending, leased, committing }) => {
+      const counted = areAllMapCalls(pending) ? { size: 0 } : pending;
+      return { shard, number, pending: counted, leased, committing };
+    });
+    return this.isFenced && areShardsQuiet(own, this.knownPositions());
+  }
+
+  /** The counts of this master's own shards, for its register. */
+  ownReport(): Pick<WorkReport, 'home'> {
+    return this.isFenced ? { home: ownShardsReport(this.ownStates()) } : {};
+  }
+
+  /** Root's summary of all members. `own` is root's own work report; `silent` lists ranks. */
+  summarize(
+    own: WorkReport,
+    mail: Pick<ViewSummary, 'calling' | 'mailed'>,
+    silent: readonly number[] = [],
+  ): Pick<WorkReport, 'totals' | 'all'> {
+    const totals = this.counts();
+    const reports = Array.from({ length: this.size }, (_, rank) => this.reports[rank] ?? null);
+    reports[this.rank] = own;
+    for (const rank of silent)
+      reports[rank] &&= withUnreadPending(reports[rank], this.knownPositions(), {
+        rank,
+        size: this.size,
+      });
+    const listing = completeListing(reports.map((report) => report?.listing)) ?? this.listing;
+    this.listing = listing;
+    const summary = summarizeReports(reports, mail);
+    const pendingIn = [...new Set([...summary.pendingIn, ...this.unreported(reports)])];
+    this.summary = { ...summary, pendingIn, ...(listing && { listing }) };
+    return { ...(this.totals === null ? {} : { totals }), all: this.summary };
+  }
+
+  /**
+   * The shards of a large view whose new owners are still reading them. If these counted as empty,
+   * the masters that work there would leave, and each would read another log.
+   */
+  private unreported(reports: readonly (WorkReport | null)[]): number[] {
+    if (this.size <= MASTERS_INLINE_MAX) return [];
+    return [...this.logs.keys()].filter(
+      (shard) => reports[shardOwner(shard, this.size)]?.home === undefined,
+    );
+  }
+
+  /** The latest summary of all members that this master has. */
+  get all(): ViewSummary | null {
+    return this.summary;
+  }
+
+  /**
+   * The counts of the whole job, as root sums them. Until root has done so, they come from the
+   * local states.
+   */
+  counts(): LedgerCounts {
+    const totals = this.rank === 0 ? this.sum() : this.reports[0]?.totals;
+    if (totals !== undefined) this.totals = totals;
+    return this.totals ?? countsOf(this.logs.map(({ state }) => state));
+  }
+
+  /** False while `counts` comes from local states, which may not have been read yet. */
+  get hasTotals(): boolean {
+    return this.totals !== null;
+  }
+
+  /** The pending and leased items that this master knows of. Root's sum lags behind new items. */
+  openCount(): number {
+    const { pending, leased } = this.counts();
+    const own = this.ownStates().map((state) => state.pending.size + state.leased.size);
+    return Math.max(
+      pending + leased,
+      own.reduce((sum, count) => sum + count, 0),
+    );
+  }
+
+  private sum(): LedgerCounts | undefined {
+    const parts: LedgerCounts[] = [];
+    for (let rank = 0; rank < this.size; rank++) {
+      const ownReport = this.reports[rank]?.home;
+      if (rank === this.rank && this.isFenced) parts.push(countsOf(this.ownStates()));
+      else if (ownReport !== undefined) parts.push(ownReport);
+      else return undefined;
+    }
+    return sumOf(parts);
+  }
+
+  /**
+   * The reported health of another member, or null. A master other than root gets the sum of claims
+   * of all healthy members, because it only needs to know whether any of them works.
+   */
+  healthOf(rank: number): { readonly failing: boolean; readonly taken: number } | null {
+    if (rank === this.rank) return null;
+    const { summary } = this;
+    if (this.rank !== 0)
+      return summary && { failing: summary.failing.includes(rank), taken: summary.taken };
+    const { failing, taken } = this.reports[rank] ?? {};
+    return failing === undefined || taken === undefined ? null : { failing, taken };
+  }
+
+  /**
+   * Null for this master's own shards, and until root has reported. The caller then uses the local
+   * state.
+   */
+  hintOf({ state }: ShardLog): Hint | null {
+    if (this.isOwn(state.shard) || this.summary === null) return null;
+    const number = this.reportedPositions[state.shard] ?? 0;
+    return { number, hasPending: this.summary.pendingIn.includes(state.shard) };
+  }
+
+  /** The shards of other masters that hold failed items. */
+  failing(): ShardLog[] {
+    return this.logs.filter(
+      ({ state }) => !this.isOwn(state.shard) && this.summary?.failedIn.includes(state.shard),
+    );
+  }
+
+  /** The lowest input position among the open items of this master's own shards, or Infinity. */
+  firstOpen(): number {
+    return firstOpenIn(this.ownStates());
+  }
+
+  /** Whether any member reports an idle worker. */
+  get hasIdleWorkers(): boolean {
+    return (this.summary?.hungry ?? 0) > 0;
+  }
+}

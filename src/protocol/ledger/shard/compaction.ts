@@ -1,0 +1,182 @@
+/**
+ * Decides when a shard starts a new segment, then writes its snapshot and retires what two
+ * snapshots cover. It also decides when a large shard gets a new checkpoint.
+ *
+ * A snapshot is due when the log has grown by the snapshot's estimated size, so all snapshots
+ * together cost no more bytes than the log. It is also due after a fixed number of transactions,
+ * which bounds the log however large the snapshot is.
+ */
+import { messageOf } from '../../../base/records/errors.ts';
+import { SNAPSHOT_EVERY_FACTOR_MAX } from '../../../base/records/limits.ts';
+import type { Transaction } from '../../../base/records/record-kinds.ts';
+import type { ShardState } from '../rules/ledger.ts';
+import { captureShard } from '../rules/snapshot.ts';
+import type { LedgerContext } from '../types.ts';
+import { writeCheckpoint } from './checkpoints.ts';
+import type { Snapshots } from './snapshots.ts';
+import { removeDeltas } from './deltas.ts';
+
+/** The estimated bytes of one item in a snapshot. */
+const KEPT_BYTES = 320;
+const PACKED_BYTES = 100;
+const DONE_BYTES = 56;
+/** Fewer items are read quickly as lines, which every release of the format understands. */
+const PACKED_ITEMS_MIN = 16_384;
+/** An import that has written less than this part of a checkpoint's size is replayed instead. */
+const IMPORT_FRACTION_MIN = 0.1;
+/** A reader passes over all rows for each `keep`. So many take about as long as loading a checkpoint. */
+const KEEPS_PER_CHECKPOINT = 64;
+/** A roll that loses the race for its number this often is postponed. */
+const MISSES_MAX = 3;
+const RETRY_MS = 5_000;
+
+export class Compaction {
+  readonly #context: LedgerContext;
+  readonly #snapshots: Snapshots;
+  /** The bytes of the transactions since the last roll. */
+  #bytes = 0;
+  /**
+   * The last checkpoint of this master or where it began, and what has happened since. `bytes` and
+   * `keeps` include what it has replayed at the start, which was `inherited` bytes.
+   */
+  #checkpoint = { number: 0, bytes: 0, inherited: 0, keeps: 0, hasImported: false };
+  #wantsRoll = false;
+  #misses = 0;
+  #notBeforeMs = Number.NEGATIVE_INFINITY;
+  /** The last transaction that two snapshots cover; 0 if nothing is known to need retiring. */
+  #covered = 0;
+  #working: Promise<void> | null = null;
+
+  constructor(context: LedgerContext, snapshots: Snapshots) {
+    this.#context = context;
+    this.#snapshots = snapshots;
+  }
+
+  /** Call this once the log is read. */
+  begin({ number }: ShardState): void {
+    Object.assign(this.#checkpoint, { number, inherited: this.#checkpoint.bytes });
+  }
+
+  /** Call this after each applied transaction. */
+  note({ operations }: Transaction, state: ShardState, bytes: number): void {
+    // The shares of one run count as one.
+    for (const operation of operations)
+      if (operation.kind === 'keep') this.#checkpoint.keeps += 1 / (operation.share?.size ?? 1);
+    this.#checkpoint.bytes += bytes;
+    if (state.rolled === state.number) this.#bytes = 0;
+    else this.#bytes += bytes;
+  }
+
+  /** Whether a snapshot is requested, it or a checkpoint is being written, or a segment is being retired. */
+  get isBusy(): boolean {
+    return this.#wantsRoll || this.#working !== null;
+  }
+
+  /** Whether the next transaction that this master writes should end its segment. */
+  get wantsRoll(): boolean {
+    return this.#wantsRoll && this.#context.ended() === null;
+  }
+
+  /** Requests a roll if one is due. Returns whether a roll is requested. */
+  requestRollIfDue(state: ShardState): boolean {
+    if (this.#wantsRoll) return true;
+    const { snapshotEvery, ports } = this.#context;
+    const count = state.number - state.rolled;
+    if (count < snapshotEvery || this.#working !== null) return false;
+    if (ports.clock.now() < this.#notBeforeMs) return false;
+    const { notDone, done } = state.items;
+    const keptBytes = this.#isPacked(state) ? PACKED_BYTES : KEPT_BYTES;
+    const cost = notDone * keptBytes + done.count * DONE_BYTES;
+    const isWorth = this.#bytes >= cost || count >= SNAPSHOT_EVERY_FACTOR_MAX * snapshotEvery;
+    if (!isWorth) return false;
+    this.#wantsRoll = true;
+    this.#misses = 0;
+    return true;
+  }
+
+  /**
+   * A checkpoint is due after a snapshot, after many runs, after an import that has changed much, and
+   * when the log has grown by the checkpoint's size. During an import, the last two of these would be
+   * outdated at once.
+   */
+  writeCheckpointIfDue(state: ShardState, isImporting: boolean): void {
+    const { number, rolled, items, shards } = state;
+    const last = this.#checkpoint;
+    const isLarge = items.size * shards >= (this.#context.packedItemsMin ?? PACKED_ITEMS_MIN);
+    last.hasImported ||= isImporting;
+    const size = items.size * PACKED_BYTES;
+    const hasChanged = last.bytes - last.inherited >= IMPORT_FRACTION_MIN * size;
+    const hasGrown = hasChanged && (last.hasImported || last.bytes >= size);
+    const isDue =
+      rolled > last.number || last.keeps >= KEEPS_PER_CHECKPOINT || (hasGrown && !isImporting);
+    if (!isLarge || !isDue || number === last.number || this.isBusy) return;
+    this.#checkpoint = { number, bytes: 0, inherited: 0, keeps: 0, hasImported: isImporting };
+    this.#work('a checkpoint could not be written', () =>
+      writeCheckpoint(this.#context, state, this.#snapshots),
+    );
+  }
+
+  /** Keys are digests, so the shards are about equally full. */
+  #isPacked({ items, shards }: ShardState): boolean {
+    return items.notDone * shards >= (this.#context.packedItemsMin ?? PACKED_ITEMS_MIN);
+  }
+
+  /** Call this when another writer's transaction took the number of the roll. */
+  missed(): void {
+    this.#misses++;
+    if (this.#misses >= MISSES_MAX) this.postpone();
+  }
+
+  postpone(): void {
+    this.#wantsRoll = false;
+    this.#notBeforeMs = this.#context.ports.clock.now() + RETRY_MS;
+  }
+
+  /**
+   * Writes the snapshot of a finished segment. If other compaction work is running, it is left to a
+   * later roll.
+   */
+  writeSnapshot(state: ShardState): void {
+    const captured = captureShard(state, this.#isPacked(state));
+    this.#wantsRoll = false;
+    this.#work(
+      'a summary of the job could not be written; the next one makes up for it',
+      async () => {
+        const { incarnation } = this.#context;
+        if (!(await this.#snapshots.write(captured, incarnation))) return;
+        this.#context.counters.snapshots++;
+        this.#covered = await this.#snapshots.coveredTwice();
+        await removeDeltas(this.#context, captured.header);
+      },
+    );
+  }
+
+  retire(): void {
+    const number = this.#covered;
+    if (number === 0 || this.#working !== null) return;
+    this.#covered = 0;
+    this.#work('old records of the job could not be removed yet', () =>
+      this.#snapshots.retire(number),
+    );
+  }
+
+  async settled(): Promise<void> {
+    await this.#working;
+  }
+
+  /**
+   * Runs one task in the background. A failure is only logged, because the next snapshot makes up
+   * for it.
+   */
+  #work(what: string, part: () => Promise<void>): void {
+    if (this.#working !== null) return;
+    const { log } = this.#context.ports;
+    this.#working = part()
+      .catch((error: unknown) => {
+        if (this.#context.ended() === null) log.warn({ error: messageOf(error) }, what);
+      })
+      .finally(() => {
+        this.#working = null;
+      });
+  }
+}

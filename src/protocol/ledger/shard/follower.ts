@@ -1,0 +1,335 @@
+/**
+ * Tells what has become of the items of one shard since a position in its log.
+ *
+ * It compares each item's state at the position with its state now, so an item that has ended twice
+ * meanwhile is reported once. Normally only the items that the new transactions name are compared.
+ * All started items are compared if a new selection has begun, or if a snapshot has replaced
+ * transactions that were not read.
+ */
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { layout } from '../../../base/records/layout.ts';
+import type { ItemState, Operation } from '../../../base/records/items/item.ts';
+import type { Transaction } from '../../../base/records/record-kinds.ts';
+import {
+  endingsBetween,
+  endingsOf,
+  mentionsAny,
+  type Ending,
+  type EndingsQuery,
+} from '../endings.ts';
+import type { DoneTable } from '../rules/done-table.ts';
+import { coveredKeys } from '../rules/kept.ts';
+import { emptyShard, type ShardState } from '../rules/ledger.ts';
+import { hasResult, isSelected } from '../rules/selection.ts';
+import type { ReaderContext } from '../types.ts';
+import { ShardReader } from './reader.ts';
+
+export interface EndedItem {
+  readonly kind: 'ended';
+  readonly epoch: string;
+  readonly item: string;
+  readonly token: number;
+  /** An item is done from its commit on. A cancelled item has failed. */
+  readonly status: 'done' | 'failed';
+  /** Whether the item is in the present selection. */
+  readonly isCurrent: boolean;
+  readonly state: ItemState;
+  /** Undefined if no command has ended, as for a cancelled item, or if the ledger has not kept it. */
+  readonly ending: Ending | undefined;
+}
+
+export type ItemChange =
+  | EndedItem
+  /** The item runs again, so its ending no longer counts. */
+  | { readonly kind: 'open'; readonly item: string }
+  /** The item's input has changed, so it will not end. */
+  | { readonly kind: 'withdrawn'; readonly item: string }
+  /** An ended item has left the selection, or has entered it again. */
+  | { readonly kind: 'selection'; readonly item: string; readonly isCurrent: boolean };
+
+export interface ShardPosition {
+  /** The last transaction whose changes were reported. */
+  readonly number: number;
+  /** Its digest. */
+  readonly last: string;
+  readonly selection: number;
+  /** Whether every ended item was in that selection. */
+  readonly isAllCurrent: boolean;
+}
+
+interface Options extends Pick<EndingsQuery, 'mentioning'> {
+  readonly position?: ShardPosition | undefined;
+}
+
+export const START: ShardPosition = { number: 0, last: '', selection: 0, isAllCurrent: true };
+
+const LISTING_PAUSE_MS = 100;
+
+/** These operations neither end an item nor change one that has ended. */
+const UNREPORTED: ReadonlySet<Operation['kind']> = new Set([
+  'add',
+  'claim',
+  'release',
+  'revoke',
+  'finish',
+] as const);
+
+export const hasEnded = (state: ItemState | undefined): boolean =>
+  state !== undefined && (hasResult(state) || state.phase === 'failed');
+
+/** The items that were reported with a new ending. The number of a row takes less memory than a key. */
+class Reported {
+  readonly #done: DoneTable;
+  readonly #rows = new Set<number>();
+  readonly #keys = new Set<string>();
+
+  constructor(done: DoneTable) {
+    this.#done = done;
+  }
+
+  get hasAllDone(): boolean {
+    return this.#rows.size === this.#done.items;
+  }
+
+  has(item: string, { phase }: ItemState): boolean {
+    return phase === 'done' ? this.#rows.has(this.#done.find(item)) : this.#keys.has(item);
+  }
+
+  /** False if the item is there already. */
+  add(item: string, { phase }: ItemState): boolean {
+    const before = this.#rows.size + this.#keys.size;
+    if (phase === 'done') this.#rows.add(this.#done.find(item));
+    else this.#keys.add(item);
+    return this.#rows.size + this.#keys.size > before;
+  }
+}
+
+export class ShardFollower {
+  readonly #context: ReaderContext;
+  readonly #reader: ShardReader;
+  #isRecovered = false;
+  #position: ShardPosition;
+  /** The state at the position of each item that a later transaction names. */
+  readonly #priors = new Map<string, ItemState | undefined>();
+  /** The last ending of each item in the transactions that were read since the position. */
+  readonly #endings = new Map<string, Ending>();
+  /** The numbers of those transactions. */
+  readonly #applied = new Set<number>();
+  /**
+   * Set if transactions may have been skipped. `before` is the state that precedes them, or null if
+   * the position itself was skipped.
+   */
+  #skipped: { readonly before: ShardState | null } | null = null;
+  #mentioning: EndingsQuery['mentioning'];
+
+  constructor(
+    context: ReaderContext,
+    shard: number,
+    { position = START, mentioning }: Options = {},
+  ) {
+    this.#context = context;
+    this.#position = position;
+    this.#mentioning = mentioning;
+    if (position.number === 0)
+      this.#skipped = { before: emptyShard(context.epoch, shard, context.shards) };
+    // A summary hides the states before it, which are needed from the position on.
+    const deltasUntil = Math.min(context.deltasUntil ?? 0, position.number || Infinity);
+    const listeners: Partial<ReaderContext> = {
+      beforeApply: (transaction, state) => {
+        context.beforeApply?.(transaction, state);
+        this.#checkPosition(transaction.number - 1, transaction.previous);
+        if (transaction.number > this.#position.number) this.#noteTransaction(transaction, state);
+      },
+      onSnapshotLoaded: (before, after) => {
+        const { number } = this.#position;
+        if (after.number > number)
+          this.#skipped ??= { before: before.number >= number ? before : null };
+      },
+    };
+    this.#reader = new ShardReader({ ...context, ...listeners, deltasUntil }, shard);
+  }
+
+  get state(): ShardState {
+    return this.#reader.state;
+  }
+
+  get position(): ShardPosition {
+    return this.#position;
+  }
+
+  /**
+   * Reads the log as far as fresh listings show it. `origin` is the creator of the job. Throws E_RECORD
+   * if the log no longer has the position, for longer than a listing can be stale.
+   */
+  async read(origin: string): Promise<void> {
+    await (this.#isRecovered ? this.#reader.readListed() : this.#reader.recover(origin));
+    this.#isRecovered = true;
+    const { ports, visibilityPatienceMs } = this.#context;
+    const deadline = ports.clock.now() + visibilityPatienceMs;
+    while (this.#reader.listedUntil < this.#position.number) {
+      if (ports.clock.now() >= deadline) throw this.#lostPosition();
+      await ports.clock.sleep(LISTING_PAUSE_MS);
+      await this.#reader.readListed();
+    }
+    this.#checkPosition(this.state.number, this.state.last);
+  }
+
+  #checkPosition(number: number, digest: string): void {
+    const position = this.#position;
+    if (number > 0 && number === position.number && digest !== position.last)
+      throw this.#lostPosition();
+  }
+
+  #lostPosition(): FlockstepError {
+    const path = layout.shard(this.state.epoch, this.state.shard);
+    return new FlockstepError(
+      'E_RECORD',
+      `${this.#context.ports.directory.hostPath(path)}: records that were read here are gone; ` +
+        'if the job was put back from a copy, start this command again',
+      { details: { path } },
+    );
+  }
+
+  /** Yields at most one change for each item, and then moves the position to what was read. */
+  *changes(): Generator<ItemChange, void> {
+    if (this.state.number <= this.#position.number) return this.skip();
+    const reported = new Reported(this.state.items.done);
+    for (const ending of this.#newEndings()) {
+      const state = this.#endedBy(ending);
+      if (state === undefined || !reported.add(ending.item, state)) continue;
+      yield this.#ended(ending.item, state, ending);
+    }
+    const others =
+      this.#skipped?.before === null ? this.#restated(reported) : this.#compared(reported);
+    let isChecked = false;
+    for (const change of others) {
+      const lacksEnding = change.kind === 'ended' && change.state.cancelled !== true;
+      // Damage can hide an ending from the search of a transaction's bytes. This reading throws then.
+      if (lacksEnding && !isChecked) for (const _ of this.#skippedEndings(true));
+      isChecked ||= lacksEnding;
+      yield change;
+    }
+    this.skip();
+  }
+
+  /** Moves the position to what was read, without reporting the changes. */
+  skip(): void {
+    this.#mentioning = undefined;
+    const { number, last, selection, earlier, setAside } = this.state;
+    if (number <= this.#position.number) return;
+    this.#position = { number, last, selection, isAllCurrent: earlier + setAside.size === 0 };
+    this.#priors.clear();
+    this.#endings.clear();
+    this.#applied.clear();
+    this.#skipped = null;
+  }
+
+  #noteTransaction(transaction: Transaction, { items }: ShardState): void {
+    const isWanted = this.#mentioning && mentionsAny(this.#mentioning);
+    for (const ending of endingsOf(transaction))
+      if (isWanted?.(JSON.stringify(ending)) !== false) this.#endings.set(ending.item, ending);
+    this.#applied.add(transaction.number);
+    if (this.#skipped !== null) return;
+    for (const operation of transaction.operations) {
+      // The items of the position's own selection were current then, with or without a prior.
+      if (operation.kind === 'keep' && operation.from < this.#position.selection)
+        for (const item of coveredKeys(items, operation))
+          if (!this.#priors.has(item)) this.#priors.set(item, items.get(item));
+      if (!('item' in operation) || UNREPORTED.has(operation.kind)) continue;
+      if (this.#priors.has(operation.item)) continue;
+      const prior = items.get(operation.item);
+      if (operation.kind !== 'select' || hasEnded(prior)) this.#priors.set(operation.item, prior);
+    }
+  }
+
+  *#newEndings(): Generator<Ending> {
+    yield* this.#endings.values();
+    yield* this.#skippedEndings();
+  }
+
+  #skippedEndings(checksAll = false): Iterable<Ending> {
+    const isKnown = (number: number): boolean => this.#applied.has(number);
+    const after = this.#position.number;
+    let until = this.state.number;
+    while (isKnown(until)) until -= 1;
+    if (until === after) return [];
+    return this.#stored({ after, until, isKnown, checksAll, mentioning: this.#mentioning });
+  }
+
+  #stored(query: EndingsQuery): Iterable<Ending> {
+    return endingsBetween(this.#context.ports.directory, this.state, query);
+  }
+
+  /** The state of the item, if this is the ending that counts. */
+  #endedBy({ item, token }: Ending): ItemState | undefined {
+    const state = this.state.items.get(item);
+    return state?.grants === token && hasEnded(state) ? state : undefined;
+  }
+
+  #ended(item: string, state: ItemState, ending?: Ending): EndedItem {
+    const { epoch, selection } = this.state;
+    const status = state.phase === 'failed' ? 'failed' : 'done';
+    const isCurrent = isSelected(state, selection);
+    return { kind: 'ended', epoch, item, token: state.grants, status, isCurrent, state, ending };
+  }
+
+  /** The items that can have changed without a new ending. */
+  *#started(reported: Reported): Generator<readonly [string, ItemState]> {
+    const { items } = this.state;
+    if (this.#mentioning !== undefined) return yield* items.failures();
+    for (const entry of items.started()) {
+      // The done items come last, and decoding them all takes seconds.
+      if (entry[1].phase === 'done' && reported.hasAllDone) return;
+      yield entry;
+    }
+  }
+
+  *#compared(reported: Reported): Generator<ItemChange> {
+    const { items, selection } = this.state;
+    const earlier = (this.#skipped?.before ?? this.state).items;
+    const candidates =
+      this.#skipped !== null || selection !== this.#position.selection
+        ? this.#started(reported)
+        : [...this.#priors.keys()].map((item) => [item, items.get(item)] as const);
+    for (const [item, state] of candidates) {
+      if (state === undefined || reported.has(item, state)) continue;
+      const prior = this.#priors.has(item) ? this.#priors.get(item) : earlier.get(item);
+      const change = this.#changeOf(item, prior, state);
+      if (change !== null) yield change;
+    }
+  }
+
+  #changeOf(item: string, prior: ItemState | undefined, state: ItemState): ItemChange | null {
+    const wasWithdrawn = prior?.phase === 'withdrawn';
+    if (state.phase === 'withdrawn') return wasWithdrawn ? null : { kind: 'withdrawn', item };
+    if (!hasEnded(state)) return hasEnded(prior) || wasWithdrawn ? { kind: 'open', item } : null;
+    if (prior?.grants !== state.grants || !hasEnded(prior)) return this.#ended(item, state);
+    const isCurrent = isSelected(state, this.state.selection);
+    const wasCurrent = isSelected(prior, this.#position.selection);
+    return isCurrent === wasCurrent ? null : { kind: 'selection', item, isCurrent };
+  }
+
+  /** Without the states at the position, reports all that may have changed and has no new ending. */
+  *#restated(reported: Reported): Generator<ItemChange> {
+    const failed = new Map<string, ItemState>();
+    for (const [item, state] of this.#started(reported)) {
+      if (reported.has(item, state)) continue;
+      const isCurrent = isSelected(state, this.state.selection);
+      if (state.phase === 'withdrawn') yield { kind: 'withdrawn', item };
+      else if (!hasEnded(state)) yield { kind: 'open', item };
+      else if (state.cancelled === true) yield this.#ended(item, state);
+      else {
+        if (state.phase === 'failed') failed.set(item, state);
+        if (!isCurrent || !this.#position.isAllCurrent)
+          yield { kind: 'selection', item, isCurrent };
+      }
+    }
+    if (failed.size === 0) return;
+    // An item can fail without an ending, so only an older ending shows that a failure is not new.
+    for (const ending of this.#stored({ after: 0, until: this.#position.number, mentioning: [] })) {
+      if (failed.get(ending.item)?.grants === ending.token) failed.delete(ending.item);
+      if (failed.size === 0) return;
+    }
+    for (const [item, state] of failed) yield this.#ended(item, state);
+  }
+}

@@ -1,0 +1,98 @@
+/**
+ * The lock of one shard, held for one transaction. It makes writing fast and fair, but safety does
+ * not depend on it. So after a timeout or a transient error the writer continues without it, and a
+ * failed release is only logged.
+ */
+import { FlockstepError, isFlockstepError, messageOf } from '../../../base/records/errors.ts';
+import type { LockDescriptor } from '../../../base/ports/locks.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { mayBeTransient } from '../../../base/records/file-failure.ts';
+import type { LedgerContext } from '../types.ts';
+import { isTransientStoreError } from '../../../base/ports/retry-policy.ts';
+
+export const LOCK_TIMEOUT_MS = 1_000;
+const PAUSE_MS_MAX = 16;
+/**
+ * The holder needs about this many round trips to the server for its transaction, so polling faster
+ * is useless.
+ */
+const ROUND_TRIPS = 4;
+
+const mayGoOnAfter = (error: unknown): boolean =>
+  (isFlockstepError(error) && error.code === 'E_NO_SPACE') || isTransientStoreError(error);
+
+export const releaseShardLock = async (
+  { ports }: Pick<LedgerContext, 'ports'>,
+  shard: number,
+  lock: LockDescriptor,
+): Promise<void> => {
+  try {
+    await lock.close();
+  } catch (error) {
+    ports.log.warn(
+      { shard, error: messageOf(error) },
+      'a lock file of the job could not be closed',
+    );
+  }
+};
+
+/**
+ * Resolves to null if the lock was not acquired in time. Each view has its own lock file
+ * (`layout.shardLock`).
+ */
+export const acquireShardLock = async (
+  context: LedgerContext,
+  {
+    shard,
+    view,
+    triesOnce,
+  }: { readonly shard: number; readonly view: number; readonly triesOnce?: boolean },
+): Promise<LockDescriptor | null> => {
+  const { ports, counters, lockTimeoutMs, epoch } = context;
+  const path = layout.shardLock(epoch, shard, view);
+  const deadline = ports.clock.now() + lockTimeoutMs;
+  let descriptor: LockDescriptor;
+  try {
+    descriptor = await ports.locks.open(path, { create: true });
+  } catch (error) {
+    if (!mayGoOnAfter(error)) throw error;
+    counters.lockTimeouts++;
+    return null;
+  }
+  for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+    const askedMs = ports.clock.now();
+    // A lock by names creates a file, and throws if it cannot.
+    const outcome = await descriptor.tryExclusive().catch((error: unknown) => {
+      if (!mayGoOnAfter(error)) throw error;
+      return null;
+    });
+    const roundTripMs = ports.clock.now() - askedMs;
+    if (outcome?.kind === 'acquired') return descriptor;
+    if (outcome === null || (outcome.kind === 'failed' && mayBeTransient(outcome.errno))) {
+      counters.lockTimeouts++;
+      break;
+    }
+    if (outcome.kind === 'failed') {
+      await releaseShardLock(context, shard, descriptor);
+      const place = ports.directory.hostPath(path);
+      throw new FlockstepError('E_LOCK', `flock ${place}: ${outcome.errno} (${outcome.text})`, {
+        details: { path, errno: outcome.errno },
+      });
+    }
+    if (context.halted() || triesOnce === true) break;
+    if (ports.clock.now() >= deadline) {
+      counters.lockTimeouts++;
+      const seconds = lockTimeoutMs / 1000;
+      ports.log.info(
+        { isLockHeld: true, path },
+        `another process held a lock of the job for ${seconds} s; gone on without it`,
+      );
+      break;
+    }
+    const jitter = Number.parseInt(ports.random.hex(1), 16) / 256;
+    const longerMs = Math.max(pauseMs, ROUND_TRIPS * roundTripMs);
+    await ports.clock.sleep(longerMs * (0.5 + jitter));
+  }
+  await releaseShardLock(context, shard, descriptor);
+  return null;
+};

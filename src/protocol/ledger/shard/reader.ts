@@ -1,0 +1,246 @@
+/**
+ * Reads the log of one shard: the newest snapshot and the transactions after it. Masters and
+ * outside readers both use it.
+ *
+ * An unreadable transaction is reported (E_RECORD), never skipped. A number is read only once it is
+ * known to exist: from a listing, from a peer's published position, or because linking it failed.
+ */
+import { pacer } from '../../../base/ports/pacer.ts';
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { EMPTY, openRecord } from '../../../base/records/envelope.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { applyTransaction, emptyShard, type ShardState } from '../rules/ledger.ts';
+import { captureShard, decodeSnapshot, encodeSnapshot } from '../rules/snapshot.ts';
+import { BINARY } from '../../../base/records/items/snapshot-forms.ts';
+import { DAMAGE_TIMEOUT_MS, TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
+import { TRANSACTION, type Transaction } from '../../../base/records/record-kinds.ts';
+import type { ReaderContext } from '../types.ts';
+import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { loadCheckpoint } from './checkpoints.ts';
+import { damagedTransaction, MISSING_TRANSACTION } from './errors.ts';
+import { isSequentialTooSlow } from '../../members/parallel-reads.ts';
+import { Snapshots } from './snapshots.ts';
+import { applyDelta, listDeltas } from './deltas.ts';
+import { highestNumber, TRANSACTION_NAME } from '../../../base/records/segment.ts';
+
+const READ_PAUSE_MS_MAX = 100;
+/** The most transactions that are read in parallel. */
+const PARALLEL_READS_MAX = 32;
+
+/**
+ * A reader that is further behind than this checks for a snapshot first, which costs less than the
+ * transactions.
+ */
+const FAR_TRANSACTIONS = 128;
+
+interface Source {
+  readonly path: string;
+  readonly bytes: number;
+}
+
+type Listener = (transaction: Transaction, bytes: number) => void;
+
+export class ShardReader {
+  readonly snapshots: Snapshots;
+  #state: ShardState;
+  readonly #context: ReaderContext;
+  /** Called after each transaction is applied, with the size of its file. */
+  readonly #onApplied: Listener | undefined;
+  /** The duration of the last single read. */
+  #readMs = 0;
+  /** The last transaction that the latest listing showed. */
+  listedUntil = 0;
+  #parallelRead: Promise<void> | null = null;
+
+  constructor(context: ReaderContext, shard: number, onApplied?: Listener) {
+    this.#context = context;
+    this.#onApplied = onApplied;
+    this.#state = emptyShard(context.epoch, shard, context.shards);
+    this.snapshots = new Snapshots(context, shard);
+  }
+
+  get state(): ShardState {
+    return this.#state;
+  }
+
+  /**
+   * Reads the whole log as fresh listings show it. With `isDeferred` it only prepares the empty
+   * state, and the log is read when it is first needed.
+   */
+  async recover(origin: string, isDeferred = false): Promise<void> {
+    const { ports, epoch, visibilityPatienceMs, shards } = this.#context;
+    const path = layout.shard(epoch, this.state.shard);
+    const deadline = ports.clock.now() + visibilityPatienceMs;
+    if (this.#state.number === 0) this.#state = emptyShard(epoch, this.state.shard, shards, origin);
+    if (isDeferred) return;
+    if (this.#state.number === 0 && ports.knownStates) this.#skipTo(await this.#copyKnown());
+    if (this.#state.number === 0 && this.#context.deltasUntil !== undefined)
+      this.#skipTo(await loadCheckpoint(this.#context, this.state.shard, this.snapshots));
+    for (let pauseMs = 1; !(await this.#findBeginning()); pauseMs *= 2) {
+      if (ports.clock.now() >= deadline)
+        throw new FlockstepError(
+          'E_DIRECTORY',
+          `${ports.directory.hostPath(path)}: this folder of the job's records can't be listed${this.#alsoDamaged()}`,
+        );
+      await ports.clock.sleep(Math.min(pauseMs, READ_PAUSE_MS_MAX));
+    }
+    await this.#readDeltas();
+    await this.readListed();
+  }
+
+  /** Replays only the transactions between the summaries. */
+  async #readDeltas(): Promise<void> {
+    const { deltasUntil = 0 } = this.#context;
+    if (deltasUntil <= this.state.number) return;
+    const pace = this.snapshots.pacer();
+    for (const stretch of listDeltas(this.#context, this.state.shard)) {
+      if (stretch.number > deltasUntil) continue;
+      if (stretch.since > this.state.number) await this.readListed(stretch.since);
+      if (stretch.since === this.state.number) applyDelta(this.#context, this.state, stretch);
+      await pace();
+    }
+  }
+
+  async #findBeginning(): Promise<boolean> {
+    const { directory } = this.#context.ports;
+    if (await this.loadNewerSnapshot()) return true;
+    return (await withRetry(directory, () => directory.listFresh(this.segmentPath))) !== null;
+  }
+
+  get segmentPath(): string {
+    const { epoch, shard, segment } = this.#state;
+    return layout.segment(epoch, shard, segment);
+  }
+
+  /** Loads the newest snapshot if it is ahead of the state. Returns whether it did. */
+  async loadNewerSnapshot(): Promise<boolean> {
+    return this.#skipTo(await this.snapshots.newest(this.#state.number));
+  }
+
+  /** Null unless this process has read the shard already. A state of another job is not decoded. */
+  async #copyKnown(): Promise<ShardState | null> {
+    const { ports, deltasUntil = Infinity } = this.#context;
+    const known = ports.knownStates?.()[this.#state.shard];
+    if (known === undefined || known.number === 0 || known.number > deltasUntil) return null;
+    const steps = encodeSnapshot(captureShard(known, true), '0'.repeat(32), BINARY);
+    const bytes = await this.snapshots.inSlices(steps);
+    const copy = await this.snapshots.inSlices(decodeSnapshot(bytes, this.#state, BINARY));
+    return copy.ok ? copy.state : null;
+  }
+
+  #skipTo(beyond: ShardState | null): boolean {
+    if (beyond === null || beyond.number <= this.#state.number) return false;
+    const before = this.#state;
+    this.#state = beyond;
+    this.#context.onSnapshotLoaded?.(before, beyond);
+    return true;
+  }
+
+  async readListed(until = Infinity): Promise<void> {
+    for (;;) {
+      const path = this.segmentPath;
+      const { directory } = this.#context.ports;
+      const names = await withRetry(directory, () => directory.listFresh(path));
+      const highest = highestNumber(names ?? [], TRANSACTION_NAME);
+      this.listedUntil = names === null ? 0 : Math.max(highest, this.state.rolled);
+      await this.readUntil(Math.min(until, highest));
+      // A missing segment may have been retired.
+      if (names === null && (await this.loadNewerSnapshot())) continue;
+      if (this.segmentPath === path) return;
+    }
+  }
+
+  /**
+   * Reads up to a number that is known to exist, and waits a bounded time for files that are not
+   * visible yet. Stops early once the rest `isNeedless`.
+   */
+  async readUntil(target: number, isNeedless?: () => boolean): Promise<void> {
+    const { clock } = this.#context.ports;
+    const pace = pacer(clock);
+    if (target - this.state.number > FAR_TRANSACTIONS) await this.loadNewerSnapshot();
+    while (this.state.number < target && isNeedless?.() !== true) {
+      await this.#readNext();
+      const count = Math.min(PARALLEL_READS_MAX, target - this.state.number);
+      if (isSequentialTooSlow(count, this.#readMs))
+        await (this.#parallelRead ??= this.#readInParallel(count).finally(
+          () => (this.#parallelRead = null),
+        ));
+      await pace();
+    }
+  }
+
+  /**
+   * Stops at the first transaction that is damaged or not in this segment, and leaves it to
+   * `#readNext`.
+   */
+  async #readInParallel(count: number): Promise<void> {
+    const { ports, epoch, counters } = this.#context;
+    const first = this.state.number + 1;
+    const files = Array.from({ length: count }, (_, index) => ({
+      path: layout.transaction(epoch, this.state, first + index),
+      known: null,
+    }));
+    const read = await ports.directory.readTogether?.(files, TRANSACTION_BYTES_MAX);
+    for (const { path } of files) {
+      const bytes = read?.get(path);
+      if (bytes === undefined) return;
+      const opened = openRecord(bytes, TRANSACTION);
+      if (!opened.ok) return;
+      counters.transactionsRead++;
+      this.apply(opened.value, { path, bytes: bytes.length });
+    }
+  }
+
+  async #readNext(): Promise<void> {
+    const { ports, epoch, visibilityPatienceMs } = this.#context;
+    const { shard } = this.state;
+    const number = this.state.number + 1;
+    const path = layout.transaction(epoch, this.#state, number);
+    const beganMs = ports.clock.now();
+    for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, READ_PAUSE_MS_MAX)) {
+      let timeoutMs = visibilityPatienceMs;
+      const read = () => ports.directory.readFresh(path, TRANSACTION_BYTES_MAX);
+      const bytes = await withRetry(ports.directory, read);
+      this.#readMs = ports.clock.now() - beganMs;
+      let reason = MISSING_TRANSACTION;
+      if (bytes !== null) {
+        const opened = openRecord(bytes, TRANSACTION);
+        this.#context.counters.transactionsRead++;
+        if (opened.ok) return this.apply(opened.value, { path, bytes: bytes.length });
+        reason = opened.reason;
+        if (reason !== EMPTY) timeoutMs = Math.min(timeoutMs, DAMAGE_TIMEOUT_MS);
+      }
+      if (ports.clock.now() >= beganMs + timeoutMs) throw this.damaged(path, reason);
+      await ports.clock.sleep(pauseMs);
+      if (bytes === null) await this.loadNewerSnapshot();
+      // The writer loop may have applied this number meanwhile.
+      if (this.state.number >= number) return;
+      const ended = this.#context.ended();
+      if (ended !== null) throw ended;
+      // On some clients only a fresh listing clears the cached absence of a name.
+      const folders = [layout.shard(epoch, shard), this.segmentPath];
+      for (const folder of folders)
+        await withRetry(ports.directory, () => ports.directory.listFresh(folder));
+    }
+  }
+
+  /** Applies the next transaction. Ignores one that is already applied. */
+  apply(transaction: Transaction, source: Source): void {
+    const { state } = this;
+    if (transaction.number <= state.number) return;
+    this.#context.beforeApply?.(transaction, state);
+    const applied = applyTransaction(state, transaction);
+    if (!applied.ok) throw this.damaged(source.path, applied.invalid);
+    this.#onApplied?.(transaction, source.bytes);
+  }
+
+  #alsoDamaged(): string {
+    const { damage } = this.snapshots;
+    return damage === '' ? '' : `; ${damage}`;
+  }
+
+  damaged(path: string, reason: string): FlockstepError {
+    const place = this.#context.ports.directory.hostPath(path);
+    return damagedTransaction({ path, place, also: this.#alsoDamaged() }, reason);
+  }
+}

@@ -1,0 +1,440 @@
+/**
+ * Writes the log of one shard by group commit, with optimistic concurrency:
+ *
+ *   writer A                writer B
+ *   state at n              state at n
+ *   links n+1: created      links n+1: it exists, and the call returns A's bytes
+ *   applies n+1             applies A's n+1, prepares its requests again, links n+2
+ *
+ * A request resolves only after its transaction is durable. An unreadable transaction stops the
+ * ledger with E_RECORD (reader.ts).
+ *
+ * After a failed file operation the transaction may or may not exist. The shard then rejects every
+ * request with that error, and the recovery of the next view finds out.
+ */
+import { invariant } from '../../../base/records/assert.ts';
+import type { CreateOnceOutcome } from '../../../base/ports/directory.ts';
+import type { LockDescriptor } from '../../../base/ports/locks.ts';
+import { capabilityMark, marksOfValues } from '../../../base/records/capabilities.ts';
+import { openRecord, sealRecord, sealedDigest } from '../../../base/records/envelope.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { type ShardState } from '../rules/ledger.ts';
+import { prepare, viewOf, type Outcome, type Request, type Writer } from '../rules/requests.ts';
+import { segmentName, segmentStart } from '../../../base/records/segment.ts';
+import { wasApplied } from '../rules/lease.ts';
+import type { Operation } from '../../../base/records/items/item.ts';
+import { TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
+import { TRANSACTION, type Transaction } from '../../../base/records/record-kinds.ts';
+import { Compaction } from './compaction.ts';
+import type { LedgerContext, Submission } from '../types.ts';
+import { evictedError } from './errors.ts';
+import { acquireShardLock, releaseShardLock } from './lock.ts';
+import { ShardReader } from './reader.ts';
+import { stoppedHolders } from './stopped-holders.ts';
+import { DeltaWriter } from './deltas.ts';
+import { createTransaction } from './transaction-file.ts';
+
+/** Writers take the lock for this long after they have seen another writer's transaction. */
+const CONTENDED_MS = 2_000;
+/**
+ * Without visible contention, at least this many transactions pass between two uses of the lock.
+ */
+const UNLOCKED_MAX = 8;
+
+/** A writer that loses this many races in a row waits for the lock again, even if it seems stuck. */
+const LOST_RACES_MAX = 3;
+
+/** The requests that decide the outcome of an attempt or item. */
+const OUTCOMES: ReadonlySet<Request['kind']> = new Set([
+  'cancel',
+  'commit',
+  'complete',
+  'fail',
+  'finish',
+  'miss',
+  'withdraw',
+]);
+
+export class ShardLog {
+  /** When this master last wrote to the shard. */
+  writtenAtMs = Number.NEGATIVE_INFINITY;
+  readonly #context: LedgerContext;
+  readonly #reader: ShardReader;
+  readonly #compaction: Compaction;
+  readonly #summaries: DeltaWriter;
+  /** True while this writer replays a log whose missing summaries it writes. */
+  #isMending = false;
+  #queue: Submission[] = [];
+  #writer: Writer;
+  #running: Promise<void> | null = null;
+  /** When a transaction of another writer was last applied. */
+  #othersAtMs = Number.NEGATIVE_INFINITY;
+  /** The view whose lock was not acquired when last tried: its holder may be stopped. */
+  #stuckLockView: number | null = null;
+  #lostRaces = 0;
+  #locked = { atMs: Number.NEGATIVE_INFINITY, number: 0, view: 0 };
+  /**
+   * The number being linked, and the digest of the transaction that was applied under it meanwhile,
+   * or ''.
+   */
+  #contested: { readonly number: number; digest: string } | null = null;
+
+  constructor(context: LedgerContext, shard: number, writer: Writer) {
+    this.#context = context;
+    this.#writer = writer;
+    this.#summaries = new DeltaWriter(context);
+    const beforeApply = (transaction: Transaction, state: ShardState): void => {
+      context.beforeApply?.(transaction, state);
+      this.#summaries.before(state);
+    };
+    this.#reader = new ShardReader({ ...context, beforeApply }, shard, (read, bytes) =>
+      this.#onApplied(read, bytes),
+    );
+    this.#compaction = new Compaction(context, this.#reader.snapshots);
+  }
+
+  get state(): ShardState {
+    return this.#reader.state;
+  }
+
+  get hasEnded(): boolean {
+    return this.#context.ended() !== null;
+  }
+
+  get idle(): boolean {
+    return this.#queue.length === 0 && this.#running === null;
+  }
+
+  /**
+   * The shard's owner calls this periodically. It starts a new segment and a snapshot when they are
+   * due, and retires covered segments. A reader that has not read those continues from a snapshot.
+   */
+  compact(isImporting = false): void {
+    if (this.#context.halted()) return;
+    const { pending, leased, committing } = this.state;
+    // Do not delay the end of a job with a snapshot. An import still writes to the log when all
+    // items are done.
+    const isOpen = isImporting || pending.size + leased.size + committing.size > 0;
+    if (isOpen && this.#compaction.requestRollIfDue(this.state)) this.wake();
+    if (isOpen) this.#compaction.writeCheckpointIfDue(this.state, isImporting);
+    this.#compaction.retire();
+  }
+
+  get isCompacting(): boolean {
+    return this.#compaction.isBusy;
+  }
+
+  async compacted(): Promise<void> {
+    await Promise.all([this.#compaction.settled(), this.#summaries.settled()]);
+  }
+
+  enterView(writer: Writer): void {
+    this.#writer = writer;
+    this.wake();
+  }
+
+  /**
+   * A peer has entered the next view before this master. Requests wait until this master enters it
+   * too.
+   */
+  get #behind(): boolean {
+    return this.state.view > this.#writer.view && this.state.members.has(this.#writer.incarnation);
+  }
+
+  submit(request: Request): Promise<Outcome> {
+    return new Promise((resolve, reject) => {
+      this.#queue.push({ request, resolve, reject });
+      this.wake();
+    });
+  }
+
+  /** Starts the writer loop if there is something to write and writing is allowed. */
+  wake(): void {
+    if (this.#running !== null) return;
+    const ended = this.#context.ended();
+    if (ended !== null) this.#rejectAll(ended);
+    if (!this.#mayWrite) return;
+    this.#running = this.#run().finally(() => {
+      this.#running = null;
+      this.wake();
+    });
+  }
+
+  /** The queued requests that may be written now. */
+  get #writable(): readonly Submission[] {
+    if (this.#queue.length === 0 || this.#context.mayPublish?.() !== false) return this.#queue;
+    return this.#queue.filter(({ request }) => !OUTCOMES.has(request.kind));
+  }
+
+  get #mayWrite(): boolean {
+    const hasWork = this.#writable.length > 0 || this.#compaction.wantsRoll;
+    return hasWork && !this.#behind && !this.#context.halted();
+  }
+
+  /** Resolves when the writer loop has stopped. */
+  async settled(): Promise<void> {
+    while (this.#running !== null) await this.#running;
+  }
+
+  #rejectAll(error: unknown): void {
+    for (const submission of this.#queue.splice(0)) submission.reject(error);
+  }
+
+  async #run(): Promise<void> {
+    // Yield once, so that requests submitted in the same tick share a transaction.
+    await Promise.resolve();
+    while (this.#mayWrite) {
+      const delay = this.#context.batchDelay?.(this.#writable) ?? null;
+      if (delay !== null) await delay;
+      try {
+        await this.#writeOnce();
+      } catch (error) {
+        this.#context.fail(error);
+      }
+    }
+  }
+
+  get #isContended(): boolean {
+    const sinceMs = this.#context.ports.clock.now() - this.#othersAtMs;
+    return this.#writer.members.length > 1 && sinceMs < CONTENDED_MS;
+  }
+
+  /**
+   * The lock gives fairness, never safety. It is taken while other writers are visible, and
+   * periodically even without them: a slow writer loses every race for the next number, so it never
+   * appears in the log.
+   */
+  #shouldLock(): boolean {
+    const now = this.#context.ports.clock.now();
+    const { members, view } = this.#writer;
+    const { number } = this.state;
+    const last = this.#locked;
+    const isDue =
+      view !== last.view ||
+      (now - last.atMs >= CONTENDED_MS && number - last.number >= UNLOCKED_MAX);
+    if (members.length <= 1 || (!isDue && !this.#isContended)) return false;
+    this.#locked = { atMs: now, number, view };
+    return true;
+  }
+
+  /** A lock that timed out is only tried once, or a stopped holder would delay every claim. */
+  async #lock(): Promise<LockDescriptor | null> {
+    const { shard } = this.state;
+    const view = viewOf(this.state, this.#writer);
+    const triesOnce = this.#stuckLockView === view && this.#lostRaces < LOST_RACES_MAX;
+    const lock = await acquireShardLock(this.#context, { shard, view, triesOnce });
+    this.#stuckLockView = lock === null && !this.#context.halted() ? view : null;
+    return lock;
+  }
+
+  #withStopped(): Writer {
+    const writer = this.#writer;
+    if (writer.outside === true || this.state.view >= writer.view) return writer;
+    return { ...writer, stopped: stoppedHolders(this.#context.ports, this.state, writer.members) };
+  }
+
+  async #writeOnce(): Promise<void> {
+    const { shard } = this.state;
+    const lock = this.#shouldLock() ? await this.#lock() : null;
+    try {
+      // Catch up first, because a transaction that is prepared on a stale state is synced and then
+      // refused.
+      if (this.#isContended || this.#context.isFollowed?.(shard) === false)
+        await this.#reader.readListed();
+      while (!this.#context.halted()) {
+        const segment = await this.#openSegment();
+        const submissions = this.#writable;
+        const prepared = prepare(
+          this.state,
+          this.#withStopped(),
+          submissions.map((submission) => submission.request),
+        );
+        if (!prepared.ok) {
+          await this.#afterRoll(segment);
+          if (prepared.evicted) throw evictedError(this.state.shard, prepared.view, this.#writer);
+          return;
+        }
+        const operations = this.#withRoll(prepared.operations, segment);
+        const isLinked =
+          operations.length === 0 ||
+          (await this.#publish(operations as [Operation, ...Operation[]]));
+        await this.#afterRoll(segment);
+        this.#lostRaces = isLinked ? 0 : this.#lostRaces + 1;
+        if (!isLinked) {
+          this.#context.counters.conflicts++;
+          await this.#reader.readListed();
+          // The shard is contended, so the next attempt takes the lock.
+          if (lock === null) return;
+          continue;
+        }
+        // A command may exit as soon as it has its answer.
+        if (this.#writer.outside === true) await this.#summaries.settled();
+        const answered = new Set(submissions.slice(0, prepared.outcomes.length));
+        for (const [index, outcome] of prepared.outcomes.entries())
+          submissions[index]?.resolve(outcome);
+        this.#queue = this.#queue.filter((submission) => !answered.has(submission));
+        return;
+      }
+    } finally {
+      if (lock) await releaseShardLock(this.#context, shard, lock);
+    }
+  }
+
+  /**
+   * Creates the directory of the next segment under a random name, which is never created again
+   * even if the roll fails. It reads the newest transactions first, or the segment's start number
+   * would usually be outdated.
+   */
+  async #openSegment(): Promise<string | null> {
+    if (!this.#compaction.wantsRoll) return null;
+    await this.#reader.readListed();
+    const { epoch, shard, number, view } = this.state;
+    if (view !== this.#writer.view) {
+      this.#compaction.postpone();
+      return null;
+    }
+    const { directory, random } = this.#context.ports;
+    const segment = segmentName(number + 2, random.hex(16));
+    await directory.makeDirectory(layout.segment(epoch, shard, segment));
+    return segment;
+  }
+
+  /**
+   * Appends the operation that ends the current segment, if the start number of the new one is
+   * still right.
+   */
+  #withRoll(operations: readonly Operation[], segment: string | null): readonly Operation[] {
+    const { number, view } = this.state;
+    if (segment === null || segmentStart(segment) !== number + 2) return operations;
+    // Another view may have begun since the segment was opened.
+    if (view !== this.#writer.view && operations[0]?.kind !== 'view') return operations;
+    return [...operations, { kind: 'roll', segment }];
+  }
+
+  /**
+   * Removes the new segment if the roll failed. That is safe, because no other master knows its
+   * name.
+   */
+  async #afterRoll(segment: string | null): Promise<void> {
+    if (segment === null) return;
+    const { epoch, shard, segment: current } = this.state;
+    if (current === segment) return;
+    if (segmentStart(current) > segmentStart(segment)) this.#compaction.postpone();
+    else this.#compaction.missed();
+    await this.#context.ports.directory.removeDirectory(layout.segment(epoch, shard, segment));
+  }
+
+  /**
+   * Links these operations under the next number. Returns false if another transaction has that
+   * number.
+   */
+  async #publish(operations: [Operation, ...Operation[]]): Promise<boolean> {
+    const { epoch, shard, number, last } = this.state;
+    const { incarnation } = this.#writer;
+    const view = viewOf(this.state, this.#writer);
+    const [first] = operations;
+    const requires = [
+      ...(first.kind === 'view' && first.stopped ? (['announced-stops'] as const) : []),
+      ...(operations.some(({ kind }) => kind === 'keep') ? (['kept-items'] as const) : []),
+    ];
+    const body = {
+      schema: TRANSACTION.schema as Transaction['schema'],
+      epoch,
+      shard,
+      number: number + 1,
+      previous: last,
+      view,
+      incarnation,
+      nonce: this.#context.ports.random.hex(16),
+      ...(this.#writer.outside === true && this.#writer.view > 0 ? { outside: true as const } : {}),
+      ...(requires.length > 0 ? { requires } : {}),
+      operations,
+    };
+    const bytes = sealRecord(body);
+    const own: Transaction = { ...body, digest: sealedDigest(bytes) };
+    invariant(TRANSACTION.is(own), `a written transaction can be read: ${TRANSACTION.why()}`);
+    invariant(bytes.length <= TRANSACTION_BYTES_MAX, 'a written transaction is within its bound');
+    const path = layout.transaction(epoch, this.state, number + 1);
+    const contested = { number: number + 1, digest: '' };
+    this.#contested = contested;
+    for (const mark of marksOfValues(operations.filter((each) => each.kind === 'add')))
+      await this.#context.ports.directory.makeDirectory(mark);
+    for (const name of requires)
+      await this.#context.ports.directory.makeDirectory(capabilityMark(name));
+    const outcome = await this.#createOnce(path, bytes, number);
+    this.#context.counters.transactions++;
+    const isPassed = (): boolean => contested.digest === '' && this.state.number > number;
+    if (outcome === null)
+      return isPassed()
+        ? wasApplied(own, this.state.items, incarnation)
+        : contested.digest === own.digest;
+    if (outcome.outcome === 'created') {
+      this.#reader.apply(own, { path, bytes: bytes.length });
+      // A snapshot that covers the transaction may have been loaded meanwhile.
+      if (contested.digest !== own.digest && !isPassed())
+        throw this.#reader.damaged(
+          path,
+          'another transaction was read under a number that is our own',
+        );
+      return true;
+    }
+    const winner = openRecord(outcome.bytes, TRANSACTION);
+    if (isPassed()) return winner.ok && winner.digest === own.digest;
+    if (winner.ok) this.#reader.apply(winner.value, { path, bytes: outcome.bytes.length });
+    else await this.#reader.readUntil(number + 1);
+    // If the file holds this writer's bytes, the link succeeded, whatever the port reported.
+    return contested.digest === own.digest;
+  }
+
+  /**
+   * Resolves to null if the number after `number` was read meanwhile, or if a snapshot covers it and its segment
+   * is retired.
+   */
+  #createOnce(path: string, bytes: Uint8Array, number: number): Promise<CreateOnceOutcome | null> {
+    return createTransaction(this.#context, {
+      path,
+      bytes,
+      folder: this.#reader.segmentPath,
+      isDecided: () => this.state.number > number,
+      goOn: () => this.#reader.loadNewerSnapshot(),
+    });
+  }
+
+  #onApplied(transaction: Transaction, bytes: number): void {
+    const { state } = this;
+    this.#compaction.note(transaction, state, bytes);
+    if (this.#contested?.number === transaction.number) this.#contested.digest = transaction.digest;
+    const isOwn = transaction.incarnation === this.#writer.incarnation;
+    const now = this.#context.ports.clock.now();
+    if (isOwn) this.writtenAtMs = now;
+    else this.#othersAtMs = now;
+    // Capture the state now, because the next transaction may be applied in the same tick.
+    if (isOwn && state.rolled === state.number) this.#compaction.writeSnapshot(state);
+    this.#summaries.after(transaction, state, bytes, isOwn || this.#isMending);
+  }
+
+  async recover(origin: string, isDeferred = false): Promise<void> {
+    this.#isMending = this.#context.isFollowed?.(this.state.shard) !== false;
+    await this.#reader.recover(origin, isDeferred);
+    this.#isMending = false;
+    this.#compaction.begin(this.state);
+    if (this.#writer.outside === true) await this.#summaries.settled();
+  }
+
+  refresh(): Promise<void> {
+    return this.#orFail(() => this.#reader.readListed());
+  }
+
+  readUntil(number: number, isNeedless?: () => boolean): Promise<void> {
+    return this.#orFail(() => this.#reader.readUntil(number, isNeedless));
+  }
+
+  async #orFail(read: () => Promise<void>): Promise<void> {
+    try {
+      await read();
+    } catch (error) {
+      this.#context.fail(error);
+      throw error;
+    }
+  }
+}

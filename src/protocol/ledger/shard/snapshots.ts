@@ -1,0 +1,177 @@
+/**
+ * The snapshot files of one shard: writes them, loads the newest valid one, and retires the
+ * segments that they cover.
+ *
+ *   <shard>/1-…/          transactions 1 .. 1200      retired, because both snapshots cover it
+ *   <shard>/1201-…/       transactions 1201 .. 2400   kept in case snapshot 2400 is damaged
+ *   <shard>/2401-…/       transactions 2401 …         the current segment
+ *   <shard>/snapshot-1200.jsonl, snapshot-2400.jsonl
+ *
+ * A segment is durably renamed before any file in it is removed, and its name is never reused. So
+ * no writer can link a transaction number a second time, however stale its state is.
+ *
+ * Snapshots are best effort: only the length of the log depends on them.
+ */
+import { pacer } from '../../../base/ports/pacer.ts';
+import { listEvenIfNew } from '../../../base/ports/record-reader.ts';
+import { FlockstepError, isFlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { capabilityMark } from '../../../base/records/capabilities.ts';
+import { isLackingReason } from '../../../base/records/envelope.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { type ShardState } from '../rules/ledger.ts';
+import { segmentStart, snapshotNumber } from '../../../base/records/segment.ts';
+import { SNAPSHOT_BYTES_MAX } from '../../../base/records/limits.ts';
+import { decodeSnapshot, encodeSnapshot, type CapturedShard } from '../rules/snapshot.ts';
+import { saveEndings } from '../endings.ts';
+import type { ReaderContext } from '../types.ts';
+import { damagedRecord } from '../../../base/ports/record-reader.ts';
+import { withRetry } from '../../../base/ports/retry-policy.ts';
+
+/** Work on a large snapshot yields to timers at this interval. */
+const SLICE_MS = 10;
+
+const RETIRED = 'retired-';
+
+type Context = Pick<ReaderContext, 'ports' | 'epoch' | 'shards' | 'ended'>;
+
+export class Snapshots {
+  readonly #context: Context;
+  readonly #shard: number;
+  /** The reason why each damaged snapshot is unusable, by file name. */
+  readonly #damaged = new Map<string, string>();
+
+  constructor(context: Context, shard: number) {
+    this.#context = context;
+    this.#shard = shard;
+  }
+
+  /** Describes the damaged snapshots for a message; '' if there are none. */
+  get damage(): string {
+    return [...this.#damaged].map(([name, reason]) => `${name} is damaged: ${reason}`).join('; ');
+  }
+
+  /** A fresh listing of the shard's directory; null if the directory is not visible. */
+  async list(): Promise<string[] | null> {
+    const { ports, epoch } = this.#context;
+    const path = layout.shard(epoch, this.#shard);
+    return withRetry(ports.directory, () => listEvenIfNew(ports.directory, path));
+  }
+
+  /** The state in the newest valid snapshot beyond `number`; null if there is none. */
+  async newest(number: number): Promise<ShardState | null> {
+    const names = ((await this.list()) ?? [])
+      .filter((name) => snapshotNumber(name) > number && !this.#damaged.has(name))
+      .toSorted((a, b) => snapshotNumber(b) - snapshotNumber(a));
+    for (const name of names) {
+      const state = await this.#load(name);
+      if (state !== null) return state;
+    }
+    return null;
+  }
+
+  async #load(name: string): Promise<ShardState | null> {
+    const { ports, epoch, shards } = this.#context;
+    const path = layout.snapshot(epoch, this.#shard, snapshotNumber(name));
+    let reason: string;
+    try {
+      const read = () => ports.directory.readFresh(path, SNAPSHOT_BYTES_MAX);
+      const bytes = await withRetry(ports.directory, read);
+      // The file was removed or is not visible yet. A later listing finds it or a newer one.
+      if (bytes === null) return null;
+      const expected = { epoch, shard: this.#shard, shards };
+      const restored = await this.inSlices(decodeSnapshot(bytes, expected));
+      if (restored.ok && restored.header.number === snapshotNumber(name)) return restored.state;
+      reason = restored.ok ? 'it says another number than its name' : restored.reason;
+    } catch (error) {
+      if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
+      reason = error.message;
+    }
+    if (isLackingReason(reason)) throw damagedRecord(ports.directory, path, reason);
+    this.#damaged.set(name, reason);
+    const fields = { path: ports.directory.hostPath(path), reason };
+    ports.log.warn(fields, 'a summary of the job is damaged; an older one is used');
+    return null;
+  }
+
+  /**
+   * Returns false if the snapshot could not be written, for example because it is too large or the
+   * disk is full.
+   */
+  async write(captured: CapturedShard, incarnation: string): Promise<boolean> {
+    const { ports, epoch } = this.#context;
+    const path = layout.snapshot(epoch, this.#shard, captured.header.number);
+    try {
+      const bytes = await this.inSlices(encodeSnapshot(captured, incarnation));
+      if (bytes.length > SNAPSHOT_BYTES_MAX)
+        throw new FlockstepError('E_BUDGET', `it would have ${bytes.length} bytes`);
+      for (const capability of captured.header.requires ?? [])
+        await ports.directory.makeDirectory(capabilityMark(capability));
+      await ports.directory.createOnce(path, bytes, { maxBytes: SNAPSHOT_BYTES_MAX });
+      return true;
+    } catch (error) {
+      if (this.#context.ended() === null)
+        ports.log.warn(
+          { path: ports.directory.hostPath(path), error: messageOf(error) },
+          'a summary of the job could not be written; the next one makes up for it',
+        );
+      return false;
+    }
+  }
+
+  /** The last transaction that two snapshots cover, or 0. */
+  async coveredTwice(): Promise<number> {
+    const numbers = ((await this.list()) ?? []).map(snapshotNumber).filter((number) => number > 0);
+    return numbers.toSorted((a, b) => b - a)[1] ?? 0;
+  }
+
+  /**
+   * Retires all segments that end at or before `number`, and removes older snapshots. If it is
+   * interrupted, any master can run it again.
+   */
+  async retire(number: number): Promise<void> {
+    const { ports, epoch } = this.#context;
+    const { directory } = ports;
+    const shard = this.#shard;
+    const pace = this.pacer();
+    for (const name of (await this.list()) ?? []) {
+      const start = segmentStart(name);
+      if (start === 0 || start > number) continue;
+      const path = layout.segment(epoch, shard, name);
+      if (await saveEndings(directory, { epoch, shard, segment: name }, pace))
+        await directory.retire(path, layout.retiredSegment(epoch, shard, name));
+      // The server refuses this if the segment only appears empty to this client.
+      else await directory.removeDirectory(path);
+    }
+    for (const name of (await this.list()) ?? []) {
+      const covers = snapshotNumber(name);
+      if (covers > 0 && covers < number)
+        await directory.remove(layout.snapshot(epoch, shard, covers));
+      const segment = name.startsWith(RETIRED) ? name.slice(RETIRED.length) : '';
+      if (segmentStart(segment) === 0) continue;
+      const path = layout.retiredSegment(epoch, shard, segment);
+      for (const leaf of directory.listFresh(path) ?? []) {
+        await directory.remove(`${path}/${leaf}`);
+        await pace();
+        if (this.#context.ended() !== null) return;
+      }
+      await directory.removeDirectory(path);
+    }
+  }
+
+  /** Returns a function that yields to timers whenever a slice of time is over. */
+  pacer(): () => Promise<void> {
+    return pacer(this.#context.ports.clock, SLICE_MS);
+  }
+
+  /** Runs the steps, and yields to timers between slices of time. Throws once the ledger has ended. */
+  async inSlices<T>(steps: Generator<void, T>): Promise<T> {
+    const pace = this.pacer();
+    for (;;) {
+      const step = steps.next();
+      if (step.done === true) return step.value;
+      await pace();
+      const ended = this.#context.ended();
+      if (ended !== null) throw ended;
+    }
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * Creates the file of a transaction. A failed create-once is retried with the same bytes, which
+ * their nonce makes safe. One cause is a segment that this client cannot see yet:
+ *
+ *   writer A, on its own client           writer B
+ *   creates the directory of a segment    .
+ *   links n, which names that segment     reads n, and so learns of the segment
+ *   .                                     links n+1 in it: ENOENT
+ *
+ * The result is null if another transaction took the number meanwhile. A segment may be retired as
+ * soon as two snapshots cover it, even if some writer has not read it:
+ *
+ *   writer A, rarely in this shard        writer B
+ *   prepares n                            links n … n+3000, and writes two snapshots
+ *   .                                     retires the segment of n
+ *   links n: ENOENT, or EEXIST with no file to read back
+ *   loads the snapshot, and prepares its requests again
+ */
+import { isFlockstepError } from '../../../base/records/errors.ts';
+import type { CreateOnceOutcome } from '../../../base/ports/directory.ts';
+import { TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
+import type { LedgerContext } from '../types.ts';
+import { wasRetried, withRetry } from '../../../base/ports/retry-policy.ts';
+
+const ATTEMPTS_MAX = 3;
+const PAUSE_MS = 20;
+const PAUSE_MS_MAX = 100;
+
+export const createTransaction = async (
+  { ports, ended, visibilityPatienceMs }: LedgerContext,
+  about: {
+    readonly path: string;
+    readonly bytes: Uint8Array;
+    /** The segment's directory. Listing it clears the client's cached absence of a name. */
+    readonly folder: string;
+    /**
+     * Whether the state has reached this number meanwhile, regardless of the outcome of the call.
+     */
+    readonly isDecided: () => boolean;
+    /** Lists the shard, and loads a snapshot that is ahead of the state if there is one. */
+    readonly goOn: () => Promise<unknown>;
+  },
+): Promise<CreateOnceOutcome | null> => {
+  const { directory, clock } = ports;
+  const { path, bytes, folder, isDecided, goOn } = about;
+  const untilMs = clock.now() + visibilityPatienceMs;
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await directory.createOnce(path, bytes, {
+        durable: true,
+        maxBytes: TRANSACTION_BYTES_MAX,
+      });
+    } catch (error) {
+      if (isDecided()) return null;
+      if (wasRetried(directory, error)) throw error;
+      const isStore = isFlockstepError(error) && error.code === 'E_STORE';
+      const isAwaited = clock.now() < untilMs && ended() === null;
+      const isUnseen = isStore && error.details['errno'] === 'ENOENT' && isAwaited;
+      await goOn();
+      if (isDecided()) return null;
+      if (!isUnseen && !(isStore && attempt < ATTEMPTS_MAX)) throw error;
+      await clock.sleep(Math.min(PAUSE_MS * attempt, PAUSE_MS_MAX));
+      if (isUnseen) await withRetry(directory, () => directory.listFresh(folder));
+    }
+  }
+};

@@ -1,0 +1,34 @@
+/** The counters of a master's renewals and calls. */
+import type { CallCounters } from '../rpc/index.ts';
+import type { RenewalTotals } from '../proof/prover.ts';
+
+/** The renewals of the lock's proof, summed over all views of a master. */
+export interface RenewalCounters {
+  /** The last generation that has ended. It restarts at 0 in each view. */
+  readonly generation: number;
+  readonly attempts: number;
+  readonly successes: number;
+  readonly failures: number;
+  /** The duration of the last renewal, and of all. */
+  readonly lastSeconds: number;
+  readonly totalSeconds: number;
+  /** The cause of the last failure, or ''. */
+  readonly lastFailure: string;
+}
+
+/** What `onCounters` reads. */
+export interface MasterCounters {
+  /** Null while there has been nothing to renew, as on one client. */
+  readonly renewals: RenewalCounters | null;
+  readonly calls: CallCounters;
+}
+
+export const renewalCountersOf = ({ metrics, lastFailure }: RenewalTotals): RenewalCounters => ({
+  generation: Number(metrics.generation),
+  attempts: metrics.attempts + metrics.earlier.attempts,
+  successes: metrics.successes + metrics.earlier.successes,
+  failures: metrics.failures + metrics.earlier.failures,
+  lastSeconds: metrics.lastElapsedSeconds,
+  totalSeconds: metrics.totalElapsedSeconds + metrics.earlier.totalElapsedSeconds,
+  lastFailure,
+});

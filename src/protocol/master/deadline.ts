@@ -1,0 +1,96 @@
+/**
+ * Enforces a master's time limit (`maxTime`) by asking the master to leave before the limit is
+ * reached. If all masters leave, the job stops [P-179].
+ *
+ * Guarantee: no item starts once it might not finish in time, and running commands get TERM early
+ * enough to use their grace and release their leases. Not guaranteed: that the master exits in time
+ * if the file system hangs.
+ */
+import type { Clock } from '../../base/ports/clock.ts';
+import { graceWithin, reserveMs, DurationEstimate } from './rules/deadline.ts';
+import type { MasterControl } from './membership.ts';
+import type { MasterOptions } from './options.ts';
+import type { MasterOutcome } from '../members/events.ts';
+
+const CHECK_MS = 1_000;
+
+/** Abort reason that distinguishes the time limit from other requests to leave. */
+export class TimeUp {
+  readonly why: string;
+
+  constructor(why: string) {
+    this.why = why;
+  }
+}
+
+type Requests = Partial<Pick<MasterControl, 'leave' | 'drain'>>;
+
+/** Describes the time limit that made this master leave, or returns '' if none did. */
+export const timeLimitReason = ({ leave, drain }: Requests): string =>
+  [leave?.reason, drain?.reason].find((reason) => reason instanceof TimeUp)?.why ?? '';
+
+/** Whether the time limit, and not a user, made this master kill its commands. */
+export const isTimeUp = ({ now }: Pick<MasterControl, 'now'>): boolean =>
+  now.reason instanceof TimeUp;
+
+/** Rewords "asked to stop" when the time limit, not a user, stopped the master before any work. */
+export const withTimeLimitMessage = (outcome: MasterOutcome, control: Requests): MasterOutcome => {
+  const { error } = outcome;
+  const why = timeLimitReason(control);
+  if (error?.code !== 'E_INTERRUPTED' || why === '' || error.message.includes(why)) return outcome;
+  const message = error.message.replace(/^asked to stop/, 'stopped in time');
+  return { ...outcome, error: { ...error, message: `${message} (${why})` } };
+};
+
+export interface TimeLimitedControl {
+  readonly control: MasterControl;
+  readonly dispose: () => void;
+}
+
+const anyOf = (signal: AbortSignal | undefined, own: AbortController): AbortSignal =>
+  signal === undefined ? own.signal : AbortSignal.any([signal, own.signal]);
+
+/** Extends `control` so that the time limit aborts first `leave`, then `now`. */
+export const withTimeLimit = (
+  {
+    maxTime,
+    timeoutMs,
+    killGraceMs = 0,
+  }: Pick<MasterOptions, 'maxTime' | 'timeoutMs' | 'killGraceMs'>,
+  clock: Clock,
+  control: MasterControl,
+): TimeLimitedControl => {
+  if (maxTime === undefined) return { control, dispose: () => undefined };
+  const workMs = maxTime.ms - reserveMs(maxTime.ms) - graceWithin(maxTime.ms, killGraceMs);
+  const untilMs = clock.now() + workMs;
+  const needed = new DurationEstimate({ timeoutMs, workMs });
+  const leave = new AbortController();
+  const now = new AbortController();
+  const stopped = new AbortController();
+  const check = (): void => {
+    const leftMs = untilMs - clock.now();
+    if (leftMs <= needed.ms) leave.abort(new TimeUp(maxTime.why));
+    if (leftMs <= 0) now.abort(new TimeUp(maxTime.why));
+  };
+  const watch = async (): Promise<void> => {
+    while (!stopped.signal.aborted && !now.signal.aborted) {
+      await clock.sleep(Math.min(CHECK_MS, Math.max(1, untilMs - clock.now())), stopped.signal);
+      if (!stopped.signal.aborted) check();
+    }
+  };
+  void watch();
+  return {
+    control: {
+      ...control,
+      endsAtMs: clock.now() + maxTime.ms,
+      leave: anyOf(control.leave, leave),
+      now: anyOf(control.now, now),
+      onRan: (durationMs) => {
+        needed.note(durationMs);
+        check();
+        control.onRan?.(durationMs);
+      },
+    },
+    dispose: () => stopped.abort(),
+  };
+};

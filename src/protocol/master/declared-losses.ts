@@ -1,0 +1,118 @@
+/**
+ * Finds the done items whose declared paths (`--makes`) are missing or have changed.
+ *
+ * The last round says what is declared. An attempt that ran before a declaration has no record of its
+ * path. It is lost only if the path is missing, or a later attempt has had the same path.
+ */
+import {
+  declaredByAttempts,
+  presentDeclarations,
+  type DeclaredPath,
+} from '../../base/template/declared-paths.ts';
+import type { Ending } from '../ledger/endings.ts';
+import type { ShardState } from '../ledger/rules/ledger.ts';
+import type { RoundRequest } from '../ledger/rules/rounds.ts';
+import { visitEndings } from '../ledger/selection/verdicts.ts';
+import type { FaultOfMade } from '../../base/ports/inputs.ts';
+import type { LostAttempts } from '../../base/ports/store.ts';
+import type { AttemptResult } from '../../base/records/items/item.ts';
+import { escapeRawBytes } from '../../base/strings/bytes.ts';
+
+/** The results whose paths are compared at the same time. */
+const BATCH = 32;
+
+type Ports = Parameters<typeof visitEndings>[0];
+type Visit = (visit: Parameters<typeof visitEndings>[3]) => Promise<void>;
+
+interface Judged {
+  readonly visit: Visit;
+  readonly declaredBy: (result: AttemptResult, item: string) => DeclaredPath[];
+  readonly faultOf: FaultOfMade;
+  /** False if no run has had both the declarations and input options. */
+  readonly isExpandable: boolean;
+}
+
+class Judge {
+  private readonly job: Judged;
+  /** When the last attempt with each path began. Only an attempt without a record needs it. */
+  private starts: Promise<Map<string, number>> | undefined;
+
+  constructor(job: Judged) {
+    this.job = job;
+  }
+
+  /** Why the attempt has lost the path of this template, or null. */
+  async reasonOf({ item, result }: Ending, template: string): Promise<string | null> {
+    const { declaredBy, faultOf, isExpandable } = this.job;
+    const made = result.made?.find((each) => each.template === template);
+    const fault = made && (await faultOf(made));
+    if (fault === null || (made === undefined && !isExpandable)) return null;
+    const paths = declaredBy(result, item)
+      .filter((each) => each.template === template && each.kind === 'own')
+      .map(({ path }) => path);
+    // A recorded path may be spelled otherwise from where the user stands now.
+    for (const name of new Set(paths)) {
+      if (name === made?.name || (await faultOf({ ...made, name })) !== null) continue;
+      const isOverwritten = made === undefined && (await this.isOverwritten(name, result));
+      return isOverwritten ? `${escapeRawBytes(name)} was written again since` : null;
+    }
+    const name = made?.name ?? paths[0];
+    return name === undefined ? null : `${escapeRawBytes(name)} ${fault ?? 'is missing'}`;
+  }
+
+  private async isOverwritten(path: string, { startedAt = 0 }: AttemptResult): Promise<boolean> {
+    return ((await (this.starts ??= this.readStarts())).get(path) ?? 0) > startedAt;
+  }
+
+  private async readStarts(): Promise<Map<string, number>> {
+    const starts = new Map<string, number>();
+    await this.job.visit(({ ending: { item, result } }) => {
+      for (const { path } of this.job.declaredBy(result, item))
+        starts.set(path, Math.max(starts.get(path) ?? 0, result.startedAt ?? 0));
+    });
+    return starts;
+  }
+}
+
+export interface DeclaredSearch {
+  /** All rounds of the job. The last one has the present declarations. */
+  readonly rounds: readonly RoundRequest[];
+  readonly faultOf: FaultOfMade;
+  /** For each shard, the last transaction whose endings count. Default: all that were read. */
+  readonly until?: readonly number[];
+}
+
+/** Adds these losses to those of the store. */
+export const withDeclaredLosses = async (
+  stored: LostAttempts,
+  ports: Ports,
+  states: readonly ShardState[],
+  { rounds, faultOf, until = states.map(({ number }) => number) }: DeclaredSearch,
+): Promise<LostAttempts> => {
+  const [declared, declaredBy] = [presentDeclarations(rounds), declaredByAttempts(rounds)];
+  if (declared === undefined || declaredBy === null) return stored;
+  const visit: Visit = (each) => visitEndings(ports, states, until, each);
+  const judge = new Judge({
+    visit,
+    declaredBy,
+    faultOf,
+    isExpandable: declared.items !== undefined,
+  });
+  const losses = new Map(stored);
+  const check = async (ending: Ending): Promise<void> => {
+    const { item, token, result } = ending;
+    for (const template of declared.makes) {
+      const reason = await judge.reasonOf(ending, template);
+      if (reason === null) continue;
+      losses.set(item, { token, name: result.name, loss: { state: 'lost', reason } });
+      return;
+    }
+  };
+  const batch: Ending[] = [];
+  await visit(async ({ ending, state }) => {
+    if (state?.phase !== 'done' || stored.get(ending.item)?.loss.state === 'lost') return;
+    if (batch.push(ending) === BATCH) await Promise.all(batch.splice(0).map(check));
+  });
+  await Promise.all(batch.map(check));
+  return losses;
+};

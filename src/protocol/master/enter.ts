@@ -1,0 +1,353 @@
+/**
+ * Turns a fresh process into a member of a view: runs the local probes, creates the register, meets
+ * the other masters and starts the heartbeat. The caller supplies what runs in the view.
+ *
+ * Guarantee: `enterView` never rejects, and leaves no descriptor open and no timer pending. A
+ * master killed by SIGKILL has no outcome; its peers see its register stop advancing [P-84].
+ */
+import {
+  FlockstepError,
+  boundedText,
+  isFlockstepError,
+  type ErrorCode,
+} from '../../base/records/errors.ts';
+import type { ClientIdentity, LocalObservation } from '../../base/ports/identity.ts';
+import type { Reach } from '../../base/ports/reach.ts';
+import { layout } from '../../base/records/layout.ts';
+import { timingDigest } from '../members/rules/configuration.ts';
+import {
+  CALL_ROOM_BYTES,
+  HEARTBEAT_MS,
+  MASTERS_INLINE_MAX,
+  registerCapacityBytes,
+} from '../../base/records/limits.ts';
+import { whyAlone } from '../../base/mounts/mount-diagnoses.ts';
+import { largeViewBeatMs } from '../members/rules/pace.ts';
+import { newFrameState } from '../members/rules/register.ts';
+import { boundedWith } from '../../base/strings/error-text.ts';
+import { CarrierControl } from '../members/carrier.ts';
+import { Lifetime } from '../../base/ports/lifetime.ts';
+import { lockOfView, probeAtStart, type LocalLock } from '../proof/lock-kind.ts';
+import { Probationer } from '../proof/probationer.ts';
+import { VIEW, type View } from '../../base/records/record-kinds.ts';
+import { FirstError, type ViewMembership } from '../members/membership.ts';
+import type { MasterControl } from './membership.ts';
+import type { MembershipOptions } from '../members/options.ts';
+import { type MasterOutcome, STOPPED_EARLY } from '../members/events.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
+import { paceOf } from '../members/pace.ts';
+import { RetryPolicy, retryingPorts, withRetry } from '../../base/ports/retry-policy.ts';
+import { PeerRegister, peersOf } from '../members/peers.ts';
+import { OwnRegister } from '../members/register.ts';
+import { rendezvous, type Joined } from '../members/rendezvous.ts';
+import type { RequestFollower } from '../steering/follower.ts';
+import { readRecord } from '../../base/ports/record-reader.ts';
+import { latestViewNumber } from '../members/rules/view.ts';
+
+export interface Entry<O extends MembershipOptions, P extends ControlPorts> {
+  readonly options: O;
+  readonly ports: P;
+  readonly control: MasterControl;
+  /** Digest of the options that all masters of the run must share [P-24]. */
+  readonly configuration: string;
+  /** Fingerprint of the cluster key, or '' without one. */
+  readonly clusterKey: string;
+  /** Error code for a rendezvous timeout that the mount explains. Default: E_RENDEZVOUS. */
+  readonly isolatedCode?: ErrorCode;
+  /** The ports may serve another incarnation, so the caller closes them (`closePorts`). */
+  readonly keepsPorts?: boolean;
+  /** See `Membership`. */
+  readonly isReturning?: boolean;
+  /** Absent for a master that no user steers. */
+  readonly requests?: RequestFollower;
+  /** See `RendezvousContext`. */
+  readonly beforeFounding?: (latest: View | null) => Promise<void>;
+}
+
+export type MembershipOf<O extends MembershipOptions, P extends ControlPorts> = ViewMembership & {
+  readonly options: O;
+  readonly ports: P;
+};
+
+/** The outcome of a master that ended before it joined a view. */
+interface NoViewOutcome extends MasterOutcome {
+  readonly summary: null;
+}
+
+const noViewOutcome = ({ code, message, exitCode }: FlockstepError): NoViewOutcome => ({
+  exitCode,
+  error: { code, message },
+  rank: null,
+  summary: null,
+});
+
+/** Enters a view and calls `run` as its member. */
+export const enterView = async <O extends MembershipOptions, P extends ControlPorts, T>(
+  given: Entry<O, P>,
+  run: (membership: MembershipOf<O, P>, failure: FirstError) => Promise<T>,
+): Promise<T | NoViewOutcome> => {
+  const { options, control, clusterKey } = given;
+  const lifetime = new Lifetime();
+  const clock = lifetime.clock(given.ports.clock);
+  const { log } = given.ports;
+  const carrier = carrierOf(given, clock);
+  const failure = new FirstError();
+  let own: OwnRegister | null = null;
+  const heartbeatStop = new AbortController();
+  const { memberTtlMs } = options;
+  const patience = new RetryPolicy({ clock, log, memberTtlMs, signal: heartbeatStop.signal });
+  const ports = {
+    ...retryingPorts(given.ports, patience),
+    clock,
+    wakeup: lifetime.wakeup(given.ports.wakeup),
+    reach: reachBoth(given.ports.reach, carrier),
+  };
+  const entry = { ...given, ports };
+  try {
+    const startedAtMs = ports.clock.now();
+    const { incarnation } = ports;
+    await given.requests?.begin(ports);
+    const { lock, inputs } = await probeLocally(entry);
+    own = await openRegister(entry, carrier, failure);
+    const joined = await join(entry, own, { lock, inputs }).catch((error: unknown) => {
+      throw withMountHint(error, inputs.identity, entry.isolatedCode);
+    });
+    const { view, rank } = joined;
+    own.update({
+      epoch: view.epoch,
+      view: view.view,
+      rank,
+      lifecycle: 'qualifying',
+      decision: null,
+    });
+    const peers = peersOf(
+      view,
+      incarnation,
+      (peer) => new PeerRegister(ports.directory, clock, peer, carrier),
+    );
+    carrier.follow(peers);
+    const membership = {
+      options,
+      ports,
+      control,
+      incarnation,
+      own,
+      peers,
+      ...joined,
+      inputs,
+      lock,
+      startedAtMs,
+      clusterKey,
+      isReturning: given.isReturning === true,
+    };
+    void runHeartbeat(membership, patience, heartbeatStop.signal);
+    return await run(membership, failure);
+  } catch (error) {
+    failure.set(error);
+    return noViewOutcome(publishFailure(failure, own));
+  } finally {
+    heartbeatStop.abort();
+    lifetime.end();
+    own?.close();
+    if (given.keepsPorts !== true) closePorts(ports);
+  }
+};
+
+export const closePorts = (ports: ControlPorts): void => {
+  ports.wakeup.close();
+  ports.locks.close?.();
+  ports.close?.();
+};
+
+const carrierOf = (
+  { options, ports }: Entry<MembershipOptions, ControlPorts>,
+  clock: ControlPorts['clock'],
+): CarrierControl =>
+  new CarrierControl({
+    clock,
+    option: options.carrier ?? 'auto',
+    readsQuickly: ports.readsQuickly ?? (() => true),
+    isCompared: (options.rank ?? 0) <= MASTERS_INLINE_MAX,
+  });
+
+const reachBoth =
+  (onReach: ControlPorts['reach'], carrier: CarrierControl) =>
+  (reach: Reach): void => {
+    onReach?.(reach);
+    carrier.setReach(reach);
+  };
+
+/** Adds a hint to a rendezvous timeout if this mount may not show the other masters' files. */
+const withMountHint = (
+  error: unknown,
+  identity: ClientIdentity | null,
+  code: ErrorCode = 'E_RENDEZVOUS',
+): unknown => {
+  if (!isFlockstepError(error) || error.code !== 'E_RENDEZVOUS' || identity === null) return error;
+  const why = whyAlone(identity.mount);
+  if (why === '') return error;
+  return new FlockstepError(code, boundedWith(error.message, `; ${why}`), { cause: error });
+};
+
+export const isAskedToStop = ({ drain, now, leave }: MasterControl): boolean =>
+  drain.aborted || now.aborted || leave?.aborted === true;
+
+/** A failed probe does not end a founding master yet, so that its peers learn the cause in the proof. */
+const probeLocally = async (entry: Entry<MembershipOptions, ControlPorts>): Promise<LocalLock> => {
+  const { options, ports, control } = entry;
+  const local = await probeAtStart(ports, options.lock ?? 'auto', () => joinsByNames(entry));
+  // A signal to the process group may have killed the probe processes, which says nothing about
+  // the mount.
+  if (isAskedToStop(control)) throw new FlockstepError('E_INTERRUPTED', STOPPED_EARLY);
+  // A joiner whose lock probe has failed still takes the probation, so that the members learn of it.
+  if (!local.inputs.localError.includes('advisory_lock')) checkFitToJoin(options, local.inputs);
+  return local;
+};
+
+/** Whether this master wants to join, and the latest view locks by names. */
+const joinsByNames = async ({
+  options,
+  ports,
+}: Entry<MembershipOptions, ControlPorts>): Promise<boolean> => {
+  if (options.join === undefined) return false;
+  const names = await withRetry(ports.directory, () => ports.directory.listFresh(layout.views));
+  const latest = latestViewNumber(names ?? []);
+  if (latest === 0) return false;
+  const view = await readRecord(ports, layout.view(latest), VIEW);
+  return lockOfView(ports.directory, view) === 'names';
+};
+
+/**
+ * A joining master whose local probes failed must enter no view, because it would fail its proof.
+ */
+const checkFitToJoin = (options: MembershipOptions, inputs: LocalObservation): void => {
+  if (options.join === undefined || inputs.localError === '') return;
+  throw new FlockstepError(inputs.localCode ?? 'E_NOT_QUALIFIED', inputs.localError);
+};
+
+/**
+ * Publishes the failure of a master that never joined a view, so that waiting peers can report it.
+ */
+const publishFailure = (failure: FirstError, own: OwnRegister | null): FlockstepError => {
+  const error = failure.error ?? new FlockstepError('E_INVARIANT', 'ended without a cause');
+  own?.update({
+    lifecycle: 'failed',
+    failure: { failedGeneration: '0', code: error.code, text: boundedText(error.message) },
+  });
+  own?.flush();
+  return error;
+};
+
+/** Created by every master at its start, so that no master looks up an absent name [P-2]. */
+const FIXED_DIRECTORIES = [
+  layout.registers,
+  layout.rosters,
+  layout.views,
+  layout.aborts,
+  layout.payloads,
+  layout.epochs,
+];
+
+const openRegister = async (
+  { options, ports, control }: Entry<MembershipOptions, ControlPorts>,
+  carrier: CarrierControl,
+  failure: FirstError,
+): Promise<OwnRegister> => {
+  const { incarnation } = ports;
+  for (const path of FIXED_DIRECTORIES) await ports.directory.makeDirectory(path);
+  const callRoomBytes = control.calls === undefined ? 0 : CALL_ROOM_BYTES;
+  const joins = options.join !== undefined;
+  const masters = joins ? MASTERS_INLINE_MAX : options.size;
+  const capacity = registerCapacityBytes(masters, callRoomBytes);
+  const { directory } = ports;
+  const path = layout.register(incarnation);
+  const writer = await withRetry(directory, () => directory.createRegister(path, capacity));
+  return new OwnRegister({
+    clock: ports.clock,
+    memberTtlMs: options.memberTtlMs,
+    writer,
+    capacity,
+    carrier: {
+      control: carrier,
+      openFrameFiles: () => ports.directory.createTrail(layout.trail(incarnation)),
+    },
+    onError: (error) => {
+      failure.set(error);
+      ports.wakeup.nudge();
+    },
+    initial: newFrameState({ run: options.run, rank: options.rank, incarnation }),
+  });
+};
+
+const join = async (
+  entry: Entry<MembershipOptions, ControlPorts>,
+  own: OwnRegister,
+  { lock, inputs }: LocalLock,
+): Promise<Joined> => {
+  const { options, ports, control, configuration, clusterKey } = entry;
+  const { identity } = inputs;
+  const probation = new Probationer({ options, ports, inputs, lock, own });
+  const joining = rendezvous({
+    ...ports,
+    own,
+    probation,
+    beforeFounding: async (latest) => {
+      checkFitToJoin(options, inputs);
+      await entry.requests?.checkNotStopped(ports);
+      await entry.beforeFounding?.(latest);
+    },
+    roster: {
+      schema: 'flockstep-roster-v8',
+      run: options.run,
+      incarnation: ports.incarnation,
+      rank: options.rank,
+      size: options.size,
+      epoch: options.epoch ?? '',
+      configuration,
+      clusterKey,
+      capacity: own.capacity,
+      wants: options.join === undefined ? 'found' : 'join',
+      timing: timingDigest(options),
+      memberTtlMs: Math.ceil(options.memberTtlMs),
+      host: boundedText(identity?.host ?? ''),
+      pid: identity?.pid ?? 0,
+      lock: options.lock ?? 'auto',
+    },
+    lockOf: (view) => lockOfView(ports.directory, view),
+    anyRun: options.join?.anyRun === true,
+    mayJoin: options.failFast !== true,
+    joinTimeoutMs: options.joinTimeoutMs,
+    memberTtlMs: options.memberTtlMs,
+    stopped: () => isAskedToStop(control),
+    onTurn: async () => entry.requests?.refreshIfDue(ports),
+    mayFound: control.mayFound,
+    onWait: (why) => control.onEvent({ kind: 'waiting', why }),
+  });
+  try {
+    return await joining;
+  } finally {
+    await probation.close();
+  }
+};
+
+/** Lifecycle states in which no exchange waits for this master, so the slow heartbeat suffices. */
+const SLOW_HEARTBEAT_STATES: ReadonlySet<string> = new Set(['running', 'draining', 'leaving']);
+
+/** Writes heartbeats independently of the main loop, which may be waiting for something else. */
+const runHeartbeat = async (
+  { options, ports, own, view }: ViewMembership,
+  patience: RetryPolicy,
+  signal: AbortSignal,
+): Promise<void> => {
+  while (!signal.aborted) {
+    const isSlow = SLOW_HEARTBEAT_STATES.has(own.current.lifecycle);
+    const pace = paceOf({ options, ports });
+    const beatMs = isSlow
+      ? pace.beatMs
+      : Math.max(HEARTBEAT_MS, largeViewBeatMs(view.members.length, pace));
+    await ports.clock.sleep(beatMs, signal);
+    if (signal.aborted) return;
+    own.beat();
+    patience.logSlowCalls();
+  }
+};

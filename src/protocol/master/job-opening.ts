@@ -1,0 +1,73 @@
+/** Root's part in opening a job in a view: the job record, the round, the selection and the requests. */
+import { configurationDigest } from '../members/rules/configuration.ts';
+import { layout } from '../../base/records/layout.ts';
+import { SHARDS_MAX, shardsFor } from '../../base/records/limits.ts';
+import { roundRequest } from '../ledger/rules/rounds.ts';
+import type { RootValues } from '../members/agreement.ts';
+import { ensureJobRecord, warnOfUnusedIdentity } from '../ledger/selection/job-record.ts';
+import type { Membership } from './membership.ts';
+import type { Steering } from './steering.ts';
+import { openRound } from '../ledger/selection/rounds.ts';
+import { beginSelection, checkContinued, lastSelection } from '../ledger/selection/selections.ts';
+import { commandIdentity } from '../../base/template/template.ts';
+import { declarationsOf } from '../../base/template/declared-paths.ts';
+
+type Run = Required<Pick<RootValues, 'round' | 'selection'>>;
+
+const openSelection = async (membership: Membership): Promise<number> => {
+  const { options, ports, view, isReturning = false } = membership;
+  if (options.ownSelections !== undefined) {
+    const { selection } = await lastSelection(ports.directory, view.epoch);
+    if (options.ownSelections.includes(selection)) return selection;
+  }
+  const corpus = ports.corpus(view.epoch);
+  if (!isReturning && corpus.namesInputs?.() !== false) {
+    await beginSelection(ports.directory, view.epoch, view.view, corpus.inputOptions?.());
+    return view.view;
+  }
+  const last = await lastSelection(ports.directory, view.epoch);
+  if (options.continuesSelection === true) checkContinued(last);
+  return last.selection;
+};
+
+const beginRun = async (membership: Membership): Promise<Run> => {
+  const { options, ports, view, incarnation } = membership;
+  const selection = await openSelection(membership);
+  const programs = (await ports.programs?.()) ?? [];
+  const request = roundRequest(
+    commandIdentity(options),
+    programs,
+    options.rerun ?? null,
+    declarationsOf(options),
+  );
+  return { round: await openRound(ports, { epoch: view.epoch, incarnation }, request), selection };
+};
+
+/**
+ * `running` is the round and selection that this master already works in. A root without them
+ * begins a run even in a changed view, because the founding masters may have died before they
+ * recorded their command line.
+ */
+export const openAsRoot = async (
+  membership: Membership,
+  running: Run | null,
+  steering: Steering,
+): Promise<RootValues> => {
+  const { options, ports, view, incarnation } = membership;
+  // Created before the job record, so that a reader knows an exploration from its start.
+  if (options.explore !== undefined)
+    await ports.directory.makeDirectory(layout.coverage(view.epoch));
+  const mayGrow = options.join !== undefined && membership.control.feeder === undefined;
+  const { job } = await ensureJobRecord(ports.directory, {
+    epoch: view.epoch,
+    shards: options.shards,
+    shardsOfNew: mayGrow ? SHARDS_MAX : shardsFor(options.size),
+    configuration: configurationDigest(options),
+    incarnation,
+    items: options.oncePerContent === true ? 'content' : 'named',
+  });
+  if (running === null) warnOfUnusedIdentity(job, options.oncePerContent, ports.log);
+  const { round, selection } = running ?? (await beginRun(membership));
+  await steering.openAsRoot({ creator: job.incarnation, selection });
+  return { shards: job.shards, round, selection };
+};

@@ -1,0 +1,485 @@
+/**
+ * The parts of a job that outlive a view on one master: the worker pool, the ledger, the items in
+ * progress and the input scans.
+ *
+ * Guarantee: while the job is paused, nothing is started, published or written to the ledger.
+ * Running commands continue, and their results wait [P-174].
+ */
+import { invariant } from '../../base/records/assert.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { deferred } from '../../base/ports/queues.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import { Explorer } from '../explore/explorer.ts';
+import type { CorpusPort } from '../../base/ports/corpus.ts';
+import type { HybridPort } from '../../base/ports/hybrid.ts';
+import type { WorkerEvents, WorkerPool } from '../../base/ports/workers.ts';
+import type { View } from '../../base/records/record-kinds.ts';
+import type { JobRound } from '../ledger/rules/rounds.ts';
+import { LatestFailures } from './latest-failures.ts';
+import { Ledger } from '../ledger/ledger.ts';
+import { Changes } from './changes.ts';
+import { StartNotices } from './start-notices.ts';
+import { isTimeUp } from './deadline.ts';
+import { isAskedToStop } from './enter.ts';
+import { hybridOf } from './hybrid.ts';
+import type { Membership } from './membership.ts';
+import { newBugEvents } from './new-bugs.ts';
+import { NO_SCANS, stepScans, type Scans } from './rules/scans.ts';
+import type { SelectorOptions } from '../ledger/selection/selector.ts';
+import { selectKept } from '../steering/add.ts';
+import { additionsOf } from '../steering/additions.ts';
+import { readHeldCancels } from '../steering/held-cancels.ts';
+import { endRound } from '../ledger/selection/rounds.ts';
+import { markListed, markRefused } from '../ledger/selection/selections.ts';
+import { inputBringer } from '../scheduler/brought-inputs.ts';
+import { Exploration } from '../scheduler/exploration.ts';
+import { MapCalls } from '../scheduler/map-calls.ts';
+import { contentTimeoutMs } from '../scheduler/pending-contents.ts';
+import { Work } from '../scheduler/work.ts';
+import { feedbackWorkload, plainWorkload, type Workload } from '../scheduler/workload.ts';
+import { usesOut } from '../../base/template/expansion.ts';
+import { locksOfKind } from '../../base/ports/locks.ts';
+
+/** The inputs whose name digest modulo `size` equals `rank` [P-154]. */
+export interface Share {
+  readonly rank: number;
+  readonly size: number;
+}
+
+type Bring = NonNullable<WorkerEvents['bring']>;
+
+/** The round and selection that root chose for this run. */
+type Run = JobRound & { readonly selection: number };
+
+export interface JobWorkContext {
+  /** The membership in this master's first view. */
+  readonly start: Membership;
+  /** See WorkContext. */
+  readonly awaitValidProof: () => Promise<void>;
+  readonly hasValidProof: () => boolean;
+  readonly awaitMayStart: () => Promise<void>;
+  /** Resolves once the requests that were stored before the view opened are in the ledger. */
+  readonly awaitRequests: () => Promise<void>;
+  readonly fatal: (error: unknown) => void;
+  /** Stops the whole job after the running commands. */
+  readonly stop: () => void;
+  /** True while new commands may start. */
+  readonly isOpen: () => boolean;
+  /** True once running commands are being killed. */
+  readonly isKilling: () => boolean;
+}
+
+export class JobWork {
+  pool: WorkerPool | null = null;
+  ledger: Ledger | null = null;
+  work: Work | null = null;
+  /** Null unless the job explores. */
+  explorer: Explorer | null = null;
+  /** Null unless it does so beside AFL++. */
+  hybrid: HybridPort | null = null;
+  /** Recent failures of all members. Filled only while this master is root. */
+  readonly failures = new LatestFailures();
+  private readonly context: JobWorkContext;
+  /** Resolves once the workers can run commands, or at once if they start on demand. */
+  private poolReady: Promise<unknown> = Promise.resolve();
+  /** Resolves when the job is open. */
+  private readonly bring: Promise<Bring>;
+  private resolveBring: (bring: Bring) => void = () => undefined;
+  /** Null unless the pool can run maps. */
+  private mapCalls: MapCalls | null = null;
+  private readonly mapsOpen = deferred<MapCalls>();
+  private isLoaded = false;
+  private load: Promise<void> | null = null;
+  /** Workers that became ready before the ledger was opened. */
+  private readonly readyEarly: number[] = [];
+  /** Serial queue of background tasks: fencing, replays and the starts of input scans. */
+  private backgroundTasks: Promise<void> = Promise.resolve();
+  private backgroundTaskCount = 0;
+  private scans: Scans = NO_SCANS;
+  private importing: Promise<void> = Promise.resolve();
+  /** Null until the job is open. */
+  run: Run | null = null;
+  private namesInputs = false;
+  /** True once this master, as root, knows that all inputs are listed [P-163]. */
+  private isListed = false;
+  private hasSelectedAdditions = false;
+  private readonly changes: Changes;
+  private readonly notices: StartNotices;
+
+  constructor(context: JobWorkContext) {
+    this.context = context;
+    this.changes = new Changes(context.start, () => {
+      invariant(this.run !== null, 'the job is open');
+      return this.run;
+    });
+    this.notices = new StartNotices(context.start);
+    this.bring = new Promise((resolve) => (this.resolveBring = resolve));
+  }
+
+  /** True once the ledger has been read and `poolReady` has resolved. */
+  get isReady(): boolean {
+    return this.isLoaded;
+  }
+
+  startWorkers(): void {
+    if (this.pool !== null) return;
+    const { ports, view, incarnation, control } = this.context.start;
+    const pool = ports.workers(view.epoch, incarnation);
+    this.pool = pool;
+    const started = pool.startsOnDemand === true ? null : this.startPool(pool);
+    const { attempts } = control;
+    const master = { epoch: view.epoch, incarnation };
+    const begun = attempts && withRetry(ports.directory, () => attempts.begin(master));
+    this.poolReady = Promise.all([started, begun]);
+    // `ready` awaits this promise later. An earlier failure takes precedence over its rejection.
+    this.poolReady.catch(() => undefined);
+  }
+
+  private starterOnDemand(pool: WorkerPool): (() => void) | undefined {
+    const onFailure = (error: unknown): void => {
+      // A launcher's signal to all processes ends a worker host that is still booting.
+      if (!isAskedToStop(this.context.start.control)) this.context.fatal(error);
+    };
+    if (pool.startsOnDemand !== true) return undefined;
+    return () => void this.startPool(pool).catch(onFailure);
+  }
+
+  private startPool(pool: WorkerPool): Promise<void> {
+    const { control } = this.context.start;
+    return pool.start({
+      ready: (worker) => {
+        if (this.work === null) this.readyEarly.push(worker);
+        else this.work.workerReady(worker);
+      },
+      recall: (worker) => this.work?.slots.recall(worker) ?? false,
+      result: (result) => {
+        if (result.released !== true) control.onRan?.(result.durationMs);
+        this.work?.workerResult(result);
+      },
+      bring: async (input) => (await this.bring)(input),
+      follow: async (calls) => (await this.mapsOpen.promise).follow(calls),
+      died: (reason, cause) => {
+        // If an immediate stop was requested, the worker process was killed on purpose.
+        const code = this.context.isKilling() ? 'E_INTERRUPTED' : 'E_WORKERS';
+        this.context.fatal(
+          cause ?? new FlockstepError(code, `the process that runs the commands ended: ${reason}`),
+        );
+      },
+    });
+  }
+
+  /** Creates the ledger and the work layer on the first call. Later calls only update the run. */
+  open({ shards, ...run }: { readonly shards: number } & Run, membership: Membership): void {
+    const { round, outdated, selection } = run;
+    const isOtherSelection = selection !== this.run?.selection;
+    this.run = run;
+    if (this.work !== null) {
+      // A root that never had the job open has begun a new selection, which lacks this master's
+      // inputs.
+      if (isOtherSelection && this.hasBegun) this.scan({ rank: 0, size: 1 });
+      return;
+    }
+    const { options, ports, incarnation, view, control } = membership;
+    const { directory, clock, random, log } = ports;
+    const locks = locksOfKind(ports.locks, () => membership.lock.kind);
+    const corpus = ports.corpus(view.epoch);
+    this.namesInputs = corpus.namesInputs?.() !== false;
+    const ledger = new Ledger(
+      {
+        epoch: view.epoch,
+        shards,
+        view: view.view,
+        incarnation,
+        members: view.members.map((member) => member.incarnation),
+        maxAttempts: options.maxAttempts,
+        retryDelaysMs: options.retryDelaysMs ?? [],
+        host: membership.inputs.identity?.host ?? '',
+        round,
+        outdated,
+        verdicts: this.changes.verdicts,
+        selection,
+        retriesFailed: options.retryFailed === true,
+        ...(options.feedback ? { filesOf: (...result) => corpus.resultFiles(...result) } : {}),
+        ...this.heldCancels(corpus),
+        isFirstView: view.cause.kind === 'founded',
+        mayPublish: this.context.hasValidProof,
+        batchDelayMs: () => this.work?.batchDelayMs ?? 0,
+        // The failure limit counts failures in the ledger, so with a limit they must not be
+        // delayed.
+        batchesFailures: options.maxFailures === undefined,
+        snapshotEvery: options.snapshotEvery,
+      },
+      { directory, locks, clock, random, log },
+    );
+    invariant(this.pool !== null, 'the workers are started before the job is opened');
+    const work = new Work({
+      options,
+      workload: this.openWorkload(ledger, corpus),
+      epoch: view.epoch,
+      host: membership.inputs.identity?.host ?? '',
+      clock,
+      asksServer: () => ports.readsQuickly?.() === false,
+      corpus,
+      pool: this.pool,
+      startWorkers: this.starterOnDemand(this.pool),
+      ledger,
+      emit: control.onEvent,
+      markRefused: (text) => markRefused(directory, view.epoch, this.run?.selection ?? 0, text),
+      attempts: control.attempts,
+      versions: this.changes.recording,
+      awaitValidProof: this.context.awaitValidProof,
+      hasValidProof: this.context.hasValidProof,
+      awaitMayStart: this.context.awaitMayStart,
+      isSilent: () => this.context.start.own.isSilent,
+      isTimeUp: () => isTimeUp(control),
+      warn: (text) => ports.log.warn({}, text),
+      stop: this.context.stop,
+      nudge: () => ports.wakeup.nudge(),
+      fatal: this.context.fatal,
+    });
+    this.ledger = ledger;
+    this.work = work;
+    this.resolveBring(inputBringer(work, { corpus, ledger, clock, directory, epoch: view.epoch }));
+    this.mapCalls = this.mapCallsOf(work, ledger, corpus);
+    for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
+  }
+
+  private mapCallsOf(work: Work, ledger: Ledger, corpus: CorpusPort): MapCalls | null {
+    if (work.slots.wants === null) return null;
+    const { options, ports, resumed: isResumed } = this.context.start;
+    const patienceMs = contentTimeoutMs(options.memberTtlMs);
+    return new MapCalls(work, { corpus, ledger, clock: ports.clock, patienceMs, isResumed });
+  }
+
+  private heldCancels(corpus: CorpusPort): Pick<SelectorOptions, 'heldCancels' | 'onHeldCancel'> {
+    const { ports, requests, view } = this.context.start;
+    let held: ReturnType<typeof readHeldCancels> | undefined;
+    return {
+      heldCancels: () => {
+        const { end } = requests;
+        if (end.state.epoch !== view.epoch || end.state.hasHeldCancels !== true) return null;
+        return (held ??= readHeldCancels(ports, end));
+      },
+      onHeldCancel: async (item, token) => corpus.supersede?.(item, token),
+    };
+  }
+
+  private openWorkload(ledger: Ledger, corpus: CorpusPort): Workload {
+    const { start, hasValidProof } = this.context;
+    const { options } = start;
+    const explorer = this.explorerOf(ledger, corpus);
+    const hasStages = usesOut(options) || corpus.isStep?.() === true;
+    if (explorer === null)
+      return options.feedback ? feedbackWorkload(corpus) : plainWorkload(hasStages);
+    this.explorer = explorer;
+    this.hybrid = hybridOf({ ...this.context, explorer, corpus, work: () => this.work });
+    return new Exploration({ options, ledger, hasValidProof, explorer, hybrid: this.hybrid });
+  }
+
+  private explorerOf(ledger: Ledger, corpus: CorpusPort): Explorer | null {
+    const { start, awaitValidProof, stop, fatal } = this.context;
+    const { options, ports, incarnation, view } = start;
+    const { explore, workers } = options;
+    if (explore === undefined) return null;
+    if (ports.children === undefined)
+      throw new FlockstepError('E_USAGE', 'these ports cannot explore: they lack `children`');
+    return new Explorer({
+      explore,
+      epoch: view.epoch,
+      incarnation,
+      workers,
+      directory: ports.directory,
+      clock: ports.clock,
+      corpus,
+      ledger,
+      children: ports.children(),
+      awaitValidProof,
+      onEntry: newBugEvents(start),
+      isListed: () => this.isListed,
+      onAdopted: (count) => {
+        if (this.work !== null) this.work.counters.adopted += count;
+      },
+      warn: (text) => ports.log.warn({}, text),
+      stop,
+      fatal,
+    });
+  }
+
+  /** Reads the ledger, once per process, and waits for `poolReady`. */
+  ready(): Promise<void> {
+    this.load ??= (async () => {
+      if (this.ledger !== null) await this.recover(this.ledger);
+      if (this.ledger !== null && this.context.start.ports.versions !== undefined)
+        await this.changes.load(this.ledger);
+      if (this.ledger !== null) this.notices.load(this.ledger, this.run);
+      this.work?.imports.enterJob();
+      await this.poolReady;
+      this.isLoaded = true;
+      if (this.context.isOpen()) this.work?.setHold('view', false);
+      this.context.start.ports.wakeup.nudge();
+    })();
+    // Callers that await the promise handle the rejection.
+    this.load.catch(() => undefined);
+    return this.load;
+  }
+
+  private recover(ledger: Ledger): Promise<void> {
+    const recovered = ledger.recover();
+    this.context.start.control.onLedger?.(recovered.then(() => ledger.states()).catch(() => []));
+    return recovered;
+  }
+
+  /** Called when `view` is proved: moves the ledger into it and resumes work. */
+  resume(view: View): void {
+    const { ledger, work } = this;
+    const members = view.members.map((member) => member.incarnation);
+    if (ledger !== null && ledger.view !== view.view)
+      ledger.enterView({ view: view.view, members, selection: this.run?.selection ?? 0 });
+    this.mapCalls?.enterView(members);
+    ledger?.thaw('view');
+    if (this.isLoaded) work?.setHold('view', false);
+    const loaded = this.ready();
+    this.queueBackgroundTask(async () => {
+      await loaded;
+      await ledger?.fence();
+      if (this.mapCalls !== null) {
+        await this.mapCalls.withdrawLeftovers();
+        this.mapsOpen.resolve(this.mapCalls);
+      }
+      // Publishes what the masters dropped by this view had committed [P-58].
+      await work?.replayCommitting();
+      await this.explorer?.enterView(members);
+      this.hybrid?.enterView(view);
+      // The scans that follow may reopen items, which an earlier request must not cancel afterwards.
+      await this.context.awaitRequests();
+      if (members[0] === this.context.start.incarnation) await this.selectAdditions();
+    });
+  }
+
+  /** Each master does this when it first is root, because its predecessor may not have [P-246]. */
+  private async selectAdditions(): Promise<void> {
+    const { ports, view, requests } = this.context.start;
+    if (this.hasSelectedAdditions || this.run === null) return;
+    this.hasSelectedAdditions = true;
+    const run = { epoch: view.epoch, selection: this.run.selection };
+    const applied = { end: requests.end, until: this.ledger?.inputs.applied ?? 0 };
+    for await (const { items, kept } of additionsOf(ports, run, applied)) {
+      await this.ledger?.readShards(() => true);
+      await this.ledger?.add(items);
+      if (kept !== undefined && this.ledger !== null) await selectKept(this.ledger.inputs, kept);
+    }
+  }
+
+  /** Starts no command and writes no transaction until `resume`. */
+  pause(): void {
+    this.work?.setHold('view', true);
+    void this.ledger?.freeze('view');
+  }
+
+  /** Freezes the ledger and resolves once no transaction is in flight. Call only while paused. */
+  async freezeLedger(): Promise<void> {
+    await this.ledger?.freeze('view');
+  }
+
+  /** True once an input scan was requested, which happens when work begins in the first view. */
+  get hasBegun(): boolean {
+    return this.scans.kind !== 'unbegun';
+  }
+
+  /** Queues a scan that adds a share of the inputs to the ledger. */
+  scan(share: Share): void {
+    this.scans = stepScans(this.scans, 'requested');
+    this.queueBackgroundTask(async () => {
+      await this.ready();
+      this.importing = this.import(share);
+      this.importing.catch((error: unknown) => this.context.fatal(error));
+    });
+  }
+
+  private async import(share: Share): Promise<void> {
+    const isWhole = await this.work?.imports.requestScan(share);
+    this.scans = stepScans(this.scans, isWhole === false ? 'abandoned' : 'completed');
+  }
+
+  /**
+   * Called once all shares are added: lists again and adds the inputs that other masters missed
+   * [P-155].
+   */
+  rescan(): void {
+    const { work, importing } = this;
+    if (work === null) return;
+    this.importing = Promise.all([importing, work.imports.rescan()]).then(() => undefined);
+    this.importing.catch((error: unknown) => this.context.fatal(error));
+  }
+
+  async importsDone(): Promise<void> {
+    await this.importing;
+  }
+
+  /** True if every requested scan has completed. */
+  get hasImported(): boolean {
+    return this.scans.kind === 'imported';
+  }
+
+  /** True while a background task is running or queued. */
+  get isBusy(): boolean {
+    return this.backgroundTaskCount > 0;
+  }
+
+  /** Root only, at the start of a run: selects the items that no scan finds [P-161, P-165]. */
+  beginRun(): void {
+    this.queueBackgroundTask(async () => {
+      await this.ready();
+      const { inputs } = this.ledger ?? {};
+      if (this.work?.slots.bringsInputs === true) await inputs?.selectAddedByPrograms();
+      if (this.context.start.options.retryFailed === true && !this.namesInputs)
+        await inputs?.retryFailed();
+    });
+  }
+
+  /** Root only: true while the counts still lack inputs that the command line names. */
+  get isListing(): boolean {
+    return this.namesInputs && !this.isListed;
+  }
+
+  /** Root only, on each main loop iteration: detects when all masters' inputs are in the ledger. */
+  checkListing(): void {
+    const { ledger, work } = this;
+    if (this.isListed || ledger === null || work === null) return;
+    const areAllImported =
+      this.hasImported && !work.imports.isOpen && ledger.owners.all?.imported === true;
+    if (!areAllImported && !work.imports.hasWatched) return;
+    this.isListed = true;
+    this.queueBackgroundTask(() => this.endListing());
+  }
+
+  private async endListing(): Promise<void> {
+    const { ports, view } = this.context.start;
+    const { ledger, run } = this;
+    if (ledger === null || run === null) return;
+    if (this.namesInputs) await markListed(ports.directory, view.epoch, run.selection);
+    await this.changes.report(ledger);
+    await this.notices.reportWaits(ledger);
+  }
+
+  /**
+   * Root only, when no item is left: completes the round, so that the same `--rerun` starts a new
+   * one [P-160].
+   */
+  async endRun({ ports, view }: Membership): Promise<void> {
+    if (!this.isListed) await this.endListing();
+    this.isListed = true;
+    const { ledger, run } = this;
+    if (ledger !== null && run !== null) await this.changes.reportDoubts(ledger);
+    if (run !== null && run.outdated.size > 0) await endRound(ports, view.epoch, run.round);
+  }
+
+  private queueBackgroundTask(task: () => Promise<void>): void {
+    this.backgroundTaskCount += 1;
+    this.backgroundTasks = this.backgroundTasks.then(task).then(() => {
+      this.backgroundTaskCount -= 1;
+      this.context.start.ports.wakeup.nudge();
+    });
+    this.backgroundTasks.catch((error: unknown) => this.context.fatal(error));
+  }
+}

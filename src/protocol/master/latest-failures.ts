@@ -1,0 +1,36 @@
+/**
+ * The most recent failures of a job, which root collects from the members' registers for the
+ * overview. The list survives view changes; a new root starts with what the registers then hold.
+ */
+import type { StatusReport } from '../ledger/rules/shard-owners.ts';
+import type { Overview } from '../../base/records/record-kinds.ts';
+
+type Failure = Overview['failures'][number];
+
+const KEPT = 10;
+
+export class LatestFailures {
+  private kept: readonly (Omit<Failure, 'agoMs'> & { readonly atMs: number })[] = [];
+  /** Number of the last failure collected from each member, by incarnation. */
+  private readonly lastNumbers = new Map<string, number>();
+
+  collect(
+    { incarnation, host }: { readonly incarnation: string; readonly host: string },
+    failures: StatusReport['failures'],
+    nowMs: number,
+  ): void {
+    const before = this.lastNumbers.get(incarnation) ?? 0;
+    const fresh = failures.filter(({ number }) => number > before);
+    if (fresh.length === 0) return;
+    this.lastNumbers.set(incarnation, Math.max(...fresh.map(({ number }) => number)));
+    const list = fresh.map(({ number: _, ...failure }) => ({ host, ...failure, atMs: nowMs }));
+    this.kept = [...this.kept, ...list].slice(-KEPT);
+  }
+
+  list(nowMs: number): Failure[] {
+    return this.kept.map(({ atMs, ...failure }) => ({
+      ...failure,
+      agoMs: Math.round(nowMs - atMs),
+    }));
+  }
+}

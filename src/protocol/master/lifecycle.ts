@@ -1,0 +1,233 @@
+/**
+ * Runs the state machine of rules/lifecycle.ts for the lifetime of a master: applies its effects,
+ * publishes its state in the register and owns everything that outlives a view.
+ *
+ * Guarantee: a result is published only under a valid proof, and a command starts only while this
+ * master cannot have been evicted. Both waits are bounded only by the deadline of a suspension.
+ */
+import { invariant } from '../../base/records/assert.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { isFaultInjected } from '../../base/records/fault-points.ts';
+import type { View } from '../../base/records/record-kinds.ts';
+import {
+  initialState,
+  holdsWork,
+  lifecycleOf,
+  stepMaster,
+  stopOf,
+  type MasterEffect,
+  type LifecycleEvent,
+  type MasterState,
+  type StopRequest,
+} from './rules/lifecycle.ts';
+import { isAskedToStop } from './enter.ts';
+import { JobWork } from './job-work.ts';
+import { noFiles, type ProvedFiles } from '../proof/descriptors.ts';
+import type { FirstError } from '../members/membership.ts';
+import { CallTally, type MemberCallService } from '../rpc/index.ts';
+import { linkMember } from './member-link.ts';
+import type { Membership } from './membership.ts';
+import { Steering } from './steering.ts';
+import { PastMembers } from '../members/past-members.ts';
+
+/** The view under whose proof the master currently works. */
+export interface ProvedView {
+  readonly view: View;
+  readonly isProofValid: boolean;
+}
+
+const DRAINING_TEXTS: Readonly<Record<StopRequest, string>> = {
+  none: '',
+  leave: 'leaving; finishing the running commands',
+  'leave-now': 'leaving; ending the running commands',
+  drain: 'finishing the running commands',
+  now: 'ending the running commands',
+};
+
+export class MasterLifecycle {
+  readonly failure: FirstError;
+  readonly job: JobWork;
+  readonly steering: Steering;
+  readonly past = new PastMembers();
+  readonly callTally = new CallTally();
+  /** Null unless this master is an agent. */
+  readonly memberCalls: MemberCallService | null;
+  /** Identities of the state root and lock files, which must not change between proofs. */
+  readonly proved: ProvedFiles = noFiles();
+  private readonly start: Membership;
+  private current: MasterState;
+  private provedView: ProvedView | null = null;
+  private readonly waiting = new Set<() => void>();
+
+  constructor(start: Membership, failure: FirstError) {
+    this.start = start;
+    this.failure = failure;
+    this.current = initialState({
+      mayChange: start.options.failFast !== true,
+      isFounded: start.view.cause.kind === 'founded',
+    });
+    this.job = new JobWork({
+      start,
+      awaitValidProof: () => this.awaitValidProof(),
+      hasValidProof: () => this.hasValidProof,
+      awaitMayStart: () => this.waitUntil(() => this.current.mayStart),
+      awaitRequests: () => this.steering.awaitFollowed(),
+      fatal: (error) => this.fatal(error),
+      stop: () => this.dispatch({ kind: 'stop-requested', stopRequest: 'drain' }),
+      isOpen: () => this.current.mayStart,
+      isKilling: () => this.start.control.now.aborted || stopOf(this.current) === 'now',
+    });
+    this.steering = new Steering(start, this);
+    this.memberCalls = linkMember(start, () => this.mayAct, this.callTally);
+    failure.listen((cause) => this.dispatch({ kind: 'failed', cause }));
+    start.own.setSilenceListener({
+      holdsWork: () => holdsWork(this.current),
+      onSilence: (cause) => this.suspend(cause),
+    });
+  }
+
+  get state(): MasterState {
+    return this.current;
+  }
+
+  /** Applies an event. This is the only place where the state changes. */
+  dispatch(event: LifecycleEvent): void {
+    const { state, effects } = stepMaster(this.current, event);
+    if (state === this.current) return;
+    invariant(
+      !state.mayPublish || (state.mayStart && state.stage !== 'suspended'),
+      'a suspended or paused master publishes nothing',
+    );
+    const isNewRequest = state.stopRequest !== this.current.stopRequest;
+    this.current = state;
+    if (isNewRequest)
+      this.start.control.onEvent({
+        kind: 'draining',
+        why: DRAINING_TEXTS[state.stopRequest],
+        ...(effects.some(({ kind }) => kind === 'kill') ? { isImmediate: true } : {}),
+      });
+    for (const effect of effects) this.applyEffect(effect);
+    this.publishState();
+    this.wakeAll();
+    this.start.ports.wakeup.nudge();
+  }
+
+  private applyEffect(effect: MasterEffect): void {
+    const { job } = this;
+    switch (effect.kind) {
+      case 'work':
+        invariant(this.provedView !== null, 'work starts only in a proved view');
+        job.resume(this.provedView.view);
+        return;
+      case 'pause':
+        job.pause();
+        return;
+      case 'drain':
+        job.work?.drain();
+        return;
+      case 'kill':
+        job.work?.stopNow();
+        return;
+      case 'fail':
+        this.failure.set(effect.cause);
+        // The ledger is now frozen, so a caller that waits for it to be read would wait forever.
+        if (!job.isReady && this.failure.error !== null) job.ledger?.abandon(this.failure.error);
+    }
+  }
+
+  /** Writes the lifecycle and the stop request to the register if either changed. */
+  private publishState(): void {
+    const { own } = this.start;
+    const lifecycle = lifecycleOf(this.current) ?? own.current.lifecycle;
+    const kind = stopOf(this.current);
+    const stop = kind === null ? null : { kind };
+    if (own.current.lifecycle === lifecycle && own.current.stop?.kind === stop?.kind) return;
+    own.update({ lifecycle, stop });
+    own.flush();
+  }
+
+  fatal(error: unknown): void {
+    this.failure.set(error);
+  }
+
+  /** Called when the lock is proved and the job is open in a view. */
+  onProved(provedView: ProvedView): void {
+    this.provedView = provedView;
+    this.dispatch({ kind: 'proved' });
+  }
+
+  /**
+   * Suspends publication because the proof is no longer valid, although the lock has not failed [P-180].
+   */
+  suspend(cause: FlockstepError, expectsViewChange = true): void {
+    const { options, ports } = this.start;
+    const timeoutMs = 2 * options.memberTtlMs + options.clusterTimeoutMs;
+    const { stage } = this.current;
+    this.dispatch({
+      kind: 'proof-lost',
+      cause,
+      untilMs: ports.clock.now() + timeoutMs,
+      expectsViewChange,
+    });
+    if (stage !== 'suspended' && this.current.stage === 'suspended')
+      ports.log.warn(
+        { error: cause.message },
+        this.current.mayStart
+          ? 'commands go on, but their results wait until the lock of the shared directory is proved again'
+          : 'no command is begun until the lock of the shared directory is proved again',
+      );
+  }
+
+  /**
+   * Pauses work if a stop was requested during a view change, when no main loop runs to apply the
+   * request.
+   */
+  checkStopRequest(): void {
+    if (isAskedToStop(this.start.control)) this.dispatch({ kind: 'halted' });
+  }
+
+  /** True if a result may be published right now. */
+  private get hasValidProof(): boolean {
+    if (this.start.own.isSilent) return false;
+    if (isFaultInjected('publish-without-proof')) return this.current.mayStart;
+    return this.current.mayPublish && this.provedView?.isProofValid === true;
+  }
+
+  /** Resolves when a result may be published. Rejects if this master has failed. */
+  private awaitValidProof(): Promise<void> {
+    return this.waitUntil(() => {
+      // Checked first, so that a proof which expires meanwhile leads to a suspension and its wake-up.
+      if (this.hasValidProof) return true;
+      if (this.current.stage === 'working' && this.provedView?.isProofValid !== true)
+        this.suspend(new FlockstepError('E_CONTROL', "the lock's proof has run out"));
+      return false;
+    });
+  }
+
+  private async waitUntil(isAllowed: () => boolean): Promise<void> {
+    for (;;) {
+      this.start.own.checkSilence();
+      this.steering.checkStall();
+      this.checkStopRequest();
+      const isOver = isAllowed();
+      if (this.failure.error !== null) throw this.failure.error;
+      if (isOver) return;
+      await new Promise<void>((resolve) => this.waiting.add(resolve));
+    }
+  }
+
+  /** True if calls may be answered right now. */
+  get mayAct(): boolean {
+    return (
+      this.current.stage === 'working' &&
+      !this.start.own.isSilent &&
+      this.provedView?.isProofValid === true
+    );
+  }
+
+  /** Makes all pending `waitUntil` calls check the state again. */
+  private wakeAll(): void {
+    for (const wake of this.waiting) wake();
+    this.waiting.clear();
+  }
+}

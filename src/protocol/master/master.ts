@@ -1,0 +1,47 @@
+/**
+ * Entry point of a master: enters a view, proves the lock, opens the job, works until quiescence
+ * and shuts down within a bounded time.
+ *
+ * Guarantee: `runMaster` never rejects, and the exit code of its outcome names the cause. It stops
+ * its workers first and publishes nothing after a failure [P-83]. A master killed by SIGKILL has no
+ * outcome; its peers see its register stop advancing [P-84].
+ */
+import { keyFingerprint } from '../rpc/index.ts';
+import { configurationDigest } from '../members/rules/configuration.ts';
+import { RequestFollower } from '../steering/follower.ts';
+import { withTimeLimit, withTimeLimitMessage } from './deadline.ts';
+import type { MasterControl } from './membership.ts';
+import type { MasterOptions } from './options.ts';
+import type { MasterOutcome } from '../members/events.ts';
+import type { MasterPorts } from '../../base/ports/master.ts';
+import { runIncarnations } from './rejoin.ts';
+
+const withStops = (
+  control: MasterControl,
+  { leave, drain, now }: RequestFollower,
+): MasterControl => ({
+  ...control,
+  leave: control.leave === undefined ? leave : AbortSignal.any([control.leave, leave]),
+  drain: AbortSignal.any([control.drain, drain]),
+  now: AbortSignal.any([control.now, now]),
+});
+
+/** Runs a master from start to end. Never rejects. */
+export const runMaster = (
+  options: MasterOptions,
+  ports: MasterPorts,
+  control: MasterControl,
+): Promise<MasterOutcome> => {
+  const bound = withTimeLimit(options, ports.clock, control);
+  const requests = new RequestFollower(options.submission);
+  return runIncarnations({
+    options,
+    ports,
+    control: withStops(bound.control, requests),
+    requests,
+    configuration: configurationDigest(options),
+    clusterKey: keyFingerprint(ports.calls.clusterKey),
+  })
+    .then((outcome) => withTimeLimitMessage(outcome, bound.control))
+    .finally(bound.dispose);
+};

@@ -1,0 +1,38 @@
+/** Names the files beside a script that are newer than the results which `--rerun changed` keeps. */
+import type { ShardState } from '../ledger/rules/ledger.ts';
+import { isSelected } from '../ledger/rules/selection.ts';
+import { visitEndings } from '../ledger/selection/verdicts.ts';
+import type { Neighbour } from '../../base/ports/inputs.ts';
+import { fewNames } from '../../base/records/items/doubts.ts';
+import { escapeRawBytes } from '../../base/strings/bytes.ts';
+
+/** The time of a command's last write may be this much after the end that its record gives. */
+const MARGIN_MS = 100;
+
+/** A file that is no script must be newer than all results, because commands may have written it. */
+export const newerNeighbours = async (
+  ports: Parameters<typeof visitEndings>[0],
+  states: readonly ShardState[],
+  until: readonly number[],
+  files: readonly Neighbour[],
+): Promise<string | null> => {
+  const unnamed = new Map(files.map((file) => [file.name, file]));
+  let [firstMs, lastMs] = [Infinity, -Infinity];
+  for (const shard of states)
+    await visitEndings(ports, [shard], until, ({ ending: { result }, state }, paths) => {
+      for (const { name = '' } of [result, ...paths]) unnamed.delete(name);
+      const { startedAt = Infinity, durationMs } = result;
+      if (startedAt < Infinity) lastMs = Math.max(lastMs, startedAt + durationMs + MARGIN_MS);
+      if (state?.phase === 'done' && isSelected(state, shard.selection))
+        firstMs = Math.min(firstMs, startedAt);
+    });
+  const newer = [...unnamed.values()]
+    .filter(({ modifiedMs, isSource }) => modifiedMs > firstMs && (isSource || modifiedMs > lastMs))
+    .toSorted((a, b) => Number(b.isSource) - Number(a.isSource) || b.modifiedMs - a.modifiedMs);
+  const [first] = newer;
+  if (first === undefined) return null;
+  return (
+    `not compared, but newer than results that are kept: ${fewNames(newer.map(({ name }) => escapeRawBytes(name)))}; ` +
+    `if ${fewNames([escapeRawBytes(first.script)])} reads such a file, name it in --with`
+  );
+};

@@ -1,0 +1,41 @@
+/** The options that say how a run opens and ends its job, with their defaults, and all options of a master. */
+import { MEMBERSHIP_DEFAULTS, type MembershipOptions } from '../members/options.ts';
+import { SNAPSHOT_EVERY_DEFAULT } from '../../base/records/limits.ts';
+import { TASK_DEFAULTS, type TaskOptions } from '../scheduler/options.ts';
+
+interface RunOptions {
+  /** Null uses the existing job's number of shards, or a default for a new job. */
+  readonly shards: number | null;
+  /** Transactions between two snapshots of a ledger shard. */
+  readonly snapshotEvery: number;
+  /** For a new job: inputs with equal contents are one item, whatever their names. */
+  readonly oncePerContent?: boolean;
+  /** Runs finished items again: all of them, or those that ran with a different command. */
+  readonly rerun?: 'all' | 'changed';
+  /** Runs failed items again, with a fresh count of attempts. */
+  readonly retryFailed?: boolean;
+  /**
+   * Continues the previous selection instead of naming inputs. Refused unless that selection was
+   * fully listed.
+   */
+  readonly continuesSelection?: boolean;
+  /**
+   * Selections that earlier masters began with this same command line. If the last selection is one
+   * of them, a root continues it instead of beginning another.
+   */
+  readonly ownSelections?: readonly number[];
+  /** The digest of the submission whose batch job runs this master. A stop of it binds the master. */
+  readonly submission?: string;
+  readonly shutdownGraceMs: number;
+}
+
+const RUN_DEFAULTS = {
+  shards: null,
+  snapshotEvery: SNAPSHOT_EVERY_DEFAULT,
+  shutdownGraceMs: 30_000,
+} as const satisfies RunOptions;
+
+export type MasterOptions = MembershipOptions & TaskOptions & RunOptions;
+
+/** The library and the command line both start from these, so that their masters can share a job. */
+export const MASTER_DEFAULTS = { ...MEMBERSHIP_DEFAULTS, ...TASK_DEFAULTS, ...RUN_DEFAULTS };

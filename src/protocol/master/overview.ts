@@ -1,0 +1,189 @@
+/**
+ * The overview: one small record in which root summarises members, totals, positions and rate, so
+ * that observers need not read every register and every log [P-149].
+ *
+ * Not guaranteed: that it exists. The job does not depend on it, and a failed write is only logged.
+ */
+import { messageOf, storeErrnoOf } from '../../base/records/errors.ts';
+import { isMomentary } from '../../base/records/file-failure.ts';
+import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
+import type { StatusReport } from '../ledger/rules/shard-owners.ts';
+import { layout } from '../../base/records/layout.ts';
+import { RECORD_BYTES_MAX, REGISTER_PAGE_BYTES } from '../../base/records/limits.ts';
+import { BEAT_MS_MAX } from '../members/rules/pace.ts';
+import { OVERVIEW, type Overview, type View } from '../../base/records/record-kinds.ts';
+import { encodeText, latestIn } from '../members/rules/register.ts';
+import { TimeLeft } from './rules/time-left.ts';
+import type { LatestFailures } from './latest-failures.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import type { ViewMembership } from '../members/membership.ts';
+import { paceOf } from '../members/pace.ts';
+import { displayHost } from '../scheduler/work-status.ts';
+
+/** Space reserved for the fixed part, including shards and failures, and for each member. */
+const HEAD_BYTES = 6_144;
+const MEMBER_BYTES = 384;
+const WRITE_MS_MIN = 1_000;
+
+type Row = Overview['members'][number];
+
+export interface SeenOverview {
+  readonly overview: Overview;
+  /** Age as reported by `examine`, or null if unknown. */
+  readonly ageMs: number | null;
+}
+
+/** The interval at which root rewrites the overview. */
+export const overviewPauseMs = (beatMs: number): number => Math.max(WRITE_MS_MIN, beatMs);
+
+/** Reads an overview whose name is known to exist. Returns null if it is gone or damaged. */
+export const readOverviewAgain = (
+  directory: Pick<SharedDirectory, 'examine'>,
+  { epoch, view }: Pick<View, 'epoch' | 'view'>,
+): SeenOverview | null => {
+  const reading = directory.examine(layout.overview(epoch, view), RECORD_BYTES_MAX);
+  if (reading.kind !== 'bytes') return null;
+  const latest = latestIn(reading.bytes, OVERVIEW);
+  return latest?.ok === true ? { overview: latest.value, ageMs: reading.ageMs ?? null } : null;
+};
+
+/**
+ * Reads the overview of a view, listing its directory first [P-2]. Returns null if there is none.
+ */
+export const readOverview = (
+  directory: Pick<SharedDirectory, 'listFresh' | 'examine'>,
+  about: Pick<View, 'epoch' | 'view'>,
+): SeenOverview | null => {
+  const path = layout.overview(about.epoch, about.view);
+  const names = directory.listFresh(layout.state(about.epoch)) ?? [];
+  return names.some((name) => path.endsWith(`/${name}`))
+    ? readOverviewAgain(directory, about)
+    : null;
+};
+
+interface JobStatus {
+  readonly failures: LatestFailures;
+  /** True while inputs are still being listed. */
+  readonly isListing: boolean;
+}
+
+export class OverviewWriter {
+  private readonly membership: ViewMembership;
+  private readonly ledger: Ledger;
+  private readonly line: Buffer;
+  private writer: RegisterWriter | null = null;
+  private writtenAtMs = Number.NEGATIVE_INFINITY;
+  private sequence = 0;
+  private readonly timeLeft = new TimeLeft();
+  private readonly job: JobStatus;
+  /** Each member's last work status, kept because a full register omits it. */
+  private readonly shown = new Map<number, StatusReport>();
+  private hasFailed = false;
+  /** The heartbeat interval announced in the overview, and when it last matched the real one. */
+  private beat = { ms: 0, atMs: Number.NEGATIVE_INFINITY };
+
+  constructor(membership: ViewMembership, ledger: Ledger, job: JobStatus) {
+    this.membership = membership;
+    this.ledger = ledger;
+    this.job = job;
+    const bytes = HEAD_BYTES + MEMBER_BYTES * membership.view.members.length;
+    this.line = Buffer.alloc(REGISTER_PAGE_BYTES * Math.ceil(bytes / REGISTER_PAGE_BYTES));
+  }
+
+  /** Called on each iteration of root's main loop. */
+  poll(): void {
+    const { ports } = this.membership;
+    const now = ports.clock.now();
+    const { beatMs } = paceOf(this.membership);
+    // Readers judge staleness by the announced interval, so announce a longer one before using it.
+    const isSlower = beatMs > this.beat.ms;
+    const isDue = isSlower || now - this.writtenAtMs >= 0.9 * overviewPauseMs(beatMs);
+    if (this.hasFailed || !isDue) return;
+    this.writtenAtMs = now;
+    try {
+      this.write(now);
+    } catch (error) {
+      // The next poll writes the whole overview again.
+      if (isMomentary(storeErrnoOf(error))) return;
+      this.hasFailed = true;
+      ports.log.warn({ error: messageOf(error) }, 'the overview of the job cannot be written');
+    }
+  }
+
+  private write(now: number): void {
+    const { ports, view } = this.membership;
+    const { directory } = ports;
+    const path = layout.overview(view.epoch, view.view);
+    if (this.writer === null) {
+      this.writer = directory.createRegister(path, this.line.length);
+      // Removes the overview that a lost root may have left.
+      const before = directory.remove(layout.overview(view.epoch, view.view - 1));
+      before.catch(() => undefined);
+    }
+    this.sequence += 1;
+    const line = encodeText(JSON.stringify(this.overview(now)), this.line.length, this.line);
+    if (line !== null) this.writer.write(line, this.sequence);
+  }
+
+  private overview(now: number): Omit<Overview, 'digest'> {
+    const { view } = this.membership;
+    const totals = this.ledger.counts();
+    if (this.ledger.owners.hasTotals)
+      this.timeLeft.note({ ...totals, done: totals.done + totals.committing }, now);
+    const leftMs = this.timeLeft.leftMs(now);
+    const members = view.members.map((member) => this.row(member, now));
+    return {
+      schema: 'flockstep-overview-v3',
+      epoch: view.epoch,
+      view: view.view,
+      sequence: this.sequence,
+      beatMs: Math.round(this.beatMs(now)),
+      totals,
+      ...(this.job.isListing ? { incomplete: true } : {}),
+      ...(this.membership.own.current.steering?.paused === true ? { paused: true } : {}),
+      positions: this.ledger.owners.knownPositions(),
+      recent: this.timeLeft.recent(now),
+      leftMs: leftMs === null ? null : Math.round(leftMs),
+      failures: this.job.failures.list(now),
+      members,
+    };
+  }
+
+  /**
+   * The interval to announce. It shrinks only after any sleep begun under the longer one has ended.
+   */
+  private beatMs(now: number): number {
+    const { beatMs } = paceOf(this.membership);
+    if (beatMs >= this.beat.ms || now - this.beat.atMs > BEAT_MS_MAX)
+      this.beat = { ms: beatMs, atMs: now };
+    return this.beat.ms;
+  }
+
+  private row({ rank, incarnation, host }: View['members'][number], now: number): Row {
+    const { own, peers, rank: ownRank } = this.membership;
+    const frame = rank === ownRank ? own.current : peers.get(rank).frame;
+    const silentMs = rank === ownRank ? 0 : Math.round(peers.get(rank).silentForMs(now));
+    const {
+      hungry = 0,
+      published = 0,
+      failed = 0,
+      shown = this.shown.get(rank),
+    } = frame?.work ?? {};
+    const about = { lifecycle: frame?.lifecycle ?? '', silentMs, hungry, published, failed };
+    if (shown === undefined) return { ...about, workers: 0, busy: 0, held: 0 };
+    this.shown.set(rank, shown);
+    const { failures, slowest, ...numbers } = shown;
+    this.job.failures.collect({ incarnation, host: displayHost(host) }, failures, now);
+    if (slowest === undefined) return { ...about, ...numbers };
+    return { ...about, ...numbers, slowest: { ...slowest, ranMs: slowest.ranMs + silentMs } };
+  }
+
+  /** Removes the overview when the view or the job ends. */
+  async close(): Promise<void> {
+    this.hasFailed = true;
+    const { ports, view } = this.membership;
+    if (this.writer === null) return;
+    this.writer.close();
+    await ports.directory.remove(layout.overview(view.epoch, view.view));
+  }
+}

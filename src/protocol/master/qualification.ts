@@ -1,0 +1,257 @@
+/**
+ * The `qualify` command: enters a view, proves the lock, renews the proof as often as requested and
+ * leaves, without workers [P-120]. It writes only a new view and its evidence, never the ledger.
+ *
+ * Guarantee: `runQualification` never rejects, and all masters that end by themselves have the same
+ * exit code [P-121]: 0 verified, 1 only one client, 65 any failure after the masters met, 75 out of
+ * time with no failure of the lock. Not guaranteed: that a master which loses contact in the final
+ * exchange learns that the others completed it.
+ */
+import {
+  FlockstepError,
+  boundedText,
+  isFlockstepError,
+  messageOf,
+} from '../../base/records/errors.ts';
+import { qualificationDigest } from '../members/rules/configuration.ts';
+import type { HostFacts } from '../../base/mounts/mount-diagnoses.ts';
+import type { ProofResult } from '../proof/rules/result.ts';
+import type { Visibility } from '../proof/rules/visibility.ts';
+import { agree } from '../members/agreement.ts';
+import { enterView } from './enter.ts';
+import { failedProof } from '../proof/failed-proof.ts';
+import {
+  shutdownStep,
+  recordAbort,
+  type FirstError,
+  type ViewMembership,
+} from '../members/membership.ts';
+import type { MasterControl } from './membership.ts';
+import type { MembershipOptions } from '../members/options.ts';
+import type { MasterOutcome } from '../members/events.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
+import { Prover } from '../proof/prover.ts';
+import { elapsedMs } from './final-report.ts';
+import { ViewMonitor } from '../members/view-monitor.ts';
+
+export interface QualificationOptions extends Pick<
+  MembershipOptions,
+  | 'run'
+  | 'size'
+  | 'rank'
+  | 'epoch'
+  | 'carrier'
+  | 'lock'
+  | 'joinTimeoutMs'
+  | 'memberTtlMs'
+  | 'clusterTimeoutMs'
+> {
+  /** Number of generations to run after the first, without pause. */
+  readonly renewals: number;
+}
+
+/** One generation as this master saw it. */
+export interface GenerationSummary {
+  readonly generation: string;
+  readonly verified: boolean;
+  readonly transcript: string;
+  readonly elapsedMs: number;
+  readonly error: string;
+}
+
+export interface QualificationSummary {
+  readonly epoch: string;
+  readonly view: number;
+  /** True if the directory already had an epoch. */
+  readonly resumed: boolean;
+  /** The result of the last generation. */
+  readonly result: ProofResult;
+  /** In order, including the first. */
+  readonly generations: readonly GenerationSummary[];
+  /** Host descriptions by rank, of the masters that reported one. */
+  readonly facts: ReadonlyMap<number, HostFacts>;
+  readonly visibility: Visibility | null;
+  readonly elapsedMs: number;
+}
+
+/** How a proof of the lock has ended. `runQualification` resolves to it. */
+export interface QualificationOutcome extends Pick<MasterOutcome, 'exitCode' | 'error' | 'rank'> {
+  /** Null when the masters did not meet. */
+  readonly summary: QualificationSummary | null;
+}
+
+/** Poll interval while no generation is in flight. */
+const POLL_MS = 2;
+/** The smallest renewal interval; 0 would turn renewal off. */
+const BACK_TO_BACK_MS = 1;
+
+/** Proves the lock of a directory one or more times. Never rejects. */
+export const runQualification = (
+  options: QualificationOptions,
+  ports: ControlPorts,
+  control: MasterControl,
+): Promise<QualificationOutcome> =>
+  enterView<MembershipOptions, ControlPorts, QualificationOutcome>(
+    {
+      // `failFast` fixes the membership: no master can join a qualification.
+      options: {
+        ...options,
+        lock: options.lock ?? 'flock',
+        renewIntervalMs: BACK_TO_BACK_MS,
+        renewJitter: 0,
+        failFast: true,
+      },
+      ports,
+      control,
+      configuration: qualificationDigest(options),
+      clusterKey: '',
+      // Mounts that cannot see each other are a negative answer to the question that `qualify`
+      // asks.
+      isolatedCode: 'E_NOT_QUALIFIED',
+    },
+    (membership, failure) => new QualificationRun(membership, failure, options.renewals).run(),
+  );
+
+class QualificationRun {
+  private readonly membership: ViewMembership;
+  private readonly failure: FirstError;
+  private readonly renewals: number;
+  private readonly prover: Prover;
+  private readonly generations: GenerationSummary[] = [];
+
+  constructor(membership: ViewMembership, failure: FirstError, renewals: number) {
+    this.membership = membership;
+    this.failure = failure;
+    this.renewals = renewals;
+    this.prover = new Prover({
+      membership,
+      isReliedOn: false,
+      measuresVisibility: true,
+      heartbeat: async () => [],
+      fatal: (error) => {
+        failure.set(error);
+        membership.ports.wakeup.nudge();
+      },
+      onResult: (result) => this.note(result),
+    });
+  }
+
+  async run(): Promise<QualificationOutcome> {
+    const { control, options, rank, view, resumed, own } = this.membership;
+    try {
+      const { size } = options;
+      const joined = { rank, size, view: view.view, epoch: view.epoch, resumed };
+      control.onEvent({ kind: 'joined', ...joined });
+      const result = await this.prover.proveFirst();
+      if (!result.clean) throw await failedProof(this.membership, result);
+      if (this.renewals > 0) await this.renew();
+      await this.leave();
+      own.update({ lifecycle: 'left' });
+      own.flush();
+      return this.outcome(null);
+    } catch (error) {
+      this.failure.set(error);
+      return await this.fail();
+    }
+  }
+
+  private async renew(): Promise<void> {
+    const { membership, failure, prover } = this;
+    const { peers, ports, control, rank } = membership;
+    await prover.prepareRenewal();
+    const { renewal } = prover;
+    if (renewal === null) return;
+    const monitor = new ViewMonitor(membership);
+    monitor.restart();
+    while (renewal.generation < BigInt(this.renewals)) {
+      peers.pollWatched();
+      await monitor.check();
+      if (failure.error !== null) throw failure.error;
+      if (control.drain.aborted || control.now.aborted)
+        throw new FlockstepError('E_INTERRUPTED', 'asked to stop before all renewals were done');
+      renewal.poll(true);
+      // Root waits for the generation that it started; a peer polls for root's next request.
+      if (rank === 0 && renewal.inFlight) await renewal.settled();
+      else await ports.wakeup.idle(ports.clock.now() + POLL_MS);
+    }
+    await renewal.settled();
+    if (failure.error !== null) throw failure.error;
+  }
+
+  /** A final exchange ensures that no master reports success while another has failed. */
+  private async leave(): Promise<void> {
+    const { membership, failure, prover } = this;
+    const exchange = prover.exchange(membership.options.clusterTimeoutMs);
+    prover.reportRenewals();
+    await agree({ exchange, rank: membership.rank, failure }, 'leave', async () => {
+      await prover.close();
+      return null;
+    });
+  }
+
+  /**
+   * Reports any failure after the rendezvous as "not qualified", so that all masters exit alike.
+   */
+  private async fail(): Promise<QualificationOutcome> {
+    const { membership, failure, prover } = this;
+    const { own, ports } = membership;
+    const error = prover.nameCause(this.verdict(failure.error));
+    const text = boundedText(error.message);
+    const { failedGeneration } = prover;
+    own.update({ failure: { failedGeneration, code: error.code, text }, lifecycle: 'stopping' });
+    own.flush();
+    await prover.settled();
+    if (isFlockstepError(failure.error)) prover.concede(failure.error);
+    prover.reportRenewals();
+    await shutdownStep(ports, 'removing the nonce files', () => prover.close());
+    await prover.storeConceded(error);
+    await recordAbort(membership, { failedGeneration, code: error.code, message: text });
+    own.update({ lifecycle: 'failed' });
+    own.flush();
+    return this.outcome(error);
+  }
+
+  private verdict(error: unknown): FlockstepError {
+    const peerFailure = this.membership.peers.failure();
+    if (peerFailure?.code === 'E_INTERRUPTED')
+      return new FlockstepError('E_INTERRUPTED', peerFailure.text);
+    const own: readonly string[] = ['E_INTERRUPTED', 'E_INVARIANT', 'E_SLOW'];
+    if (isFlockstepError(error) && own.includes(error.code)) return error;
+    return new FlockstepError('E_NOT_QUALIFIED', messageOf(error), { cause: error });
+  }
+
+  private note(result: ProofResult): void {
+    this.generations.push({
+      generation: String(result.generation),
+      verified: result.verified,
+      transcript: result.transcript,
+      elapsedMs: result.elapsedMs,
+      error: result.error,
+    });
+  }
+
+  private outcome(error: FlockstepError | null): QualificationOutcome {
+    const { membership, prover, generations } = this;
+    const { rank, view, resumed } = membership;
+    const result = prover.latest;
+    const unverified = result?.verified === true ? 0 : 1;
+    return {
+      exitCode: error === null ? unverified : error.exitCode,
+      error: error === null ? null : { code: error.code, message: error.message },
+      rank,
+      summary:
+        result === null
+          ? null
+          : {
+              epoch: view.epoch,
+              view: view.view,
+              resumed,
+              result,
+              generations,
+              facts: prover.facts,
+              visibility: prover.visibility,
+              elapsedMs: elapsedMs(membership),
+            },
+    };
+  }
+}

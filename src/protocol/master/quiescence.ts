@@ -1,0 +1,126 @@
+/**
+ * Runs the quiescence protocol of rules/quiescence.ts over registers: writes root's probe and the
+ * peers' votes to the frames, and freezes this master's transactions while a probe is open.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import {
+  openPeerGate,
+  stepPeer,
+  stepRoot,
+  type PeerGate,
+  type PeerState,
+  type RootGate,
+  type OwnState,
+} from './rules/quiescence.ts';
+import type { Frame } from '../../base/records/record-kinds.ts';
+import type { Random } from '../../base/ports/random.ts';
+import type { QuiescenceProof } from '../members/events.ts';
+import type { Peers } from '../members/peers.ts';
+import type { OwnRegister } from '../members/register.ts';
+
+export interface QuiescenceContext {
+  readonly rank: number;
+  readonly own: OwnRegister;
+  readonly peers: Peers;
+  readonly random: Random;
+  readonly positions: () => readonly number[];
+  /** True if a member reports having read its shards up to `positions`. */
+  readonly hasRead: (rank: number) => boolean;
+  /** Digest of the positions. */
+  readonly ledger: () => string;
+  readonly idle: () => boolean;
+  readonly setFrozen: (frozen: boolean) => void;
+}
+
+export class Quiescence {
+  private readonly context: QuiescenceContext;
+  private root: RootGate = { state: 'open' };
+  private peer: PeerGate = openPeerGate;
+
+  constructor(context: QuiescenceContext) {
+    this.context = context;
+  }
+
+  /** True while a probe is open on this master: no renewal may start and no input may be added. */
+  get prepared(): boolean {
+    return this.root.state !== 'open' || this.peer.state !== 'open';
+  }
+
+  /** Root only: aborts an uncommitted probe because the job is stopping. */
+  cancel(): void {
+    if (this.root.state !== 'preparing') return;
+    this.context.own.update({ probe: { token: this.root.token, verdict: 'abort' } });
+    this.context.own.flush();
+    this.root = { state: 'open' };
+    this.context.setFrozen(false);
+  }
+
+  /** Discards the probe of a view that has ended [P-176]. */
+  release(): void {
+    if (!this.prepared) return;
+    this.root = { state: 'open' };
+    this.peer = openPeerGate;
+    this.context.setFrozen(false);
+  }
+
+  /** Advances the protocol. Returns the proof once all masters have committed. Throws E_CONTROL. */
+  step(): QuiescenceProof | null {
+    const idle = this.context.idle();
+    // Fast path: a busy master with no probe to answer has nothing to do.
+    const asked = this.context.rank !== 0 && this.context.peers.frame(0)?.probe !== null;
+    if (!idle && !this.prepared && !asked) return null;
+    const self: OwnState = { idle, ledger: this.context.ledger() };
+    return this.context.rank === 0 ? this.stepAsRoot(self) : this.stepAsPeer(self);
+  }
+
+  /** Steps until the state stops changing, so that a root without peers finishes in one call. */
+  private stepAsRoot(self: OwnState): QuiescenceProof | null {
+    const { own, peers, random } = this.context;
+    const views = peers.ranks.map((rank) =>
+      peerStateOf(rank, peers.frame(rank), this.context.hasRead(rank) ? self.ledger : ''),
+    );
+    let before: RootGate['state'];
+    do {
+      before = this.root.state;
+      const step = stepRoot(this.root, self, views, random.hex(32));
+      this.root = step.gate;
+      if (step.freeze !== undefined) this.context.setFrozen(step.freeze);
+      if (step.probe !== undefined) {
+        own.update({ probe: step.probe });
+        own.flush();
+      }
+      if (step.gate.state === 'conflict') throw new FlockstepError('E_CONTROL', step.gate.text);
+      if (step.gate.state === 'done') return this.proof(step.gate);
+    } while (this.root.state !== before && this.root.state !== 'open');
+    return null;
+  }
+
+  private stepAsPeer(self: OwnState): QuiescenceProof | null {
+    const { own, peers } = this.context;
+    const step = stepPeer(this.peer, peers.frame(0)?.probe ?? null, self);
+    this.peer = step.gate;
+    if (step.freeze !== undefined) this.context.setFrozen(step.freeze);
+    if (step.vote !== undefined) {
+      own.update({ vote: step.vote });
+      own.flush();
+    }
+    return step.gate.state === 'committed' ? this.proof(step.gate) : null;
+  }
+
+  private proof(gate: { token: string; ledger: string }): QuiescenceProof {
+    return {
+      token: gate.token,
+      ledger: gate.ledger,
+      positions: [...this.context.positions()],
+      votes: this.context.peers.ranks.length + 1,
+    };
+  }
+}
+
+/** A peer's reported state is only a hint that a probe may succeed; its vote decides. */
+const peerStateOf = (rank: number, frame: Frame | null, ledger: string): PeerState => ({
+  rank,
+  idle: frame?.work?.idle ?? false,
+  ledger,
+  vote: frame?.vote ?? null,
+});

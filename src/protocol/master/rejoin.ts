@@ -1,0 +1,150 @@
+/**
+ * Lets a master that the others have dropped join again as a new incarnation [P-198].
+ *
+ * Guarantee: a returning master never starts the job again. It founds a view only if all members of
+ * its own run have vanished, and then continues their selection. It gives up after several
+ * incarnations in a row that finished nothing.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { LedgerCounts } from '../../base/records/items/item.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { Frame, View } from '../../base/records/record-kinds.ts';
+import type { MasterPorts } from '../../base/ports/master.ts';
+import type { MasterOutcome } from '../members/events.ts';
+import type { MasterOptions } from './options.ts';
+import { PeerRegister } from '../members/peers.ts';
+import { endsJob, EVICTED_TEXT } from '../members/rules/view-change.ts';
+import { lastSelection } from '../ledger/selection/selections.ts';
+import type { RequestFollower } from '../steering/follower.ts';
+import { closePorts, enterView, isAskedToStop, type Entry } from './enter.ts';
+import { Session } from './session.ts';
+import { finishedSummary } from './final-report.ts';
+
+type MasterEntry = Entry<MasterOptions, MasterPorts> & { readonly requests: RequestFollower };
+
+/** A master that is dropped this often in a row, without finishing an item, only delays the others. */
+const FUTILE_INCARNATIONS_MAX = 4;
+
+/** A returning master reports these errors instead of its eviction, because they are more specific. */
+const OWN_CAUSES: ReadonlySet<string> = new Set(['E_NOT_QUALIFIED', 'E_INVARIANT', 'E_RECORD']);
+
+const runIncarnation = (entry: MasterEntry): Promise<MasterOutcome> =>
+  enterView<MasterOptions, MasterPorts, MasterOutcome>(
+    { ...entry, keepsPorts: true },
+    (membership, failure) =>
+      new Session({ ...membership, requests: entry.requests }, failure).run(),
+  );
+
+/** True if a view has dropped the master, either as a member or before it noticed its admission. */
+const wasDropped = ({ error, othersGoOn, rank }: MasterOutcome): boolean =>
+  error?.code === 'E_EVICTED' && (othersGoOn === true || rank === null);
+
+const hasFinishedItems = ({ summary }: MasterOutcome): boolean =>
+  summary?.statistics.some(({ published, failed }) => published + failed > 0) === true;
+
+const stillDropped = (dropped: MasterOutcome, why: string): MasterOutcome => ({
+  ...dropped,
+  error: { code: 'E_EVICTED', message: `${EVICTED_TEXT}; it did not join again: ${why}` },
+  othersGoOn: true,
+});
+
+const lastFrames = ({ directory, clock }: MasterPorts, view: View): (Frame | null)[] => {
+  const names = new Set(directory.listFresh(layout.registers));
+  return view.members.map(({ incarnation }) =>
+    names.has(`${incarnation}.json`)
+      ? new PeerRegister(directory, clock, incarnation).poll()
+      : null,
+  );
+};
+
+/** How the members of a view have ended: with the job's totals, or with a reason not to go on. */
+const endOfView = (ports: MasterPorts, view: View): LedgerCounts | string | null => {
+  const frames = lastFrames(ports, view);
+  const [root] = frames;
+  if (root?.probe?.verdict === 'commit' && root.work?.totals !== undefined) return root.work.totals;
+  const failure = frames.find((frame) => frame?.failure && endsJob(frame.failure.code))?.failure;
+  if (failure) return `the job has failed meanwhile (${failure.text})`;
+  return frames.some((frame) => frame?.stop) ? 'the job was stopped meanwhile' : null;
+};
+
+/** One further incarnation of a master whose last one ended with `dropped`. */
+class Return {
+  private readonly entry: MasterEntry;
+  private readonly dropped: MasterOutcome;
+  private finished: MasterOutcome | null = null;
+
+  constructor(entry: MasterEntry, dropped: MasterOutcome) {
+    this.entry = entry;
+    this.dropped = dropped;
+  }
+
+  async run(incarnation: string): Promise<MasterOutcome> {
+    const { entry, dropped } = this;
+    const { options, ports } = entry;
+    const outcome = await runIncarnation({
+      ...entry,
+      ports: { ...ports, incarnation },
+      options: {
+        ...options,
+        join: options.join ?? { anyRun: false },
+        size: 1,
+        rank: null,
+        epoch: dropped.summary?.epoch ?? options.epoch,
+      },
+      isReturning: (dropped.summary?.items ?? 0) > 0,
+      beforeFounding: (latest) => this.checkFounding(latest),
+    });
+    const { error, rank } = outcome;
+    if (rank !== null || error === null) return outcome;
+    if (this.finished !== null) return this.finished;
+    if (wasDropped(outcome)) return { ...dropped, summary: withoutStatistics(dropped) };
+    if (OWN_CAUSES.has(error.code) || error.code === 'E_INTERRUPTED')
+      return { ...dropped, exitCode: outcome.exitCode, error, othersGoOn: true };
+    return stillDropped(dropped, error.message);
+  }
+
+  /** Throws unless the job is this master's, and only lacks masters. */
+  private async checkFounding(latest: View | null): Promise<void> {
+    const { options, ports, configuration } = this.entry;
+    const refusal = (why: string): FlockstepError => new FlockstepError('E_RENDEZVOUS', why);
+    if (latest === null) throw refusal('the job was removed meanwhile');
+    const isOwnRun = options.join?.anyRun === true || latest.run === options.run;
+    if (!isOwnRun || latest.configuration !== configuration)
+      throw refusal('another run has taken the job over');
+    const end = endOfView(ports, latest);
+    if (typeof end === 'string') throw refusal(end);
+    if (end !== null) {
+      const summary = finishedSummary(latest, end, this.dropped.summary);
+      const exitCode = summary.failed > 0 ? 1 : 0;
+      this.finished = { ...this.dropped, exitCode, error: null, summary, othersGoOn: true };
+      throw refusal('the job is finished');
+    }
+    if ((await lastSelection(ports.directory, latest.epoch)).isIncomplete)
+      throw refusal('the others ended before all inputs were listed');
+  }
+}
+
+/** An incarnation that never worked must not count its predecessor's items as its own. */
+const withoutStatistics = ({ summary }: MasterOutcome): MasterOutcome['summary'] =>
+  summary && { ...summary, statistics: [] };
+
+/** Runs the incarnations of one master until one of them ends for good. Never rejects. */
+export const runIncarnations = async (entry: MasterEntry): Promise<MasterOutcome> => {
+  const { options, ports, control } = entry;
+  try {
+    let outcome = await runIncarnation(entry);
+    let futile = 0;
+    while (wasDropped(outcome) && outcome.error?.message === EVICTED_TEXT) {
+      if (options.failFast === true || isAskedToStop(control)) break;
+      if (ports.nextIncarnation === undefined) break;
+      futile = hasFinishedItems(outcome) ? 0 : futile + 1;
+      if (futile === FUTILE_INCARNATIONS_MAX)
+        return stillDropped(outcome, `it was dropped ${futile} times without finishing an item`);
+      ports.log.warn({}, `${EVICTED_TEXT}; it joins again`);
+      outcome = await new Return(entry, outcome).run(ports.nextIncarnation());
+    }
+    return outcome;
+  } finally {
+    closePorts(ports);
+  }
+};

@@ -1,0 +1,238 @@
+/**
+ * The lifecycle of a master as a pure state machine: an event yields the next state and effects.
+ *
+ *   from                         event        to
+ *   opening                      proved       working
+ *   opening, working             proof-lost   suspended, or failing if no other view can help
+ *   opening, working, suspended  superseded   changing
+ *   changing                     entered      opening
+ *   suspended                    time         failing, once the deadline has passed
+ *   any but failing              finished     finishing
+ *   any                          failed       failing
+ *
+ * Guarantee: a result may be published only in `working`, or under the previous view's proof while
+ * the next view opens. Commands start from the first proof on, also without a valid one, unless this
+ * master may have been evicted [P-174, P-175]. A stop request is never withdrawn, and the first cause
+ * of a failure wins [P-80]. Not guaranteed: that a new view ends a suspension; otherwise its deadline
+ * fails the master.
+ */
+import { check } from '../../../base/records/assert.ts';
+import type { Frame } from '../../../base/records/record-kinds.ts';
+
+export type Stage =
+  /** The members prove the lock and open the job in the view. */
+  | 'opening'
+  | 'working'
+  /** The proof of this view is no longer valid; results wait for the next view. */
+  | 'suspended'
+  /** A newer view names this master; exchanges of the old view are void. */
+  | 'changing'
+  /** No work is left for this master; the final statistics are exchanged. */
+  | 'finishing'
+  | 'failing';
+
+/** Stop requests by increasing strength. A stronger request replaces a weaker one. */
+export const STOP_REQUESTS = ['none', 'leave', 'leave-now', 'drain', 'now'] as const;
+export type StopRequest = (typeof STOP_REQUESTS)[number];
+
+export interface Cause {
+  readonly code: string;
+  readonly message: string;
+}
+
+export interface MasterState {
+  readonly stage: Stage;
+  /** False with `--fail-fast`, where the failure of one master ends all [P-183]. */
+  readonly mayChange: boolean;
+  /** True if the current view came from a rendezvous, not from a view change. */
+  readonly isFounded: boolean;
+  readonly stopRequest: StopRequest;
+  /** True once the master has worked in some view, and so may hold leases. */
+  readonly hasWorked: boolean;
+  /** True while items may be claimed and commands started. */
+  readonly mayStart: boolean;
+  /** True while results may be published, for as long as the last proved view's proof is valid. */
+  readonly mayPublish: boolean;
+  /** Number of consecutive views that failed to open because a member did not answer. */
+  readonly timedOutViews: number;
+  /** The cause of the suspension, and the deadline for the next view. */
+  readonly suspension: { readonly cause: Cause; readonly untilMs: number } | null;
+}
+
+export type LifecycleEvent =
+  | { readonly kind: 'proved' }
+  /**
+   * The proof is not valid, although the lock has not failed: a member did not answer, the proof
+   * expired or this master was stalled. `expectsViewChange` is true if a member may be dead, so that a view
+   * change can be expected. The cause E_EVICTED means that this master may have lost its leases.
+   */
+  | {
+      readonly kind: 'proof-lost';
+      readonly cause: Cause;
+      readonly untilMs: number;
+      readonly expectsViewChange: boolean;
+    }
+  | { readonly kind: 'superseded' }
+  | { readonly kind: 'entered' }
+  /** Pauses the work that continued in the previous view. */
+  | { readonly kind: 'halted' }
+  | { readonly kind: 'stop-requested'; readonly stopRequest: StopRequest }
+  | { readonly kind: 'finished' }
+  | { readonly kind: 'failed'; readonly cause: Cause }
+  | { readonly kind: 'time'; readonly nowMs: number };
+
+/** Effects are applied synchronously and in order. */
+export type MasterEffect =
+  /** Start or resume work. */
+  | { readonly kind: 'work' }
+  /** Start and publish nothing; running commands continue. */
+  | { readonly kind: 'pause' }
+  /** Start no new command, and release unstarted items. */
+  | { readonly kind: 'drain' }
+  /** Like `drain`, and also kill running commands. */
+  | { readonly kind: 'kill' }
+  | { readonly kind: 'fail'; readonly cause: Cause };
+
+export interface MasterStep {
+  readonly state: MasterState;
+  readonly effects: readonly MasterEffect[];
+}
+
+/** The master fails if more consecutive views than this fail to open for lack of an answer. */
+export const TIMED_OUT_VIEWS_MAX = 3;
+
+export const initialState = (about: { mayChange: boolean; isFounded: boolean }): MasterState => ({
+  ...about,
+  stage: 'opening',
+  stopRequest: 'none',
+  hasWorked: false,
+  mayStart: false,
+  mayPublish: false,
+  timedOutViews: 0,
+  suspension: null,
+});
+
+const strengthOf = (stopRequest: StopRequest): number => STOP_REQUESTS.indexOf(stopRequest);
+
+/** The request if it stops the whole job, or null. */
+export const stopOf = ({
+  stopRequest,
+}: Pick<MasterState, 'stopRequest'>): 'drain' | 'now' | null =>
+  stopRequest === 'drain' || stopRequest === 'now' ? stopRequest : null;
+
+export const isLeaving = ({ stopRequest }: Pick<MasterState, 'stopRequest'>): boolean =>
+  stopRequest === 'leave' || stopRequest === 'leave-now';
+
+export const isEnding = ({ stage }: Pick<MasterState, 'stage'>): boolean =>
+  stage === 'finishing' || stage === 'failing';
+
+/** True if this master would lose leases by being evicted. */
+export const holdsWork = (state: MasterState): boolean => state.hasWorked && !isEnding(state);
+
+/** The lifecycle to publish in the register, or null to keep the current one. */
+export const lifecycleOf = (state: MasterState): Frame['lifecycle'] | null => {
+  switch (state.stage) {
+    case 'opening':
+      return 'qualifying';
+    case 'working':
+      if (stopOf(state) !== null) return 'draining';
+      return isLeaving(state) ? 'leaving' : 'running';
+    case 'suspended':
+      return 'suspended';
+    case 'finishing':
+      return 'stopping';
+    case 'changing':
+    case 'failing':
+      return null;
+  }
+};
+
+const NONE: readonly MasterEffect[] = [];
+const PAUSED = { mayStart: false, mayPublish: false };
+const unchanged = (state: MasterState): MasterStep => ({ state, effects: NONE });
+
+const fail = (state: MasterState, cause: Cause): MasterStep => ({
+  state: { ...state, ...PAUSED, stage: 'failing', suspension: null },
+  effects: [{ kind: 'pause' }, { kind: 'fail', cause }],
+});
+
+const halt = (state: MasterState): MasterStep =>
+  state.mayStart
+    ? { state: { ...state, ...PAUSED }, effects: [{ kind: 'pause' }] }
+    : unchanged(state);
+
+const suspend = (
+  state: MasterState,
+  { cause, untilMs, expectsViewChange }: Extract<LifecycleEvent, { kind: 'proof-lost' }>,
+): MasterStep => {
+  const suspension = { cause, untilMs };
+  if (state.stage === 'suspended')
+    return untilMs > (state.suspension?.untilMs ?? 0)
+      ? unchanged({ ...state, suspension: { ...(state.suspension ?? suspension), untilMs } })
+      : unchanged(state);
+  if (state.stage !== 'opening' && state.stage !== 'working')
+    return unchanged(state.mayPublish ? { ...state, mayPublish: false } : state);
+  if (!state.mayChange) return fail(state, cause);
+  const isUnopened = state.stage === 'opening';
+  const timedOutViews = state.timedOutViews + (isUnopened && !state.isFounded ? 1 : 0);
+  // If all founding members are alive and still failed to open the view, another view will not
+  // help.
+  const isRetryUseless = isUnopened && state.isFounded && !expectsViewChange;
+  if (isRetryUseless || timedOutViews > TIMED_OUT_VIEWS_MAX) return fail(state, cause);
+  return unchanged({ ...state, stage: 'suspended', mayPublish: false, timedOutViews, suspension });
+};
+
+const stopEffects = (stopRequest: StopRequest): readonly MasterEffect[] => {
+  if (stopRequest === 'none') return NONE;
+  const isImmediate = stopRequest === 'now' || stopRequest === 'leave-now';
+  return [{ kind: isImmediate ? 'kill' : 'drain' }];
+};
+
+const requestStop = (state: MasterState, stopRequest: StopRequest): MasterStep => {
+  if (isEnding(state) || strengthOf(stopRequest) <= strengthOf(state.stopRequest))
+    return unchanged(state);
+  return { state: { ...state, stopRequest }, effects: stopEffects(stopRequest) };
+};
+
+export const stepMaster = (state: MasterState, event: LifecycleEvent): MasterStep => {
+  switch (event.kind) {
+    case 'proved':
+      if (state.stage !== 'opening') return unchanged(state);
+      return {
+        state: {
+          ...state,
+          stage: 'working',
+          hasWorked: true,
+          mayStart: true,
+          mayPublish: true,
+          timedOutViews: 0,
+        },
+        // A stop request may have arrived before there was any work to stop.
+        effects: [...stopEffects(state.stopRequest), { kind: 'work' }],
+      };
+    case 'proof-lost': {
+      const step = suspend(state, event);
+      return event.cause.code === 'E_EVICTED' && step.state.mayStart ? halt(step.state) : step;
+    }
+    case 'superseded':
+      return unchanged(isEnding(state) ? state : { ...state, stage: 'changing', suspension: null });
+    case 'halted':
+      return state.stage === 'working' ? unchanged(state) : halt(state);
+    case 'entered':
+      check(state.stage === 'changing', 'a view is entered after it was seen');
+      return unchanged({ ...state, stage: 'opening', isFounded: false });
+    case 'stop-requested':
+      return requestStop(state, event.stopRequest);
+    case 'finished':
+      return unchanged(
+        isEnding(state) ? state : { ...state, ...PAUSED, stage: 'finishing', suspension: null },
+      );
+    case 'failed':
+      return state.stage === 'failing' ? unchanged(state) : fail(state, event.cause);
+    case 'time': {
+      const { suspension } = state;
+      const isLate = suspension !== null && event.nowMs >= suspension.untilMs;
+      return isLate ? fail(state, suspension.cause) : unchanged(state);
+    }
+  }
+};

@@ -1,0 +1,169 @@
+/**
+ * Quiescence: a two-phase commit by which the masters agree that no work is left [P-60 to P-65].
+ *
+ * Root opens a probe when every master reports idle and all know the same ledger positions, that
+ * is, the highest transaction number in each shard. Each peer then stops writing transactions and
+ * votes with the digest of its positions [P-69]. Root commits only if every vote is yes and carries
+ * root's digest: then no master has written beyond those positions, and each shard's owner has read
+ * that far and found no open item. Any no aborts the probe and unfreezes the masters. A commit is
+ * irreversible, so a vote retracted after it is a control failure.
+ *
+ * Nothing here depends on a directory listing: positions come from registers and transactions. The
+ * functions are pure; the caller applies their effects.
+ */
+import { check } from '../../../base/records/assert.ts';
+import type { Frame } from '../../../base/records/record-kinds.ts';
+
+export type Probe = NonNullable<Frame['probe']>;
+export type Vote = NonNullable<Frame['vote']>;
+
+/** This master's own state. */
+export interface OwnState {
+  /** Nothing is running or queued, the import is complete and its own shards have no open item. */
+  readonly idle: boolean;
+  /** Digest of the highest known position in each shard. Equal digests mean equal transactions. */
+  readonly ledger: string;
+}
+
+export interface PeerState {
+  readonly rank: number;
+  readonly idle: boolean;
+  readonly ledger: string;
+  readonly vote: Vote | null;
+}
+
+export type RootGate =
+  | { readonly state: 'open' }
+  | { readonly state: 'preparing'; readonly token: string; readonly ledger: string }
+  | { readonly state: 'committing'; readonly token: string; readonly ledger: string }
+  | { readonly state: 'done'; readonly token: string; readonly ledger: string }
+  | { readonly state: 'conflict'; readonly text: string };
+
+export interface RootStep {
+  readonly gate: RootGate;
+  /** The probe to write to root's register; undefined leaves it unchanged. */
+  readonly probe?: Probe;
+  readonly freeze?: boolean;
+}
+
+/** One step of root. `newToken` is 32 fresh random bytes, used only if a probe is opened. */
+export const stepRoot = (
+  gate: RootGate,
+  self: OwnState,
+  peers: readonly PeerState[],
+  newToken: string,
+): RootStep => {
+  switch (gate.state) {
+    case 'open':
+      return openProbe(gate, self, peers, newToken);
+    case 'preparing':
+      return countVotes(gate, self, peers);
+    case 'committing':
+      return countCommits(gate, peers);
+    case 'done':
+    case 'conflict':
+      return { gate };
+  }
+};
+
+const openProbe = (
+  gate: RootGate,
+  self: OwnState,
+  peers: readonly PeerState[],
+  token: string,
+): RootStep => {
+  const quiet = self.idle && peers.every((peer) => peer.idle && peer.ledger === self.ledger);
+  if (!quiet) return { gate };
+  return {
+    gate: { state: 'preparing', token, ledger: self.ledger },
+    probe: { token, verdict: 'prepare' },
+    freeze: true,
+  };
+};
+
+const countVotes = (
+  gate: Extract<RootGate, { state: 'preparing' }>,
+  self: OwnState,
+  peers: readonly PeerState[],
+): RootStep => {
+  const votes = peers.map((peer) => (peer.vote?.token === gate.token ? peer.vote : null));
+  const refused = votes.some(
+    (vote) => vote !== null && (!vote.idle || vote.ledger !== gate.ledger),
+  );
+  if (refused || !self.idle || self.ledger !== gate.ledger)
+    return {
+      gate: { state: 'open' },
+      probe: { token: gate.token, verdict: 'abort' },
+      freeze: false,
+    };
+  if (votes.includes(null)) return { gate };
+  return {
+    gate: { state: 'committing', token: gate.token, ledger: gate.ledger },
+    probe: { token: gate.token, verdict: 'commit' },
+  };
+};
+
+const countCommits = (
+  gate: Extract<RootGate, { state: 'committing' }>,
+  peers: readonly PeerState[],
+): RootStep => {
+  for (const peer of peers) {
+    if (peer.vote?.token !== gate.token || !peer.vote.idle)
+      return {
+        gate: {
+          state: 'conflict',
+          text: `master ${peer.rank} found work after all masters had agreed that none is left`,
+        },
+      };
+  }
+  if (!peers.every((peer) => peer.vote?.committed === true)) return { gate };
+  return { gate: { state: 'done', token: gate.token, ledger: gate.ledger } };
+};
+
+export type PeerGate =
+  | { readonly state: 'open'; readonly answered: string }
+  | { readonly state: 'prepared'; readonly token: string; readonly ledger: string }
+  | { readonly state: 'committed'; readonly token: string; readonly ledger: string };
+
+export const openPeerGate: PeerGate = { state: 'open', answered: '' };
+
+export interface PeerStep {
+  readonly gate: PeerGate;
+  readonly vote?: Vote;
+  readonly freeze?: boolean;
+}
+
+/** One step of a peer, given the probe in root's register. */
+export const stepPeer = (gate: PeerGate, probe: Probe | null, self: OwnState): PeerStep => {
+  if (probe === null || gate.state === 'committed') return { gate };
+  if (gate.state === 'prepared') return stepPrepared(gate, probe, self);
+  if (probe.verdict !== 'prepare' || probe.token === gate.answered) return { gate };
+  const vote = { token: probe.token, idle: self.idle, ledger: self.ledger, committed: false };
+  if (!self.idle) return { gate: { state: 'open', answered: probe.token }, vote };
+  return {
+    gate: { state: 'prepared', token: probe.token, ledger: self.ledger },
+    vote,
+    freeze: true,
+  };
+};
+
+const stepPrepared = (
+  gate: Extract<PeerGate, { state: 'prepared' }>,
+  probe: Probe,
+  self: OwnState,
+): PeerStep => {
+  if (probe.token !== gate.token) {
+    // Root opened another probe, and overwrote the abort of the previous one before this peer read
+    // it.
+    const thawed: PeerGate = { state: 'open', answered: gate.token };
+    return { freeze: false, ...stepPeer(thawed, probe, self) };
+  }
+  if (probe.verdict === 'abort')
+    return { gate: { state: 'open', answered: gate.token }, freeze: false };
+  if (probe.verdict === 'prepare') return { gate };
+  check(self.ledger === gate.ledger, 'a prepared master has written no transaction');
+  return {
+    gate: { state: 'committed', token: gate.token, ledger: gate.ledger },
+    vote: { token: gate.token, idle: true, ledger: gate.ledger, committed: true },
+  };
+};

@@ -1,0 +1,96 @@
+/**
+ * Estimates a job's remaining time from its recent throughput and its concurrency.
+ *
+ * The estimate is wrong if the last items take much longer than the earlier ones. Once they are
+ * overdue, there is no estimate.
+ */
+import type { LedgerCounts } from '../../../base/records/items/item.ts';
+
+/** `done` includes committing items. */
+type Counters = Pick<LedgerCounts, 'done' | 'failed' | 'pending' | 'leased' | 'setAside'>;
+
+/**
+ * Throughput is measured over at least this many items and this much time, or else over the whole
+ * run.
+ */
+const RECENT_ITEMS = 50;
+const RECENT_MS = 60_000;
+/** There is no estimate before both of these are reached. */
+const ITEMS_MIN = 3;
+const ELAPSED_MS_MIN = 5_000;
+
+interface Sample {
+  readonly atMs: number;
+  readonly ended: number;
+}
+
+/**
+ * The items that have ended between two counts. A run that begins also reopens items, and selects
+ * failed ones that were set aside: neither is work.
+ */
+export const endedBetween = (before: Counters, after: Counters): number => {
+  const selected = Math.max(0, (before.setAside ?? 0) - (after.setAside ?? 0));
+  const failed = after.failed - before.failed - selected;
+  return Math.max(0, after.done - before.done) + Math.max(0, failed);
+};
+
+export class TimeLeft {
+  /** One sample at the start, and one for each change in the number of ended items. */
+  readonly #samples: Sample[] = [];
+  #latest: Counters | null = null;
+  /** The number of leased items when items were last pending. */
+  #concurrency = 1;
+  /** When the last pending item was claimed; null while items are pending. */
+  #emptyAtMs: number | null = null;
+
+  note(counters: Counters, nowMs: number): void {
+    const ended =
+      (this.#samples.at(-1)?.ended ?? 0) + endedBetween(this.#latest ?? counters, counters);
+    if (this.#samples.at(-1)?.ended !== ended) this.#samples.push({ atMs: nowMs, ended });
+    const [, next] = this.#samples;
+    const isEnough =
+      next !== undefined && ended - next.ended >= RECENT_ITEMS && nowMs - next.atMs >= RECENT_MS;
+    if (isEnough) this.#samples.shift();
+    if (counters.pending > 0 || this.#latest === null)
+      this.#concurrency = Math.max(1, counters.leased);
+    this.#emptyAtMs = counters.pending > 0 ? null : (this.#emptyAtMs ?? nowMs);
+    this.#latest = counters;
+  }
+
+  /** The recent throughput: `ended` items in the last `ms` milliseconds. */
+  recent(nowMs: number): { readonly ended: number; readonly ms: number } {
+    const [first] = this.#samples;
+    const last = this.#samples.at(-1);
+    if (first === undefined || last === undefined) return { ended: 0, ms: 0 };
+    return { ended: Math.max(0, last.ended - first.ended), ms: Math.round(nowMs - first.atMs) };
+  }
+
+  /** Returns null if there is no estimate. */
+  leftMs(nowMs: number): number | null {
+    const [first] = this.#samples;
+    const last = this.#samples.at(-1);
+    if (first === undefined || last === undefined || this.#latest === null) return null;
+    const ended = last.ended - first.ended;
+    // Until each worker has ended an item, the samples are biased towards quick items.
+    if (ended < Math.max(ITEMS_MIN, this.#concurrency) || nowMs - first.atMs < ELAPSED_MS_MIN)
+      return null;
+    const msPerItem = (last.atMs - first.atMs) / ended;
+    const lastTakenMs = this.#emptyAtMs ?? last.atMs + this.#latest.pending * msPerItem;
+    const leftMs = lastTakenMs + this.#concurrency * msPerItem - nowMs;
+    return leftMs > 0 ? leftMs : null;
+  }
+}
+
+const rounded = (value: number, step: number): number => step * Math.round(value / step);
+
+/** Rounds more coarsely as the estimate grows. */
+export const leftText = (ms: number): string => {
+  const minutes = ms / 60_000;
+  if (minutes < 1) return 'less than 1 min left';
+  if (minutes < 20) return `about ${Math.round(minutes)} min left`;
+  if (minutes < 90) return `about ${rounded(minutes, 5)} min left`;
+  const hours = minutes / 60;
+  return hours < 48
+    ? `about ${rounded(hours, hours < 10 ? 0.5 : 1)} h left`
+    : `about ${Math.round(hours / 24)} days left`;
+};

@@ -1,0 +1,61 @@
+/** Tells the user which options of a starting master have no effect, and which items wait for a retry. */
+import type { Ledger } from '../ledger/ledger.ts';
+import type { JobRound } from '../ledger/rules/rounds.ts';
+import { duration, plural } from '../../base/strings/words.ts';
+import type { Membership } from './membership.ts';
+
+export class StartNotices {
+  private readonly start: Membership;
+  /** The token of each item's attempt whose wait was stored before this master began. */
+  private stored: ReadonlyMap<string, number> = new Map();
+
+  constructor(start: Membership) {
+    this.start = start;
+  }
+
+  /** Call this once the ledger is recovered. */
+  load(ledger: Ledger, round: JobRound | null): void {
+    this.stored = ledger.claims.waits.tokens();
+    const { options, ports, view, incarnation, isReturning = false } = this.start;
+    const beginsRun = ledger.isFounder || view.members[0]?.incarnation === incarnation;
+    // The masters of a submission all have the command line that has begun the run.
+    if (beginsRun || isReturning || options.join === undefined || options.submission !== undefined)
+      return;
+    const noEffect = 'has no effect on the run that this master joins';
+    if (options.retryFailed === true)
+      ports.log.warn(
+        {},
+        `--retry-failed ${noEffect}; \`flockstep add --retry-failed\` runs its failed items again`,
+      );
+    if (options.rerun !== undefined && options.rerun !== round?.rounds.at(-1)?.rerun)
+      ports.log.warn(
+        {},
+        `--rerun ${options.rerun} ${noEffect}; give it again when that run has ended`,
+      );
+  }
+
+  /** Root only, once all inputs are listed. */
+  async reportWaits(ledger: Ledger): Promise<void> {
+    const { ports, options } = this.start;
+    if (this.stored.size === 0 || options.retryDelaysMs === undefined) return;
+    await ledger.catchUp(ledger.owners.knownPositions());
+    const nowMs = ports.clock.now();
+    const left = ledger
+      .states()
+      .flatMap(({ pending, items }) =>
+        Array.from(pending.delayed, (item) => {
+          const state = items.get(item);
+          const isStored = state !== undefined && state.grants === this.stored.get(item);
+          return isStored ? ledger.claims.waits.leftMs(item, state, nowMs) : 0;
+        }),
+      )
+      .filter((ms) => ms > 0);
+    if (left.length === 0) return;
+    const longestMs = left.reduce((most, ms) => Math.max(most, ms));
+    ports.log.warn(
+      {},
+      `waiting up to ${duration(longestMs / 1000)} to try ${plural(left.length, 'item')} of an ` +
+        'earlier run again; a shorter --retry-delay shortens the wait',
+    );
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * Root's procedures for steering. A command stores its request itself, and calls `flockstep.request`
+ * for the answer. For a program, `flockstep.pause`, `cancel` and `add` do both.
+ *
+ * These three procedures have class `outside`, because each execution stores a request. If root dies between
+ * that and the reply's commit, the caller learns that the outcome is unknown.
+ */
+import { boundedText, isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import {
+  isControlAdd,
+  whyControlAdd,
+  type ControlAdd,
+} from '../../base/records/generated/control-add.ts';
+import { isControlAdded, whyControlAdded } from '../../base/records/generated/control-added.ts';
+import {
+  isControlApplied,
+  whyControlApplied,
+  type ControlApplied,
+} from '../../base/records/generated/control-applied.ts';
+import {
+  isControlCancel,
+  whyControlCancel,
+  type ControlCancel,
+} from '../../base/records/generated/control-cancel.ts';
+import {
+  isControlCancelled,
+  whyControlCancelled,
+} from '../../base/records/generated/control-cancelled.ts';
+import {
+  isControlPause,
+  whyControlPause,
+  type ControlPause,
+} from '../../base/records/generated/control-pause.ts';
+import { isControlPaused, whyControlPaused } from '../../base/records/generated/control-paused.ts';
+import {
+  isControlRequest,
+  whyControlRequest,
+  type ControlRequest,
+} from '../../base/records/generated/control-request.ts';
+import { whyUnreadable } from '../../base/records/items/needs.ts';
+import { checker, type Procedure, type ProcedureOutcome } from '../rpc/index.ts';
+import { readAddition } from '../steering/additions.ts';
+import { REQUEST_PROCEDURE } from '../steering/confirm.ts';
+import { listedPosition, type Appended } from '../steering/log.ts';
+import { storeAddOfList, storeCancel, storePause } from '../steering/store.ts';
+import type { MasterLifecycle } from './lifecycle.ts';
+import type { Membership } from './membership.ts';
+
+/** The limit of schemas/control-applied.json. A command reads more outcomes from the ledger. */
+const OUTCOMES_MAX = 2_000;
+/** How long root's answer to a pause waits for the other masters to follow. */
+const FOLLOW_MS_MAX = 15_000;
+const FOLLOW_POLL_MS = 50;
+
+/** A refusal means that nothing was stored. Any other failure is thrown, and so is `unknown`. */
+const refusalFor = (error: unknown): ProcedureOutcome => {
+  if (isFlockstepError(error) && error.code === 'E_OUTCOME_UNKNOWN') throw error;
+  return { ok: false, text: boundedText(messageOf(error)) };
+};
+
+class SteeringProcedures {
+  private readonly membership: Membership;
+  private readonly lifecycle: MasterLifecycle;
+
+  constructor(membership: Membership, lifecycle: MasterLifecycle) {
+    this.membership = membership;
+    this.lifecycle = lifecycle;
+  }
+
+  private get applied(): number | undefined {
+    return this.lifecycle.job.ledger?.inputs.applied;
+  }
+
+  /** The position comes from a caller, so it is not read before a listing shows it. */
+  async request({ position }: ControlRequest): Promise<ProcedureOutcome> {
+    const { ports, requests } = this.membership;
+    const isKnown =
+      position <= requests.end.position || position <= (await listedPosition(ports.directory));
+    if (isKnown) await this.lifecycle.steering.applyUntil(position);
+    return { ok: true, result: this.answer(position) };
+  }
+
+  private answer(position: number): ControlApplied {
+    const { steering, job } = this.lifecycle;
+    if (steering.followed.applied < position) return { status: 'busy', positions: [] };
+    const effect = steering.effects.get(position) ?? {};
+    const fits = (effect.outcomes?.length ?? 0) <= OUTCOMES_MAX;
+    const positions = job.ledger?.owners.knownPositions() ?? [];
+    return { status: 'applied', positions, ...(fits ? effect : {}) };
+  }
+
+  async pause({ paused }: ControlPause, signal: AbortSignal): Promise<ProcedureOutcome> {
+    const { ports, view, peers } = this.membership;
+    const { clock } = ports;
+    const stored = await storePause(ports, view.epoch, paused).catch(refusalFor);
+    if ('ok' in stored) return stored;
+    const { position } = stored.record;
+    await this.lifecycle.steering.applyUntil(position);
+    const unconfirmed = (): number =>
+      peers.ranks.filter((rank) => (peers.frame(rank)?.steering?.obeyed ?? 0) < position).length;
+    const untilMs = clock.now() + FOLLOW_MS_MAX;
+    while (unconfirmed() > 0 && clock.now() < untilMs && !signal.aborted)
+      await clock.sleep(FOLLOW_POLL_MS, signal);
+    const changed = stored.before.paused !== paused;
+    return { ok: true, result: { changed, unconfirmed: unconfirmed() } };
+  }
+
+  cancel({ items }: ControlCancel): Promise<ProcedureOutcome> {
+    const { ports, view } = this.membership;
+    return this.storeAndApply(() => storeCancel(ports, view.epoch, items, this.applied));
+  }
+
+  add({ addition, retryFailed }: ControlAdd): Promise<ProcedureOutcome> {
+    const { ports, view, options } = this.membership;
+    return this.storeAndApply(async () => {
+      const why = whyUnreadable(options.needs, await readAddition(ports, view.epoch, addition));
+      if (why !== null) throw new Error(`nothing was added: ${why}`);
+      return storeAddOfList(ports, view.epoch, addition, { retryFailed, applied: this.applied });
+    });
+  }
+
+  /** Stores the request as work in progress, so that the job does not end before it is applied. */
+  private async storeAndApply(store: () => Promise<Appended>): Promise<ProcedureOutcome> {
+    const { job, steering } = this.lifecycle;
+    const performed = !job.isReady
+      ? null
+      : job.work?.perform(async () => {
+          const [stored] = await Promise.allSettled([store()]);
+          if (stored.status === 'fulfilled')
+            await steering.applyUntil(stored.value.record.position);
+          return stored;
+        });
+    if (!performed) return { ok: false, text: 'the masters are opening or ending the job' };
+    const stored = await performed;
+    if (stored.status === 'rejected') return refusalFor(stored.reason);
+    const { outcomes, counts } = this.answer(stored.value.record.position);
+    const result = counts ?? (outcomes && { outcomes });
+    if (result === undefined) throw new Error('the request is stored, and a later root applies it');
+    return { ok: true, result };
+  }
+}
+
+export const steeringProcedures = (
+  membership: Membership,
+  lifecycle: MasterLifecycle,
+): Procedure[] => {
+  if (membership.rank !== 0) return [];
+  const root = new SteeringProcedures(membership, lifecycle);
+  return [
+    {
+      name: REQUEST_PROCEDURE,
+      // The call only hastens what root would do anyway, so it may be executed again.
+      effect: 'none',
+      checkArguments: checker(isControlRequest, whyControlRequest),
+      checkResult: checker(isControlApplied, whyControlApplied),
+      run: (args) => root.request(args as ControlRequest),
+    },
+    {
+      name: 'flockstep.pause',
+      effect: 'outside',
+      checkArguments: checker(isControlPause, whyControlPause),
+      checkResult: checker(isControlPaused, whyControlPaused),
+      run: (args, { signal }) => root.pause(args as ControlPause, signal),
+    },
+    {
+      name: 'flockstep.cancel',
+      effect: 'outside',
+      checkArguments: checker(isControlCancel, whyControlCancel),
+      checkResult: checker(isControlCancelled, whyControlCancelled),
+      run: (args) => root.cancel(args as ControlCancel),
+    },
+    {
+      name: 'flockstep.add',
+      effect: 'outside',
+      checkArguments: checker(isControlAdd, whyControlAdd),
+      checkResult: checker(isControlAdded, whyControlAdded),
+      run: (args) => root.add(args as ControlAdd),
+    },
+  ];
+};

@@ -1,0 +1,310 @@
+/**
+ * Makes a master obey the log of requests, in every stage and view [P-244 to P-249].
+ *
+ * Root lists the log periodically and when a command rings, applies the requests on items, and says in
+ * its register how far it has come. The other masters follow that register, which they read anyway.
+ * They list the log themselves while root is silent or the view does not work, and after a stall.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import { inputOf } from '../../base/records/items/item-input.ts';
+import type { Frame } from '../../base/records/record-kinds.ts';
+import { deferred } from '../../base/ports/queues.ts';
+import { paceOf } from '../members/pace.ts';
+import { EVICTED_TEXT } from '../members/rules/view-change.ts';
+import { leasesOf } from '../ledger/rules/lease.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import type { AttemptOutcome } from '../scheduler/attempt-outcome.ts';
+import { applyRequests, type Effect } from '../steering/apply.ts';
+import { CANCELLED } from '../steering/cancel.ts';
+import type { RequestFollower } from '../steering/follower.ts';
+import { appendRequest, type Appending } from '../steering/log.ts';
+import { stateOfView, type OpenedView, type RequestState } from '../steering/rules/state.ts';
+import type { SteeredLedger } from '../steering/target.ts';
+import type { JobWork } from './job-work.ts';
+import type { Membership } from './membership.ts';
+import type { LifecycleEvent, MasterState } from './rules/lifecycle.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+
+/** The least interval between listings of the log, and that while a command is ringing. */
+const LISTING_MS = { usual: 1_000, called: 200 };
+/** Root counts as silent after this many heartbeats, as it does for listings of the views. */
+const MISSED_BEATS = 2;
+/** A master whose loop is this much later than its longest sleep was stalled. */
+const STALL_MS = 2_000;
+/** Root keeps the effects of this many requests for the commands that will ask for them. */
+const EFFECTS_MAX = 256;
+
+const PAUSED = 'the job is paused: no command starts until `flockstep resume`';
+const RESUMED = 'the job is resumed';
+
+type Followed = Required<Omit<NonNullable<Frame['steering']>, 'cancels'>>;
+
+const FOLLOWED_KEYS = ['paused', 'seen', 'obeyed', 'applied'] as const;
+
+const followedIn = ({ steering }: Pick<Frame, 'steering'>): Followed => {
+  const { paused = false, seen = 0, obeyed = 0, applied = 0 } = steering ?? {};
+  return { paused, seen, obeyed, applied };
+};
+
+const evicted = (): never => {
+  throw new FlockstepError('E_EVICTED', EVICTED_TEXT);
+};
+
+/** The parts of `MasterLifecycle` that requests act on. */
+interface Steered {
+  readonly job: JobWork;
+  readonly state: MasterState;
+  dispatch(event: LifecycleEvent): void;
+  fatal(error: unknown): void;
+}
+
+export class Steering {
+  readonly effects = new Map<number, Effect>();
+  private membership: Membership;
+  private readonly master: Steered;
+  private readonly log: RequestFollower;
+  private activeAtMs: number;
+  private newsAtMs = Number.NEGATIVE_INFINITY;
+  private reading: Promise<void> | null = null;
+  private applying: Promise<void> | null = null;
+  /** The reads after a stall that have not returned. */
+  private stalls = 0;
+  /** This master takes no work until it has followed the requests on items up to here. */
+  private required = 0;
+  private change = deferred();
+  private isPauseLogged = false;
+
+  constructor(start: Membership, master: Steered) {
+    this.membership = start;
+    this.master = master;
+    this.log = start.requests;
+    this.activeAtMs = start.ports.clock.now();
+    start.control.feeder?.((position) => this.applyUntil(position));
+  }
+
+  get followed(): Followed {
+    return followedIn(this.membership.own.current);
+  }
+
+  /** True shortly after a request was found, when its command is likely to call. */
+  get hasNews(): boolean {
+    return this.membership.ports.clock.now() - this.newsAtMs < STALL_MS;
+  }
+
+  /** Root only: true while a request on items waits, so that the job must not end. */
+  get hasPending(): boolean {
+    return this.membership.rank === 0 && this.followed.applied < this.state.lastOnItems;
+  }
+
+  /** The log may still end with the state of a retired job. */
+  private get state(): Pick<RequestState, 'paused' | 'lastOnItems'> {
+    const { state } = this.log.end;
+    return state.epoch === this.membership.view.epoch ? state : { paused: false, lastOnItems: 0 };
+  }
+
+  private get isBehind(): boolean {
+    return this.stalls > 0 || this.followed.applied < this.required;
+  }
+
+  enterView(membership: Membership): void {
+    this.membership = membership;
+  }
+
+  /** Root only, before any master works in the view: finds the true end of the log by adding to it. */
+  async openAsRoot(job: Pick<OpenedView, 'creator' | 'selection'>): Promise<void> {
+    const { view, options, ports } = this.membership;
+    const opened = { ...job, view: view.view, needs: [...(options.needs?.columns ?? [])] };
+    await this.append((state) => ({
+      request: { kind: 'open' },
+      facts: stateOfView(state, opened) ?? evicted(),
+    }));
+    const { store } = ports;
+    if (store !== undefined)
+      await withRetry(ports.directory, () => store.beginView(this.log.end.state.removal));
+  }
+
+  /** Root only, when no item is left: the job's end also ends a pause. */
+  async endRun(): Promise<void> {
+    if (!this.state.paused) return;
+    const { view } = this.membership.view;
+    await this.append((state) => (state.view > view ? evicted() : { request: { kind: 'resume' } }));
+  }
+
+  private async append(entry: Appending['entry']): Promise<void> {
+    const { ports, view } = this.membership;
+    this.log.take((await appendRequest(ports, { epoch: view.epoch, entry })).record);
+    this.obey();
+  }
+
+  /** Called when root has opened the job in this view, before this master works in it. */
+  async open(): Promise<void> {
+    await this.log.enterView(this.membership.ports, this.ofRoot.seen);
+    this.required = this.state.lastOnItems;
+    this.obey();
+  }
+
+  /** Resolves once the requests that were stored before this view opened are in the ledger. */
+  async awaitFollowed(): Promise<void> {
+    while (this.followed.applied < this.required) await this.change.promise;
+  }
+
+  /** Holds the work back until the log is read again, if this master has just been stalled. */
+  checkStall(): void {
+    const { ports } = this.membership;
+    const now = ports.clock.now();
+    const wasStalled = now - this.activeAtMs > paceOf(this.membership).pollMs + STALL_MS;
+    this.activeAtMs = now;
+    if (!wasStalled || !this.master.state.hasWorked) return;
+    this.stalls += 1;
+    this.obey();
+    void this.inBackground(async () => {
+      await this.log.refresh(ports);
+      this.required = this.state.lastOnItems;
+      this.stalls -= 1;
+    });
+  }
+
+  /** Called on each iteration of the loops of a view. `isCalled`: a command has just rung. */
+  poll(isCalled = false): void {
+    const { ports } = this.membership;
+    this.checkStall();
+    const now = ports.clock.now();
+    const { seen } = this.ofRoot;
+    const isDue = now - this.log.listedAtMs >= this.listingMs(now, isCalled);
+    if (this.reading === null && (isDue || seen > this.log.end.position)) {
+      const read = (): Promise<void> =>
+        isDue ? this.log.refresh(ports) : this.log.readUntil(ports, seen);
+      this.reading = this.inBackground(read).finally(() => (this.reading = null));
+    }
+    this.obey();
+  }
+
+  private listingMs(now: number, isCalled: boolean): number {
+    const { beatMs } = paceOf(this.membership);
+    const { root } = this.membership.peers;
+    if (root === null && isCalled) return LISTING_MS.called;
+    const followsRoot =
+      root?.frame?.lifecycle !== 'suspended' &&
+      this.master.state.stage === 'working' &&
+      (root?.silentForMs(now) ?? Infinity) < MISSED_BEATS * beatMs;
+    return followsRoot ? Infinity : Math.max(LISTING_MS.usual, beatMs);
+  }
+
+  private get ofRoot(): Followed {
+    const { root } = this.membership.peers;
+    return root === null ? this.followed : followedIn(root.frame ?? {});
+  }
+
+  /** Wakes the main loop only after a change, so that an idle master stays asleep. */
+  private async inBackground(task: () => Promise<void>): Promise<void> {
+    const before = this.followed;
+    try {
+      await task();
+      this.obey();
+    } catch (error) {
+      this.master.fatal(error);
+    }
+    const { seen, applied } = this.followed;
+    if (seen !== before.seen || applied !== before.applied) this.membership.ports.wakeup.nudge();
+  }
+
+  private obey(): void {
+    const { ports, rank, options, view } = this.membership;
+    const { work, ledger, pool } = this.master.job;
+    const { stop, end } = this.log;
+    const { paused } = this.state;
+    const before = this.followed;
+    // A stop ends a pause, so it must come first.
+    if (stop !== null && work !== null)
+      this.master.dispatch({ kind: 'stop-requested', stopRequest: stop });
+    if (this.isBehind) work?.setHold('requests', true);
+    work?.setHold('user', paused);
+    work?.setHold('requests', this.isBehind);
+    for (const lease of ledger?.lost.takeCancelled() ?? []) pool?.kill?.(lease);
+    const mayStillStart = (paused || stop !== null) && work?.hasAssignmentsAhead === true;
+    this.publish({
+      paused,
+      seen: end.position,
+      ...(mayStillStart ? {} : { obeyed: end.position }),
+    });
+    if (end.position !== before.seen && this.master.state.stage === 'working')
+      this.newsAtMs = ports.clock.now();
+    // Until root has opened this view, the pause may be that of a retired job with the same epoch.
+    if (paused === this.isPauseLogged || stop !== null || end.state.view < view.view) return;
+    this.isPauseLogged = paused;
+    // A joined master has a log of its own.
+    if (rank === 0 || options.join !== undefined)
+      ports.log.info({ isForPeople: true }, paused ? PAUSED : RESUMED);
+  }
+
+  private publish(patch: Partial<Followed>): void {
+    const before = this.followed;
+    const steering = { ...before, ...patch };
+    if (FOLLOWED_KEYS.every((key) => steering[key] === before[key])) return;
+    this.membership.own.update({ steering });
+    this.change.resolve();
+    this.change = deferred();
+  }
+
+  /**
+   * Called on each iteration of the main loop, when the peers' positions are known. Root applies the
+   * requests on items, and another master reads what root has applied.
+   */
+  followItems(): void {
+    const { job } = this.master;
+    const { ledger, work } = job;
+    if (this.applying !== null || !job.isReady || ledger === null) return;
+    const { applied } = this.ofRoot;
+    let task: Promise<void> | null | undefined = null;
+    if (this.hasPending) task = work?.perform((outcome) => this.applyAsRoot(ledger, outcome));
+    else if (applied > this.followed.applied) task = this.readLeases(ledger, applied);
+    if (task) this.applying = this.inBackground(() => task).finally(() => (this.applying = null));
+  }
+
+  /** Root only: reads up to a stored request, and applies it unless the job is opening or ending. */
+  async applyUntil(position: number): Promise<void> {
+    await this.log.readUntil(this.membership.ports, position);
+    this.obey();
+    await this.applying;
+    this.followItems();
+    await this.applying;
+  }
+
+  private async readLeases(ledger: Ledger, applied: number): Promise<void> {
+    const { incarnation } = this.membership;
+    await ledger.readShards((state) => leasesOf(state, incarnation).length > 0);
+    this.publish({ applied });
+  }
+
+  private async applyAsRoot(ledger: Ledger, outcome: AttemptOutcome): Promise<void> {
+    const { own } = this.membership;
+    const { end } = this.log;
+    for (const [position, effect] of await applyRequests(this.target(ledger, outcome), end))
+      this.effects.set(position, effect);
+    for (const position of [...this.effects.keys()].slice(0, -EFFECTS_MAX))
+      this.effects.delete(position);
+    // With the positions, a holder waits for the transaction even if its listing is stale.
+    const { work } = own.current;
+    own.note({ work: work && { ...work, positions: ledger.owners.knownPositions() } });
+    await this.readLeases(ledger, end.state.lastOnItems);
+  }
+
+  private target(ledger: Ledger, outcome: AttemptOutcome): SteeredLedger {
+    const { ports, view } = this.membership;
+    const { epoch } = view;
+    return {
+      ports,
+      run: { epoch, selection: ledger.inputs.selection },
+      selector: ledger.inputs,
+      results: ports.corpus(epoch),
+      selectsDone: true,
+      onCancelled: async (item) => {
+        const state = ledger.item(item);
+        if (state === null) return;
+        const attempts = Math.max(1, state.attempts);
+        const lease = { item, ...inputOf(state), token: state.grants, attempts };
+        await outcome.publishUnattempted(lease, CANCELLED);
+      },
+    };
+  }
+}

@@ -1,0 +1,186 @@
+/**
+ * Removes, while the job runs, what departed masters left behind: registers, roster records, lock
+ * files of past views, stages of their attempts and temporary files [P-147].
+ *
+ * Guarantee: no file of a member or candidate is touched. Views stay, so that an evicted master
+ * which resumes learns of its eviction. A pass removes a bounded number of names, and a failed pass
+ * is only logged. Not guaranteed: that everything is removed. Stages of leases that expired before
+ * this master's time, and files of unknown origin, are left to `gc`.
+ */
+import { messageOf } from '../../base/records/errors.ts';
+import type { ResultPort } from '../../base/ports/results.ts';
+import { isIncarnation } from '../../base/records/ids.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { Frame, View } from '../../base/records/record-kinds.ts';
+import type { LostLeases } from '../ledger/lost-leases.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
+import { PeerRegister } from '../members/peers.ts';
+import { removeFrameFiles } from '../members/frame-files.ts';
+
+/** Maximum number of removals in one pass. */
+export const SWEEP_NAMES_MAX = 256;
+const PASS_MS_MIN = 10_000;
+/** Minimum age of a temporary file to remove: longer than any create-once call may take. */
+const TEMPORARY_MS_MIN = 600_000;
+/** Maximum number of registers watched at once. Others are watched once these are removed. */
+const WATCHED_MAX = 256;
+
+export interface SweepContext {
+  /** Masters other than root remove only the stages of items in the shards that they own. */
+  readonly isRoot: boolean;
+  readonly ports: Pick<ControlPorts, 'directory' | 'clock' | 'log'>;
+  readonly view: View;
+  readonly memberTtlMs: number;
+  readonly lost: Pick<LostLeases, 'takeExpired'>;
+  readonly corpus: Pick<ResultPort, 'discard'>;
+}
+
+/** True if the frame's writer is not a candidate and was last a member of a past view. */
+export const isOfOlderView = (frame: Frame, view: View): boolean =>
+  frame.view > 0 && frame.view < view.view && frame.epoch === view.epoch;
+
+export class Sweep {
+  private readonly context: SweepContext;
+  private readonly watched = new Map<string, PeerRegister>();
+  /** When each temporary file was first seen. */
+  private readonly temporary = new Map<string, number>();
+  private notBeforeMs: number;
+  private lastMs: number;
+  private removalsLeft = 0;
+  private running: Promise<void> | null = null;
+
+  constructor(context: SweepContext) {
+    this.context = context;
+    this.lastMs = context.ports.clock.now();
+    this.notBeforeMs = this.lastMs + this.graceMs;
+  }
+
+  /** After this much silence, every observer considers a master stalled or dead. */
+  private get graceMs(): number {
+    return 2 * this.context.memberTtlMs;
+  }
+
+  /** Called on each main loop iteration; starts a pass when one is due. */
+  poll(): void {
+    const { clock, log } = this.context.ports;
+    const now = clock.now();
+    if (this.running !== null || now < this.notBeforeMs) return;
+    this.notBeforeMs = now + Math.max(PASS_MS_MIN, this.context.memberTtlMs);
+    this.running = this.pass(now)
+      .catch((error: unknown) =>
+        log.warn(
+          { error: messageOf(error) },
+          'files of masters that are gone could not be removed yet',
+        ),
+      )
+      .finally(() => (this.running = null));
+  }
+
+  /** Prevents further passes and waits for the running one. Called before leaving the view. */
+  async settled(): Promise<void> {
+    this.notBeforeMs = Number.POSITIVE_INFINITY;
+    await this.running;
+  }
+
+  private async pass(now: number): Promise<void> {
+    const { log } = this.context.ports;
+    // If this master was itself stalled, the silence that it measured proves nothing.
+    const isLate = now - this.lastMs > 2 * Math.max(PASS_MS_MIN, this.graceMs);
+    if (isLate) for (const register of this.watched.values()) register.restartClock();
+    this.lastMs = now;
+    this.removalsLeft = SWEEP_NAMES_MAX;
+    const { isRoot } = this.context;
+    if (isRoot) await this.sweepMembers(now);
+    if (isRoot) await this.sweepLocks();
+    await this.sweepStages(now);
+    if (isRoot) await this.sweepTemporary(now);
+    const removed = SWEEP_NAMES_MAX - this.removalsLeft;
+    if (removed > 0) log.info({ removed }, 'removed files of masters that are gone');
+  }
+
+  private async remove(removal: () => Promise<void>): Promise<void> {
+    if (this.removalsLeft <= 0) return;
+    this.removalsLeft -= 1;
+    await removal();
+  }
+
+  private async sweepMembers(now: number): Promise<void> {
+    const { ports, view } = this.context;
+    const { directory, clock } = ports;
+    const members = new Set(view.members.map(({ incarnation }) => incarnation));
+    const names = directory.listFresh(layout.registers) ?? [];
+    const gone: string[] = [];
+    for (const name of names) {
+      const incarnation = name.replace(/\.json$/, '');
+      if (!isIncarnation(incarnation) || members.has(incarnation)) continue;
+      if (this.watched.size >= WATCHED_MAX && !this.watched.has(incarnation)) continue;
+      const register =
+        this.watched.get(incarnation) ?? new PeerRegister(directory, clock, incarnation);
+      this.watched.set(incarnation, register);
+      if (this.isGone(register, now)) gone.push(incarnation);
+    }
+    const known = new Set(names);
+    for (const incarnation of this.watched.keys())
+      if (!known.has(`${incarnation}.json`)) this.watched.delete(incarnation);
+    if (gone.length === 0) return;
+    const roster = new Set(directory.listFresh(layout.roster(view.run)) ?? []);
+    for (const incarnation of gone) {
+      // Remove the register last, because a later pass finds the other files through it.
+      if (roster.has(`${incarnation}.json`))
+        await this.remove(() => directory.remove(layout.rosterRecord(view.run, incarnation)));
+      if (this.removalsLeft <= 0) return;
+      if (known.has(`${incarnation}.d`))
+        await this.remove(() => removeFrameFiles(directory, incarnation));
+      if (this.removalsLeft <= 0) return;
+      await this.remove(() => directory.remove(layout.register(incarnation)));
+      this.watched.delete(incarnation);
+    }
+  }
+
+  private isGone(register: PeerRegister, now: number): boolean {
+    try {
+      const frame = register.poll();
+      const isPastMember = frame !== null && isOfOlderView(frame, this.context.view);
+      return isPastMember && register.silentForMs(now) >= this.graceMs;
+    } catch {
+      // A damaged register stays for inspection.
+      return false;
+    }
+  }
+
+  /**
+   * Safe, because a master that still requests a past view's lock is evicted or about to change
+   * views [P-57].
+   */
+  private async sweepLocks(): Promise<void> {
+    const { ports, view } = this.context;
+    for (const [place, pattern] of [
+      [layout.locks(view.epoch), /^[0-9]+\.([1-9][0-9]*)\.(?:lock|held)$/],
+      [layout.state(view.epoch), /^cluster\.([1-9][0-9]*)\..+\.lock$/],
+    ] as const)
+      for (const name of ports.directory.listFresh(place) ?? []) {
+        const older = pattern.exec(name)?.[1];
+        if (older !== undefined && Number(older) < view.view)
+          await this.remove(() => ports.directory.remove(`${place}/${name}`));
+      }
+  }
+
+  private async sweepStages(now: number): Promise<void> {
+    const { lost, corpus } = this.context;
+    for (const { item, token } of lost.takeExpired(now - this.graceMs, this.removalsLeft))
+      await this.remove(() => corpus.discard(item, token));
+  }
+
+  private async sweepTemporary(now: number): Promise<void> {
+    const { directory } = this.context.ports;
+    const names = new Set(directory.listFresh(layout.temporary) ?? []);
+    for (const name of this.temporary.keys()) if (!names.has(name)) this.temporary.delete(name);
+    const graceMs = Math.max(TEMPORARY_MS_MIN, this.graceMs);
+    for (const name of names) {
+      const since = this.temporary.get(name);
+      if (since === undefined) this.temporary.set(name, now);
+      else if (/^[0-9a-f]{32}$/.test(name) && now - since >= graceMs)
+        await this.remove(() => directory.remove(`${layout.temporary}/${name}`));
+    }
+  }
+}

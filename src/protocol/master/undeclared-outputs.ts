@@ -1,0 +1,131 @@
+/**
+ * Tells of kept results whose commands may have written outside the job, when the line has no
+ * `--makes`: a file that a command has created is gone, or an input has an earlier content again.
+ */
+import type { Ending } from '../ledger/endings.ts';
+import { searchEnded, type FoundEnding } from '../ledger/ended-items.ts';
+import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
+import { isSelected } from '../ledger/rules/selection.ts';
+import type { LedgerPorts } from '../ledger/types.ts';
+import { pacer } from '../../base/ports/pacer.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import type { AttemptResult, ComparedPath } from '../../base/records/items/item.ts';
+import { escapeRawBytes } from '../../base/strings/bytes.ts';
+import { printable } from '../../base/strings/words.ts';
+import type { FaultOfMade } from '../../base/ports/inputs.ts';
+
+type Ports = Pick<LedgerPorts, 'directory' | 'clock'>;
+
+const isKept = (
+  states: readonly ShardState[],
+  { item, token }: Pick<Ending, 'item' | 'token'>,
+): boolean => {
+  const { items, selection = 0 } = states[shardOf(item, states.length)] ?? {};
+  const state = items?.get(item);
+  return state?.phase === 'done' && state.grants === token && isSelected(state, selection);
+};
+
+const firstOf = (names: Iterable<string>): string | null => {
+  const [first, ...more] = [...new Set(names)].toSorted();
+  if (first === undefined) return null;
+  return printable(escapeRawBytes(first)) + (more.length === 0 ? '' : ` (and ${more.length} more)`);
+};
+
+const isWritten = ({ during, place }: ComparedPath): boolean =>
+  during !== undefined && place !== undefined;
+
+export class MissingOutputs {
+  private readonly faultOf: FaultOfMade;
+  private readonly created = new Set<string>();
+  private readonly missing: (Pick<Ending, 'item' | 'token'> & { readonly name: string })[] = [];
+
+  constructor(faultOf: FaultOfMade) {
+    this.faultOf = faultOf;
+  }
+
+  /** Takes every attempt of the job. */
+  readonly note = async (
+    { ending: { item, token } }: FoundEnding,
+    paths: readonly ComparedPath[],
+  ): Promise<void> => {
+    for (const { name, during } of paths.filter(isWritten)) {
+      if ((await this.faultOf({ name })) === null) continue;
+      if (during === 'created') this.created.add(name);
+      this.missing.push({ item, token, name });
+    }
+  };
+
+  /** Call this when all inputs are listed. */
+  text(states: readonly ShardState[]): string | null {
+    const gone = this.missing.filter((each) => this.created.has(each.name) && isKept(states, each));
+    const first = firstOf(gone.map(({ name }) => name));
+    return (
+      first &&
+      `${first}, which a command has made, is missing; to remake it, declare it with --makes and give --rerun changed`
+    );
+  }
+}
+
+const visitMentioning = async (
+  ports: Ports,
+  states: readonly ShardState[],
+  mentioning: readonly string[],
+  visit: (found: FoundEnding) => void,
+): Promise<void> => {
+  const pace = pacer(ports.clock);
+  for (const shard of mentioning.length === 0 ? [] : states)
+    await withRetry(ports.directory, async () => {
+      for (const found of searchEnded(ports.directory, shard, {
+        mentioning,
+        onDamage: () => undefined,
+      })) {
+        visit(found);
+        await pace();
+      }
+    });
+};
+
+/** The finished items that the run has not named, such as the other contents of its inputs. */
+const unselectedIn = (states: readonly ShardState[]): Set<string> => {
+  const keys = new Set<string>();
+  for (const { items, selection, earlier, setAside } of states) {
+    for (const item of setAside) keys.add(item);
+    if (earlier === 0) continue;
+    for (const [item, state] of items.doneWhere(() => true))
+      if (!isSelected(state, selection)) keys.add(item);
+  }
+  return keys;
+};
+
+const identityOf = ({ origin, name }: AttemptResult): string | undefined => origin ?? name;
+
+/** Names the kept results that another content of their input has followed. Null if there is none. */
+export const restoredText = async (
+  ports: Ports,
+  states: readonly ShardState[],
+): Promise<string | null> => {
+  const others = unselectedIn(states);
+  const startsOfOthers = new Map<string, number>();
+  await visitMentioning(ports, states, [...others], ({ ending: { item, result } }) => {
+    const identity = identityOf(result);
+    if (identity !== undefined && others.has(item))
+      startsOfOthers.set(
+        identity,
+        Math.max(startsOfOthers.get(identity) ?? 0, result.startedAt ?? 0),
+      );
+  });
+  const names: string[] = [];
+  await visitMentioning(ports, states, [...startsOfOthers.keys()], ({ ending, state }) => {
+    const { name = ending.item, paths = [], startedAt = Infinity } = ending.result;
+    // A command that has left nothing in the job has most likely written somewhere else.
+    const writesOutside = state?.record === '' || paths.some(isWritten);
+    const isFollowed = (startsOfOthers.get(identityOf(ending.result) ?? '') ?? 0) > startedAt;
+    if (writesOutside && isFollowed && isKept(states, ending)) names.push(name);
+  });
+  const first = firstOf(names);
+  return (
+    first &&
+    `${first} has an earlier content again and keeps that result, but what its command writes outside {out} ` +
+      'is of the later content; to remake that, declare it with --makes and give --rerun changed'
+  );
+};

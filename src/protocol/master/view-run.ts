@@ -1,0 +1,497 @@
+/**
+ * A master's work in one view: proves the lock with the view's members, opens the job and runs the
+ * main loop until the job ends or the view changes.
+ *
+ * Guarantee: no work relies on a view before all its members have proved the lock in it, and no
+ * publication after that proof has expired. Exchanges of a superseded view are interrupted and void [P-176]. Not
+ * guaranteed: that a view gets proved. If its members cannot hear each other, the next view is
+ * tried, and the job ends after several such views.
+ */
+import {
+  boundedText,
+  FlockstepError,
+  isFlockstepError,
+  messageOf,
+} from '../../base/records/errors.ts';
+import { isFollower, shareOf } from '../../base/records/items/input-share.ts';
+import { largeViewBeatMs } from '../members/rules/pace.ts';
+import type { View } from '../../base/records/record-kinds.ts';
+import { isLeaving, stopOf } from './rules/lifecycle.ts';
+import { endsJob } from '../members/rules/view-change.ts';
+import {
+  isPayloadStatistics,
+  type PayloadStatistics,
+} from '../../base/records/generated/payload-statistics.ts';
+import { agree, exchangeError } from '../members/agreement.ts';
+import { controlProcedures, type MailPace, CallService } from '../rpc/index.ts';
+import { RootBell } from '../members/bell.ts';
+import { openAsRoot } from './job-opening.ts';
+import { readRound } from '../ledger/selection/rounds.ts';
+import { Examiner } from '../proof/examiner.ts';
+import { failedProof } from '../proof/failed-proof.ts';
+import type { MasterLifecycle, ProvedView } from './lifecycle.ts';
+import { MainLoop, type LoopEnd } from './main-loop.ts';
+import { shutdownStep } from '../members/membership.ts';
+import type { Membership } from './membership.ts';
+import { OverviewWriter } from './overview.ts';
+import { paceOf } from '../members/pace.ts';
+import { Prover } from '../proof/prover.ts';
+import { isObservedChange, rootChange } from '../proof/root-change.ts';
+import { isSeenEviction } from '../ledger/shard/errors.ts';
+import { prefetchRegisters } from '../members/parallel-reads.ts';
+import { FAILED_ITEMS_LISTED, statisticsOf } from './final-report.ts';
+import { steeringProcedures } from './steering-procedures.ts';
+import { Sweep } from './sweep.ts';
+import { ViewChange } from '../members/view-change.ts';
+import { ViewMonitor } from '../members/view-monitor.ts';
+
+export type ViewRunEnd =
+  | LoopEnd
+  /** This master asked to leave, and the others continue without it. */
+  | { readonly kind: 'left' };
+
+/** Poll interval while a view opens. */
+const POLL_MS = 100;
+/** Interval between root's listings of the mailboxes while a user may be calling. */
+const CALLER_LISTING_MS = 1_200;
+
+export class ViewRun implements ProvedView {
+  readonly membership: Membership;
+  readonly prover: Prover;
+  readonly monitor: ViewMonitor;
+  private readonly bell: RootBell;
+  private readonly lifecycle: MasterLifecycle;
+  private readonly change: ViewChange | null;
+  private loop: MainLoop | null = null;
+  private calls: CallService | null = null;
+  private sweep: Sweep | null = null;
+  private examiner: Examiner | null = null;
+  /** The newer view that names this master, once one is seen. */
+  private next: View | null = null;
+  private readonly interruption: Promise<never>;
+  private interrupt: (error: unknown) => void = () => undefined;
+
+  constructor(membership: Membership, lifecycle: MasterLifecycle, before: ViewRun | null) {
+    const { options, own } = membership;
+    this.membership = membership;
+    this.lifecycle = lifecycle;
+    this.change =
+      options.failFast === true
+        ? null
+        : new ViewChange({
+            membership,
+            settled: () => lifecycle.job.work?.settled ?? true,
+            mayJoin: () =>
+              this.loop?.mayJoin === true &&
+              lifecycle.state.stage === 'working' &&
+              this.prover.renewal?.inFlight !== true,
+            mayJoinWithChange: () => this.loop?.mayJoin === true,
+            isRenewing: () => this.prover.renewal?.inFlight === true,
+            examination: () => this.examiner,
+            past: lifecycle.past,
+            checkRoots: () => this.checkRoots(),
+          });
+    this.bell = new RootBell(membership.ports.directory, membership.view, membership.incarnation);
+    this.monitor = new ViewMonitor(membership, this.change, before?.monitor.lastCheckMs);
+    this.interruption = new Promise((_, reject) => (this.interrupt = reject));
+    this.interruption.catch(() => undefined);
+    const changes = this.change !== null;
+    this.prover = new Prover({
+      membership,
+      proved: lifecycle.proved,
+      before: before?.prover.renewalTotals ?? null,
+      heartbeat: async () => {
+        own.beat();
+        own.flush();
+        return lifecycle.job.work?.lostLeases() ?? [];
+      },
+      fatal: (error) => {
+        if (this.isCurrent) lifecycle.fatal(error);
+      },
+      interrupted: () => this.interruptReason(),
+      ...(changes
+        ? {
+            onTimeout: (error) => this.isCurrent && lifecycle.suspend(error),
+            countsFailure: endsJob,
+          }
+        : {}),
+    });
+  }
+
+  /** Runs until the view ends. Rejects with the error that ends this master. */
+  async run(): Promise<ViewRunEnd> {
+    try {
+      const opened = await this.opened();
+      if (opened !== null) return { kind: 'changed', view: opened };
+      return await this.work();
+    } catch (error) {
+      if (this.hasLeft(error)) return { kind: 'left' };
+      throw error;
+    }
+  }
+
+  /** Discards this view's probe, waits for its sweep and renewal, and removes its nonce files. */
+  async end(): Promise<void> {
+    const { membership } = this;
+    this.loop?.release();
+    await this.sweep?.settled();
+    await this.prover.settled();
+    await shutdownStep(membership.ports, 'removing the nonce files', () => this.prover.close());
+  }
+
+  /** A changed root counts as the failure of the next generation [P-99]. */
+  private async checkRoots(): Promise<void> {
+    const change = await rootChange(this.membership, this.lifecycle.proved);
+    if (!isObservedChange(change)) return;
+    const failedGeneration = String((this.prover.renewal?.generation ?? 0n) + 1n);
+    throw new FlockstepError('E_CONTROL', boundedText(`${change} (another master is silent)`), {
+      details: { failedGeneration },
+    });
+  }
+
+  /** True until a newer view is seen. */
+  private get isCurrent(): boolean {
+    return this.next === null;
+  }
+
+  /** The reason to interrupt waits in this view, or ''. */
+  private interruptReason(): string {
+    const { state, failure } = this.lifecycle;
+    if (!this.isCurrent) return 'the view has changed';
+    if (!state.mayChange) return '';
+    if (state.stage === 'finishing')
+      return this.isAwaitedLost() ? 'a master was lost at the end' : '';
+    return this.loop === null ? (failure.error?.message ?? '') : '';
+  }
+
+  /** True if `error` is the eviction that this master requested, and it had no work in progress. */
+  private hasLeft(error: unknown): boolean {
+    const { lifecycle } = this;
+    return (
+      isFlockstepError(error) &&
+      error.code === 'E_EVICTED' &&
+      (isLeaving(lifecycle.state) || this.membership.control.leave?.aborted === true) &&
+      (lifecycle.job.work?.settled ?? true)
+    );
+  }
+
+  /**
+   * Resolves to null once the lock is proved and the job is open, or to the view that superseded
+   * this one.
+   */
+  private async opened(): Promise<View | null> {
+    const stop = new AbortController();
+    const monitoring = this.change === null ? null : this.monitorWhileOpening(stop.signal);
+    try {
+      await this.open();
+    } catch (error) {
+      if (this.isCurrent && this.hasTimedOut()) await this.awaitChange(error);
+      if (this.isCurrent) throw this.lifecycle.failure.error ?? error;
+    } finally {
+      stop.abort();
+      await monitoring;
+    }
+    return this.next;
+  }
+
+  /** Polls for lost members and newer views while `open` waits in its exchanges. */
+  private async monitorWhileOpening(signal: AbortSignal): Promise<void> {
+    const { peers, ports, options, view } = this.membership;
+    const pauseMs = Math.max(
+      POLL_MS,
+      largeViewBeatMs(view.members.length, paceOf(this.membership)),
+    );
+    while (!signal.aborted && this.isCurrent && this.lifecycle.failure.error === null) {
+      try {
+        const silentMs = options.memberTtlMs / 4;
+        await prefetchRegisters(ports, peers.due(ports.clock.now(), silentMs));
+        peers.poll(ports.clock.now(), { silentMs, all: true });
+        this.move(await this.monitor.check({ opening: this.lifecycle.state.stage === 'opening' }));
+      } catch (error) {
+        this.lifecycle.fatal(error);
+      }
+      this.lifecycle.checkStopRequest();
+      this.lifecycle.steering.poll();
+      this.lifecycle.job.work?.tick();
+      const why = this.interruptReason();
+      if (why !== '') this.interrupt(new FlockstepError('E_CONTROL', why));
+      else await ports.clock.sleep(pauseMs, signal);
+    }
+    ports.wakeup.nudge();
+  }
+
+  private move(view: View | null): void {
+    if (view === null) return;
+    this.next = view;
+    this.lifecycle.dispatch({ kind: 'superseded' });
+  }
+
+  private async open(): Promise<void> {
+    const { membership, lifecycle, prover } = this;
+    const { options, ports, view, rank } = membership;
+    const { failure } = lifecycle;
+    // The workers start up while the lock is proved and the ledger is read. They get no item
+    // before.
+    lifecycle.job.startWorkers();
+    await this.prove();
+    const exchange = prover.exchange(options.clusterTimeoutMs);
+    const isFounded = view.cause.kind === 'founded';
+    const opened = await agree({ exchange, rank, failure }, 'job-open', async () => {
+      if (rank !== 0) return null;
+      return openAsRoot(membership, lifecycle.job.run, lifecycle.steering);
+    });
+    const { shards, round = 1, selection = 0 } = opened;
+    lifecycle.job.open(
+      { shards, selection, ...(await readRound(ports, view.epoch, round)) },
+      membership,
+    );
+    await lifecycle.steering.open();
+    await prover.prepareRenewal();
+    lifecycle.dispatch({ kind: 'halted' });
+    if (isFounded)
+      await agree({ exchange, rank, failure }, 'start', async () => {
+        // An interruption is not a failure of this step; it also ends the exchange that follows.
+        await Promise.race([lifecycle.job.ready(), this.interruption.catch(() => undefined)]);
+        return null;
+      });
+    else await Promise.race([lifecycle.job.freezeLedger(), this.interruption]);
+    const why = this.interruptReason();
+    if (why !== '') throw new FlockstepError('E_CONTROL', why);
+    this.begin();
+  }
+
+  private begin(): void {
+    const { lifecycle, membership } = this;
+    const { view, rank, peers } = membership;
+    lifecycle.onProved(this);
+    if (lifecycle.job.hasBegun) return;
+    if (rank === 0) lifecycle.job.beginRun();
+    // A joiner may have inputs of its own, so it adds all that it sees. In a large view, one with
+    // the same sources as root does not read them all again [P-184].
+    const sources = lifecycle.job.work?.imports.sources;
+    const hasRootSources = sources !== undefined && sources === peers.root?.frame?.work?.sources;
+    const shares = view.cause.kind === 'founded' || (hasRootSources && isFollower(rank));
+    lifecycle.job.scan(shares ? shareOf(rank, view.members.length) : { rank: 0, size: 1 });
+  }
+
+  get view(): View {
+    return this.membership.view;
+  }
+
+  get isProofValid(): boolean {
+    return this.prover.isProofValid;
+  }
+
+  private async prove(): Promise<void> {
+    const result = await this.prover.proveFirst();
+    const counts = this.change === null ? undefined : endsJob;
+    if (!result.clean) throw await failedProof(this.membership, result, counts);
+  }
+
+  /**
+   * True if opening failed only because a member did not answer, so that another view may succeed.
+   */
+  private hasTimedOut(): boolean {
+    const { lifecycle, prover } = this;
+    return lifecycle.state.mayChange && lifecycle.failure.error === null && prover.hasTimedOut;
+  }
+
+  /** Suspends this master, and resolves when the next view arrives or the master has failed. */
+  private async awaitChange(cause: unknown): Promise<void> {
+    const { lifecycle, membership } = this;
+    const { peers, ports, options } = membership;
+    const near = peers.pollWatched();
+    const now = ports.clock.now();
+    const isSilent = (rank: number): boolean =>
+      peers.get(rank).silentForMs(now) >= options.memberTtlMs / 3;
+    const error = isFlockstepError(cause)
+      ? cause
+      : new FlockstepError('E_CONTROL', messageOf(cause));
+    // In a large view only root knows whether all members are alive; the others expect a change.
+    lifecycle.suspend(error, near.length < peers.ranks.length || near.some(isSilent));
+    while (this.isCurrent && lifecycle.failure.error === null) {
+      await ports.clock.sleep(POLL_MS);
+      lifecycle.dispatch({ kind: 'time', nowMs: ports.clock.now() });
+    }
+  }
+
+  private async work(): Promise<ViewRunEnd> {
+    const { membership, lifecycle, prover, monitor, change } = this;
+    prover.renewal?.restart();
+    this.sweep = this.sweepOf();
+    this.examiner = new Examiner(membership, prover.latest?.members ?? []);
+    const { ledger } = lifecycle.job;
+    const writesOverview = membership.rank === 0 && ledger !== null;
+    const overview = writesOverview ? new OverviewWriter(membership, ledger, lifecycle.job) : null;
+    this.loop = new MainLoop({
+      membership,
+      lifecycle,
+      renewal: prover.renewal,
+      monitor,
+      bell: this.bell,
+      change,
+      hasCalls: () => this.calls?.isActive === true || lifecycle.memberCalls?.isActive === true,
+      hasMailboxes: () => this.calls?.hasMailboxes === true,
+      onTurn: () => {
+        this.calls?.poll();
+        lifecycle.memberCalls?.poll();
+        lifecycle.steering.followItems();
+        if (lifecycle.state.stage !== 'working') return;
+        this.sweep?.poll();
+        overview?.poll();
+      },
+    });
+    this.calls = this.openCalls(this.loop);
+    const close = (): Promise<unknown> =>
+      Promise.all([overview?.close(), this.bell.close(), this.examiner?.close()]);
+    let end: LoopEnd;
+    try {
+      end = await this.loop.run();
+    } finally {
+      await shutdownStep(membership.ports, 'removing overview and bell', close);
+    }
+    if (end.kind === 'changed') {
+      this.move(end.view);
+      // Calls are not answered in a view that has ended.
+      await this.endCalls();
+    } else await this.calls.close();
+    return end;
+  }
+
+  private sweepOf(): Sweep | null {
+    const { membership, lifecycle } = this;
+    const { ports, view, options, rank } = membership;
+    if (lifecycle.job.ledger === null) return null;
+    return new Sweep({
+      isRoot: rank === 0,
+      ports,
+      view,
+      memberTtlMs: options.memberTtlMs,
+      lost: lifecycle.job.ledger.lost,
+      corpus: ports.corpus(view.epoch),
+    });
+  }
+
+  /** Settles the outstanding calls, within the time allowed for a shutdown step. */
+  async endCalls(): Promise<void> {
+    await shutdownStep(this.membership.ports, 'ending the calls', async () => this.calls?.close());
+  }
+
+  /**
+   * Polling of mail for a master without procedures of its own: root's register says which members
+   * call and whether mailboxes exist [P-240].
+   */
+  private mailPace(): MailPace {
+    const { membership, lifecycle } = this;
+    const { pollMs } = paceOf(membership);
+    // A caller rings the bell. While the job stops, root lists its mail in place of the roster.
+    const mayBeCalled =
+      this.change?.expectsNews === true ||
+      lifecycle.steering.hasNews ||
+      stopOf(lifecycle.state) !== null;
+    const isQuick = membership.rank === 0 && mayBeCalled;
+    const listingMs = Math.min(
+      membership.options.memberTtlMs / 2,
+      isQuick ? CALLER_LISTING_MS : Infinity,
+    );
+    const { calling = [], mailed = false } = lifecycle.job.ledger?.owners.all ?? {};
+    const isAsked = membership.rank === 0 || mailed;
+    return {
+      pollMs,
+      outsideMs: isAsked ? listingMs : Number.POSITIVE_INFINITY,
+      callers: calling,
+    };
+  }
+
+  private openCalls(loop: MainLoop): CallService {
+    const { membership, prover, lifecycle } = this;
+    const { view, rank, incarnation, inputs, own, peers, ports, control, options } = membership;
+    const controls = controlProcedures({
+      rank,
+      view: view.view,
+      statistics: () => statisticsOf(membership, lifecycle.job.work?.counters ?? null, true),
+      vote: () => ({
+        ...loop.vote(),
+        active: lifecycle.job.work?.active ?? 0,
+        stopping: stopOf(lifecycle.state),
+      }),
+      stopping: () => stopOf(lifecycle.state),
+      stop: (kind) => lifecycle.dispatch({ kind: 'stop-requested', stopRequest: kind }),
+      nextRenewal: () => prover.renewal?.next() ?? { refusal: 'nothing is renewed in this view' },
+      renewedUpTo: () => prover.renewal?.begunOrAsked ?? 0n,
+      renew: (generation) => prover.renewal?.ask(generation),
+      unstartedLeases: () => lifecycle.job.work?.queuedCount ?? 0,
+      releaseLeases: async (count) => lifecycle.job.work?.releaseQueued(count),
+    });
+    const { calls = {} } = control;
+    const service = new CallService({
+      epoch: view.epoch,
+      rank,
+      incarnation,
+      host: inputs.identity?.host ?? '',
+      own,
+      peers,
+      ports: { ...ports, ...ports.calls },
+      mayAct: () => this.isCurrent && lifecycle.mayAct,
+      tally: lifecycle.callTally,
+      procedures: [
+        ...controls,
+        ...steeringProcedures(membership, lifecycle),
+        ...(calls.procedures ?? []),
+      ],
+      persistent: (calls.persistent ?? false) || calls.outbox !== undefined,
+      outbox: calls.outbox ?? null,
+      drainMs: options.shutdownGraceMs,
+      ...(control.calls === undefined ? { pace: () => this.mailPace() } : {}),
+    });
+    calls.onOpen?.(service);
+    return service;
+  }
+
+  /**
+   * Returns E_EVICTED if a newer view has dropped this master. Eviction then replaces `first` as
+   * the cause, because the others may have taken over this master's work and removed its files.
+   */
+  async eviction(first: FlockstepError): Promise<FlockstepError | null> {
+    const { ports } = this.membership;
+    if (this.change === null || isSeenEviction(first)) return null;
+    let evicted: FlockstepError | null = null;
+    await shutdownStep(ports, 'looking for a newer view', async () => {
+      evicted = await this.monitor.eviction();
+    });
+    return evicted;
+  }
+
+  /**
+   * The final exchange of a job: returns all members' statistics in rank order. A master lost
+   * meanwhile does not block the others, because its work is in the ledger.
+   */
+  async exchangeStatistics(own: PayloadStatistics): Promise<PayloadStatistics[]> {
+    const { membership, prover, lifecycle } = this;
+    const { options, ports } = membership;
+    const exchange = prover.exchange(options.shutdownGraceMs + options.memberTtlMs);
+    const collected = await exchange('final-statistics', own);
+    if (!collected.ok) {
+      if (!lifecycle.state.mayChange || collected.silent !== true)
+        throw exchangeError(collected, 'E_SHUTDOWN');
+      ports.log.warn(
+        { error: collected.error },
+        'the report lacks the statistics of the other masters',
+      );
+      return [own];
+    }
+    await lifecycle.job.ledger?.readFailed(FAILED_ITEMS_LISTED);
+    return collected.payloads.filter((payload) => isPayloadStatistics(payload));
+  }
+
+  /** True if a master whose message the final exchange needs has been silent for the TTL. */
+  private isAwaitedLost(): boolean {
+    const { peers, ports, options, rank } = this.membership;
+    const isLost = (each: number): boolean =>
+      peers.get(each).silentForMs(ports.clock.now()) > options.memberTtlMs;
+    const awaited = rank === 0 ? peers.ranks : [0];
+    if (!awaited.some(isLost)) return false;
+    peers.pollWatched();
+    return awaited.some(isLost);
+  }
+}

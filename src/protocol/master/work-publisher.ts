@@ -1,0 +1,96 @@
+/**
+ * Publishes a master's work report in its register: promptly if a peer may be waiting for it,
+ * otherwise at a low rate.
+ */
+import { isSameReport, type WorkReport } from '../ledger/rules/shard-owners.ts';
+import { stopOf } from './rules/lifecycle.ts';
+import { BUSY_POLL_MS } from '../members/rules/pace.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import type { MasterLifecycle } from './lifecycle.ts';
+import type { Membership } from './membership.ts';
+import { largeViewPollMsOf, paceOf } from '../members/pace.ts';
+import type { Work } from '../scheduler/work.ts';
+
+/** After this many missed heartbeats, root no longer relies on an owner's report of its shards. */
+const MISSED_BEATS = 2;
+
+export interface WorkPublisherContext {
+  readonly membership: Membership;
+  readonly lifecycle: MasterLifecycle;
+  readonly work: Work;
+  readonly ledger: Ledger;
+  /** True if a caller has used mailbox files. */
+  readonly hasMailboxes: () => boolean;
+}
+
+export class WorkPublisher {
+  private readonly context: WorkPublisherContext;
+  private published: WorkReport | null = null;
+  private publishedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(context: WorkPublisherContext) {
+    this.context = context;
+  }
+
+  publish(idle: boolean): void {
+    const { membership, lifecycle, work, ledger } = this.context;
+    const { own, ports } = membership;
+    const next = this.report(idle);
+    const isAwaited =
+      next.active === 0 ||
+      work.idleWorkerCount > 0 ||
+      work.fairShare.isWaiting ||
+      work.failures.isNear ||
+      ledger.owners.hasIdleWorkers ||
+      this.published?.imported !== next.imported ||
+      this.published.measuring !== next.measuring ||
+      stopOf(lifecycle.state) !== null;
+    // While all workers are busy, the numbers serve only progress displays.
+    const pauseMs = isAwaited
+      ? largeViewPollMsOf(membership)
+      : Math.max(BUSY_POLL_MS, paceOf(membership).pollMs);
+    const now = ports.clock.now();
+    if (now - this.publishedAtMs < pauseMs || isSameReport(next, this.published))
+      return own.note({ work: next });
+    this.published = next;
+    this.publishedAtMs = now;
+    own.update({ work: next });
+  }
+
+  private report(idle: boolean): WorkReport {
+    const { membership, lifecycle, work, ledger } = this.context;
+    const { incarnation, peers, rank } = membership;
+    const { published, failed, attempts } = work.counters;
+    const { health: fitness } = ledger.claims;
+    const isSettled = work.settled && !lifecycle.job.isBusy && ledger.owners.behind(false) === null;
+    const report: WorkReport = {
+      idle,
+      // Root reports the highest positions that any member wrote; the others what they have read or
+      // written.
+      positions: rank === 0 ? ledger.owners.knownPositions() : ledger.positions(),
+      // Zero only when nothing at all is in progress, because root waits for zero in a drained
+      // stop.
+      active: isSettled ? 0 : Math.max(1, work.active),
+      unbegun: work.queuedCount,
+      imported: lifecycle.job.hasImported,
+      ...work.imports.report,
+      ...(lifecycle.job.explorer?.reportsMeasuring === true && { measuring: true }),
+      published,
+      failed,
+      attempts,
+      hungry: work.idleWorkerCount,
+      taken: fitness.healthOf(incarnation).taken,
+      failing: ledger.claims.isFailing,
+      ...(work.admission && { capacity: work.admission.capacity }),
+      ...ledger.owners.ownReport(),
+      shown: work.status.report(work.active),
+    };
+    if (rank !== 0) return report;
+    const isCalling = (each: number): boolean => (peers.frame(each)?.calls ?? null) !== null;
+    const mail = { calling: peers.ranks.filter(isCalling), mailed: this.context.hasMailboxes() };
+    const now = membership.ports.clock.now();
+    const silentMs = MISSED_BEATS * paceOf(membership).beatMs;
+    const silent = peers.ranks.filter((each) => peers.get(each).silentForMs(now) > silentMs);
+    return { ...report, ...ledger.owners.summarize(report, mail, silent) };
+  }
+}

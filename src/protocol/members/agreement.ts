@@ -1,0 +1,71 @@
+/**
+ * A barrier at which each master reports whether its part of a common step succeeded, so that the
+ * step succeeds on all masters or on none. The lowest failing rank supplies the error code.
+ */
+import {
+  FlockstepError,
+  boundedText,
+  knownCode,
+  type ErrorCode,
+} from '../../base/records/errors.ts';
+import { isTimeoutText } from '../../base/records/timeout-texts.ts';
+import type { Exchange } from '../../base/ports/exchange.ts';
+import {
+  isPayloadBarrier,
+  type PayloadBarrier,
+} from '../../base/records/generated/payload-barrier.ts';
+import type { FirstError } from './membership.ts';
+
+/** The values that root distributes at a barrier. */
+export type RootValues = Pick<PayloadBarrier, 'shards' | 'round' | 'selection'>;
+
+/**
+ * Runs `part`, then waits for the other masters. Resolves to root's values; rejects with the first
+ * failure.
+ */
+export const agree = async (
+  context: { exchange: Exchange; rank: number; failure: FirstError },
+  phase: string,
+  step: () => Promise<RootValues | null>,
+): Promise<RootValues> => {
+  const { exchange, rank, failure } = context;
+  const message: PayloadBarrier = {
+    schema: 'flockstep-payload-barrier-v1',
+    rank,
+    code: '',
+    error: '',
+    shards: 0,
+  };
+  try {
+    Object.assign(message, await step());
+  } catch (cause) {
+    failure.set(cause);
+    message.code = failure.error?.code ?? 'E_CONTROL';
+    message.error = boundedText(failure.error?.message ?? '');
+  }
+  const result = await exchange(phase, message);
+  if (failure.error !== null) throw failure.error;
+  if (!result.ok) throw exchangeError(result, 'E_CONTROL');
+  const messages = result.payloads.map((payload, from) => admit(payload, from, phase));
+  return messages[0] ?? { shards: 0 };
+};
+
+/**
+ * The error for a failed exchange. If a peer's failure ended it, the error has that peer's code.
+ */
+export const exchangeError = (
+  result: { readonly error: string; readonly code?: string },
+  otherwise: ErrorCode,
+): FlockstepError => {
+  if (result.code !== undefined) return new FlockstepError(knownCode(result.code), result.error);
+  const isSlow = otherwise === 'E_CONTROL' && isTimeoutText(result.error);
+  return new FlockstepError(isSlow ? 'E_SLOW' : otherwise, result.error);
+};
+
+const admit = (payload: unknown, from: number, phase: string): PayloadBarrier => {
+  if (!isPayloadBarrier(payload) || payload.rank !== from)
+    throw new FlockstepError('E_CONTROL', `malformed ${phase} message from master ${from}`);
+  if (payload.code !== '')
+    throw new FlockstepError(knownCode(payload.code), `master ${from}: ${payload.error}`);
+  return payload;
+};

@@ -1,0 +1,202 @@
+/**
+ * Root's tracking of candidates: masters that want to join the current view [P-177].
+ *
+ * Guarantee: a candidate counts as live only after it has echoed a sequence number that root wrote
+ * after finding it, so the files of a dead process never count. An unreadable roster record or
+ * register blocks nothing: it is logged and retried with backoff. Not guaranteed: that a candidate
+ * is still alive when the new view exists; the view then changes again.
+ */
+import { messageOf } from '../../base/records/errors.ts';
+import { takeBells } from './bell.ts';
+import { invitationPath, invitationsIn } from './invitation.ts';
+import { isIncarnation } from '../../base/records/ids.ts';
+import { layout } from '../../base/records/layout.ts';
+import { ROSTER, type Roster, type View } from '../../base/records/record-kinds.ts';
+import type { JoinerStatus } from './rules/rendezvous.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
+import type { PastMembers } from './past-members.ts';
+import { PeerRegister } from './peers.ts';
+import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import type { OwnRegister } from './register.ts';
+import { rendezvousMessageOf } from './roster-reader.ts';
+import { hasEnded } from './rules/register.ts';
+
+/**
+ * Interval between listings of the roster: a little less than root's loop period of about a second.
+ */
+const LISTING_MS = 800;
+/** How long root polls quickly after finding a candidate or a bell. */
+const ANSWER_MS = 2_000;
+/** Upper bound of the exponential backoff for unreadable candidates. */
+const RETRY_MS_MAX = 30_000;
+
+interface Candidate {
+  readonly roster: Roster;
+  readonly register: PeerRegister;
+  /** The lowest sequence number of root's register that the candidate must echo. */
+  readonly challenge: number;
+}
+
+export class Candidates {
+  private readonly ports: Pick<ControlPorts, 'directory' | 'clock' | 'log'>;
+  private readonly own: OwnRegister;
+  private readonly view: View;
+  /**
+   * The key is the incarnation. Null marks one to ignore: a present or past member, an ended master or a
+   * foreign record.
+   */
+  private readonly known = new Map<string, Candidate | null>();
+  /** Unreadable candidates, with the time of the next attempt and the last error logged. */
+  private readonly retries = new Map<
+    string,
+    { untilMs: number; pauseMs: number; logged: string }
+  >();
+  private readonly past: PastMembers;
+  private listedAtMs = Number.NEGATIVE_INFINITY;
+  /** When a new candidate or a bell was last found. */
+  private newsAtMs: number = Number.NEGATIVE_INFINITY;
+
+  constructor(ports: ControlPorts, own: OwnRegister, view: View, past: PastMembers) {
+    this.past = past;
+    this.ports = ports;
+    this.own = own;
+    this.view = view;
+    for (const { incarnation } of view.members) this.known.set(incarnation, null);
+  }
+
+  /**
+   * True shortly after a new candidate or a bell was found, when a register is likely to change.
+   */
+  get expectsNews(): boolean {
+    return this.ports.clock.now() - this.newsAtMs < ANSWER_MS;
+  }
+
+  /** The registers that the next poll reads. */
+  get registers(): PeerRegister[] {
+    return [...this.known.values()].flatMap((candidate) => candidate?.register ?? []);
+  }
+
+  /**
+   * Lists the roster if that is due, then polls all known candidates. `ttlMs` is the member TTL.
+   */
+  poll(ttlMs: number): JoinerStatus[] {
+    const { clock } = this.ports;
+    const now = clock.now();
+    if (now - this.listedAtMs >= LISTING_MS) {
+      this.listedAtMs = now;
+      this.list(now);
+    }
+    const seen: JoinerStatus[] = [];
+    for (const candidate of this.known.values()) {
+      if (candidate === null) continue;
+      const status = this.pollCandidate(candidate, ttlMs);
+      if (status !== null) seen.push(status);
+    }
+    return seen;
+  }
+
+  private pollCandidate(candidate: Candidate, ttlMs: number): JoinerStatus | null {
+    const { roster, register, challenge } = candidate;
+    try {
+      register.poll();
+    } catch (error) {
+      this.known.delete(roster.incarnation);
+      this.scheduleRetry(roster.incarnation, messageOf(error));
+      return null;
+    }
+    const { frame } = register;
+    if (frame !== null) this.retries.delete(roster.incarnation);
+    if (hasEnded(frame)) {
+      this.known.set(roster.incarnation, null);
+      return null;
+    }
+    const { heard, client }: Record<string, unknown> = rendezvousMessageOf(frame) ?? {};
+    const answers = Array.isArray(heard) ? (heard as unknown[]) : [];
+    const { incarnation } = this.own.current;
+    const isAnswer = (answer: unknown): boolean =>
+      typeof answer === 'object' &&
+      answer !== null &&
+      'incarnation' in answer &&
+      answer.incarnation === incarnation &&
+      'sequence' in answer &&
+      typeof answer.sequence === 'number' &&
+      answer.sequence >= challenge;
+    const moves = register.silentForMs(this.ports.clock.now()) < ttlMs / 4;
+    return {
+      roster,
+      live: frame?.lifecycle === 'joining' && moves && answers.some(isAnswer),
+      failed: frame?.failure !== null,
+      client: typeof client === 'string' ? client : '',
+    };
+  }
+
+  private list(now: number): void {
+    let names: string[] | null;
+    try {
+      names = this.ports.directory.listFresh(layout.roster(this.view.run));
+    } catch (error) {
+      // If the directory is really failing, the next heartbeat reports it.
+      return this.ports.log.warn(
+        { error: messageOf(error) },
+        'masters that want to join cannot be listed yet',
+      );
+    }
+    if (takeBells(this.ports.directory, this.view.run, names ?? [])) this.newsAtMs = now;
+    this.removeOldInvitations(names ?? []);
+    const unknown = (names ?? [])
+      .map((name) => (name.endsWith('.json') ? name.slice(0, -5) : ''))
+      .filter((incarnation) => isIncarnation(incarnation) && !this.known.has(incarnation));
+    if (unknown.length === 0 || !this.past.load(this.ports, this.view)) return;
+    for (const incarnation of unknown) {
+      if (this.past.has(incarnation)) {
+        this.known.set(incarnation, null);
+        continue;
+      }
+      const scheduleRetry = this.retries.get(incarnation);
+      if (scheduleRetry === undefined || now >= scheduleRetry.untilMs) this.read(incarnation);
+    }
+  }
+
+  /** A root that was lost during a probation has left its invitation. */
+  private removeOldInvitations(names: readonly string[]): void {
+    const { run, view } = this.view;
+    for (const invitation of invitationsIn(names))
+      if (invitation.view < view)
+        this.ports.directory.remove(invitationPath(run, invitation)).catch(() => undefined);
+  }
+
+  /** Makes one attempt, because retrying would stall the main loop. A later listing tries again. */
+  private read(incarnation: string): void {
+    const { directory, clock } = this.ports;
+    const { run } = this.view;
+    try {
+      const path = layout.rosterRecord(run, incarnation);
+      const opened = readRecordOnce(directory, path, ROSTER);
+      if (!opened.ok) return this.scheduleRetry(incarnation, opened.reason);
+      const roster = opened.value;
+      const isIts = roster.incarnation === incarnation && roster.run === run;
+      const register = new PeerRegister(directory, clock, incarnation, this.own.carrierControl);
+      const challenge = this.own.written + 1;
+      // Writes the frame whose sequence number is the challenge.
+      this.own.update({});
+      this.newsAtMs = clock.now();
+      this.known.set(incarnation, isIts ? { roster, register, challenge } : null);
+    } catch (error) {
+      this.scheduleRetry(incarnation, messageOf(error));
+    }
+  }
+
+  private scheduleRetry(incarnation: string, text: string): void {
+    const { clock, log } = this.ports;
+    const before = this.retries.get(incarnation);
+    const pauseMs = Math.min(2 * (before?.pauseMs ?? LISTING_MS / 2), RETRY_MS_MAX);
+    // A name often becomes visible before its content, so the first failure is not logged.
+    const logged = before === undefined ? '' : text;
+    this.retries.set(incarnation, { untilMs: clock.now() + pauseMs, pauseMs, logged });
+    if (before !== undefined && before.logged !== text)
+      log.warn(
+        { incarnation, error: text },
+        'a master that wants to join cannot be read; it will be retried',
+      );
+  }
+}

@@ -1,0 +1,211 @@
+/** The events that a master reports while it runs, and the outcome with which it ends. */
+import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
+import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
+import type { Campaign, NewBugs } from '../../base/records/exploration/entry.ts';
+import type { ErrorCode } from '../../base/records/errors.ts';
+import type { LockKind } from '../../base/records/lock-kinds.ts';
+
+/** What a running master reports to `onEvent`. `kind` distinguishes the events. */
+export type MasterEvent =
+  /** Some masters have not arrived yet, or a master of an earlier run may still be alive. */
+  | { readonly kind: 'waiting'; readonly why: string }
+  | {
+      readonly kind: 'joined';
+      readonly rank: number;
+      readonly size: number;
+      readonly view: number;
+      readonly epoch: string;
+      readonly resumed: boolean;
+    }
+  /** The view changed during the job. */
+  | {
+      readonly kind: 'view';
+      readonly view: number;
+      readonly rank: number;
+      readonly size: number;
+      /** Number of distinct hosts after and before the change. */
+      readonly hosts: number;
+      readonly hostsBefore: number;
+      /** Human-readable names of masters. */
+      readonly joined: readonly string[];
+      readonly left: readonly string[];
+      readonly evicted: readonly string[];
+    }
+  | {
+      readonly kind: 'qualified';
+      /** The kind of lock in use. */
+      readonly lock?: LockKind;
+      readonly verified: boolean;
+      readonly clients: number;
+      readonly generation: string;
+      readonly transcript: string;
+      readonly elapsedMs: number;
+    }
+  | {
+      readonly kind: 'renewed';
+      readonly generation: string;
+      readonly verified: boolean;
+      readonly transcript: string;
+      readonly elapsedMs: number;
+    }
+  /** Emitted once per master, with the totals of the proof's renewals. */
+  | {
+      readonly kind: 'renewals';
+      readonly metrics: RenewalMetrics;
+      readonly quarantined: number;
+      /** The master's last proof has failed. `metrics` then has its generation. */
+      readonly hasFailed: boolean;
+      /** The cause of the last failure in any view, or ''. */
+      readonly lastFailure: string;
+    }
+  | { readonly kind: 'refused-input'; readonly name: string; readonly text: string }
+  /** Totals of all masters, emitted once all have scanned their inputs. */
+  | { readonly kind: 'imported'; readonly found: number; readonly added: number }
+  /** Some finished items were run with a different command. */
+  | {
+      readonly kind: 'command-changed';
+      readonly finished: number;
+      readonly before: string;
+      /** The programs and named files that were edited, if the command line itself is unchanged. */
+      readonly edited?: readonly string[];
+      /** Number of different commands that these items ran with; `before` is the latest. */
+      readonly commands?: number;
+    }
+  | {
+      readonly kind: 'progress';
+      readonly items: number;
+      readonly done: number;
+      readonly failed: number;
+      /** Items among `done` that this run does not select. Omitted if there are none. */
+      readonly earlier?: number;
+      /** Open or failed items that this run does not select, so far. Omitted if there are none. */
+      readonly setAside?: number;
+      /** The job's records are still being read, so the figures may be too low. */
+      readonly isOpening?: true;
+      readonly isPaused?: true;
+      readonly pending: number;
+      readonly leased: number;
+      /** Commands running on this master. */
+      readonly active: number;
+      /** Commands running on all masters, as last reported to root. Omitted if unknown. */
+      readonly running?: number;
+      /** Present if the job explores. */
+      readonly campaign?: Campaign;
+      /**
+       * Computes the position of the first open input in the shards that this master owns. Returns
+       * Infinity if none is open, and 0 while inputs are still being listed.
+       */
+      readonly firstOpen?: () => number;
+      /** Computes whether no pending item fits any host. Present if items have their own needs. */
+      readonly areAllTooLarge?: () => boolean;
+    }
+  | {
+      readonly kind: 'attempt-failed';
+      readonly item: string;
+      readonly name: string | null;
+      readonly token: number;
+      readonly reason: string;
+      readonly final: boolean;
+    }
+  /**
+   * Commands fail on this master but not on others, so it claims items only with backoff [P-138].
+   */
+  | {
+      readonly kind: 'resting';
+      readonly host: string;
+      readonly failures: number;
+      readonly reason: string;
+      /** Last line of standard error, or ''. */
+      readonly said: string;
+    }
+  /**
+   * The exploration has found bugs. Each master emits this once it has read of them, and `isOwn` is
+   * true for exactly one: the master that has recorded them.
+   */
+  | {
+      readonly kind: 'new-bugs';
+      readonly bugs: NewBugs;
+      readonly isOwn: boolean;
+      readonly campaign: Campaign;
+    }
+  /** Emitted for each stronger request. With `isImmediate`, the running commands are ended. */
+  | { readonly kind: 'draining'; readonly why: string; readonly isImmediate?: true }
+  | { readonly kind: 'quiescent'; readonly elapsedMs: number };
+
+/**
+ * The masters' agreement that no work was left.
+ *
+ * @internal The protocol that ends a job makes it; a program reads the counts of `RunSummary`.
+ */
+export interface QuiescenceProof {
+  readonly token: string;
+  /** Digest of the ledger positions on which every vote agreed. */
+  readonly ledger: string;
+  readonly positions: readonly number[];
+  readonly votes: number;
+}
+
+/** The state of the job and the statistics of the run when a master ended. */
+export interface RunSummary {
+  readonly epoch: string;
+  readonly run: string;
+  readonly view: number;
+  readonly resumed: boolean;
+  readonly masters: number;
+  readonly clients: number;
+  readonly syntheticTopology: boolean;
+  readonly verified: boolean;
+  /** The kind of lock of the last proof. Omitted if none began. */
+  readonly lock?: LockKind;
+  /** A 63-bit number in decimal. */
+  readonly generation: string;
+  readonly transcript: string;
+  readonly scope: string;
+  readonly items: number;
+  readonly done: number;
+  readonly failed: number;
+  /**
+   * Open or failed items that this run does not select; `items` excludes them. Omitted if there are
+   * none.
+   */
+  readonly setAside?: number;
+  /** Items among `done` that this run does not select. Omitted if there are none. */
+  readonly earlier?: number;
+  /** The run ended before all its inputs were listed. */
+  readonly incomplete?: true;
+  /** Present if the job explores. */
+  readonly campaign?: Campaign;
+  /** At most 100 entries. */
+  readonly failedItems: readonly {
+    readonly item: string;
+    readonly name: string | null;
+    readonly reason: string;
+  }[];
+  /** In rank order. Masters that could no longer be reached are missing. */
+  readonly statistics: readonly PayloadStatistics[];
+  readonly quiescence: QuiescenceProof | null;
+  /** This master's renewals; null if there was nothing to renew. */
+  readonly renewals: RenewalMetrics | null;
+  readonly elapsedMs: number;
+}
+
+/** Message of E_INTERRUPTED when there is no job to resume yet. */
+export const STOPPED_EARLY = 'asked to stop before work began';
+
+/** How a master has ended. `runMaster` resolves to it. */
+export interface MasterOutcome {
+  readonly exitCode: number;
+  /** Null if the exit code is 0, or 1 (failed items). */
+  readonly error: { readonly code: ErrorCode; readonly message: string } | null;
+  /** Rank in the view, or null if the master never joined one. */
+  readonly rank: number | null;
+  /**
+   * The master left on request or was evicted. The root of a later view reports how the job ends.
+   */
+  readonly othersGoOn?: true;
+  /**
+   * The job's final state as this master knows it. Only root is sure to have all masters'
+   * statistics.
+   */
+  readonly summary: RunSummary | null;
+}

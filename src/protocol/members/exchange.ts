@@ -1,0 +1,258 @@
+/**
+ * Runs one exchange phase over registers: each peer writes its message, root collects them and
+ * writes its decision, and the peers read it [P-30].
+ *
+ * All phases of a proof share one absolute deadline. Every wait polls at least once, even after the
+ * deadline [P-32]. The last decision stays in root's register for late readers [P-34].
+ */
+import { boundedText } from '../../base/records/errors.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type { Log } from '../../base/ports/log.ts';
+import type { Wakeup } from '../../base/ports/wakeup.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { contributionOf, decisionOf, type PhaseKey } from './rules/exchange.ts';
+import {
+  isTimeoutText,
+  timeoutTextOfRoot,
+  TIMEOUT_TEXT_OF_PEER,
+} from '../../base/records/timeout-texts.ts';
+import type { Exchange, ExchangeResult } from '../../base/ports/exchange.ts';
+import { layout } from '../../base/records/layout.ts';
+import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
+import { nextPollMs } from './rules/pace.ts';
+import type { Frame } from '../../base/records/record-kinds.ts';
+import { isTransientStoreError } from '../../base/ports/retry-policy.ts';
+import type { Peers } from './peers.ts';
+import type { OwnRegister } from './register.ts';
+import { prefetchRegisters } from './parallel-reads.ts';
+
+export interface ExchangeContext {
+  readonly rank: number;
+  readonly size: number;
+  readonly own: OwnRegister;
+  readonly peers: Peers;
+  readonly directory: SharedDirectory;
+  readonly clock: Clock;
+  readonly wakeup: Wakeup;
+  /** Gets a debug line when root refuses a message because of its token. */
+  readonly log?: Log;
+  /** The reason to abandon the exchange, such as a view change, or ''. */
+  readonly interrupted?: () => string;
+  /** Whether a peer's failure with this code ends the exchange. By default every failure does. */
+  readonly countsFailure?: (code: string) => boolean;
+  /**
+   * For background exchanges: the minimum sleep between polls, as a fraction of the remaining time,
+   * so that any number of exchanges fits one deadline. By default polls are as fast as possible.
+   */
+  readonly sleepFraction?: number;
+  /** The sleep between polls in a large view. */
+  readonly largeViewPollMs?: number;
+}
+
+/** Polls until there is a result or the deadline passes, and at least once. */
+const pollUntil = async <T>(
+  context: ExchangeContext,
+  deadlineMs: number,
+  poll: () => T | null,
+  prepare?: () => Promise<void>,
+): Promise<T | null> => {
+  const { clock, wakeup, sleepFraction, largeViewPollMs = 0 } = context;
+  const beganMs = clock.now();
+  const sleep = (share: number): Promise<void> => {
+    const now = clock.now();
+    const leftMs = deadlineMs - now;
+    const bounds = { leastMs: Math.max(largeViewPollMs, leftMs * share), mostMs: leftMs };
+    return wakeup.idle(now + nextPollMs(now - beganMs, bounds));
+  };
+  // The other masters sleep too, so a poll right after this master's write would find nothing.
+  if (sleepFraction !== undefined) await sleep(sleepFraction);
+  for (let attempt = 0; ; attempt++) {
+    await prepare?.();
+    const found = poll();
+    if (found !== null) return found;
+    if (clock.now() >= deadlineMs) return null;
+    if (sleepFraction !== undefined) await sleep(sleepFraction);
+    else if (largeViewPollMs > 0)
+      await wakeup.idle(Math.min(deadlineMs, clock.now() + largeViewPollMs));
+    else await wakeup.wait(deadlineMs, attempt);
+  }
+};
+
+type Failed = Extract<ExchangeResult, { ok: false }>;
+
+const failedPeer = (context: ExchangeContext, only?: number): Failed | null => {
+  const why = context.interrupted?.() ?? '';
+  if (why !== '') return { ok: false, error: why, silent: true };
+  const failure = context.peers.failure(context.countsFailure);
+  if (failure === null || (only !== undefined && failure.rank !== only)) return null;
+  const { rank, text, code } = failure;
+  return { ok: false, error: `master ${rank} failed: ${text}`, code };
+};
+
+/**
+ * Root's decision carries only a text, so the error code is read from the failed peer's register.
+ */
+const failedDecision = (context: ExchangeContext, error: string): Failed => {
+  if (isTimeoutText(error)) context.peers.pollWatched();
+  else context.peers.pollAll();
+  const code = context.peers.failure(context.countsFailure)?.code;
+  if (code !== undefined) return { ok: false, error, code };
+  return isTimeoutText(error) ? { ok: false, error, silent: true } : { ok: false, error };
+};
+
+const decidedIn = ({
+  phase,
+  records,
+  recordsDigest,
+}: NonNullable<Frame['decision']>): NonNullable<Frame['decision']>['earlier'][number] => ({
+  phase,
+  records,
+  recordsDigest,
+});
+
+/**
+ * Writes root's decision to its register. Records that do not fit go to a file named by their
+ * digest. A failure keeps the previous decision beside it, because a late peer may not have read
+ * that yet.
+ */
+const publishDecision = async (
+  context: ExchangeContext,
+  { token, phase }: PhaseKey,
+  verdict: { readonly records: readonly object[] } | { readonly error: string },
+): Promise<void> => {
+  const isFailed = 'error' in verdict;
+  const before = context.own.current.decision;
+  const isLate = isFailed && before?.token === token && before.ok;
+  const decision = {
+    token,
+    phase,
+    ok: !isFailed,
+    recordsDigest: '',
+    earlier: isLate ? [decidedIn(before)] : [],
+    error: isFailed ? boundedText(verdict.error) : '',
+    records: isFailed ? [] : [...verdict.records],
+  };
+  if (context.own.fits({ decision })) context.own.update({ decision });
+  else if (isFailed) context.own.update({ decision: { ...decision, earlier: [] } });
+  else {
+    const bytes = Buffer.from(`${JSON.stringify(decision.records)}\n`, 'utf8');
+    const recordsDigest = contentDigest(bytes);
+    const path = layout.payload(context.own.current.incarnation, recordsDigest);
+    await context.directory.createOnce(path, bytes, { durable: false });
+    context.own.update({ decision: { ...decision, records: [], recordsDigest } });
+  }
+  context.own.flush();
+  // Every peer has contributed to this phase, and so has read the previous payload file.
+  const { recordsDigest: last = '' } = before ?? {};
+  const now = context.own.current.decision?.recordsDigest;
+  if (!isFailed && last !== '' && last !== now)
+    void removeQuietly(context.directory, layout.payload(context.own.current.incarnation, last));
+};
+
+const removeQuietly = async (directory: SharedDirectory, path: string): Promise<void> => {
+  try {
+    await directory.remove(path);
+  } catch {
+    // Harmless: `gc` removes leftover payload files with their writer's register.
+  }
+};
+
+const readPayloadFile = (context: ExchangeContext, digest: string): readonly object[] | null => {
+  const { directory } = context;
+  let bytes: Uint8Array | null;
+  try {
+    // Root announced the name, so it exists; a miss only means that it is not visible yet.
+    directory.listFresh(layout.payloads);
+    bytes = directory.readFresh(
+      layout.payload(context.peers.get(0).incarnation, digest),
+      RECORD_BYTES_MAX,
+    );
+  } catch (error) {
+    // A transient error is retried by the next poll, until the exchange's deadline.
+    if (!isTransientStoreError(error)) throw error;
+    return null;
+  }
+  if (bytes === null || contentDigest(bytes) !== digest) return null;
+  return JSON.parse(Buffer.from(bytes).toString('utf8')) as object[];
+};
+
+const asRoot = async (
+  context: ExchangeContext,
+  key: PhaseKey,
+  payload: object,
+  deadlineMs: number,
+): Promise<ExchangeResult> => {
+  const records: (object | null)[] = Array.from({ length: context.size }, () => null);
+  records[context.rank] = payload;
+  const receivedAtMs = Array<number>(context.size).fill(context.clock.now());
+  const missing = new Set(context.peers.ranks);
+  const poll = (): Failed | 'complete' | null => {
+    for (const rank of missing) {
+      const frame = context.peers.get(rank).poll();
+      const message = contributionOf(frame, key);
+      if (message === null && frame?.contribution?.phase === key.phase)
+        context.log?.debug(
+          { rank, phase: key.phase, token: frame.contribution.token, expected: key.token },
+          'a message of another generation or view is refused',
+        );
+      if (message === null) continue;
+      records[rank] = message;
+      receivedAtMs[rank] = context.clock.now();
+      missing.delete(rank);
+    }
+    return missing.size === 0 ? 'complete' : failedPeer(context);
+  };
+  const ended = await pollUntil(context, deadlineMs, poll, () =>
+    prefetchRegisters(
+      context,
+      [...missing].map((rank) => context.peers.get(rank)),
+    ),
+  );
+  const failed = ended ?? { ok: false, error: timeoutTextOfRoot([...missing]), silent: true };
+  // An interrupted exchange gets no decision: each peer detects the reason by itself.
+  if (ended !== null && ended !== 'complete' && ended.silent === true) return ended;
+  if (failed !== 'complete') {
+    await publishDecision(context, key, { error: failed.error });
+    return failed;
+  }
+  await publishDecision(context, key, { records: records.map((record) => ({ ...record })) });
+  return { ok: true, payloads: records, receivedAtMs };
+};
+
+const asPeer = async (
+  context: ExchangeContext,
+  key: PhaseKey,
+  payload: object,
+  deadlineMs: number,
+): Promise<ExchangeResult> => {
+  context.own.update({ contribution: { ...key, payload: { ...payload }, ahead: [] } });
+  context.own.flush();
+  const root = context.peers.get(0);
+  const found = await pollUntil<ExchangeResult>(context, deadlineMs, () => {
+    const decision = decisionOf(root.poll(), key, context.size);
+    if (decision === null) {
+      return failedPeer(context, 0);
+    }
+    if (decision.kind === 'failed') return failedDecision(context, decision.error);
+    if (decision.kind === 'records') return { ok: true, payloads: decision.records };
+    const records = readPayloadFile(context, decision.digest);
+    return records === null ? null : { ok: true, payloads: records };
+  });
+  return found ?? { ok: false, error: TIMEOUT_TEXT_OF_PEER, silent: true };
+};
+
+/** Binds an exchange to a token and to an absolute deadline on this master's monotonic clock. */
+export const makeExchange =
+  (context: ExchangeContext, token: string, deadlineMs: number): Exchange =>
+  (phase, payload) =>
+    (context.rank === 0 ? asRoot : asPeer)(context, { token, phase }, payload, deadlineMs);
+
+/** Wraps an exchange so that a callback sees the result of each phase. */
+export const observedExchange =
+  (exchange: Exchange, onResult: (result: ExchangeResult) => void): Exchange =>
+  async (phase, payload) => {
+    const result = await exchange(phase, payload);
+    onResult(result);
+    return result;
+  };

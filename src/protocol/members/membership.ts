@@ -1,0 +1,146 @@
+/** What a member of a view works with, and how it keeps and records its first failure. */
+import {
+  FlockstepError,
+  NO_SPACE_ERRNOS,
+  boundedText,
+  errnoOf,
+  isFlockstepError,
+  messageOf,
+  wrapFileError,
+  type ErrorCode,
+} from '../../base/records/errors.ts';
+import { boundedBy } from '../../base/ports/containment.ts';
+import { sealRecord } from '../../base/records/envelope.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { AttemptListener } from '../../base/ports/workers.ts';
+import type { View } from '../../base/records/record-kinds.ts';
+import type { LocalObservation } from '../../base/ports/identity.ts';
+import type { MembershipOptions } from './options.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
+import type { Peers } from './peers.ts';
+import type { OwnRegister } from './register.ts';
+import type { MasterEvent } from './events.ts';
+import type { LockChoice } from './lock-choice.ts';
+
+export interface MemberControl {
+  /**
+   * Aborting stops the job: all masters finish their running commands, start no more and exit with
+   * 75.
+   */
+  readonly drain: AbortSignal;
+  /**
+   * Aborting makes only this master finish its running commands and exit with 75; the others
+   * continue.
+   */
+  readonly leave?: AbortSignal;
+  /**
+   * Aborting kills the running commands, then acts like `drain`, or like `leave` if only that was
+   * requested.
+   */
+  readonly now: AbortSignal;
+  /** @internal When the master's time limit ends, on its clock. Absent without a limit. */
+  readonly endsAtMs?: number;
+  readonly onEvent: (event: MasterEvent) => void;
+  /** Called with the duration of each command. */
+  readonly onRan?: (durationMs: number) => void;
+  readonly attempts?: AttemptListener | undefined;
+}
+
+export interface ViewMembership {
+  readonly options: MembershipOptions;
+  readonly ports: ControlPorts;
+  readonly control: MemberControl;
+  readonly incarnation: string;
+  readonly own: OwnRegister;
+  readonly peers: Peers;
+  readonly view: View;
+  readonly rank: number;
+  readonly resumed: boolean;
+  /** The local observations that this master contributes to a proof. */
+  readonly inputs: LocalObservation;
+  readonly lock: LockChoice;
+  readonly startedAtMs: number;
+  /** Fingerprint of the cluster key, or '' without one. */
+  readonly clusterKey: string;
+}
+
+/** Keeps the first error, because later ones are usually its consequences [P-80]. */
+export class FirstError {
+  private first: FlockstepError | null = null;
+  private listener: (error: FlockstepError) => void = () => undefined;
+
+  get error(): FlockstepError | null {
+    return this.first;
+  }
+
+  set(thrown: unknown): void {
+    if (this.first !== null) return;
+    const error = wrapFileError(thrown);
+    if (isFlockstepError(error)) this.first = error;
+    else {
+      const code = NO_SPACE_ERRNOS.has(errnoOf(error) ?? '') ? 'E_NO_SPACE' : 'E_CONTROL';
+      this.first = new FlockstepError(code, messageOf(error), { cause: error });
+    }
+    this.listener(this.first);
+  }
+
+  /** Sets the listener for the first error. Calls it at once if that error has already occurred. */
+  listen(listener: (error: FlockstepError) => void): void {
+    this.listener = listener;
+    if (this.first !== null) listener(this.first);
+  }
+}
+
+/**
+ * Time limit for each file operation during shutdown. A failing master does two (evidence and abort
+ * record), which together must stay within the 2 s that a failure may take.
+ */
+const SHUTDOWN_STEP_MS = 800;
+
+/**
+ * Runs a shutdown step with a time limit. Its failure is only logged, so that it cannot hide the
+ * first.
+ */
+export const shutdownStep = async (
+  ports: Pick<ControlPorts, 'clock' | 'log'>,
+  what: string,
+  step: () => Promise<unknown>,
+  boundMs = SHUTDOWN_STEP_MS,
+): Promise<void> => {
+  const { clock, log } = ports;
+  try {
+    await boundedBy(clock, clock.now() + boundMs)(what, step);
+  } catch (error) {
+    log.error({ error: messageOf(error) }, `while stopping: ${what}`);
+  }
+};
+
+/**
+ * Writes the view's abort record. It is create-once, so the first cause wins [P-80]. The write has
+ * a time limit, so an unresponsive directory cannot delay the exit.
+ */
+export const recordAbort = (
+  membership: ViewMembership,
+  cause: { failedGeneration: string; code: ErrorCode; message: string },
+): Promise<void> => {
+  const { ports, view, incarnation, rank } = membership;
+  const record = sealRecord({
+    schema: 'flockstep-abort-v1',
+    epoch: view.epoch,
+    view: view.view,
+    incarnation,
+    rank,
+    failedGeneration: cause.failedGeneration,
+    code: cause.code,
+    text: boundedText(cause.message),
+  });
+  return shutdownStep(ports, 'recording the cause', async () => {
+    try {
+      await ports.directory.createOnce(layout.abort(view.view), record, { durable: false });
+    } catch (error) {
+      // An error with the same code as the cause needs no log line: the register already reports
+      // it.
+      if (!isFlockstepError(error) || error.code !== cause.code) throw error;
+    }
+  });
+};

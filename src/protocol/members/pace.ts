@@ -1,0 +1,36 @@
+/**
+ * Applies rules/pace.ts to a member: its heartbeat and poll intervals depend on what a read costs.
+ */
+import { pollMsForViewSize, paceFor, type Pace } from './rules/pace.ts';
+import type { ViewMembership } from './membership.ts';
+import type { MembershipOptions } from './options.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
+
+export const paceOf = ({
+  options,
+  ports,
+}: {
+  readonly options: Pick<MembershipOptions, 'memberTtlMs'>;
+  readonly ports: Pick<ControlPorts, 'readsQuickly'>;
+}): Pace => paceFor(options.memberTtlMs, ports.readsQuickly?.() ?? true);
+
+/** The minimum poll interval in a large view whose reads reach a server; otherwise 0. */
+export const largeViewPollMsOf = ({ view, rank, ports }: ViewMembership): number =>
+  ports.readsQuickly?.() === true ? 0 : pollMsForViewSize(view.members.length, rank);
+
+/** Long enough for the commands of a killed master to have ended too. */
+const GONE_MS_MIN = 3_000;
+
+/**
+ * True if a member counts as lost [P-172]. The wait is shorter if its process is gone from this
+ * host. It must still have missed a heartbeat, because its pid may belong to another container.
+ */
+export const isLost = (
+  silentMs: number,
+  memberTtlMs: number,
+  isMissing: () => boolean,
+): boolean => {
+  const { beatMs } = paceFor(memberTtlMs, false);
+  const isGone = silentMs > Math.max(GONE_MS_MIN, 1.5 * beatMs + 1_000) && isMissing();
+  return isGone || silentMs > memberTtlMs;
+};

@@ -1,0 +1,37 @@
+/**
+ * Prefetches registers concurrently on a slow file system, so that polling many of them does not
+ * block the event loop for the sum of all reads [P-190].
+ */
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
+import { REGISTER_BYTES_MAX, type PeerRegister } from './peers.ts';
+
+/** Reads stay sequential while their expected total is below this. */
+const SEQUENTIAL_MS_MAX = 20;
+
+export const isSequentialTooSlow = (reads: number, readMs: number): boolean =>
+  reads > 1 && reads * readMs > SEQUENTIAL_MS_MAX;
+
+/**
+ * Reads the registers concurrently for their next poll, if sequential reads would take too long.
+ */
+export const prefetchRegisters = async (
+  { directory, clock }: { readonly directory: SharedDirectory; readonly clock: Clock },
+  registers: readonly PeerRegister[],
+): Promise<void> => {
+  if (registers.length < 2) return;
+  const slowestMs = Math.max(...registers.map(({ readMs }) => readMs));
+  // The read time is unknown before the first poll.
+  const isUnknown =
+    registers.length > MASTERS_INLINE_MAX && registers.every(({ frame }) => frame === null);
+  if (!isUnknown && !isSequentialTooSlow(registers.length, slowestMs)) return;
+  const beganMs = clock.now();
+  // The poll reads the first register itself, which keeps the measured read time current.
+  const files = registers.slice(1).map(({ file }) => file);
+  const read = await directory.readTogether?.(files, REGISTER_BYTES_MAX);
+  for (const register of registers) {
+    const bytes = read?.get(register.file.path);
+    if (bytes !== undefined) register.setPrefetched(bytes, beganMs);
+  }
+};

@@ -1,0 +1,468 @@
+/**
+ * Readers of the other masters' registers.
+ *
+ * Each poll reopens the file [P-1], compares its bytes with the previous ones and decodes only a
+ * line that changed. If the writer announces the `fresh-name` carrier, the poll lists its frame
+ * files instead, or as well. An older frame served by a cache is ignored [P-12]. A peer is alive
+ * while its sequence advances, timed on this master's monotonic clock [P-14].
+ */
+import type { View } from '../../base/records/record-kinds.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { hasEnded, capacityOf, choose, decodeLine } from './rules/register.ts';
+import type { LineReading, SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
+import type { Frame } from '../../base/records/record-kinds.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import { layout } from '../../base/records/layout.ts';
+import { DAMAGE_TIMEOUT_MS, HEARTBEAT_MS, MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
+import type { CarrierWay, CarrierRead } from './rules/carrier.ts';
+import { PolledRead } from '../../base/ports/retry-policy.ts';
+
+/** The largest capacity of a register line. */
+const FRAME_BYTES_MAX = 16_777_216;
+/** Registers are read whole: two lines of the largest capacity and the tail. */
+export const REGISTER_BYTES_MAX = 2 * FRAME_BYTES_MAX + 4096;
+
+const FRAME_FILE_NAME = /^[1-9][0-9]{0,15}\.json$/;
+/** A master never leaves this many frame files, so further names are foreign and ignored. */
+const FRAME_FILES_MAX = 512;
+
+/** In a large view with a silent root, each member first polls this many predecessors [P-186]. */
+const PREDECESSORS = 3;
+
+const BLANK: LineReading = { kind: 'blank' };
+
+/** Ignores a damaged register: if it stays damaged, it counts as one that is no longer written. */
+export const pollQuietly = (register: PeerRegister): void => {
+  try {
+    register.poll();
+  } catch (error) {
+    if (!(error instanceof FlockstepError) || error.code !== 'E_RECORD') throw error;
+  }
+};
+
+export class PeerRegister {
+  readonly incarnation: string;
+  private readonly path: SharedPath;
+  private readonly directory: SharedDirectory;
+  private readonly clock: Clock;
+  private bytes: Uint8Array | null = null;
+  private readonly lines: [LineReading, LineReading] = [BLANK, BLANK];
+  private latest: Frame | null = null;
+  private moves = 0;
+  private movedAtMs: number;
+  private readonly watchedFromMs: number;
+  private damagedSinceMs: number | null = null;
+  private damage = '';
+  private readInPlaceAtMs = Number.NEGATIVE_INFINITY;
+  private lastReadMs = 0;
+  private polledAtMs = Number.NEGATIVE_INFINITY;
+  /** Bytes prefetched for the next poll (parallel-reads.ts). */
+  private prefetched: { readonly bytes: Uint8Array; readonly beganMs: number } | null = null;
+  private readonly sight: PolledRead;
+  /** When a read last failed. The register may have advanced unseen until then. */
+  private readFailedAtMs = Number.NEGATIVE_INFINITY;
+  private readonly carrierMonitor: CarrierMonitor | null;
+  /** The newest frame read through each carrier. */
+  private readonly newestByCarrier: Record<CarrierWay, Frame | null> = {
+    'in-place': null,
+    'fresh-name': null,
+  };
+
+  constructor(
+    directory: SharedDirectory,
+    clock: Clock,
+    incarnation: string,
+    /** Receives the result of each read, to measure the carriers. */
+    carrierMonitor: CarrierMonitor | null = null,
+  ) {
+    this.carrierMonitor = carrierMonitor;
+    this.directory = directory;
+    this.sight = new PolledRead(directory);
+    this.clock = clock;
+    this.incarnation = incarnation;
+    this.path = layout.register(incarnation);
+    this.movedAtMs = clock.now();
+    this.watchedFromMs = this.movedAtMs;
+  }
+
+  /** Newest frame seen so far, or null. */
+  get frame(): Frame | null {
+    return this.latest;
+  }
+
+  /** Duration of the last read of the file. */
+  get readMs(): number {
+    return this.lastReadMs;
+  }
+
+  /** When the last successful poll ended, whoever made it. */
+  get polledAt(): number {
+    return this.polledAtMs;
+  }
+
+  /** Supplies prefetched bytes, which the next poll uses instead of reading the file. */
+  setPrefetched(bytes: Uint8Array, beganMs: number): void {
+    this.prefetched = { bytes, beganMs };
+  }
+
+  /** The register's path and the bytes last read from it. */
+  get file(): { readonly path: SharedPath; readonly known: Uint8Array | null } {
+    return { path: this.path, known: this.bytes };
+  }
+
+  /** True once two different sequence numbers have been seen. */
+  get hasMoved(): boolean {
+    return this.moves >= 2;
+  }
+
+  /** When the register was last seen to change (or watching began), on this master's clock. */
+  get movedAt(): number {
+    return this.movedAtMs;
+  }
+
+  /** Time from the start of watching to the last change seen. */
+  get movedAfterMs(): number {
+    return this.movedAtMs - this.watchedFromMs;
+  }
+
+  /**
+   * Time since the register was last seen to change, or since watching began. Time during which it
+   * could not be read does not count against its writer.
+   */
+  silentForMs(now: number): number {
+    return now - Math.max(this.movedAtMs, this.readFailedAtMs);
+  }
+
+  /** Restarts the silence timer, for an observer that was itself stalled [P-172]. */
+  restartClock(): void {
+    this.movedAtMs = this.clock.now();
+  }
+
+  /**
+   * Reads the register and returns the newest known frame. Throws E_RECORD if no valid line could
+   * be read for two seconds, and E_STORE if reads have failed for too long.
+   */
+  poll(): Frame | null {
+    try {
+      this.sight.poll(() => this.read());
+    } finally {
+      // Prefetched bytes are stale by the next poll, even if unused.
+      this.prefetched = null;
+    }
+    if (this.sight.isFailing) this.readFailedAtMs = this.clock.now();
+    else this.polledAtMs = this.clock.now();
+    return this.latest;
+  }
+
+  private read(): void {
+    const now = this.clock.now();
+    // A master that uses fresh names still writes its heartbeats in place [P-18].
+    if (this.uses !== 'fresh-name' || now - this.readInPlaceAtMs >= HEARTBEAT_MS) {
+      this.readInPlaceAtMs = now;
+      const beganMs = this.prefetched?.beganMs ?? now;
+      this.readInPlace();
+      this.reportRead('in-place', beganMs);
+    }
+    if (this.uses !== 'in-place') {
+      const beganMs = this.clock.now();
+      this.readFrameFiles();
+      this.reportRead('fresh-name', beganMs);
+    }
+  }
+
+  private get uses(): Frame['carrier']['uses'] {
+    return this.latest?.carrier.uses ?? 'in-place';
+  }
+
+  private reportRead(way: CarrierWay, beganMs: number): void {
+    if (this.carrierMonitor === null) return;
+    const frame = this.newestByCarrier[way];
+    this.carrierMonitor.recordRead(this.incarnation, {
+      way,
+      beganMs,
+      endedMs: this.clock.now(),
+      sequence: frame?.sequence ?? 0,
+      uses: frame?.carrier.uses ?? 'in-place',
+    });
+  }
+
+  /** Accepts the newest valid frame file in a fresh listing. */
+  private readFrameFiles(): void {
+    const known = this.newestByCarrier['fresh-name']?.sequence ?? 0;
+    for (const sequence of this.listFrameFiles(known)) {
+      const path = layout.trailFrame(this.incarnation, sequence);
+      const bytes = this.directory.readFresh(path, FRAME_BYTES_MAX);
+      // The file was removed or is half written. The next poll finds it whole, or a newer one.
+      if (bytes === null) continue;
+      const line = decodeLine(bytes);
+      if (line.kind !== 'frame' || line.frame.sequence !== sequence) continue;
+      if (this.accept('fresh-name', line.frame)) return;
+    }
+  }
+
+  /** The sequence numbers of frame files above `known`, highest first. */
+  private listFrameFiles(known: number): number[] {
+    return (this.directory.listFresh(layout.trail(this.incarnation)) ?? [])
+      .map((name) => (FRAME_FILE_NAME.test(name) ? Number(name.slice(0, -5)) : 0))
+      .filter((sequence) => sequence > known)
+      .toSorted((a, b) => b - a)
+      .slice(0, FRAME_FILES_MAX);
+  }
+
+  /** Returns false if the frame belongs to another master. */
+  private accept(way: CarrierWay, frame: Frame): boolean {
+    if (frame.incarnation !== this.incarnation) return false;
+    if (frame.sequence > (this.newestByCarrier[way]?.sequence ?? 0))
+      this.newestByCarrier[way] = frame;
+    if (frame.sequence > (this.latest?.sequence ?? 0)) {
+      this.latest = frame;
+      this.moves += 1;
+      this.movedAtMs = this.clock.now();
+      // A valid new frame from either carrier makes damage on the other one harmless for now.
+      this.damagedSinceMs = null;
+    }
+    return true;
+  }
+
+  private readInPlace(): void {
+    const bytes = this.prefetched?.bytes ?? this.readFile();
+    if (bytes === null) return;
+    const isKnown =
+      bytes === this.bytes || (this.bytes !== null && Buffer.compare(bytes, this.bytes) === 0);
+    if (isKnown && this.damage === '') return;
+    this.decode(bytes);
+    this.bytes = bytes;
+  }
+
+  private readFile(): Uint8Array | null {
+    const beganMs = this.clock.now();
+    const bytes = this.directory.readFresh(this.path, REGISTER_BYTES_MAX, this.bytes);
+    this.lastReadMs = this.clock.now() - beganMs;
+    return bytes;
+  }
+
+  private decode(bytes: Uint8Array): void {
+    const capacity = capacityOf(bytes.length);
+    const sameShape = this.bytes !== null && capacityOf(this.bytes.length) === capacity;
+    for (const slot of [0, 1] as const) {
+      const line = bytes.subarray(slot * capacity, (slot + 1) * capacity);
+      const before = this.bytes?.subarray(slot * capacity, (slot + 1) * capacity);
+      if (sameShape && before !== undefined && Buffer.compare(line, before) === 0) continue;
+      this.lines[slot] = this.directory.decodeLine?.(line) ?? decodeLine(line);
+    }
+    const reading =
+      capacity === 0 && bytes.length > 0
+        ? ({ kind: 'damaged', reason: `truncated to ${bytes.length} bytes` } as const)
+        : choose(this.lines[0], this.lines[1]);
+    if (reading.kind === 'frame' && this.accept('in-place', reading.frame)) {
+      this.damagedSinceMs = null;
+      this.damage = '';
+      return;
+    }
+    if (reading.kind !== 'blank')
+      this.noteDamage(reading.kind === 'frame' ? 'it names another incarnation' : reading.reason);
+  }
+
+  private noteDamage(reason: string): void {
+    this.damagedSinceMs ??= this.clock.now();
+    this.damage = reason;
+    // A torn register heals with the next write, so only lasting damage is an error.
+    if (this.clock.now() - this.damagedSinceMs >= DAMAGE_TIMEOUT_MS) this.throwIfDamaged();
+  }
+
+  /** Throws E_RECORD, naming the file, if the last poll found no valid line. */
+  throwIfDamaged(): void {
+    if (this.damage === '') return;
+    throw new FlockstepError(
+      'E_RECORD',
+      `${this.directory.hostPath(this.path)}: ${this.damage}; its master must be stopped and the file moved away`,
+    );
+  }
+}
+
+/**
+ * The other members of a view, by rank. Root reads all registers, and the others read root's. They
+ * read each other's only while root is silent or the view is opening [P-186].
+ */
+export class Peers {
+  readonly ranks: readonly number[];
+  /** This master's rank: the one missing from `ranks`. */
+  readonly ownRank: number;
+  private readonly registers: ReadonlyMap<number, PeerRegister>;
+  private readonly byIncarnation: ReadonlyMap<string, PeerRegister>;
+  /** The members ranked just before this one, excluding root. */
+  private readonly predecessors: readonly PeerRegister[];
+  private predecessorsSinceMs: number | null = null;
+  private readonly view: number | null;
+  /**
+   * Since when this master, which is not root, polls all members. Null while it polls only root.
+   */
+  private allSinceMs: number | null = null;
+  private allAtMs = Number.NEGATIVE_INFINITY;
+
+  /** If `view` is given, `frame` hides frames written in any other view [P-176]. */
+  constructor(registers: ReadonlyMap<number, PeerRegister>, view: number | null = null) {
+    this.registers = registers;
+    this.view = view;
+    this.ranks = [...registers.keys()].toSorted((a, b) => a - b);
+    this.byIncarnation = new Map([...registers.values()].map((each) => [each.incarnation, each]));
+    this.ownRank = this.ranks.filter((rank, index) => rank === index).length;
+    const before = this.ranks.slice(1, this.ownRank);
+    this.predecessors = before.slice(-PREDECESSORS).map((rank) => this.get(rank));
+  }
+
+  get isLargeView(): boolean {
+    return this.ranks.length >= MASTERS_INLINE_MAX;
+  }
+
+  get(rank: number): PeerRegister {
+    const register = this.registers.get(rank);
+    if (register === undefined) throw new FlockstepError('E_INVARIANT', `no peer of rank ${rank}`);
+    return register;
+  }
+
+  /** Null if this master is root. */
+  get root(): PeerRegister | null {
+    return this.registers.get(0) ?? null;
+  }
+
+  /** The ranks whose liveness this master judges: those that it currently polls. */
+  get watched(): readonly number[] {
+    return this.root === null || this.allSinceMs !== null ? this.ranks : [0];
+  }
+
+  /** The registers that this master reads while root is alive. */
+  get followed(): readonly PeerRegister[] {
+    return this.root === null ? [...this.registers.values()] : [this.root];
+  }
+
+  /** The register of an incarnation, or null if it is not a peer. */
+  of(incarnation: string): PeerRegister | null {
+    return this.byIncarnation.get(incarnation) ?? null;
+  }
+
+  frame(rank: number): Frame | null {
+    const { frame } = this.get(rank);
+    return frame !== null && this.view !== null && frame.view !== this.view ? null : frame;
+  }
+
+  pollAll(): void {
+    for (const register of this.registers.values()) register.poll();
+  }
+
+  /** The registers that nobody has polled after `atMs`. */
+  unpolledSince(atMs: number): readonly PeerRegister[] {
+    return [...this.registers.values()].filter(({ polledAt }) => polledAt <= atMs);
+  }
+
+  /** The time of the last poll of the register that has waited longest. */
+  get polledAt(): number {
+    return Math.min(...[...this.registers.values()].map(({ polledAt }) => polledAt));
+  }
+
+  /** Polls all peers, or in a large view only the watched ones. Returns their ranks. */
+  pollWatched(): readonly number[] {
+    const ranks = this.isLargeView ? this.watched : this.ranks;
+    for (const rank of ranks) this.get(rank).poll();
+    return ranks;
+  }
+
+  /** The registers that the next poll will read. */
+  due(now: number, silentMs: number): readonly PeerRegister[] {
+    const isAll = this.allSinceMs !== null && now - this.allAtMs >= silentMs / 4;
+    return isAll ? [...this.registers.values()] : this.followed;
+  }
+
+  /**
+   * Polls root. Also polls all other members if root has been silent for `silentMs`, or if `all` is
+   * set in a small view. A large view ignores `all`, because the number of reads would be
+   * quadratic.
+   */
+  poll(now: number, { silentMs, all }: { readonly silentMs: number; readonly all: boolean }): void {
+    const { root } = this;
+    if (root === null) return this.pollAll();
+    root.poll();
+    const isAsked = all && !this.isLargeView;
+    if (!isAsked && !hasEnded(root.frame) && root.silentForMs(now) < silentMs) {
+      this.allSinceMs = null;
+      this.predecessorsSinceMs = null;
+      return;
+    }
+    const isPollingOthers = (this.allSinceMs ?? this.predecessorsSinceMs) !== null;
+    if (isPollingOthers && now - this.allAtMs < silentMs / 4) return;
+    this.allAtMs = now;
+    if (this.isLargeView && this.allSinceMs === null && this.hasLivePredecessor(now, silentMs))
+      return;
+    const others = this.ranks.filter((rank) => rank !== 0);
+    for (const rank of others) this.get(rank).poll();
+    if (this.allSinceMs !== null) return;
+    // A change found now may be arbitrarily old, so only later ones prove that a member is alive.
+    for (const rank of others) this.get(rank).restartClock();
+    this.allSinceMs = Math.max(now, ...others.map((rank) => this.get(rank).movedAt));
+  }
+
+  /**
+   * If a predecessor is alive, it or an earlier member polls all members and proposes the next
+   * view.
+   */
+  private hasLivePredecessor(now: number, silentMs: number): boolean {
+    const sinceMs = (this.predecessorsSinceMs ??= now);
+    const isLive = (predecessor: PeerRegister): boolean =>
+      !hasEnded(predecessor.poll()) &&
+      Math.min(now - sinceMs, predecessor.silentForMs(now)) < silentMs;
+    return this.predecessors.map(isLive).includes(true);
+  }
+
+  /**
+   * True if a member has advanced since this master began polling all members, or is polled anyway.
+   */
+  hasAdvanced(incarnation: string): boolean {
+    const register = this.of(incarnation);
+    if (this.root === null || register === null || register === this.root) return true;
+    return this.allSinceMs !== null && register.movedAt > this.allSinceMs;
+  }
+
+  /** The lowest-ranked peer that reports a failure accepted by `counts`, or null. */
+  failure(
+    counts: (code: string) => boolean = () => true,
+  ): ({ rank: number } & NonNullable<Frame['failure']>) | null {
+    for (const rank of this.ranks) {
+      const failure = this.get(rank).frame?.failure;
+      if (failure && counts(failure.code)) return { rank, ...failure };
+    }
+    return null;
+  }
+
+  /** The earliest time at which a watched peer will have been silent for the TTL. */
+  nextLossMs(now: number, ttlMs: number): number {
+    const silentMs = this.watched
+      .map((rank) => this.get(rank).silentForMs(now))
+      .filter((ms) => ms <= ttlMs);
+    return now + ttlMs - Math.max(0, ...silentMs);
+  }
+
+  /** The lowest watched rank that has been silent for `ttlMs` and has not left, or null. */
+  lost(now: number, ttlMs: number): number | null {
+    for (const rank of this.watched) {
+      const register = this.get(rank);
+      if (register.frame?.lifecycle === 'left') continue;
+      if (register.silentForMs(now) > ttlMs) return rank;
+    }
+    return null;
+  }
+}
+
+/** The peers of the member `incarnation` in `view`. `registerOf` supplies each peer's reader. */
+export const peersOf = (
+  view: View,
+  incarnation: string,
+  registerOf: (peer: string) => PeerRegister,
+): Peers => {
+  const others = view.members.filter((member) => member.incarnation !== incarnation);
+  const registers = new Map(others.map((member) => [member.rank, registerOf(member.incarnation)]));
+  return new Peers(registers, view.view);
+};
+
+export interface CarrierMonitor {
+  recordRead(incarnation: string, read: CarrierRead): void;
+}

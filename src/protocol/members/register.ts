@@ -1,0 +1,396 @@
+/**
+ * This master's own register: the only place where its outgoing state is kept and written.
+ *
+ * Updates within one event loop turn are coalesced into one write; `flush` writes at once. The next
+ * heartbeat retries a failed write. If writes fail for most of the member TTL, `onError` is called,
+ * because a master that cannot be seen alive must stop before the others take over its work [P-98].
+ *
+ *   carrier      written in place                        written to a frame file
+ *   in-place     every frame                             nothing
+ *   both         every frame, first                      every frame, second
+ *   fresh-name   on each heartbeat and lifecycle change  every frame
+ *
+ * A frame that changes the carrier is written both ways [P-15]. A reader that reads only in place
+ * therefore lags by at most a heartbeat plus the mount's delay. If a frame file cannot be created,
+ * the register is written only in place for a while [P-18].
+ */
+import { invariant } from '../../base/records/assert.ts';
+import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { FRAME, type Frame } from '../../base/records/record-kinds.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import {
+  encodeLine,
+  encodeText,
+  frameBytesOf,
+  frameText,
+  withCallsText,
+  type FrameState,
+} from './rules/register.ts';
+import { lastsTooLong } from '../../base/records/file-failure.ts';
+import { HEARTBEAT_MS } from '../../base/records/limits.ts';
+import type { RegisterWriter, TrailWriter } from '../../base/ports/directory.ts';
+import type { CarrierControl } from './carrier.ts';
+import { withRetryTime } from '../../base/ports/retry-policy.ts';
+
+/** Upper bound of the bytes that schema, sequence and digest add to a frame's state. */
+const SEAL_BYTES_MAX = 256;
+
+const FRAME_VERSION = FRAME.schema as Frame['schema'];
+
+/**
+ * Returns the canonical text of the frame's `calls` list within `roomBytes`, or '' for no calls.
+ */
+export type CallAnnouncer = (roomBytes: number) => string;
+
+/**
+ * Fraction of the TTL after which a silent master suspends itself [P-174]. Peers start counting
+ * when they see the last write, which is after it began here; the remainder covers a clock that
+ * runs a tenth slow.
+ */
+const FENCE_SHARE = 0.9;
+
+/**
+ * With fresh names, the interval between in-place writes. It allows for a heartbeat timer that
+ * fires early.
+ */
+const IN_PLACE_MS = 0.8 * HEARTBEAT_MS;
+/** Delay before frame files are tried again after a failure. */
+const FRAME_FILES_RETRY_MS = 5_000;
+
+/** Support for frame files. Without it, the register is written only in place. */
+export interface OwnCarrier {
+  readonly control: CarrierControl;
+  /** Creates the directory of frame files. Called when the first one is written. */
+  readonly openFrameFiles: () => TrailWriter;
+}
+
+/** Notified when this master holds work and was silent for long enough to be evicted. */
+export interface SilenceListener {
+  readonly holdsWork: () => boolean;
+  readonly onSilence: (cause: FlockstepError) => void;
+}
+
+export class OwnRegister {
+  readonly capacity: number;
+  private readonly writer: RegisterWriter;
+  private readonly carrier: OwnCarrier | null;
+  private frameFiles: TrailWriter | null = null;
+  private frameFilesFailedAtMs = Number.NEGATIVE_INFINITY;
+  /** Describes the last frame written in place. */
+  private inPlace = { sequence: 0, atMs: Number.NEGATIVE_INFINITY, lifecycle: '' };
+  /** The carrier that the last frame announced for its successors. */
+  private announced: Frame['carrier']['uses'] = 'in-place';
+  private readonly onError: (error: unknown) => void;
+  private state: FrameState;
+  private sequence = 0;
+  private flushScheduled = false;
+  private closed = false;
+  /** By the endpoint whose mail each announces. */
+  private readonly announcers = new Map<string, CallAnnouncer>();
+  private silenceListener: SilenceListener | null = null;
+  private readonly line: Buffer;
+  private readonly clock: Pick<Clock, 'now'>;
+  private readonly memberTtlMs: number;
+  /** When the last successful write began, on this master's clock. */
+  private writtenAtMs: number;
+  /** The error of the last write, if it failed. */
+  private failure: FlockstepError | null = null;
+  /** Number of consecutive failed writes. */
+  private failures = 0;
+
+  constructor(options: {
+    clock: Pick<Clock, 'now'>;
+    memberTtlMs: number;
+    writer: RegisterWriter;
+    capacity: number;
+    carrier?: OwnCarrier;
+    initial: FrameState;
+    onError: (error: unknown) => void;
+  }) {
+    this.writer = options.writer;
+    this.carrier = options.carrier ?? null;
+    this.capacity = options.capacity;
+    this.line = Buffer.alloc(options.capacity);
+    const { calls, ...rest } = options.initial;
+    // `calls` must be the last key, because its text is spliced in by position.
+    this.state = { ...rest, calls };
+    this.onError = options.onError;
+    this.clock = options.clock;
+    this.memberTtlMs = options.memberTtlMs;
+    this.writtenAtMs = options.clock.now();
+  }
+
+  setSilenceListener(silenceListener: SilenceListener): void {
+    this.silenceListener = silenceListener;
+  }
+
+  /**
+   * Notifies the listener if this master holds work and has been silent for so long that it may
+   * have been evicted. Also runs before each write, because a late write must not hide the silence.
+   *
+   *   this master                                 the others
+   *   claims item X under token 1
+   *   hangs in a file call (mount cut off)
+   *                                               TTL passes: evict it in view v+1
+   *                                               grant X under token 2, run it
+   *   the call returns: must not start X
+   */
+  checkSilence(): void {
+    if (!this.isSilent) return;
+    const silentMs = this.clock.now() - this.writtenAtMs;
+    if (this.isFailing(silentMs)) return this.onError(withRetryTime(this.failure, silentMs));
+    const text = `this master gave no sign of life for ${(silentMs / 1000).toFixed(1)} s`;
+    // Report each silence once; the listener keeps the master suspended.
+    this.writtenAtMs = this.clock.now();
+    this.silenceListener?.onSilence(
+      new FlockstepError('E_EVICTED', `${text}: the others may go on without it`),
+    );
+  }
+
+  /** True if this master holds work and may have been evicted for its silence. */
+  get isSilent(): boolean {
+    const silentMs = this.clock.now() - this.writtenAtMs;
+    return this.silenceListener?.holdsWork() === true && silentMs > this.memberTtlMs * FENCE_SHARE;
+  }
+
+  get current(): Readonly<FrameState> {
+    return this.state;
+  }
+
+  /** The highest sequence that readers may have seen. */
+  get written(): number {
+    return this.sequence;
+  }
+
+  /** Changes the state; it is written at the end of this turn of the event loop. */
+  update(patch: Partial<FrameState>): void {
+    this.state = { ...this.state, ...patch };
+    if (this.flushScheduled || this.closed) return;
+    this.flushScheduled = true;
+    queueMicrotask(() => {
+      if (this.flushScheduled) this.flush();
+    });
+  }
+
+  /**
+   * Changes the state without scheduling a write. The next write or heartbeat carries the change.
+   */
+  note(patch: Partial<FrameState>): void {
+    this.state = { ...this.state, ...patch };
+  }
+
+  beat(): void {
+    this.update({ heartbeat: this.state.heartbeat + 1, carrier: this.nextCarrier() });
+  }
+
+  /**
+   * Collects carrier measurements of the peers' registers. Null if registers are written only in
+   * place.
+   */
+  get carrierControl(): CarrierControl | null {
+    return this.carrier?.control ?? null;
+  }
+
+  private nextCarrier(): Frame['carrier'] {
+    if (this.carrier === null) return this.state.carrier;
+    const next = this.carrier.control.next();
+    const hasFailed = this.clock.now() - this.frameFilesFailedAtMs < FRAME_FILES_RETRY_MS;
+    return hasFailed ? { ...next, uses: 'in-place' } : next;
+  }
+
+  /**
+   * Call announcements are chosen at each write for the space that remains, so they never displace
+   * other fields of the frame [P-240].
+   */
+  setCallAnnouncer(announcer: CallAnnouncer | null, endpoint = ''): void {
+    if (announcer === null) this.announcers.delete(endpoint);
+    else this.announcers.set(endpoint, announcer);
+  }
+
+  /**
+   * An endpoint takes at most half of the space that is left, unless it is the last. A member's id
+   * comes after its rank in this order, because it has most of the mail.
+   */
+  private announceCalls(roomBytes: number): string {
+    const announcers = [...this.announcers].toSorted(([a], [b]) => (a < b ? 1 : -1));
+    const lists: string[] = [];
+    let leftBytes = roomBytes;
+    for (const [index, [, announce]] of announcers.entries()) {
+      const list = announce(index + 1 < announcers.length ? leftBytes >> 1 : leftBytes);
+      leftBytes -= Buffer.byteLength(list);
+      if (list !== '') lists.push(list.slice(1, -1));
+    }
+    return lists.length === 0 ? '' : `[${lists.join(',')}]`;
+  }
+
+  /**
+   * True if the state with `patch` fits the register, leaving out calls and the optional work
+   * status.
+   */
+  fits(patch: Partial<FrameState>): boolean {
+    const state = withoutWorkStatus({ ...this.state, ...patch });
+    const bytes = Buffer.byteLength(JSON.stringify(state));
+    // Skip the exact size, which costs a digest, when far from the limit.
+    if (bytes + SEAL_BYTES_MAX <= this.capacity) return true;
+    return this.encode(state, Number.MAX_SAFE_INTEGER) !== null;
+  }
+
+  /** Writes the current state now. */
+  flush(): void {
+    this.flushScheduled = false;
+    if (this.closed) return;
+    this.checkSilence();
+    const beganAtMs = this.clock.now();
+    const goesInPlace = this.goesInPlace(beganAtMs);
+    // In-place writes must alternate lines [P-10], even if frames in between went only to frame
+    // files.
+    const isSameLine = goesInPlace && (this.sequence + 1 - this.inPlace.sequence) % 2 === 0;
+    const sequence = this.sequence + (isSameLine ? 2 : 1);
+    const line =
+      this.encodeWithCalls(this.state, sequence) ??
+      this.encodeWithCalls(withoutWorkStatus(this.state), sequence) ??
+      this.encode(withShortTexts(this.state), sequence, this.line) ??
+      // Last resort: drop the decision, which peers have read or are too late for, to keep the
+      // heartbeat.
+      this.encode({ ...withShortTexts(this.state), decision: null }, sequence, this.line);
+    invariant(line !== null, 'a frame with short texts fits its register');
+    try {
+      this.send(line, sequence, goesInPlace);
+      this.announced = this.state.carrier.uses;
+      this.writtenAtMs = beganAtMs;
+      this.failure = null;
+      this.failures = 0;
+    } catch (error) {
+      this.onWriteError(error);
+    }
+    // A failed write also consumes its number, because readers may have seen it.
+    this.sequence = sequence;
+  }
+
+  /**
+   * Tolerates a failed write for a while. The next heartbeat rewrites the line that it may have
+   * torn.
+   */
+  private onWriteError(error: unknown): void {
+    const isStore =
+      isFlockstepError(error) && (error.code === 'E_STORE' || error.code === 'E_NO_SPACE');
+    if (!isStore) return this.onError(error);
+    this.failure = error;
+    this.failures += 1;
+    const silentMs = this.clock.now() - this.writtenAtMs;
+    if (this.isFailing(silentMs)) this.onError(withRetryTime(error, silentMs));
+  }
+
+  private isFailing(lastedMs: number): boolean {
+    const { failures, memberTtlMs } = this;
+    return lastsTooLong({ failures, lastedMs, memberTtlMs });
+  }
+
+  private goesInPlace(now: number): boolean {
+    const { carrier, lifecycle } = this.state;
+    return (
+      carrier.uses !== 'fresh-name' ||
+      this.announced !== 'fresh-name' ||
+      lifecycle !== this.inPlace.lifecycle ||
+      now - this.inPlace.atMs >= IN_PLACE_MS
+    );
+  }
+
+  private send(line: Uint8Array, sequence: number, goesInPlace: boolean): void {
+    const { uses } = this.state.carrier;
+    const goesFresh = uses !== 'in-place' || this.announced !== 'in-place';
+    // With fresh names, waiting readers poll the frame files, so write those first.
+    const isFreshFirst = uses === 'fresh-name';
+    const isSent = isFreshFirst && this.writeFrameFile(line, sequence);
+    if (goesInPlace || !isSent) this.writeInPlace(line, sequence);
+    if (goesFresh && !isFreshFirst) this.writeFrameFile(line, sequence);
+  }
+
+  private writeInPlace(line: Uint8Array, sequence: number): void {
+    const atMs = this.clock.now();
+    this.writer.write(line, sequence);
+    this.inPlace = { sequence, atMs, lifecycle: this.state.lifecycle };
+  }
+
+  /** Returns false on failure. The frame is then written in place, where readers see it later. */
+  private writeFrameFile(line: Uint8Array, sequence: number): boolean {
+    if (this.carrier === null) return false;
+    try {
+      this.frameFiles ??= this.carrier.openFrameFiles();
+      this.frameFiles.write(frameBytesOf(line), sequence);
+      return true;
+    } catch (error) {
+      if (!isFlockstepError(error)) throw error;
+      this.frameFilesFailedAtMs = this.clock.now();
+      this.state = { ...this.state, carrier: { ...this.state.carrier, uses: 'in-place' } };
+      return false;
+    }
+  }
+
+  /**
+   * Encodes the state with its call announcements, whose text is already canonical and is spliced
+   * in.
+   */
+  private encodeWithCalls(state: FrameState, sequence: number): Uint8Array | null {
+    const text = frameText({ schema: FRAME_VERSION, ...state, sequence });
+    const shown = state.work?.shown;
+    const shownBytes = shown === undefined ? 0 : Buffer.byteLength(JSON.stringify(shown));
+    const takenBytes = Buffer.byteLength(text) - shownBytes;
+    const calls = this.announceCalls(this.capacity - takenBytes - SEAL_BYTES_MAX);
+    const withCalls = calls === '' ? text : withCallsText(text, sequence, calls);
+    return encodeText(withCalls, this.capacity, this.line);
+  }
+
+  close(): void {
+    if (this.closed) return;
+    if (this.flushScheduled) this.flush();
+    this.closed = true;
+    try {
+      this.writer.close();
+    } catch (error) {
+      // A late write-back error must not be thrown during shutdown, where it would hide the first
+      // cause.
+      this.onError(error);
+    }
+  }
+
+  private encode(state: FrameState, sequence: number, line?: Buffer): Uint8Array | null {
+    return encodeLine({ schema: FRAME_VERSION, ...state, sequence }, this.capacity, line);
+  }
+}
+
+const withoutWorkStatus = (state: FrameState): FrameState => {
+  if (state.work?.shown === undefined) return state;
+  const { shown: _, ...work } = state.work;
+  return { ...state, work };
+};
+
+/** Only error texts (up to 512 characters of several bytes each) can outgrow a register. */
+const SHORT_TEXT_CHARACTERS = 48;
+
+const withShortTexts = (full: FrameState): FrameState => {
+  const state = withoutWorkStatus(full);
+  const { contribution, decision, failure } = state;
+  const short = (text: string): string => text.slice(0, SHORT_TEXT_CHARACTERS);
+  const shortPayload = (payload: object): Record<string, unknown> =>
+    Object.fromEntries(
+      Object.entries(payload).map(([key, value]) => [
+        key,
+        /error$/i.test(key) && typeof value === 'string' ? short(value) : value,
+      ]),
+    );
+  const shortContribution = contribution && {
+    ...contribution,
+    payload: shortPayload(contribution.payload),
+    ahead: contribution.ahead.map((message) => ({
+      ...message,
+      payload: shortPayload(message.payload),
+    })),
+  };
+  return {
+    ...state,
+    contribution: shortContribution,
+    decision: decision && { ...decision, error: short(decision.error) },
+    failure: failure && { ...failure, text: short(failure.text) },
+  };
+};

@@ -1,0 +1,211 @@
+/**
+ * Rendezvous: processes that share only a directory become the members of one view [P-20 to P-29].
+ *
+ * Each master creates its register, then its roster record, and then polls for live masters of its
+ * run and for the end of the previous view. Rank 0, or without ranks any master, creates the next
+ * view. A master accepts a view once it names its incarnation.
+ */
+import { FlockstepError, knownCode } from '../../base/records/errors.ts';
+import { sealRecord } from '../../base/records/envelope.ts';
+import { MASTERS_INLINE_MAX, RENDEZVOUS_HEARTBEAT_MS } from '../../base/records/limits.ts';
+import { VIEW, type Roster, type View } from '../../base/records/record-kinds.ts';
+import { foundedBy, isRetirement, latestViewNumber, rankIn, type Member } from './rules/view.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { STOPPED_EARLY } from './events.ts';
+import { ring } from './bell.ts';
+import {
+  RosterReader,
+  NO_TOKEN,
+  SEEN_PHASE,
+  withHeartbeat,
+  checkStopped,
+  type RendezvousContext,
+  type RendezvousMessage,
+} from './roster-reader.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import { isStopAnnounced } from './rules/register.ts';
+import { removeFrameFiles } from './frame-files.ts';
+import { readRecord } from '../../base/ports/record-reader.ts';
+
+export interface Joined {
+  readonly view: View;
+  readonly rank: number;
+  /** True if the epoch existed before this view. */
+  readonly resumed: boolean;
+}
+
+const announce = async (context: RendezvousContext): Promise<Roster> => {
+  const { directory, roster, own } = context;
+  // The first frame must announce the carrier, because some clients cache that frame forever
+  // [P-15].
+  own.beat();
+  own.flush();
+  await directory.makeDirectory(layout.roster(roster.run));
+  const bytes = sealRecord(roster);
+  // Durable, because a name without content after a crash would block later masters with this run
+  // id.
+  await directory.createOnce(layout.rosterRecord(roster.run, roster.incarnation), bytes);
+  if (roster.rank === 0 && roster.size > MASTERS_INLINE_MAX)
+    await ring(directory, roster.run, roster.incarnation);
+  return JSON.parse(Buffer.from(bytes).toString('utf8')) as Roster;
+};
+
+/**
+ * Proposes the next view; the first proposer wins. The epoch's directories exist before the view
+ * does.
+ */
+const propose = async (
+  context: RendezvousContext,
+  { latestView: previous, retirement }: RosterReader,
+  members: readonly Member[],
+): Promise<void> => {
+  const { directory, roster, random } = context;
+  const wanted = roster.epoch === '' ? random.hex(32) : roster.epoch;
+  const epoch = previous?.epoch ?? wanted;
+  if (epoch === retirement?.epoch && directory.listFresh(layout.state(epoch))?.includes('job.json'))
+    throw new FlockstepError(
+      'E_IN_USE',
+      `job ${epoch} is being retired; \`flockstep gc --yes\` finishes that`,
+    );
+  await prepareEpoch(directory, epoch);
+  const view = ((previous ?? retirement)?.view ?? 0) + 1;
+  const body = {
+    schema: 'flockstep-view-v2',
+    epoch,
+    view,
+    run: roster.run,
+    previous: previous?.digest ?? '',
+    configuration: roster.configuration,
+    members: [...members],
+    cause: foundedBy(members),
+  };
+  await directory.createOnce(layout.view(view), sealRecord(body));
+};
+
+const prepareEpoch = async (directory: SharedDirectory, epoch: string): Promise<void> => {
+  for (const path of [
+    layout.state(epoch),
+    layout.litmus(epoch),
+    layout.ledger(epoch),
+    layout.locks(epoch),
+    layout.logs(epoch),
+    layout.inputs(epoch),
+  ])
+    await directory.makeDirectory(path);
+};
+
+/**
+ * Removes the files of the previous view's members, which would otherwise pile up with every
+ * resume. The ledger still needs the register of one that was killed while it stopped [P-136].
+ */
+const sweepPrevious = async (
+  directory: SharedDirectory,
+  previous: View | null,
+  reader: RosterReader,
+): Promise<void> => {
+  for (const { incarnation } of previous?.members ?? []) {
+    if (!isStopAnnounced(reader.frameOf(incarnation))) {
+      await directory.remove(layout.register(incarnation));
+      await removeFrameFiles(directory, incarnation);
+    }
+    await directory.remove(layout.rosterRecord(previous?.run ?? '', incarnation));
+  }
+};
+
+const joinedIn = (view: View | null, incarnation: string): Joined | null => {
+  const rank = view === null ? null : rankIn(view, incarnation);
+  if (view === null || rank === null) return null;
+  return { view, rank, resumed: view.previous !== '' };
+};
+
+/**
+ * Resolves when a view names this master. Rejects with E_IN_USE, E_RENDEZVOUS, E_EPOCH, E_RECORD
+ * and others.
+ */
+export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
+  const { clock, own, directory, probation } = given;
+  let deadline = clock.now() + given.joinTimeoutMs;
+  let context = given.anyRun ? ofRun(given, await runOfDirectory(given)) : given;
+  let reader = new RosterReader(context, await announce(context));
+  let why = '';
+  let previous: View | null = null;
+  for (;;) {
+    const turnAtMs = clock.now();
+    own.beat();
+    await withRetry(directory, () => reader.poll());
+    const latest = reader.latestView;
+    if (given.anyRun && latest !== null && latest.run !== context.roster.run) {
+      context = ofRun(given, latest.run);
+      reader = new RosterReader(context, await announce(context), latest.view);
+      continue;
+    }
+    const { seen, heard } = reader;
+    const payload = { seen, heard, client: probation.client } satisfies RendezvousMessage;
+    own.update({ contribution: { token: NO_TOKEN, phase: SEEN_PHASE, payload, ahead: [] } });
+    const joined = joinedIn(latest, own.current.incarnation);
+    if (joined !== null) {
+      const isFounder = joined.rank === 0 && joined.view.cause.kind === 'founded';
+      if (isFounder) await sweepPrevious(directory, previous, reader);
+      return joined;
+    }
+    previous = latest;
+    probation.follow(latest, reader.invitations);
+    const other = reader.ofOtherRelease();
+    if (other !== '') throw otherRelease(context, other);
+    const judgement = reader.judge();
+    if (judgement.kind === 'refuse')
+      throw new FlockstepError(knownCode(judgement.code), judgement.text);
+    if (judgement.kind === 'propose') {
+      await context.beforeFounding(previous);
+      if (context.mayFound?.() === false) throw new FlockstepError('E_INTERRUPTED', STOPPED_EARLY);
+      await propose(context, reader, judgement.members);
+      continue;
+    }
+    if (judgement.why !== why) context.onWait((why = judgement.why));
+    await context.onTurn?.();
+    checkStopped(context);
+    if (clock.now() >= deadline) throw timeoutError(context, why);
+    await clock.sleep(Math.max(RENDEZVOUS_HEARTBEAT_MS, reader.largeViewPollMs));
+    // These waits have their own bounds, so they do not count towards the join timeout [P-19].
+    if (judgement.untilGone === true || reader.isOpening || probation.isAwaited)
+      deadline += clock.now() - turnAtMs;
+  }
+};
+
+/** The run of the latest view, or this master's own run if there is no job. */
+const runOfDirectory = async (context: RendezvousContext): Promise<string> => {
+  const { directory, roster } = context;
+  const names = await withRetry(directory, () => directory.listFresh(layout.views));
+  const latest = latestViewNumber(names ?? []);
+  if (latest === 0) return roster.run;
+  const view = await readRecord(context, layout.view(latest), VIEW, withHeartbeat(context));
+  return isRetirement(view) ? roster.run : view.run;
+};
+
+const ofRun = (context: RendezvousContext, run: string): RendezvousContext => {
+  context.own.update({ run });
+  return { ...context, roster: { ...context.roster, run } };
+};
+
+const otherRelease = ({ directory }: RendezvousContext, other: string): FlockstepError => {
+  const path = directory.hostPath(layout.marker);
+  return new FlockstepError(
+    'E_IN_USE',
+    `another release of flockstep works in ${path.slice(0, path.lastIndexOf('/'))} (${other})`,
+  );
+};
+
+/**
+ * The error for a join timeout. It mentions a full disk, on which a peer could not even report its
+ * failure.
+ */
+const timeoutError = (context: RendezvousContext, why: string): FlockstepError => {
+  const { trouble } = context.probation;
+  const cause = trouble === '' ? '' : ` (its lock could not be proved with them: ${trouble})`;
+  const late = `${why} after ${Math.round(context.joinTimeoutMs / 1000)} s${cause}`;
+  const full = context.lacksRoom?.() ?? '';
+  if (full !== '') return new FlockstepError('E_NO_SPACE', `${late}, and ${full}`);
+  const roster = context.directory.hostPath(layout.roster(context.roster.run));
+  return new FlockstepError('E_RENDEZVOUS', `${late}, in ${roster}`);
+};

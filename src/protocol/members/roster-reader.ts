@@ -1,0 +1,419 @@
+/**
+ * Reads what a candidate needs for the rendezvous: roster records, registers and the latest view.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import { UNKNOWN_VERSION } from '../../base/records/envelope.ts';
+import { isIncarnation } from '../../base/records/ids.ts';
+import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
+import { contributionOf } from './rules/exchange.ts';
+import { pollMsForViewSize } from './rules/pace.ts';
+import { EVICTED_TEXT } from './rules/view-change.ts';
+import {
+  ROSTER,
+  VIEW,
+  type Frame,
+  type Roster,
+  type View,
+} from '../../base/records/record-kinds.ts';
+import {
+  followsFirst,
+  hasLiveOwnRun,
+  judgeJoin,
+  judgeRendezvous,
+  type Candidate,
+  type Judgement,
+  type PreviousMember,
+  type RendezvousSnapshot,
+} from './rules/rendezvous.ts';
+import {
+  describeMember,
+  isRetirement,
+  latestViewNumber,
+  rankIn,
+  viewFault,
+  type Member,
+} from './rules/view.ts';
+import { layout } from '../../base/records/layout.ts';
+import { isBell, incarnationOfBell } from './bell.ts';
+import { invitationsIn, type Invitation } from './invitation.ts';
+import type { ControlPorts } from '../../base/ports/master.ts';
+import { isLost } from './pace.ts';
+import { PeerRegister } from './peers.ts';
+import { hasEnded } from './rules/register.ts';
+import { prefetchRegisters } from './parallel-reads.ts';
+import {
+  damagedRecord,
+  readRecordOnce,
+  readRecord,
+  readUnlessRemoved,
+  type WaitOptions,
+} from '../../base/ports/record-reader.ts';
+import type { OwnRegister } from './register.ts';
+import type { LockKind } from '../../base/records/lock-kinds.ts';
+
+/** The candidate's side of its probations [P-196]. */
+export interface CandidateProbation {
+  /** The client that root must trust, or examine, before it admits this candidate. */
+  readonly client: string;
+  /** True while root examines this candidate or others, which has deadlines of its own [P-19]. */
+  readonly isAwaited: boolean;
+  /** Why the last probation was undecided, or ''. */
+  readonly trouble: string;
+  /** Takes the latest view and the invitations in the roster. Throws once it is refused. */
+  follow(view: View | null, invitations: readonly Invitation[]): void;
+}
+
+export interface RendezvousContext extends Pick<
+  ControlPorts,
+  'directory' | 'clock' | 'random' | 'isMissing'
+> {
+  readonly own: OwnRegister;
+  /** This master's roster record, without its digest. */
+  readonly roster: Omit<Roster, 'digest'>;
+  /** True to join whichever run is live in the directory, false to join only `roster.run`. */
+  readonly anyRun: boolean;
+  /** True if this master may join live masters of its own run [P-23]. */
+  readonly mayJoin: boolean;
+  readonly probation: CandidateProbation;
+  /** Called with the latest view before this master proposes the next one. Throws to prevent that. */
+  readonly beforeFounding: (latest: View | null) => Promise<void>;
+  readonly joinTimeoutMs: number;
+  /** The kind of lock that a view uses, or null while that is unknown. */
+  readonly lockOf?: (view: View) => LockKind | null;
+  readonly lacksRoom?: () => string;
+  readonly memberTtlMs: number;
+  readonly stopped: () => boolean;
+  /** Called while the master waits, before `stopped` is asked. */
+  readonly onTurn?: () => Promise<void>;
+  readonly mayFound?: (() => boolean) | undefined;
+  /** Called when the reason for waiting changes. */
+  readonly onWait: (why: string) => void;
+}
+
+/** The phase under which a candidate's register lists the masters that it has seen. */
+export const SEEN_PHASE = 'rendezvous';
+export const NO_TOKEN = '0'.repeat(64);
+/** The most incarnations that fit into a register. */
+const SEEN_MAX = 256;
+/** A candidate answers only this many members, the first to propose. */
+const ANSWERED_MAX = 16;
+
+/** A candidate's message during the rendezvous. */
+export interface RendezvousMessage {
+  /** Incarnations of the candidates that it has seen [P-21]. */
+  readonly seen: readonly string[];
+  /** Members of the latest view, each with the last sequence number read [P-177]. */
+  readonly heard: readonly { readonly incarnation: string; readonly sequence: number }[];
+  readonly client: string;
+}
+
+/**
+ * The rendezvous message in a frame, or null. Its fields are not validated; callers must check
+ * them.
+ */
+export const rendezvousMessageOf = (frame: Frame | null): Partial<RendezvousMessage> | null =>
+  contributionOf(frame, { token: NO_TOKEN, phase: SEEN_PHASE });
+
+/**
+ * A member of the previous view counts as alive only by a change seen at least this long after
+ * watching began, because the last writes of a dead master may become visible one by one.
+ */
+const aliveAfterMs = (memberTtlMs: number): number => Math.min(memberTtlMs / 2, 2_000);
+
+export const checkStopped = ({ stopped }: RendezvousContext): void => {
+  if (stopped())
+    throw new FlockstepError('E_INTERRUPTED', 'asked to stop before the masters had met');
+};
+
+/**
+ * While waiting for a record to become visible, keeps the heartbeat going and honours a stop
+ * request.
+ */
+export const withHeartbeat = (context: RendezvousContext): WaitOptions => ({
+  meanwhile: () => {
+    context.own.beat();
+    checkStopped(context);
+  },
+});
+
+/** What one candidate has read so far. Each poll adds to it. */
+export class RosterReader {
+  /** As of the last poll. */
+  invitations: readonly Invitation[] = [];
+  private readonly context: RendezvousContext;
+  private readonly self: Roster;
+  private readonly rosters = new Map<string, Roster>();
+  private readonly registers = new Map<string, PeerRegister>();
+  private previous: View | null = null;
+  private retired: View | null = null;
+  private knownLock: { readonly view: View; readonly kind: LockKind } | null = null;
+  /** Number of names in this run's roster, including members. */
+  private announced = 0;
+  /** The latest view known not to name this candidate; null before the first poll. */
+  private unnamedUpTo: number | null;
+
+  constructor(context: RendezvousContext, self: Roster, unnamedUpTo: number | null = null) {
+    this.context = context;
+    this.self = self;
+    this.unnamedUpTo = unnamedUpTo;
+  }
+
+  /**
+   * True in a large ranked run, where this master watches only the masters that propose first
+   * [P-190].
+   */
+  private get isFollowing(): boolean {
+    return followsFirst(this.self);
+  }
+
+  /** The poll interval if many masters are waiting; otherwise 0. */
+  get largeViewPollMs(): number {
+    const { wants, size, rank } = this.self;
+    return wants === 'found'
+      ? pollMsForViewSize(size, rank)
+      : pollMsForViewSize(this.announced, null);
+  }
+
+  /**
+   * True while a large view proves its lock, which has its own deadline and during which it admits
+   * no candidate.
+   */
+  get isOpening(): boolean {
+    return this.joinsLargeView && this.root?.frame?.lifecycle === 'qualifying';
+  }
+
+  frameOf(incarnation: string): Frame | null {
+    return this.registers.get(incarnation)?.frame ?? null;
+  }
+
+  private get root(): PeerRegister | undefined {
+    return this.registers.get(this.previous?.members[0]?.incarnation ?? '');
+  }
+
+  private get joinsLargeView(): boolean {
+    return this.self.wants === 'join' && this.announced > MASTERS_INLINE_MAX;
+  }
+
+  /**
+   * The registers to poll. A master joining a large view polls other members only while root is
+   * silent.
+   */
+  private get due(): PeerRegister[] {
+    const { clock, memberTtlMs } = this.context;
+    const { root } = this;
+    const all = [...this.registers.values()];
+    if (!this.joinsLargeView || root === undefined) return all;
+    const isAlive = (register: PeerRegister): boolean =>
+      !hasEnded(register.frame) && register.silentForMs(clock.now()) < memberTtlMs / 4;
+    if (isAlive(root)) return [root];
+    const other = (this.previous?.members ?? [])
+      .flatMap(({ incarnation }) => this.registers.get(incarnation) ?? [])
+      .find((register) => register.hasMoved && isAlive(register));
+    return other === undefined ? all : [root, other];
+  }
+
+  /** The first members of the latest view, each with the last sequence number read. */
+  get heard(): RendezvousMessage['heard'] {
+    return (this.previous?.members ?? []).slice(0, ANSWERED_MAX).flatMap(({ incarnation }) => {
+      const sequence = this.registers.get(incarnation)?.frame?.sequence;
+      return sequence === undefined ? [] : [{ incarnation, sequence }];
+    });
+  }
+
+  judge(): Judgement {
+    const { context, self } = this;
+    const snapshot = this.snapshot();
+    const isJoining = self.wants === 'join' || (context.mayJoin && hasLiveOwnRun(snapshot));
+    if (!isJoining) return judgeRendezvous(snapshot);
+    const rosters = (this.previous?.members ?? []).map(({ incarnation }) =>
+      this.rosters.get(incarnation),
+    );
+    const member = rosters.find((each) => each !== undefined) ?? null;
+    const lock = self.lock === 'auto' ? null : this.lockInUse();
+    return judgeJoin({
+      self,
+      previous: snapshot.previous,
+      member,
+      lock,
+      requiresRun: !context.anyRun,
+    });
+  }
+
+  private lockInUse(): LockKind | null {
+    const view = this.previous;
+    if (view === null) return null;
+    // Reading the evidence of a large view costs too much for every poll.
+    if (this.knownLock?.view === view) return this.knownLock.kind;
+    const kind = this.context.lockOf?.(view) ?? null;
+    if (kind !== null) this.knownLock = { view, kind };
+    return kind;
+  }
+
+  /** Null if there is none, or if it has retired its job. */
+  get latestView(): View | null {
+    return this.previous;
+  }
+
+  /** The latest view, if it has retired its job. */
+  get retirement(): View | null {
+    return this.retired;
+  }
+
+  /**
+   * The candidates that this one has seen, limited to what fits the register. Incarnations are
+   * unique to a process, so a candidate that lists another's must have been alive after that one
+   * started.
+   */
+  get seen(): string[] {
+    const known = [...this.registers.values()].filter(
+      (register) =>
+        this.rosters.has(register.incarnation) && register.frame?.lifecycle === 'joining',
+    );
+    return known
+      .toSorted((a, b) => Number(b.hasMoved) - Number(a.hasMoved))
+      .slice(0, Math.min(3 * this.context.roster.size + 8, SEEN_MAX))
+      .map((register) => register.incarnation);
+  }
+
+  async poll(): Promise<void> {
+    await this.readViews();
+    await this.readRoster();
+    const registers = this.due;
+    await prefetchRegisters(this.context, registers);
+    for (const register of registers) register.poll();
+  }
+
+  private async readViews(): Promise<void> {
+    const { directory } = this.context;
+    const latest = latestViewNumber(directory.listFresh(layout.views) ?? []);
+    this.unnamedUpTo ??= latest;
+    if (latest === ((this.previous ?? this.retired)?.view ?? 0)) return;
+    const path = layout.view(latest);
+    const view = await readRecord(this.context, path, VIEW, withHeartbeat(this.context));
+    const fault = viewFault(view, latest);
+    if (fault !== '') throw damagedRecord(directory, path, fault);
+    if (rankIn(view, this.self.incarnation) === null) await this.checkUnnamed(latest);
+    [this.previous, this.retired] = isRetirement(view) ? [null, view] : [view, null];
+    for (const member of this.watchedOf(view)) this.watch(member.incarnation);
+  }
+
+  private watchedOf({ members }: View): readonly Member[] {
+    return this.isFollowing ? members.slice(0, ANSWERED_MAX) : members;
+  }
+
+  /**
+   * Throws E_EVICTED if a view that this candidate missed while stalled named it. It can never be
+   * admitted again, so it must stop before it answers the current root [P-193].
+   */
+  private async checkUnnamed(latest: number): Promise<void> {
+    for (let number = (this.unnamedUpTo ?? latest) + 1; number < latest; number++) {
+      const view = await readRecord(
+        this.context,
+        layout.view(number),
+        VIEW,
+        withHeartbeat(this.context),
+      );
+      if (rankIn(view, this.self.incarnation) === null) continue;
+      throw new FlockstepError('E_EVICTED', EVICTED_TEXT, { details: { view: latest } });
+    }
+    this.unnamedUpTo = latest;
+  }
+
+  private async readRoster(): Promise<void> {
+    const { directory, roster } = this.context;
+    const names = directory.listFresh(layout.roster(roster.run)) ?? [];
+    const ringing = new Set(names.filter(isBell).map(incarnationOfBell));
+    this.invitations = invitationsIn(names);
+    this.announced = names.length - this.invitations.length;
+    for (const name of names) {
+      const incarnation = name.endsWith('.json') ? name.slice(0, -5) : '';
+      if (!isIncarnation(incarnation) || this.rosters.has(incarnation)) continue;
+      if (this.isFollowing && !ringing.has(incarnation)) continue;
+      if (this.joinsLargeView && incarnation !== this.root?.incarnation) continue;
+      const path = layout.rosterRecord(roster.run, incarnation);
+      const record = await readUnlessRemoved(
+        this.context,
+        path,
+        ROSTER,
+        withHeartbeat(this.context),
+      );
+      // The record of a master that has ended may have been removed since the listing.
+      if (record === null) continue;
+      if (record.incarnation !== incarnation || record.run !== roster.run)
+        throw damagedRecord(directory, path, 'it is about another master than its name says');
+      this.rosters.set(incarnation, record);
+      this.watch(incarnation);
+    }
+  }
+
+  private watch(incarnation: string): void {
+    if (incarnation === this.self.incarnation || this.registers.has(incarnation)) return;
+    const { directory, clock, own } = this.context;
+    const register = new PeerRegister(directory, clock, incarnation, own.carrierControl);
+    this.registers.set(incarnation, register);
+  }
+
+  /** Describes a live master of another release, whose records are incompatible, or returns ''. */
+  ofOtherRelease(): string {
+    const { directory } = this.context;
+    const previous = this.seenOfPrevious();
+    const alive = (previous?.members ?? []).filter(({ state }) => state === 'alive');
+    for (const { member } of alive.slice(0, 1)) {
+      // All members of a view run the same release, so checking one suffices.
+      if (this.rosters.get(member.incarnation)?.schema === ROSTER.schema) continue;
+      const path = layout.rosterRecord(previous?.view.run ?? '', member.incarnation);
+      const opened = readRecordOnce(directory, path, ROSTER);
+      const isOther = opened.ok
+        ? opened.value.schema !== ROSTER.schema
+        : opened.reason.startsWith(UNKNOWN_VERSION);
+      if (isOther) return describeMember(member);
+    }
+    const { candidates } = this.snapshot();
+    const other = candidates.find(({ live, roster }) => live && roster.schema !== ROSTER.schema);
+    return other === undefined ? '' : `pid ${other.roster.pid} on ${other.roster.host}`;
+  }
+
+  snapshot(): RendezvousSnapshot {
+    const candidates: Candidate[] = [{ roster: this.self, live: true, failure: null }];
+    // Members of the previous view are judged as members, not as candidates.
+    const earlier = new Set(this.previous?.members.map((member) => member.incarnation));
+    for (const [incarnation, roster] of this.rosters) {
+      const register = this.registers.get(incarnation);
+      if (register === undefined || earlier.has(incarnation)) continue;
+      const frame = register.frame;
+      if (frame?.lifecycle === 'left' || roster.wants !== 'found') continue;
+      candidates.push({
+        roster,
+        live: hasSeen(frame, this.self.incarnation),
+        failure: frame?.failure ?? null,
+      });
+    }
+    return { self: this.self, candidates, previous: this.seenOfPrevious() };
+  }
+
+  private seenOfPrevious(): RendezvousSnapshot['previous'] {
+    const view = this.previous;
+    return view && { view, members: this.watchedOf(view).map((member) => this.state(member)) };
+  }
+
+  private state(member: Member): PreviousMember {
+    const register = this.registers.get(member.incarnation);
+    const frame = register?.frame ?? null;
+    if (hasEnded(frame)) return { member, state: 'gone' };
+    if (register === undefined) return { member, state: 'unknown' };
+    const { memberTtlMs, clock } = this.context;
+    const isMissing = (): boolean => this.context.isMissing?.(member) === true;
+    const isSilent = isLost(register.silentForMs(clock.now()), memberTtlMs, isMissing);
+    if (!isSilent && register.hasMoved && register.movedAfterMs >= aliveAfterMs(memberTtlMs))
+      return { member, state: 'alive' };
+    if (!isSilent) return { member, state: 'unknown' };
+    // A damaged register is no evidence that its master is gone.
+    register.throwIfDamaged();
+    return { member, state: 'gone' };
+  }
+}
+
+const hasSeen = (frame: Frame | null, incarnation: string): boolean => {
+  const seen: unknown = rendezvousMessageOf(frame)?.seen;
+  return Array.isArray(seen) && seen.includes(incarnation);
+};

@@ -1,0 +1,46 @@
+/**
+ * Extracts the messages and the decision of an exchange phase from frames [P-30].
+ *
+ * The token binds epoch, generation and view digest, and thereby every member's incarnation, so no
+ * message of an earlier process can be mistaken for a current one [P-31]. A message with another
+ * token or phase counts as not yet written.
+ */
+import type { Frame } from '../../../base/records/record-kinds.ts';
+
+export interface PhaseKey {
+  readonly token: string;
+  readonly phase: string;
+}
+
+/** A master's message for this phase, or null if it has not written it yet. */
+export const contributionOf = (frame: Frame | null, key: PhaseKey): object | null => {
+  const contribution = frame?.contribution;
+  if (contribution?.token !== key.token || contribution.phase !== key.phase) return null;
+  return contribution.payload;
+};
+
+export type Decision =
+  | { readonly kind: 'records'; readonly records: readonly object[] }
+  | { readonly kind: 'file'; readonly digest: string }
+  | { readonly kind: 'failed'; readonly error: string };
+
+/** Root's decision for this phase, or null if it has not decided yet. */
+export const decisionOf = (frame: Frame | null, key: PhaseKey, size: number): Decision | null => {
+  const decision = frame?.decision;
+  if (decision?.token !== key.token) return null;
+  if (decision.phase === key.phase)
+    return decision.ok ? recordsOf(decision, size) : { kind: 'failed', error: decision.error };
+  const earlier = decision.earlier.find(({ phase }) => phase === key.phase);
+  return earlier === undefined ? null : recordsOf(earlier, size);
+};
+
+export const INCOMPLETE_RESPONSE = 'incomplete cluster exchange response';
+
+const recordsOf = (
+  decided: { readonly records: readonly object[]; readonly recordsDigest: string },
+  size: number,
+): Decision => {
+  if (decided.recordsDigest !== '') return { kind: 'file', digest: decided.recordsDigest };
+  if (decided.records.length !== size) return { kind: 'failed', error: INCOMPLETE_RESPONSE };
+  return { kind: 'records', records: decided.records };
+};

@@ -1,0 +1,52 @@
+/**
+ * How often masters write and poll registers [P-188]. An idle master, or one that has waited long,
+ * uses intervals derived from the member TTL, which keeps the load on a file server low. A waiting
+ * master backs off so that polling adds at most an eighth to its wait.
+ */
+import { HEARTBEAT_MS, MASTERS_INLINE_MAX } from '../../../base/records/limits.ts';
+
+export interface Pace {
+  /** Interval between writes of an unchanged register. */
+  readonly beatMs: number;
+  /** Longest interval between polls of root's register. */
+  readonly pollMs: number;
+}
+
+/**
+ * Fraction of the member TTL, so that a live master may miss several heartbeats before it is lost.
+ */
+const BEAT_SHARE = 1 / 8;
+export const BEAT_MS_MAX = 5_000;
+const POLL_SHARE = 2 / 3;
+const WAIT_SHARE = 1 / 8;
+/**
+ * Initial poll interval while all workers are busy, when the news serves only progress displays.
+ */
+export const BUSY_POLL_MS = 1_000;
+
+/** `isFree` is true if rereading a register needs no round trip to a server. */
+export const paceFor = (memberTtlMs: number, isReadLocal: boolean): Pace => {
+  if (isReadLocal) return { beatMs: HEARTBEAT_MS, pollMs: HEARTBEAT_MS };
+  const beatMs = Math.max(HEARTBEAT_MS, Math.min(BEAT_MS_MAX, memberTtlMs * BEAT_SHARE));
+  return { beatMs, pollMs: Math.max(HEARTBEAT_MS, beatMs * POLL_SHARE) };
+};
+
+/**
+ * The poll interval of masters that wait for each other in a large view; 0 in a small one. Together
+ * they read root's register a thousand times a second, and root reads theirs twice as often, which
+ * leaves the server time for the writes that they wait for.
+ */
+export const pollMsForViewSize = (masters: number, rank: number | null): number => {
+  if (masters <= MASTERS_INLINE_MAX) return 0;
+  return rank === 0 ? masters / 2 : masters;
+};
+
+/** The heartbeat and liveness poll interval while a large view opens; 0 in a small one. */
+export const largeViewBeatMs = (masters: number, { pollMs }: Pace): number =>
+  Math.min(pollMs, 8 * pollMsForViewSize(masters, null));
+
+/** The poll interval after waiting for `waitedMs`. */
+export const nextPollMs = (
+  waitedMs: number,
+  { leastMs, mostMs }: { readonly leastMs: number; readonly mostMs: number },
+): number => Math.min(mostMs, Math.max(leastMs, waitedMs * WAIT_SHARE));

@@ -1,0 +1,276 @@
+/**
+ * Decides, from what one candidate has read, whether it waits, proposes the next view or is
+ * refused.
+ *
+ * A roster record alone proves nothing, because its process may be dead. Advancing sequence numbers
+ * prove nothing either, because a dead master's last writes may appear late. A candidate counts as
+ * live once its register names the observer's incarnation [P-21]. All members of the previous view
+ * must have left, failed or been silent for the member TTL on the observer's clock [P-23].
+ *
+ * A master that wants to join founds no view while a member of the latest view may be alive. It
+ * waits to be admitted, and proves that it is alive by echoing a sequence number which root wrote
+ * after finding it [P-177].
+ */
+import { differingOptions } from './configuration.ts';
+import { MASTERS_INLINE_MAX } from '../../../base/records/limits.ts';
+import { ROSTER, type Roster, type View } from '../../../base/records/record-kinds.ts';
+import { describeMember, memberOf, type Member } from './view.ts';
+import { locksAgree, type LockKind, type LockOption } from '../../../base/records/lock-kinds.ts';
+
+export interface Candidate {
+  readonly roster: Roster;
+  readonly live: boolean;
+  /** The failure that the candidate reports in its register, or null. */
+  readonly failure: { readonly code: string; readonly text: string } | null;
+}
+
+export interface PreviousMember {
+  readonly member: Member;
+  readonly state: 'unknown' | 'alive' | 'gone';
+}
+
+export interface RendezvousSnapshot {
+  readonly self: Roster;
+  /** All candidates of this run, including the observer, which is always live. */
+  readonly candidates: readonly Candidate[];
+  /** The latest view, which does not name the observer; null if there is none. */
+  readonly previous: { readonly view: View; readonly members: readonly PreviousMember[] } | null;
+}
+
+/** True if masters of this run are still alive, so that a restarted master joins them [P-23]. */
+export const hasLiveOwnRun = ({
+  self,
+  previous,
+}: Pick<RendezvousSnapshot, 'self' | 'previous'>): boolean =>
+  previous?.view.run === self.run && previous.members.some(({ state }) => state === 'alive');
+
+export type Judgement =
+  | {
+      readonly kind: 'wait';
+      readonly why: string;
+      /** The wait is for a member of the previous view, and ends within the member TTL [P-19]. */
+      readonly untilGone?: true;
+    }
+  | { readonly kind: 'propose'; readonly members: readonly Member[] }
+  | {
+      readonly kind: 'refuse';
+      /** An error code chosen here, or the one reported by a failed candidate. */
+      readonly code: string;
+      readonly text: string;
+    };
+
+/**
+ * In a large ranked run only rank 0 reads all candidates, which avoids a quadratic number of reads
+ * [P-190].
+ */
+export const followsFirst = ({
+  rank,
+  size,
+  wants,
+}: Pick<Roster, 'rank' | 'size' | 'wants'>): boolean =>
+  wants === 'found' && rank !== null && rank !== 0 && size > MASTERS_INLINE_MAX;
+
+const refuse = (code: string, text: string): Judgement => ({
+  kind: 'refuse',
+  code,
+  text,
+});
+
+const who = (roster: Roster): string =>
+  `${roster.rank === null ? 'a master' : `rank ${roster.rank}`} (host ${roster.host}, pid ${roster.pid})`;
+
+/** A killed master cannot report its end, so only the TTL reveals it. */
+const awaitsEnd = (member: Member, { run }: View): string =>
+  `waiting, for --member-ttl at most, to see whether ${describeMember(member)} of run ${run} is alive`;
+
+const otherEpoch = (held: string, wanted: string): string =>
+  `--epoch ${wanted} is not the job of this directory, which is ${held}`;
+
+const judgePrevious = (snapshot: RendezvousSnapshot): Judgement | null => {
+  const { previous, self } = snapshot;
+  if (previous === null) return null;
+  if (self.epoch !== '' && self.epoch !== previous.view.epoch)
+    return refuse('E_EPOCH', otherEpoch(previous.view.epoch, self.epoch));
+  const alive = previous.members.find((entry) => entry.state === 'alive');
+  if (alive !== undefined) {
+    const isAlive = `${describeMember(alive.member)} is alive`;
+    const text =
+      previous.view.run === self.run
+        ? `run ${self.run} already has its ${previous.view.members.length} masters; ${isAlive}`
+        : `the directory is in use by run ${previous.view.run}; ${isAlive} (\`flockstep master --join\` works with it)`;
+    return refuse('E_IN_USE', text);
+  }
+  return null;
+};
+
+type Key = Pick<Roster, 'clusterKey'>;
+
+const otherKey = (roster: Key, self: Key): string => {
+  if (roster.clusterKey === '') return 'was started without --cluster-key, this one with it';
+  if (self.clusterKey === '') return 'was started with --cluster-key, this one without it';
+  return 'has another cluster key than this master: the files must hold the same bytes';
+};
+
+const otherOptions = (options: string): string =>
+  `was started with other options than this master: ${options} must be equal`;
+
+const otherLock = (theirs: LockOption = 'flock', own: LockOption = 'flock'): string =>
+  `uses the lock ${theirs} and this master ${own}: all need the same --lock`;
+
+const judgeAgreement = (self: Roster, others: readonly Candidate[]): Judgement | null => {
+  for (const { roster } of others) {
+    if (roster.size !== self.size)
+      return refuse(
+        'E_RENDEZVOUS',
+        `${who(roster)} was started with --size ${roster.size}, this one with ${self.size}`,
+      );
+    const options = differingOptions(roster, self);
+    if (options !== '') return refuse('E_RENDEZVOUS', `${who(roster)} ${otherOptions(options)}`);
+    if (roster.clusterKey !== self.clusterKey)
+      return refuse('E_RENDEZVOUS', `${who(roster)} ${otherKey(roster, self)}`);
+    if (!locksAgree(roster.lock, self.lock))
+      return refuse('E_RENDEZVOUS', `${who(roster)} ${otherLock(roster.lock, self.lock)}`);
+    if (roster.epoch !== self.epoch)
+      return refuse('E_RENDEZVOUS', `${who(roster)} was started with another --epoch`);
+    if ((roster.rank === null) !== (self.rank === null))
+      return refuse('E_RENDEZVOUS', `${who(roster)}: either all masters get a rank or none`);
+  }
+  return null;
+};
+
+export interface JoinSnapshot {
+  readonly self: Roster;
+  /** The latest view, which does not name the observer; null if there is none. */
+  readonly previous: RendezvousSnapshot['previous'];
+  /** The roster record of one of its members, or null if none was read. */
+  readonly member: Pick<Roster, 'timing' | 'clusterKey'> | null;
+  /** True if a run id was given, so that only that run may be joined. */
+  readonly requiresRun: boolean;
+  /** The kind of lock that the latest view uses; null or left out while that is unknown. */
+  readonly lock?: LockKind | null;
+}
+
+/** Decides the next step of a master that wants to join. */
+export const judgeJoin = ({
+  self,
+  previous,
+  member,
+  requiresRun,
+  lock = null,
+}: JoinSnapshot): Judgement => {
+  const alone: Judgement = { kind: 'propose', members: [memberOf(self, 0)] };
+  if (previous === null) return alone;
+  const { view, members } = previous;
+  if (self.epoch !== '' && self.epoch !== view.epoch)
+    return refuse('E_EPOCH', otherEpoch(view.epoch, self.epoch));
+  const alive = members.find(({ state }) => state === 'alive');
+  if (alive === undefined) {
+    const unknown = members.find(({ state }) => state === 'unknown');
+    if (unknown === undefined) return alone;
+    return {
+      kind: 'wait',
+      why: awaitsEnd(unknown.member, view),
+      untilGone: true,
+    };
+  }
+  const they = `${describeMember(alive.member)} of run ${view.run}`;
+  if (requiresRun && view.run !== self.run)
+    return refuse(
+      'E_IN_USE',
+      `the directory is in use by run ${view.run}; ${describeMember(alive.member)} is alive`,
+    );
+  const { configuration } = view;
+  const options = differingOptions({ configuration, timing: member?.timing ?? self.timing }, self);
+  if (options !== '') return refuse('E_RENDEZVOUS', `${they} ${otherOptions(options)}`);
+  if (member !== null && member.clusterKey !== self.clusterKey)
+    return refuse('E_RENDEZVOUS', `${they} ${otherKey(member, self)}`);
+  if (lock !== null && !locksAgree(self.lock, lock))
+    return refuse('E_RENDEZVOUS', `${they} ${otherLock(lock, self.lock)}`);
+  return { kind: 'wait', why: `waiting to be taken in by the masters of run ${view.run}` };
+};
+
+export interface JoinerStatus {
+  readonly roster: Roster;
+  /** True if the candidate has echoed the challenge and its register still advances. */
+  readonly live: boolean;
+  readonly failed: boolean;
+  /** The client that it reports, or ''. */
+  readonly client: string;
+}
+
+/**
+ * The candidates that `view` may admit. A mismatched candidate reports the difference itself
+ * [P-177].
+ */
+export const fittingJoiners = (
+  view: View,
+  member: Pick<Roster, 'timing' | 'clusterKey' | 'lock'>,
+  candidates: readonly JoinerStatus[],
+): JoinerStatus[] =>
+  candidates.filter(({ roster, live, failed }) => {
+    const fits =
+      roster.configuration === view.configuration &&
+      roster.timing === member.timing &&
+      roster.clusterKey === member.clusterKey &&
+      locksAgree(roster.lock, member.lock);
+    const ofEpoch = roster.epoch === '' || roster.epoch === view.epoch;
+    const isReadable = roster.schema === ROSTER.schema;
+    return isReadable && live && !failed && fits && ofEpoch;
+  });
+
+const judgeRanks = (self: Roster, live: readonly Candidate[]): Judgement | null => {
+  const byRank = new Map<number, Roster>();
+  for (const { roster } of live) {
+    if (roster.rank === null) continue;
+    const other = byRank.get(roster.rank);
+    if (other !== undefined)
+      return refuse(
+        'E_IN_USE',
+        `two live masters claim rank ${roster.rank} of run ${self.run}: ` +
+          `host ${other.host}, pid ${other.pid} and host ${roster.host}, pid ${roster.pid}`,
+      );
+    byRank.set(roster.rank, roster);
+  }
+  return null;
+};
+
+/** Decides the next step of a candidate that founds a view. */
+export const judgeRendezvous = (snapshot: RendezvousSnapshot): Judgement => {
+  const { self, candidates, previous } = snapshot;
+  const live = candidates.filter((candidate) => candidate.live);
+  const failed = live.find((candidate) => candidate.failure !== null);
+  const refusal = judgePrevious(snapshot) ?? judgeAgreement(self, live) ?? judgeRanks(self, live);
+  if (refusal !== null) return refusal;
+  if (failed?.failure)
+    return refuse(failed.failure.code, `${who(failed.roster)} gave up: ${failed.failure.text}`);
+  if (followsFirst(self))
+    return {
+      kind: 'wait',
+      why: `waiting for rank 0 to gather the ${self.size} masters of run ${self.run}`,
+    };
+  if (live.length < self.size)
+    return {
+      kind: 'wait',
+      why: `${live.length} of ${self.size} masters of run ${self.run} are here`,
+    };
+  const unknown = previous?.members.find((entry) => entry.state === 'unknown');
+  if (unknown !== undefined && previous !== null)
+    return {
+      kind: 'wait',
+      why: awaitsEnd(unknown.member, previous.view),
+      untilGone: true,
+    };
+  if (self.rank !== null && self.rank !== 0)
+    return { kind: 'wait', why: 'waiting for rank 0 to begin' };
+  const ordered =
+    self.rank === null
+      ? // Without ranks, any master may propose, and incarnations give the order [P-25].
+        live
+          .map((candidate) => candidate.roster)
+          .toSorted((a, b) => (a.incarnation < b.incarnation ? -1 : 1))
+          .slice(0, self.size)
+      : live.map((candidate) => candidate.roster).toSorted((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
+  if (!ordered.some((roster) => roster.incarnation === self.incarnation))
+    return { kind: 'wait', why: 'more masters were started than --size allows' };
+  return { kind: 'propose', members: ordered.map((roster, rank) => memberOf(roster, rank)) };
+};

@@ -1,0 +1,138 @@
+/**
+ * Rules for changing a view during a job: which members are dropped or admitted, which master
+ * proposes, and what makes a proposed view valid [P-170 to P-173]. A member is in one of five
+ * states:
+ *
+ *   here      active; it stays
+ *   settling  asked to leave, with work in progress; it stays until that ends
+ *   leaving   asked to leave, with no work in progress; it is dropped
+ *   gone      reported that it has ended; it is dropped
+ *   lost      silent for the member TTL on the observer's clock; it is dropped
+ *
+ * Guarantee: two masters with the same observations propose the same members in the same order.
+ * Each change is one create-once file, so the first proposer wins and a dead proposer blocks no
+ * master. Not guaranteed: that observations agree. If two masters drop each other, one wins, and
+ * the other finds a view without itself and joins again.
+ */
+import type { Roster, View } from '../../../base/records/record-kinds.ts';
+import { memberOf, viewFault, type Member } from './view.ts';
+
+export type MemberState = 'here' | 'settling' | 'leaving' | 'gone' | 'lost';
+
+export interface MemberStatus {
+  readonly member: Member;
+  readonly state: MemberState;
+}
+
+export interface ViewStatus {
+  readonly view: View;
+  /** In rank order, including the observer. */
+  readonly members: readonly MemberStatus[];
+  /** Live candidates whose options match the job. */
+  readonly joiners: readonly Roster[];
+  /** True if a member's proof is no longer valid, although the lock has not failed [P-180]. */
+  readonly needsProof: boolean;
+}
+
+export type Cause = View['cause'];
+
+export interface Change {
+  readonly members: readonly Member[];
+  readonly cause: Cause;
+}
+
+const isDropped = (state: MemberState): boolean => state === 'gone' || state === 'lost';
+
+/** True if no member stays active. The job then stops instead of changing its view [P-179]. */
+export const allLeave = (members: readonly MemberStatus[]): boolean =>
+  members.every(({ state }) => state !== 'here');
+
+/** The members and cause of the next view, or null if no change is needed. */
+export const neededChange = (status: ViewStatus): Change | null => {
+  const { members, joiners } = status;
+  const ending = allLeave(members);
+  const isStaying = ({ state }: MemberStatus): boolean =>
+    !isDropped(state) && (ending || state !== 'leaving');
+  const staying = members.filter(isStaying);
+  const named = (states: readonly MemberState[]): string[] =>
+    members
+      .filter((each) => !isStaying(each) && states.includes(each.state))
+      .map(({ member }) => member.incarnation);
+  const left = named(['leaving', 'gone']);
+  const evicted = named(['lost']);
+  const known = new Set(members.map(({ member }) => member.incarnation));
+  const joined = ending
+    ? []
+    : joiners
+        .filter(({ incarnation }) => !known.has(incarnation))
+        .toSorted((a, b) => (a.incarnation < b.incarnation ? -1 : 1));
+  const isSame = left.length + evicted.length + joined.length === 0;
+  if (staying.length === 0 || (isSame && !status.needsProof)) return null;
+  return {
+    members: [
+      ...staying.map(({ member }, rank) => ({ ...member, rank })),
+      ...joined.map((roster, index) => memberOf(roster, staying.length + index)),
+    ],
+    cause: { kind: 'changed', joined: joined.map((r) => r.incarnation), left, evicted },
+  };
+};
+
+/**
+ * The number of live masters that propose before this one: staying members in rank order, then
+ * leaving ones. Each master waits in proportion to this number, so none waits forever [P-173].
+ */
+export const turnOf = (members: readonly MemberStatus[], incarnation: string): number => {
+  const live = members.filter(({ state }) => !isDropped(state));
+  const order = [
+    ...live.filter(({ state }) => state === 'here'),
+    ...live.filter(({ state }) => state !== 'here'),
+  ];
+  const turn = order.findIndex(({ member }) => member.incarnation === incarnation);
+  return turn < 0 ? order.length : turn;
+};
+
+/** Why `view` is not a valid successor of `previous`, or ''. */
+export const transitionFault = (previous: View, view: View): string => {
+  const fault = viewFault(view, previous.view + 1);
+  if (fault !== '') return fault;
+  if (view.previous !== previous.digest) return 'it does not follow its predecessor';
+  if (view.epoch !== previous.epoch) return 'it is of another epoch';
+  const { kind, joined, left, evicted } = view.cause;
+  const before = previous.members.map(({ incarnation }) => incarnation);
+  const after = view.members.map(({ incarnation }) => incarnation);
+  if (kind === 'founded')
+    return after.some((one) => before.includes(one)) ? 'it is founded by members of another' : '';
+  if (view.run !== previous.run) return 'it changes the run';
+  if (view.configuration !== previous.configuration) return 'it changes the options';
+  const dropped = new Set([...left, ...evicted]);
+  const expected = [...before.filter((one) => !dropped.has(one)), ...joined];
+  if (joined.some((one) => before.includes(one)))
+    return 'it admits a master that is already a member';
+  if ([...dropped].some((one) => !before.includes(one)))
+    return 'it drops a master that was not a member';
+  return after.length === expected.length && after.every((one, rank) => one === expected[rank])
+    ? ''
+    : 'its members do not match its cause';
+};
+
+/**
+ * Failures that end only one master; every other failure ends the job [P-182]. A file error or a
+ * full disk on one master proves nothing about the others, which detect their own.
+ */
+const SINGLE_MASTER_CODES: ReadonlySet<string> = new Set([
+  'E_STORE',
+  'E_WORKERS',
+  'E_SETUP',
+  'E_FUZZER',
+  'E_NO_SPACE',
+  'E_EVICTED',
+  'E_MEMBER_LOST',
+  'E_INTERRUPTED',
+  'E_SHUTDOWN',
+]);
+
+/** The message of E_EVICTED. */
+export const EVICTED_TEXT =
+  'the others saw no sign of life from this master and went on without it';
+
+export const endsJob = (code: string): boolean => !SINGLE_MASTER_CODES.has(code);

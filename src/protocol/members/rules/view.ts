@@ -1,0 +1,76 @@
+/**
+ * A view is an agreed, ordered list of members in a create-once file: the first master to create
+ * `views/<v>.json` decides view v [P-26]. A master accepts a view only if it names its own
+ * incarnation, so a file from a dead run can never satisfy a live one [P-27].
+ */
+import { isNumberName } from '../../../base/records/ids.ts';
+import type { Roster, View } from '../../../base/records/record-kinds.ts';
+
+export type ViewBody = Omit<View, 'digest'>;
+export type Member = View['members'][number];
+
+export const memberOf = (roster: Roster, rank: number): Member => ({
+  rank,
+  incarnation: roster.incarnation,
+  capacity: roster.capacity,
+  host: roster.host,
+  pid: roster.pid,
+});
+
+/** The cause of a view that these masters found together. */
+export const foundedBy = (members: readonly Member[]): View['cause'] => ({
+  kind: 'founded',
+  joined: members.map((member) => member.incarnation),
+  left: [],
+  evicted: [],
+});
+
+/** The view by which `gc` ends a job. It drops every master, and the next view begins a new job. */
+export const retirementAfter = (last: View, nonce: string): ViewBody => ({
+  schema: 'flockstep-view-v2',
+  epoch: last.epoch,
+  view: last.view + 1,
+  // Unique, so that only one `gc` is told that it has created the view.
+  run: `gc-${nonce}`,
+  previous: last.digest,
+  configuration: last.configuration,
+  members: [],
+  cause: { kind: 'retired', joined: [], left: [], evicted: [] },
+});
+
+export const isRetirement = ({ cause }: Pick<View, 'cause'>): boolean => cause.kind === 'retired';
+
+export const rankIn = (view: View, incarnation: string): number | null =>
+  view.members.find((member) => member.incarnation === incarnation)?.rank ?? null;
+
+/** For example "master 2 (host h, pid 17)". */
+export const describeMember = (member: { rank: number; host: string; pid: number }): string =>
+  `master ${member.rank} (host ${member.host}, pid ${member.pid})`;
+
+/** The highest view number in a listing of `views/`, or 0. Ignores foreign names. */
+export const latestViewNumber = (names: readonly string[]): number =>
+  names.reduce((latest, name) => {
+    const stem = name.endsWith('.json') ? name.slice(0, -5) : '';
+    return isNumberName(stem) ? Math.max(latest, Number(stem)) : latest;
+  }, 0);
+
+/** Why a view is invalid although it matches its schema, or ''. */
+export const viewFault = (view: View, number: number): string => {
+  if (view.view !== number) return `says it is view ${view.view}, but is named ${number}`;
+  if (view.members.some((member, index) => member.rank !== index))
+    return 'its ranks are not 0..n-1 in order';
+  if (new Set(view.members.map((member) => member.incarnation)).size !== view.members.length)
+    return 'it names an incarnation twice';
+  if (isRetirement(view) !== (view.members.length === 0))
+    return 'it must be without members exactly if it retires its job';
+  const { kind, left, evicted } = view.cause;
+  if (kind === 'founded' && left.length + evicted.length > 0)
+    return 'it is founded, yet drops members';
+  return '';
+};
+
+/** Names a member in an error message. */
+export const nameOfRank = (view: View, rank: number): string => {
+  const member = view.members.find((entry) => entry.rank === rank);
+  return member === undefined ? `master ${rank}` : describeMember(member);
+};

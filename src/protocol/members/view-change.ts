@@ -1,0 +1,309 @@
+/**
+ * Drives view changes on one member: observes the other members and the candidates, and proposes
+ * the next view when it is this member's turn.
+ *
+ * Guarantee: a proposal is one self-contained create-once file [P-170], and a member that has
+ * itself been silent for too long proposes nothing. Not guaranteed: that the next view is the one
+ * proposed here, because the first proposer wins.
+ */
+import { sealRecord } from '../../base/records/envelope.ts';
+import { timingDigest } from './rules/configuration.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { Roster } from '../../base/records/record-kinds.ts';
+import { fittingJoiners, type JoinerStatus } from './rules/rendezvous.ts';
+import {
+  endsJob,
+  neededChange,
+  turnOf,
+  type Change,
+  type MemberStatus,
+  type MemberState,
+} from './rules/view-change.ts';
+import type { Member } from './rules/view.ts';
+import { Candidates } from './candidates.ts';
+import type { ViewMembership } from './membership.ts';
+import { isLost, paceOf } from './pace.ts';
+import type { PastMembers } from './past-members.ts';
+import type { PeerRegister } from './peers.ts';
+import { prefetchRegisters } from './parallel-reads.ts';
+import { hasEnded } from './rules/register.ts';
+
+/** Candidates that arrive within this time are admitted together [P-192]. */
+const BATCH_MS = 250;
+/** Candidates that have passed wait at most this long for the probations of others [P-192]. */
+const PROBATIONS_MS_MAX = 5_000;
+/** In a large view, an urgent change waits at most this fraction of the TTL for them. */
+const PROBATIONS_SHARE = 1 / 3;
+/**
+ * Each view costs a proof. After a change, further joins and leaves therefore wait this many times
+ * its duration, and then share one change [P-192].
+ */
+const COOLDOWN_FACTOR = 10;
+const COOLDOWN_MS_MAX = 10_000;
+/**
+ * A member that has missed this many heartbeats may be dead, and would stall a new view's proof
+ * [P-191].
+ */
+const MISSED_BEATS = 2;
+const SUSPECT_MS_MIN = 1_500;
+/** Without root, a member waits this fraction of the TTL for each live member before it [P-173]. */
+const TURN_SHARE = 1 / 10;
+
+export type Joiner = Pick<JoinerStatus, 'roster' | 'client'>;
+
+/** Root's side of the probations [P-196]. */
+export interface Examination {
+  /**
+   * Begins the probations that these live candidates need. Returns those that may be admitted, and
+   * whether others are still on probation.
+   */
+  review(joiners: readonly Joiner[]): { readonly passed: Roster[]; readonly isPending: boolean };
+}
+
+export interface ViewChangeContext {
+  readonly membership: ViewMembership;
+  /**
+   * True if this master has no work in progress, so that it may be dropped if it wants to leave.
+   */
+  readonly settled: () => boolean;
+  /** True if candidates alone may cause a view change now. */
+  readonly mayJoin: () => boolean;
+  /** True if candidates may be admitted with a change that is necessary anyway. */
+  readonly mayJoinWithChange: () => boolean;
+  /** True while a renewal is in flight. It ends by its deadline, and may end the job. */
+  readonly isRenewing: () => boolean;
+  /** Null until the view is open. */
+  readonly examination: () => Examination | null;
+  /** Incarnations that must never be admitted again. */
+  readonly past: PastMembers;
+  /** Rejects if this master's directories were replaced, which also makes its peers seem silent. */
+  readonly checkRoots: () => Promise<void>;
+}
+
+export class ViewChange {
+  private readonly context: ViewChangeContext;
+  private readonly candidates: Candidates;
+  private readonly timing: string;
+  private sinceMs: number | null = null;
+  private joinSinceMs: number | null = null;
+  private hasProbations = false;
+  private suspendedSinceMs: number | null = null;
+  private readonly openedFromMs: number;
+  /** When this view could first admit candidates. */
+  private openSinceMs: number | null = null;
+
+  constructor(context: ViewChangeContext) {
+    const { ports, own, view } = context.membership;
+    this.openedFromMs = ports.clock.now();
+    this.context = context;
+    this.timing = timingDigest(context.membership.options);
+    this.candidates = new Candidates(ports, own, view, context.past);
+  }
+
+  /** True while a needed change or a candidate is waiting. */
+  get isPending(): boolean {
+    return this.sinceMs !== null || this.joinSinceMs !== null;
+  }
+
+  /** True shortly after a new candidate or a bell was found. */
+  get expectsNews(): boolean {
+    return this.candidates.expectsNews;
+  }
+
+  /**
+   * Proposes the next view if one is needed and it is this member's turn. Returns true if it
+   * proposed.
+   */
+  async step(now: number): Promise<boolean> {
+    const { membership } = this.context;
+    const { view, incarnation, options, own, peers } = membership;
+    if (this.context.mayJoin()) this.openSinceMs ??= now;
+    // Fast path: while root is active, no other member proposes.
+    const [root] = view.members;
+    if (peers.root !== null && root !== undefined && this.state(root, now) === 'here') {
+      this.sinceMs = null;
+      return false;
+    }
+    const members = this.members(now);
+    if (!this.mayPropose(members)) {
+      this.sinceMs = null;
+      return false;
+    }
+    const needsProof = this.needsProof(now, members) && !this.context.isRenewing();
+    const isUrgent = needsProof || members.some(({ state }) => state === 'lost');
+    const joiners = await this.joiners(now, members, isUrgent);
+    const change = neededChange({ view, members, joiners, needsProof });
+    if (change === null) {
+      this.sinceMs = null;
+      return false;
+    }
+    if (!isUrgent && this.isCoolingDown(now)) return false;
+    this.sinceMs ??= now;
+    if (this.awaitsLosses(now, members, this.sinceMs)) return false;
+    if (isUrgent && this.awaitsProbations(now, this.sinceMs)) return false;
+    const turnMs = options.memberTtlMs * TURN_SHARE;
+    if (peers.root !== null && now < this.sinceMs + turnOf(members, incarnation) * turnMs)
+      return false;
+    if (change.cause.evicted.length > 0) await this.context.checkRoots();
+    if (own.isSilent) return false;
+    await this.propose(change);
+    return true;
+  }
+
+  /**
+   * Hosts that fail together time out up to a heartbeat apart. In a large view, root waits for that
+   * long to drop them in one change [P-173].
+   */
+  private awaitsLosses(now: number, members: readonly MemberStatus[], sinceMs: number): boolean {
+    const { membership } = this.context;
+    const { peers, options } = membership;
+    const { beatMs } = paceOf(membership);
+    if (!peers.isLargeView || peers.root !== null || now - sinceMs >= beatMs) return false;
+    return this.staying(members).some(
+      (each) => each.silentForMs(now) > options.memberTtlMs - beatMs,
+    );
+  }
+
+  /** A candidate that just misses a large view would cost all members another proof [P-192]. */
+  private awaitsProbations(now: number, sinceMs: number): boolean {
+    const { peers, options } = this.context.membership;
+    const mayWait = now - sinceMs < options.memberTtlMs * PROBATIONS_SHARE;
+    return peers.isLargeView && this.hasProbations && mayWait;
+  }
+
+  private staying(members: readonly MemberStatus[]): PeerRegister[] {
+    const { peers } = this.context.membership;
+    return members
+      .filter(({ state }) => state !== 'lost' && state !== 'gone')
+      .flatMap(({ member }) => peers.of(member.incarnation) ?? []);
+  }
+
+  private isCoolingDown(now: number): boolean {
+    const { kind, joined, left, evicted } = this.context.membership.view.cause;
+    if (kind === 'founded' || this.openSinceMs === null) return false;
+    // If each renewal timed out, a wait after every repeated proof would never end.
+    if (joined.length + left.length + evicted.length === 0) return false;
+    const openingMs = this.openSinceMs - this.openedFromMs;
+    return now - this.openSinceMs < Math.min(COOLDOWN_MS_MAX, COOLDOWN_FACTOR * openingMs);
+  }
+
+  /**
+   * True if this master may propose. Root proposes every change, including its own leaving. Another
+   * member proposes once root is gone, or once root is lost and it knows which members are alive,
+   * so that masters which died with root are dropped in the same change [P-173].
+   */
+  private mayPropose(members: readonly MemberStatus[]): boolean {
+    const { peers, incarnation } = this.context.membership;
+    const root = members[0]?.state;
+    if (peers.root === null || root === 'gone') return true;
+    const isKnown = ({ member, state }: MemberStatus): boolean =>
+      state !== 'here' ||
+      member.incarnation === incarnation ||
+      peers.hasAdvanced(member.incarnation);
+    return root === 'lost' && members.every(isKnown);
+  }
+
+  members(now: number): MemberStatus[] {
+    const { view } = this.context.membership;
+    return view.members.map((member) => ({ member, state: this.state(member, now) }));
+  }
+
+  private state(member: Member, now: number): MemberState {
+    const { membership, settled } = this.context;
+    const { own, peers, incarnation, options, ports, view } = membership;
+    if (member.incarnation === incarnation) {
+      if (own.current.lifecycle !== 'leaving') return 'here';
+      return settled() ? 'leaving' : 'settling';
+    }
+    const register = peers.of(member.incarnation);
+    const frame = register?.frame ?? null;
+    // This member's failure ends the whole job, so no view must continue without it.
+    if (frame?.failure && endsJob(frame.failure.code)) return 'here';
+    if (register === null || hasEnded(frame)) return 'gone';
+    if (!peers.watched.includes(member.rank)) return 'here';
+    const isMissing = (): boolean => ports.isMissing?.(member) === true;
+    if (isLost(register.silentForMs(now), options.memberTtlMs, isMissing)) {
+      // A damaged register is an error, not evidence that its master is dead.
+      register.throwIfDamaged();
+      return 'lost';
+    }
+    if (frame?.lifecycle !== 'leaving') return 'here';
+    return frame.view === view.view && frame.work?.active === 0 ? 'leaving' : 'settling';
+  }
+
+  private async joiners(
+    now: number,
+    members: readonly MemberStatus[],
+    isUrgent: boolean,
+  ): Promise<Roster[]> {
+    const { membership, mayJoin, mayJoinWithChange } = this.context;
+    const { options, rank, view, clusterKey } = membership;
+    const examination = this.context.examination();
+    this.hasProbations = false;
+    if (rank !== 0 || examination === null || !mayJoinWithChange()) return [];
+    await prefetchRegisters(membership.ports, this.candidates.registers);
+    const candidates = this.candidates.poll(options.memberTtlMs);
+    const fitting = fittingJoiners(
+      view,
+      { timing: this.timing, clusterKey, lock: membership.lock.kind },
+      candidates,
+    );
+    const { passed: joiners, isPending } = examination.review(fitting);
+    this.hasProbations = isPending;
+    if (joiners.length === 0) {
+      this.joinSinceMs = null;
+      return [];
+    }
+    this.joinSinceMs ??= now;
+    const { peers } = membership;
+    const suspectMs = Math.max(SUSPECT_MS_MIN, MISSED_BEATS * paceOf(membership).beatMs);
+    // Proving a large view is expensive, so every member must have advanced since the candidate
+    // arrived [P-191].
+    const waitedMs = now - this.joinSinceMs;
+    const silentMs = peers.isLargeView && !isUrgent ? Math.min(suspectMs, waitedMs) : suspectMs;
+    if (this.staying(members).some((each) => each.silentForMs(now) > silentMs)) return [];
+    const batchMs = isPending ? PROBATIONS_MS_MAX : BATCH_MS;
+    return isUrgent || (mayJoin() && waitedMs >= batchMs) ? joiners : [];
+  }
+
+  /**
+   * True if a member is suspended and every live member has advanced since then, so that the lock
+   * must be proved again in a new view. A member that does not advance is lost, which causes a
+   * change anyway.
+   */
+  private needsProof(now: number, members: readonly MemberStatus[]): boolean {
+    const { own, peers, view, incarnation } = this.context.membership;
+    const registers = view.members
+      .map((member) => peers.of(member.incarnation))
+      .filter((register): register is PeerRegister => register !== null);
+    const isSuspended =
+      own.current.lifecycle === 'suspended' ||
+      registers.some(({ frame }) => frame?.lifecycle === 'suspended' && frame.view === view.view);
+    if (!isSuspended) {
+      this.suspendedSinceMs = null;
+      return false;
+    }
+    this.suspendedSinceMs ??= now;
+    const since = this.suspendedSinceMs;
+    return members.every(({ member, state }) => {
+      if (member.incarnation === incarnation || state === 'gone' || state === 'lost') return true;
+      return (peers.of(member.incarnation)?.movedAt ?? since) > since;
+    });
+  }
+
+  /** Creates the next view unless another proposer was first. */
+  private async propose({ members, cause }: Change): Promise<void> {
+    const { ports, view } = this.context.membership;
+    const body = {
+      schema: 'flockstep-view-v2',
+      epoch: view.epoch,
+      view: view.view + 1,
+      run: view.run,
+      previous: view.digest,
+      configuration: view.configuration,
+      members: [...members],
+      cause,
+    };
+    await ports.directory.createOnce(layout.view(view.view + 1), sealRecord(body));
+  }
+}

@@ -1,0 +1,160 @@
+/**
+ * Detects what ends a view: a failed or lost peer, an abort record or a newer view. It runs on each
+ * main loop iteration, but lists directories sparingly: at once when a peer's frame names a newer
+ * view, once a second while root is silent, and otherwise only on root [P-186].
+ *
+ * Guarantee: silence is timed on this master's monotonic clock, and its own stalls restart the
+ * timers [P-172].
+ */
+import { FlockstepError, isFlockstepError, knownCode } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import { OWN_NAME_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { ABORT, VIEW, type View } from '../../base/records/record-kinds.ts';
+import { endsJob, EVICTED_TEXT } from './rules/view-change.ts';
+import { latestViewNumber, rankIn, viewFault, nameOfRank } from './rules/view.ts';
+import type { ViewMembership } from './membership.ts';
+import { paceOf } from './pace.ts';
+import { PolledRead } from '../../base/ports/retry-policy.ts';
+import { damagedRecord, readRecord } from '../../base/ports/record-reader.ts';
+import type { ViewChange } from './view-change.ts';
+
+/** If two checks are this much further apart than expected, this master itself was stalled. */
+const SELF_STOPPED_MS = 2_000;
+const LISTING_MS = 1_000;
+/** Read options for a name that was just listed. */
+const LISTED = { absentMs: OWN_NAME_TIMEOUT_MS };
+
+export class ViewMonitor {
+  private readonly membership: ViewMembership;
+  private readonly change: ViewChange | null;
+  private listedAtMs = Number.NEGATIVE_INFINITY;
+  private checkedAtMs: number;
+  private readonly views: PolledRead;
+  private readonly aborts: PolledRead;
+
+  /** Without `change`, membership is fixed and a lost member ends this master too [P-183]. */
+  constructor(
+    membership: ViewMembership,
+    change: ViewChange | null = null,
+    /** The time of the last check in the previous view. */
+    checkedAtMs: number = membership.ports.clock.now(),
+  ) {
+    this.membership = membership;
+    this.change = change;
+    this.checkedAtMs = checkedAtMs;
+    const { directory } = membership.ports;
+    this.views = new PolledRead(directory);
+    this.aborts = new PolledRead(directory);
+  }
+
+  /** The time of the last check, on this master's clock. */
+  get lastCheckMs(): number {
+    return this.checkedAtMs;
+  }
+
+  /**
+   * Restarts the silence timers of all peers, after a time in which this master did not poll them.
+   */
+  restart(): void {
+    const { peers, ports } = this.membership;
+    for (const rank of peers.ranks) peers.get(rank).restartClock();
+    this.checkedAtMs = ports.clock.now();
+  }
+
+  /**
+   * Returns the newer view that names this master, or null. Throws if this master must stop. The
+   * caller must have just polled the registers. While `opening`, the exchanges report peers'
+   * failures instead.
+   */
+  async check({ opening = false } = {}): Promise<View | null> {
+    const { peers, ports, view, options } = this.membership;
+    const now = ports.clock.now();
+    const { beatMs, pollMs } = paceOf(this.membership);
+    // Reading all registers of a large view takes time, especially on a busy server.
+    const readingMs = peers.isLargeView ? options.memberTtlMs / 4 : 0;
+    if (now - this.checkedAtMs > SELF_STOPPED_MS + pollMs + readingMs) this.restart();
+    this.checkedAtMs = now;
+    if (!opening) this.checkFailures();
+    const isAnnounced = peers.ranks.some((rank) => (peers.get(rank).frame?.view ?? 0) > view.view);
+    // Root learns of every event from the registers, and the others learn from root while it
+    // advances.
+    const isRootLive = !opening && (peers.root?.silentForMs(now) ?? 0) < 2 * beatMs;
+    const idleListingMs = peers.root === null ? options.memberTtlMs : Number.POSITIVE_INFINITY;
+    const listingMs = isRootLive ? idleListingMs : LISTING_MS;
+    if (isAnnounced || now - this.listedAtMs >= listingMs) {
+      this.listedAtMs = now;
+      const next = await this.newerView();
+      if (next !== null) return next;
+      if (!opening) await this.checkAborts();
+    }
+    if (this.change === null) {
+      this.checkLost(now);
+      return null;
+    }
+    return (await this.change.step(now)) ? this.newerView() : null;
+  }
+
+  /** Returns E_EVICTED if a newer view has dropped this master, otherwise null. */
+  async eviction(): Promise<FlockstepError | null> {
+    try {
+      await this.newerView();
+      return null;
+    } catch (error) {
+      if (isFlockstepError(error) && error.code === 'E_EVICTED') return error;
+      throw error;
+    }
+  }
+
+  private checkFailures(): void {
+    const { peers, view } = this.membership;
+    const failure = peers.failure(this.change === null ? undefined : endsJob);
+    if (failure === null) return;
+    throw new FlockstepError(
+      knownCode(failure.code),
+      `${nameOfRank(view, failure.rank)} failed: ${failure.text}`,
+      { details: { failedGeneration: failure.failedGeneration } },
+    );
+  }
+
+  private checkLost(now: number): void {
+    const { peers, options, view } = this.membership;
+    const lost = peers.lost(now, options.memberTtlMs);
+    if (lost === null) return;
+    // A damaged register is an error, not evidence that its master is dead.
+    peers.get(lost).throwIfDamaged();
+    throw new FlockstepError(
+      'E_MEMBER_LOST',
+      `${nameOfRank(view, lost)} has given no sign of life for ${options.memberTtlMs / 1000} s`,
+    );
+  }
+
+  private async checkAborts(): Promise<void> {
+    const { ports, view } = this.membership;
+    const { directory } = ports;
+    const names = this.aborts.poll(() => directory.listFresh(layout.aborts));
+    if (names?.includes(`${view.view}.json`) !== true) return;
+    const record = await readRecord(ports, layout.abort(view.view), ABORT, LISTED);
+    throw new FlockstepError(
+      knownCode(record.code),
+      `${nameOfRank(view, record.rank)} failed: ${record.text}`,
+      { details: { failedGeneration: record.failedGeneration } },
+    );
+  }
+
+  /**
+   * Returns the latest view if it is newer than this master's. Throws E_EVICTED if it drops this
+   * master.
+   */
+  private async newerView(): Promise<View | null> {
+    const { ports, view, incarnation } = this.membership;
+    const { directory } = ports;
+    const latest = latestViewNumber(this.views.poll(() => directory.listFresh(layout.views)) ?? []);
+    if (latest <= view.view) return null;
+    const path = layout.view(latest);
+    const next = await readRecord(ports, path, VIEW, LISTED);
+    const fault = viewFault(next, latest);
+    if (fault !== '') throw damagedRecord(directory, path, fault);
+    if (this.change !== null && rankIn(next, incarnation) !== null) return next;
+    throw new FlockstepError('E_EVICTED', EVICTED_TEXT, { details: { view: latest } });
+  }
+}

@@ -1,0 +1,79 @@
+/**
+ * Stores how long each client took to see a holder's write, with one file per proof [P-109]. The
+ * times are not part of the evidence, whose readers in older releases refuse unknown keys.
+ *
+ * Not guaranteed: that a proof has its file. Nothing but `why` reads them, so a failed write is
+ * ignored.
+ */
+import { mustPropagate } from '../../base/ports/containment.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { sealRecord } from '../../base/records/envelope.ts';
+import { PROOF_DELAYS, type ProofDelays } from '../../base/records/generated/proof-delays.ts';
+import { layout } from '../../base/records/layout.ts';
+import { EVIDENCE_KEPT_MAX } from '../../base/records/limits.ts';
+import { evidenceName, evidencePlaces, type EvidencePlace } from './rules/evidence.ts';
+import type { ProofResult } from './rules/result.ts';
+
+const pathOf = (epoch: string, place: EvidencePlace): string =>
+  `${layout.proofDelays(epoch)}/${evidenceName(place)}`;
+
+const placesIn = (directory: SharedDirectory, epoch: string): EvidencePlace[] =>
+  evidencePlaces(directory.listFresh(layout.proofDelays(epoch)) ?? []);
+
+export class DelayStore {
+  readonly #directory: SharedDirectory;
+  readonly #view: { readonly epoch: string; readonly view: number };
+  /** The stored files in order, or null until the directory was listed. */
+  #places: EvidencePlace[] | null = null;
+
+  constructor(directory: SharedDirectory, view: { readonly epoch: string; readonly view: number }) {
+    this.#directory = directory;
+    this.#view = view;
+  }
+
+  async store(
+    { generation, delays }: ProofResult,
+    { renewalDeadlineMs, pollMs }: Pick<ProofDelays, 'renewalDeadlineMs' | 'pollMs'>,
+  ): Promise<void> {
+    const directory = this.#directory;
+    const { epoch, view } = this.#view;
+    const bytes = sealRecord({
+      schema: PROOF_DELAYS.schema,
+      view,
+      generation: generation.toString(),
+      renewalDeadlineMs: Math.round(renewalDeadlineMs),
+      pollMs: Math.round(pollMs),
+      delays,
+    });
+    try {
+      if (this.#places === null) await directory.makeDirectory(layout.proofDelays(epoch));
+      const places = (this.#places ??= placesIn(directory, epoch));
+      // Only the root of this view writes this name.
+      const options = { durable: false, alone: true };
+      await directory.createOnce(pathOf(epoch, { view, generation }), bytes, options);
+      places.push({ view, generation });
+      for (const old of places.splice(0, Math.max(0, places.length - EVIDENCE_KEPT_MAX)))
+        await directory.remove(pathOf(epoch, old));
+    } catch (error) {
+      if (mustPropagate(error)) throw error;
+      // `gc` may have removed the directory.
+      this.#places = null;
+    }
+  }
+}
+
+/** The readable records among the last `count` of a view, newest first. */
+export const recentDelays = (
+  directory: SharedDirectory,
+  { epoch, view }: { readonly epoch: string; readonly view: number },
+  count: number,
+): ProofDelays[] =>
+  placesIn(directory, epoch)
+    .filter((place) => place.view === view)
+    .slice(-count)
+    .toReversed()
+    .flatMap((place) => {
+      const opened = readRecordOnce(directory, pathOf(epoch, place), PROOF_DELAYS);
+      return opened.ok ? [opened.value] : [];
+    });

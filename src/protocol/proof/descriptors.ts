@@ -1,0 +1,241 @@
+/**
+ * Opens and checks the descriptors that one proof needs, and closes all of them at its end.
+ *
+ * Guarantee: every descriptor is closed exactly once, including one whose open call returns after
+ * its caller timed out. Not guaranteed: that a hanging close ever returns; the kernel then keeps
+ * the descriptor.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
+import type {
+  DirectoryAnchor,
+  FileIdentity,
+  LockDescriptor,
+  LockOutcome,
+  LockPort,
+} from '../../base/ports/locks.ts';
+import { layout } from '../../base/records/layout.ts';
+import { LOCK_FAILURES } from './rules/messages.ts';
+import { retryProofStep } from '../../base/ports/retry-policy.ts';
+import { boundedBy, mustPropagate, type Bounded } from '../../base/ports/containment.ts';
+
+const CLOSE_GRACE_MS = 1000;
+/** Longest sleep between attempts to open a file that another client has just created. */
+const BACKOFF_MS_MAX = 50;
+
+/**
+ * A master's lock calls are performed in order, so the ledger's calls would wait for seconds if a
+ * proof among hundreds of clients queued all of its own at once [P-175].
+ */
+const CALLS_AT_ONCE = 4;
+
+/** Makes a lock call for each item, a few at a time. */
+export const callForEach = async <T, R>(
+  items: readonly T[],
+  call: (item: T) => Promise<R>,
+): Promise<R[]> => {
+  const results: R[] = [];
+  for (let at = 0; at < items.length; at += CALLS_AT_ONCE)
+    results.push(...(await Promise.all(items.slice(at, at + CALLS_AT_ONCE).map(call))));
+  return results;
+};
+
+export const sameFile = (left: FileIdentity, right: FileIdentity): boolean =>
+  left.device === right.device && left.inode === right.inode;
+
+export const stateOf = (outcome: LockOutcome): string =>
+  outcome.kind === 'failed' ? `failed: ${outcome.text}` : outcome.kind;
+
+interface Closable {
+  close(): Promise<void>;
+}
+
+/**
+ * True if the error may only mean that the file or its content is not yet visible on this client.
+ */
+const isTooEarly = (error: unknown): boolean =>
+  error instanceof FlockstepError &&
+  (error.details['tooEarly'] === true || error.details['errno'] === 'ENOENT');
+
+/**
+ * Identities of the state root and lock files that earlier generations proved. The next generation
+ * must find the same ones, because a replaced file has a different lock from the one that other
+ * masters may hold [P-99].
+ */
+export interface ProvedFiles {
+  root: FileIdentity | null;
+  /** The key is the file name, because each view has its own lock files [P-185]. */
+  readonly locks: Map<string, FileIdentity>;
+}
+
+export const noFiles = (): ProvedFiles => ({ root: null, locks: new Map() });
+
+interface DescriptorSources {
+  readonly proved?: ProvedFiles;
+  readonly epoch: string;
+  readonly view: number | string;
+  readonly locks: LockPort;
+  readonly clock: Clock;
+  readonly directory: Pick<SharedDirectory, 'listFresh'>;
+}
+
+export class ProofDescriptors {
+  readonly #sources: DescriptorSources;
+  readonly #proved: ProvedFiles;
+  readonly #record: Uint8Array;
+  readonly #untilMs: number;
+  readonly #bounded: Bounded;
+  readonly #open = new Set<Closable>();
+  #isOver = false;
+
+  /**
+   * Every operation times out at `untilMs` on the monotonic clock. See `boundedBy` for `fairMs`.
+   */
+  constructor(
+    sources: DescriptorSources,
+    record: Uint8Array,
+    { untilMs, fairMs }: { readonly untilMs: number; readonly fairMs: number },
+  ) {
+    this.#sources = sources;
+    this.#proved = sources.proved ?? noFiles();
+    this.#record = record;
+    this.#untilMs = untilMs;
+    this.#bounded = boundedBy(sources.clock, untilMs, fairMs);
+  }
+
+  /** Opens the state root at the start of a proof, and checks that it is the one proved before. */
+  async openAnchoredRoot(): Promise<DirectoryAnchor> {
+    const root = await this.#untilVisible(layout.epochs, () => this.openRoot());
+    const before = this.#proved.root;
+    if (before !== null && !sameFile(root.identity, before))
+      throw new FlockstepError('E_LOCK', LOCK_FAILURES.rootBetween);
+    this.#proved.root = root.identity;
+    return root;
+  }
+
+  /**
+   * True if an earlier generation of this view has opened the lock files and checked their record.
+   */
+  get isProvedBefore(): boolean {
+    return this.#proved.locks.has(layout.clusterLock(this.#sources.view, 0));
+  }
+
+  /** Opens the state root by its path. */
+  openRoot(): Promise<DirectoryAnchor> {
+    const { epoch, locks } = this.#sources;
+    const opening = (): Promise<DirectoryAnchor> => locks.anchor(layout.state(epoch));
+    return this.#retried(() => this.#opened('opening the state root', opening));
+  }
+
+  #retried<T>(step: () => T | Promise<T>): Promise<T> {
+    return retryProofStep({ clock: this.#sources.clock, deadlineMs: this.#untilMs }, step);
+  }
+
+  /** Opens a descriptor and tracks it. One that arrives after `closeAll` is closed at once. */
+  async #opened<T extends Closable>(what: string, opening: () => Promise<T>): Promise<T> {
+    const opened = await this.#bounded(what, opening, (late) => late.close());
+    if (!this.#isOver) this.#open.add(opened);
+    else opened.close().catch(() => undefined);
+    return opened;
+  }
+
+  /**
+   * Opens the free lock of `rank`, creating the file if necessary. Another client opens it too
+   * [P-85].
+   */
+  openFreeLock(rank: number): Promise<LockDescriptor> {
+    const { epoch, view, locks } = this.#sources;
+    const path = `${layout.state(epoch)}/${layout.freeLock(view, rank)}`;
+    const opening = (): Promise<LockDescriptor> => locks.open(path, { create: true });
+    return this.#retried(() => this.#opened('opening a free lock', opening));
+  }
+
+  /**
+   * Opens a lock file by name, and checks that it is the same file as before. The record in it is
+   * read on the first open in a view, and when the file is reopened at the end of a proof
+   * (`isAgain`), which every holder does [P-44].
+   */
+  async openLock(anchor: DirectoryAnchor, file: number, isAgain = false): Promise<LockDescriptor> {
+    const { epoch, view } = this.#sources;
+    const name = layout.clusterLock(view, file);
+    const before = this.#proved.locks.get(name);
+    const open = (): Promise<LockDescriptor> =>
+      this.#opened('opening the cluster lock', () => anchor.openLock(name));
+    const isRead = before === undefined || isAgain;
+    const opening = (): Promise<LockDescriptor> =>
+      this.#retried(isRead ? async () => this.#verified(await open()) : open);
+    if (before === undefined) {
+      const lock = await this.#untilVisible(layout.state(epoch), opening);
+      this.#proved.locks.set(name, lock.identity);
+      return lock;
+    }
+    const lock = await opening().catch((error: unknown) => {
+      // This client has opened the file before, so its absence cannot be a visibility delay.
+      if (isAgain || !isTooEarly(error)) throw error;
+      throw new FlockstepError('E_LOCK', LOCK_FAILURES.missing);
+    });
+    if (sameFile(lock.identity, before)) return lock;
+    throw new FlockstepError('E_LOCK', isAgain ? LOCK_FAILURES.path : LOCK_FAILURES.pathBetween);
+  }
+
+  async #verified(descriptor: LockDescriptor): Promise<LockDescriptor> {
+    const content = await this.#bounded('reading the cluster lock', () => descriptor.read());
+    if (Buffer.compare(content, this.#record) === 0) return descriptor;
+    await this.close(descriptor);
+    throw new FlockstepError('E_LOCK', LOCK_FAILURES.record, {
+      details: { tooEarly: this.#isPrefixOfRecord(content) },
+    });
+  }
+
+  /**
+   * Retries while a file that another client has just created is not yet visible, by name or
+   * content (a second on GlusterFS, 5 s on CephFS). Such a delay is not a failure of the lock.
+   * Foreign content fails at once.
+   */
+  async #untilVisible<T>(parent: SharedPath, attempt: () => Promise<T>): Promise<T> {
+    const { clock, directory } = this.#sources;
+    for (let backoffMs = 1; ; backoffMs = Math.min(2 * backoffMs, BACKOFF_MS_MAX)) {
+      try {
+        return await attempt();
+      } catch (error) {
+        if (!isTooEarly(error) || this.#isOver || clock.now() + backoffMs > this.#untilMs)
+          throw error;
+      }
+      await clock.sleep(backoffMs);
+      // A fresh listing makes a client that has cached the name as absent ask the server again.
+      await this.#retried(() => directory.listFresh(parent));
+    }
+  }
+
+  #isPrefixOfRecord(content: Uint8Array): boolean {
+    return Buffer.compare(content, this.#record.subarray(0, content.length)) === 0;
+  }
+
+  /** Closing a lock descriptor releases its lock, so a failed close fails the proof. */
+  async close(each: Closable | null): Promise<void> {
+    if (each === null || !this.#open.delete(each)) return;
+    await this.#bounded('closing a descriptor', () => each.close());
+  }
+
+  /**
+   * Closes all open descriptors and runs `also`. Ignores errors, because the outcome is already
+   * decided. The closing goes on in the background if it outlasts the grace period.
+   */
+  async closeAll(also: () => Promise<void>): Promise<void> {
+    const { clock } = this.#sources;
+    const quietly = async (operation: () => Promise<unknown>): Promise<void> => {
+      try {
+        await boundedBy(clock, clock.now() + CLOSE_GRACE_MS)('closing', operation);
+      } catch (error) {
+        if (mustPropagate(error)) throw error;
+      }
+    };
+    this.#isOver = true;
+    const open = [...this.#open];
+    this.#open.clear();
+    const closeEach = (): Promise<unknown> =>
+      callForEach(open, (each) => quietly(() => each.close()));
+    await Promise.all([quietly(closeEach), quietly(also)]);
+  }
+}

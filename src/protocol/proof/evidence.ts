@@ -1,0 +1,192 @@
+/**
+ * Stores the evidence of an epoch in the shared directory, and reads it back for verification. The
+ * first record and the last 64 are kept [P-100].
+ *
+ * Guarantee: a record is durable once it is stored, and is never replaced. The number of files is
+ * bounded, whatever the number of generations, masters or runs. Not guaranteed: that an old record
+ * is removed at once; a failed removal is retried with the next record.
+ */
+import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type { ClientIdentity } from '../../base/ports/identity.ts';
+import { openRecord } from '../../base/records/envelope.ts';
+import {
+  comparePlaces,
+  evidenceName,
+  evidencePlaces,
+  factsPayload,
+  sealEvidence,
+  verifyEvidence,
+  verifySeries,
+  type EvidencePlace,
+  type EvidenceSources,
+} from './rules/evidence.ts';
+import type { HostFacts } from '../../base/mounts/mount-diagnoses.ts';
+import type { Exchange } from '../../base/ports/exchange.ts';
+import { isPayloadFacts } from '../../base/records/generated/payload-facts.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import { layout } from '../../base/records/layout.ts';
+import { EVIDENCE_BYTES_MAX, EVIDENCE_KEPT_MAX } from '../../base/records/limits.ts';
+import type { ProofResult } from './rules/result.ts';
+import type { Visibility } from './rules/visibility.ts';
+import { EVIDENCE, type Evidence } from '../../base/records/record-kinds.ts';
+import type { LockOption } from '../../base/records/lock-kinds.ts';
+
+/** How many surplus records failed removals may leave before that is an error. */
+const SURPLUS_MAX = EVIDENCE_KEPT_MAX;
+
+/** Exchanges the masters' host descriptions. If the exchange fails, returns only this master's. */
+export const exchangeFacts = async (
+  exchange: Exchange,
+  own: {
+    readonly rank: number;
+    readonly identity: ClientIdentity | null;
+    readonly roundTripMs?: number;
+    readonly lock?: LockOption;
+  },
+): Promise<Map<number, HostFacts>> => {
+  const { rank, identity, roundTripMs = 0, lock } = own;
+  const nowhere = { host: '', kernel: '', mount: { type: '', source: '', options: '' } };
+  const facts = { ...(identity ?? nowhere), roundTripMs, ...(lock === undefined ? {} : { lock }) };
+  const exchanged = await exchange('facts', factsPayload(rank, facts));
+  const known = new Map<number, HostFacts>([[rank, facts]]);
+  if (!exchanged.ok) return known;
+  for (const payload of exchanged.payloads)
+    if (isPayloadFacts(payload) && payload.rank !== rank) known.set(payload.rank, payload);
+  return known;
+};
+
+export class EvidenceStore {
+  readonly #directory: SharedDirectory;
+  readonly #about: Pick<EvidenceSources, 'epoch' | 'view' | 'writer' | 'facts'>;
+  /**
+   * The stored records in order, or null until the directory was listed. The first is never
+   * removed.
+   */
+  #places: EvidencePlace[] | null = null;
+
+  constructor(
+    directory: SharedDirectory,
+    about: Pick<EvidenceSources, 'epoch' | 'view' | 'writer' | 'facts'>,
+  ) {
+    this.#directory = directory;
+    this.#about = about;
+  }
+
+  /**
+   * Stores the record of a generation. Returns 'exists' if another master stored it first, in which
+   * case that record stays. Throws a store error.
+   */
+  async store(
+    result: ProofResult,
+    visibility: Visibility | null = null,
+  ): Promise<'created' | 'exists'> {
+    const { epoch, view } = this.#about;
+    const place = { view, generation: result.generation };
+    const places = await this.#listed();
+    const bytes = sealEvidence({ ...this.#about, result, visibility });
+    const { outcome } = await this.#directory.createOnce(
+      layout.evidence(epoch, evidenceName(place)),
+      bytes,
+      { durable: true, maxBytes: EVIDENCE_BYTES_MAX },
+    );
+    if (!places.some((each) => comparePlaces(each, place) === 0)) {
+      places.push(place);
+      places.sort(comparePlaces);
+    }
+    await this.#sweep(places);
+    return outcome;
+  }
+
+  async #listed(): Promise<EvidencePlace[]> {
+    if (this.#places !== null) return this.#places;
+    const { epoch } = this.#about;
+    await this.#directory.makeDirectory(layout.evidences(epoch));
+    this.#places = (await withRetry(this.#directory, () => placesIn(this.#directory, epoch))) ?? [];
+    return this.#places;
+  }
+
+  /** Removes the oldest first, so that a failure never leaves a record older than a removed one. */
+  async #sweep(places: EvidencePlace[]): Promise<void> {
+    const { epoch } = this.#about;
+    while (places.length > EVIDENCE_KEPT_MAX + 1) {
+      const [, oldest] = places;
+      if (oldest === undefined) return;
+      try {
+        await this.#directory.remove(layout.evidence(epoch, evidenceName(oldest)));
+      } catch (error) {
+        const isOrdinary = isFlockstepError(error) && error.code === 'E_STORE';
+        if (!isOrdinary || places.length > EVIDENCE_KEPT_MAX + SURPLUS_MAX) throw error;
+        return;
+      }
+      places.splice(1, 1);
+    }
+  }
+}
+
+/** Returns null if there is no evidence directory. */
+const placesIn = (directory: SharedDirectory, epoch: string): EvidencePlace[] | null => {
+  const names = directory.listFresh(layout.evidences(epoch));
+  return names === null ? null : evidencePlaces(names);
+};
+
+export interface EvidenceFinding {
+  /** The record's path, or the directory's for a finding about several records. */
+  readonly path: string;
+  readonly text: string;
+}
+
+export interface EvidenceAudit {
+  /** The records that could be decoded, in order. */
+  readonly records: readonly Evidence[];
+  readonly findings: readonly EvidenceFinding[];
+}
+
+/** Reads and verifies all evidence of an epoch. Throws only if the directory cannot be read. */
+export const auditEvidence = (directory: SharedDirectory, epoch: string): EvidenceAudit => {
+  const records: { place: EvidencePlace; record: Evidence }[] = [];
+  const findings: EvidenceFinding[] = [];
+  const listed = placesIn(directory, epoch);
+  if (listed === null)
+    throw new FlockstepError(
+      'E_DIRECTORY',
+      `${directory.hostPath(layout.evidences(epoch))}: there is no evidence of this epoch`,
+      { details: { epoch } },
+    );
+  for (const place of listed) {
+    const path = layout.evidence(epoch, evidenceName(place));
+    const opened = openAt(directory, path);
+    // A running job removes old records while they are being read.
+    if (opened === null) continue;
+    if (typeof opened === 'string') findings.push({ path, text: opened });
+    else {
+      records.push({ place, record: opened });
+      for (const text of verifyEvidence(opened)) findings.push({ path, text });
+    }
+  }
+  for (const text of verifySeries(epoch, records))
+    findings.push({ path: layout.evidences(epoch), text });
+  return { records: records.map(({ record }) => record), findings };
+};
+
+/** The newest record that can be decoded, without verifying it; null if there is none. */
+export const newestEvidence = (directory: SharedDirectory, epoch: string): Evidence | null => {
+  for (const place of (placesIn(directory, epoch) ?? []).toReversed()) {
+    const opened = openAt(directory, layout.evidence(epoch, evidenceName(place)));
+    if (opened !== null && typeof opened !== 'string') return opened;
+  }
+  return null;
+};
+
+/** Returns the record, the reason why it is invalid, or null if the file is gone. */
+const openAt = (directory: SharedDirectory, path: string): Evidence | string | null => {
+  try {
+    const bytes = directory.readFresh(path, EVIDENCE_BYTES_MAX);
+    if (bytes === null) return null;
+    const opened = openRecord(bytes, EVIDENCE);
+    return opened.ok ? opened.value : opened.reason;
+  } catch (error) {
+    if (isFlockstepError(error) && error.code === 'E_RECORD') return error.message;
+    throw error;
+  }
+};

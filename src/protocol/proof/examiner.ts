@@ -1,0 +1,173 @@
+/**
+ * Root's part in the probations of one view: it decides which candidates need one, invites them and
+ * keeps the verdicts [P-196].
+ *
+ * Guarantee: a candidate passes only on a client that a member uses or that has passed a probation
+ * in this view. No failure here ends root, and without candidates it makes no request.
+ */
+import { describe } from '../../base/ports/containment.ts';
+import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { layout } from '../../base/records/layout.ts';
+import { registerCapacityBytes } from '../../base/records/limits.ts';
+import type { LockKind } from '../../base/records/lock-kinds.ts';
+import type { Roster } from '../../base/records/record-kinds.ts';
+import { CarrierControl } from '../members/carrier.ts';
+import { removeFrameFiles } from '../members/frame-files.ts';
+import { invitationPath, type Invitation } from '../members/invitation.ts';
+import type { ViewMembership } from '../members/membership.ts';
+import { OwnRegister } from '../members/register.ts';
+import { newFrameState } from '../members/rules/register.ts';
+import type { Examination, Joiner } from '../members/view-change.ts';
+import { lockLabelOf, runProbation } from './probation.ts';
+import { reachOf } from './reach.ts';
+import type { Member } from './rules/phases.ts';
+import { EXAMINER, type ProbationVerdict } from './rules/probation.ts';
+
+/** Each probation costs root about 150 requests, most of which block its event loop. */
+const AT_ONCE_MAX = 16;
+/** The wait before an undecided probation is repeated. */
+const RETRY_MS = 1_000;
+
+export class Examiner implements Examination {
+  private readonly membership: ViewMembership;
+  private readonly members: readonly Member[];
+  private readonly provedClients: Set<string>;
+  private readonly failedClients = new Set<string>();
+  /** The key is the incarnation, as in `notBeforeMs`. */
+  private readonly running = new Map<string, Promise<void>>();
+  private readonly notBeforeMs = new Map<string, number>();
+  private readonly stop = new AbortController();
+
+  /** `members` are those of the view's first proof. */
+  constructor(membership: ViewMembership, members: readonly Member[]) {
+    this.membership = membership;
+    this.members = members;
+    this.provedClients = new Set(members.map(({ client }) => client));
+  }
+
+  review(joiners: readonly Joiner[]): { passed: Roster[]; isPending: boolean } {
+    const hasPassed = ({ client }: Joiner): boolean =>
+      this.provedClients.has(client) || isFaultInjected('no-probation');
+    const waiting = joiners.filter((joiner) => !hasPassed(joiner));
+    const isRunning = ({ roster }: Joiner): boolean => this.running.has(roster.incarnation);
+    // Each client has one probation at a time.
+    const busy = new Set(waiting.filter(isRunning).map(({ client }) => client));
+    const now = this.membership.ports.clock.now();
+    for (const joiner of waiting) {
+      if (busy.size >= AT_ONCE_MAX || this.stop.signal.aborted) break;
+      const notBeforeMs = this.notBeforeMs.get(joiner.roster.incarnation) ?? now;
+      if (busy.has(joiner.client) || now < notBeforeMs) continue;
+      busy.add(joiner.client);
+      this.begin(joiner);
+    }
+    return {
+      passed: joiners.filter(hasPassed).map(({ roster }) => roster),
+      isPending: busy.size > 0,
+    };
+  }
+
+  /** Ends all probations, when the view or the job ends. */
+  async close(): Promise<void> {
+    this.stop.abort();
+    await Promise.all(this.running.values());
+  }
+
+  private begin(joiner: Joiner): void {
+    const { ports, view } = this.membership;
+    const candidate = joiner.roster.incarnation;
+    const invitation = { candidate, id: ports.random.hex(16), view: view.view };
+    const ended = this.examine(invitation, joiner)
+      .catch((error: unknown) => ({ kind: 'undecided', why: describe(error) }) as const)
+      .then((verdict) => this.record(joiner, verdict))
+      // What cannot be removed now is left to the sweep of a later view.
+      .then(() => this.removeFiles(invitation).catch(() => undefined))
+      .finally(() => {
+        this.running.delete(candidate);
+        this.announceReach();
+      });
+    this.running.set(candidate, ended);
+    this.announceReach();
+  }
+
+  /** While another client reads root's files, they must be synced as in a view of several clients. */
+  private announceReach(): void {
+    if (this.stop.signal.aborted) return;
+    const { here, elsewhere } = reachOf(this.members, this.membership.rank);
+    this.membership.ports.reach?.({ here, elsewhere: elsewhere + this.running.size });
+  }
+
+  private async examine(invitation: Invitation, { client }: Joiner): Promise<ProbationVerdict> {
+    const { view, options, ports, inputs, lock } = this.membership;
+    const clients = new Set(this.members.map(({ client }) => client)).size;
+    const own = this.openRegister(invitation.id);
+    try {
+      // The first frame announces the carrier, and exists before the candidate looks for it [P-15].
+      own.beat();
+      own.flush();
+      const path = invitationPath(view.run, invitation);
+      await ports.directory.createOnce(path, Buffer.from('\n'), { durable: false, alone: true });
+      const { signal } = this.stop;
+      const side = { invitation, view, options, ports, inputs, lock, own, clients, signal };
+      const countFailure = (): number => this.failedClients.add(client).size;
+      return await runProbation({ ...side, countFailure, rank: EXAMINER });
+    } finally {
+      own.close();
+    }
+  }
+
+  /** Root's own register has room for one exchange only, which a renewal may need at any time. */
+  private openRegister(id: string): OwnRegister {
+    const { view, options, ports } = this.membership;
+    const { directory, clock } = ports;
+    const capacity = registerCapacityBytes(2);
+    const { carrier = 'auto', memberTtlMs } = options;
+    const option = carrier === 'auto' ? 'both' : carrier;
+    const first = newFrameState({ run: view.run, rank: null, incarnation: id });
+    return new OwnRegister({
+      clock,
+      memberTtlMs,
+      writer: directory.createRegister(layout.register(id), capacity),
+      capacity,
+      carrier: {
+        control: new CarrierControl({ clock, option, readsQuickly: () => false }),
+        openFrameFiles: () => directory.createTrail(layout.trail(id)),
+      },
+      // A message that cannot be written leaves the probation undecided.
+      onError: () => undefined,
+      // `left` tells observers that this register is not a live master's.
+      initial: { ...first, epoch: view.epoch, view: view.view, lifecycle: 'left' },
+    });
+  }
+
+  private record({ roster, client }: Joiner, verdict: ProbationVerdict): void {
+    const { clock, log, wakeup } = this.membership.ports;
+    if (verdict.kind === 'passed') this.pass(client, verdict.lock);
+    else if (verdict.kind === 'refused') log.warn({}, verdict.text);
+    else log.info({ error: verdict.why }, `the probation of host ${roster.host} is undecided`);
+    const pauseMs = verdict.kind === 'refused' ? Number.POSITIVE_INFINITY : RETRY_MS;
+    this.notBeforeMs.set(roster.incarnation, clock.now() + pauseMs);
+    wakeup.nudge();
+  }
+
+  /**
+   * The first pass decides the kind of lock if that is still open, because joiners that passed with
+   * different kinds would fail their view's proof. A pass with another kind is repeated.
+   */
+  private pass(client: string, kind: LockKind): void {
+    const { lock } = this.membership;
+    if (this.stop.signal.aborted || (lock.wish !== 'auto' && lock.wish !== kind)) return;
+    lock.adopt(kind, true);
+    this.provedClients.add(client);
+  }
+
+  private async removeFiles(invitation: Invitation): Promise<void> {
+    const { view, ports } = this.membership;
+    const { directory } = ports;
+    await directory.remove(invitationPath(view.run, invitation));
+    await removeFrameFiles(directory, invitation.id);
+    await directory.remove(layout.register(invitation.id));
+    const state = layout.state(view.epoch);
+    for (const name of directory.listFresh(state) ?? [])
+      if (name.includes(lockLabelOf(invitation))) await directory.remove(`${state}/${name}`);
+  }
+}

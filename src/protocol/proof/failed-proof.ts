@@ -1,0 +1,58 @@
+/**
+ * Chooses the error for a failed first proof of a view. It distinguishes a failure of the lock from
+ * a timeout in which no master reported a failure (E_SLOW).
+ *
+ * Not guaranteed: that a master which hangs in a lock call reports it; the proof then appears slow.
+ */
+import {
+  FlockstepError,
+  boundedText,
+  knownCode,
+  type ErrorCode,
+} from '../../base/records/errors.ts';
+import { isFullDisk } from '../../base/records/file-failure.ts';
+import { isSlowText } from '../../base/records/timeout-texts.ts';
+import { HEARTBEAT_MS } from '../../base/records/limits.ts';
+import type { ProofResult } from './rules/result.ts';
+import type { ViewMembership } from '../members/membership.ts';
+
+/**
+ * All masters share one deadline, so a peer that knows the real cause reports it within this time
+ * after it.
+ */
+const PEER_REPORT_MS = 2 * HEARTBEAT_MS;
+
+const slow = (result: ProofResult, clusterTimeoutMs: number): FlockstepError => {
+  const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+  const why = `${result.error}; --cluster-timeout ${seconds(clusterTimeoutMs)}`;
+  const text = `too slow: after ${seconds(result.elapsedMs)} the lock was not proved yet (${why})`;
+  return new FlockstepError('E_SLOW', boundedText(text));
+};
+
+export const failedProof = async (
+  { inputs, options, peers, ports, view }: ViewMembership,
+  result: ProofResult,
+  /** Whether a peer's failure with this code ends all masters. By default every failure does. */
+  counts?: (code: string) => boolean,
+): Promise<FlockstepError> => {
+  const isTimeout = isSlowText(result.error);
+  if (isTimeout) await ports.clock.sleep(PEER_REPORT_MS);
+  const polled = peers.pollWatched();
+  const now = ports.clock.now();
+  const isSilent = (rank: number): boolean =>
+    peers.get(rank).silentForMs(now) >= options.memberTtlMs / 3;
+  const peerFailure = peers.failure(counts);
+  const hasPeerFailed = peerFailure !== null && peerFailure.code !== 'E_SLOW';
+  if (isTimeout && inputs.localCode === undefined && !hasPeerFailed && !polled.some(isSilent))
+    return slow(result, options.clusterTimeoutMs);
+  const isFirst = view.cause.kind === 'founded';
+  const failed: ErrorCode = isFirst ? 'E_NOT_QUALIFIED' : 'E_CONTROL';
+  const otherwise = isFullDisk(result.error) ? 'E_NO_SPACE' : failed;
+  const code = inputs.localCode ?? (hasPeerFailed ? peerFailure.code : otherwise);
+  const where = isFirst ? '' : 'proving the lock again failed: ';
+  const text =
+    isTimeout && hasPeerFailed
+      ? `master ${peerFailure.rank} failed: ${peerFailure.text}`
+      : result.error;
+  return new FlockstepError(knownCode(code), `${where}${text}`);
+};

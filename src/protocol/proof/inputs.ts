@@ -1,0 +1,172 @@
+/**
+ * Observes what a master contributes to a proof: its file system capability and client identity.
+ * Every ordinary failure becomes a text, so that the master still joins the membership phase and
+ * its peers learn the real cause [P-33].
+ */
+import {
+  type ClientIdentity,
+  type IdentityPort,
+  type Capability,
+  type RootIdentity,
+  type LocalObservation,
+  operationsFor,
+} from '../../base/ports/identity.ts';
+import type { RootObserver } from '../../base/ports/locks.ts';
+import { boundedText, isFlockstepError } from '../../base/records/errors.ts';
+import {
+  bindingError,
+  isClient,
+  preconditionError,
+  raisedResult,
+  type ProofResult,
+} from './rules/result.ts';
+import type { Generation } from '../../base/records/digest.ts';
+import type { Member } from './rules/phases.ts';
+import { describe, mustPropagate, type Bounded } from '../../base/ports/containment.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import { retryProofStep } from '../../base/ports/retry-policy.ts';
+import type { LockKind } from '../../base/records/lock-kinds.ts';
+
+export const observeRoots = async (roots: readonly RootObserver[]): Promise<RootIdentity[]> => {
+  const observed: RootIdentity[] = [];
+  for (const root of roots) {
+    const { device, inode, mount } = await root.observe();
+    observed.push({ label: root.label, device, inode, ...(mount === undefined ? {} : { mount }) });
+  }
+  return observed;
+};
+
+export interface InputSources {
+  /** The failure of an earlier local step, or ''. */
+  readonly localError: string;
+  /**
+   * At the start: the local probes, which yield '' or a failure, and the roots that they test
+   * [P-40]. For later proofs: the capability found at the start, because the probes run only once.
+   */
+  readonly capability:
+    | {
+        readonly probe: () => Promise<unknown>;
+        readonly roots: readonly RootObserver[];
+        readonly kind?: LockKind;
+      }
+    | { readonly known: Capability | null };
+  readonly identity: IdentityPort;
+}
+
+/** Queries each source at most once, even if an earlier one failed. */
+export const observeInputs = async (sources: InputSources): Promise<LocalObservation> => {
+  const errors = sources.localError === '' ? [] : [sources.localError];
+  let full = false;
+  const capability = await observeCapability(sources.capability, errors, () => (full = true));
+  const identity = observeIdentity(sources.identity, errors);
+  if (capability === null && errors.length === 0)
+    errors.push('local filesystem capability is unavailable');
+  const observed = { capability, identity, localError: boundedText(errors.join('; ')) };
+  return full ? { ...observed, localCode: 'E_NO_SPACE' } : observed;
+};
+
+const observeCapability = async (
+  source: InputSources['capability'],
+  errors: string[],
+  onNoSpace: () => void,
+): Promise<Capability | null> => {
+  if ('known' in source) {
+    const known: unknown = source.known;
+    if (known === null || known === undefined) return null;
+    if (typeof known === 'object' && 'operations' in known && 'roots' in known) return source.known;
+    errors.push('filesystem capability input is invalid');
+    return null;
+  }
+  try {
+    const failure = await source.probe();
+    if (failure === '')
+      return { operations: operationsFor(source.kind), roots: await observeRoots(source.roots) };
+    errors.push(
+      typeof failure === 'string'
+        ? failure
+        : 'filesystem capability probe returned an invalid result',
+    );
+  } catch (error) {
+    if (mustPropagate(error)) throw error;
+    if (isFlockstepError(error) && error.code === 'E_NO_SPACE') {
+      onNoSpace();
+      errors.push(error.message);
+    } else {
+      errors.push(`filesystem capability probe raised: ${describe(error)}`);
+    }
+  }
+  return null;
+};
+
+const observeIdentity = (port: IdentityPort, errors: string[]): ClientIdentity | null => {
+  try {
+    const observed: unknown = port.observe();
+    if (isIdentity(observed)) return observed;
+    errors.push('client identity probe returned an invalid result');
+  } catch (error) {
+    if (mustPropagate(error)) throw error;
+    errors.push(`client identity probe raised: ${describe(error)}`);
+  }
+  return null;
+};
+
+const isIdentity = (value: unknown): value is ClientIdentity =>
+  typeof value === 'object' &&
+  value !== null &&
+  'client' in value &&
+  isClient(value.client) &&
+  'synthetic' in value &&
+  typeof value.synthetic === 'boolean';
+
+/**
+ * Why this master cannot take part in the proof, or ''. Also checks that its roots are unchanged.
+ */
+export const localErrorOf = async (
+  about: {
+    readonly inputs: LocalObservation;
+    readonly generation: Generation;
+    readonly epoch: string;
+    readonly roots: readonly RootObserver[];
+    readonly lock?: LockKind;
+    readonly clock: Clock;
+    readonly deadlineMs: number;
+  },
+  bounded: Bounded,
+): Promise<string> => {
+  const { inputs, generation, epoch, roots, lock } = about;
+  const { capability, identity, localError } = inputs;
+  const client = identity?.client;
+  const error = preconditionError({ localError, generation, client, epoch, capability, lock });
+  if (error !== '' || capability === null) return error;
+  try {
+    const observed = await retryProofStep(about, () =>
+      bounded('observing the roots', () => observeRoots(roots)),
+    );
+    return bindingError(capability.roots, observed);
+  } catch (failure) {
+    if (mustPropagate(failure)) throw failure;
+    return `the directories of the job cannot be read: ${describe(failure)}`;
+  }
+};
+
+export const memberOf = (rank: number, inputs: LocalObservation): Member => {
+  const client = inputs.identity?.client;
+  return {
+    rank,
+    client: isClient(client) ? client : '',
+    synthetic: inputs.identity?.synthetic === true,
+  };
+};
+
+/** Turns an escaped exception into a failed result that contains no measurements. */
+export const containProof = async (
+  about: { readonly generation: Generation; readonly inputs: LocalObservation },
+  run: () => Promise<ProofResult>,
+): Promise<ProofResult> => {
+  try {
+    return await run();
+  } catch (error) {
+    if (mustPropagate(error)) throw error;
+    return raisedResult(about.generation, about.inputs.capability, describe(error));
+  }
+};

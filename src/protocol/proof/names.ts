@@ -1,0 +1,99 @@
+/**
+ * The create-once names of one generation of a proof by names [P-105]. The proof makes the call that
+ * the ledger makes for a transaction and, like the ledger, never uses a name twice.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import { lockRecord, type Generation } from '../../base/records/digest.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { Bounded } from '../../base/ports/containment.ts';
+import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
+import { LOCK_FAILURES } from './rules/messages.ts';
+import type { ProofLock } from './rules/phases.ts';
+
+interface NameSources {
+  readonly epoch: string;
+  readonly view: number | string;
+  readonly generation: Generation;
+  readonly rank: number;
+  readonly directory: SharedDirectory;
+}
+
+/** The winner's rank replaces the nonce in the message, so it has a nonce's length. */
+const WINNER_DIGITS = 32;
+
+const lockError = (text: string): FlockstepError => new FlockstepError('E_LOCK', text);
+
+export class ProofNames {
+  readonly #sources: NameSources;
+  readonly #bounded: Bounded;
+  readonly #prefix: string;
+  readonly #created = new Set<SharedPath>();
+  #winner: number | null = null;
+
+  constructor(sources: NameSources, bounded: Bounded) {
+    this.#sources = sources;
+    this.#bounded = bounded;
+    this.#prefix = `${Buffer.from(lockRecord(sources.epoch)).toString('ascii')}master `;
+  }
+
+  /** Creates the name that all masters create now, and returns the winner for the message. */
+  async race(): Promise<string> {
+    this.#winner = await this.#create('race');
+    return this.#winner.toString(16).padStart(WINNER_DIGITS, '0');
+  }
+
+  /** Checks that the race still has the same winner. */
+  async checkRace(): Promise<void> {
+    const winner = this.#winner;
+    if (winner !== null && (await this.#create('race')) !== winner)
+      throw lockError(LOCK_FAILURES.nameTaken(winner));
+  }
+
+  /** Creates the free name of a lock: the holder's, or the next one, which its successor takes. */
+  async take({ file }: ProofLock, turn: 'holder' | 'successor'): Promise<undefined> {
+    const name = `${turn}-${file}`;
+    if ((await this.#create(name)) !== this.#sources.rank)
+      throw lockError(LOCK_FAILURES.nameRefused(this.#shown(name)));
+  }
+
+  /** Tries the name that another master holds. The race is not enough, because its calls may never overlap. */
+  async lose({ file, holder }: ProofLock): Promise<void> {
+    if ((await this.#create(`holder-${file}`)) !== holder)
+      throw lockError(LOCK_FAILURES.nameTaken(holder));
+  }
+
+  /**
+   * Removes the names that this master won. Call it only after a clean proof: before that, a slow
+   * master could win a removed name. The next view removes what a failed proof leaves.
+   */
+  async remove(): Promise<void> {
+    for (const path of this.#created) await this.#sources.directory.remove(path);
+  }
+
+  /** Returns the rank of the master whose content the name holds afterwards. */
+  async #create(name: string): Promise<number> {
+    const { directory, rank } = this.#sources;
+    const path = this.#pathOf(name);
+    const bytes = Buffer.from(`${this.#prefix}${rank}\n`, 'ascii');
+    const created = await this.#bounded('creating a name', () =>
+      directory.createOnce(path, bytes, { durable: false }),
+    );
+    if (created.outcome === 'created') {
+      this.#created.add(path);
+      return rank;
+    }
+    const text = Buffer.from(created.bytes).toString('latin1');
+    const rest = text.startsWith(this.#prefix) ? text.slice(this.#prefix.length) : '';
+    if (!/^[0-9]{1,5}\n$/.test(rest)) throw lockError(LOCK_FAILURES.nameForeign(this.#shown(name)));
+    return Number(rest);
+  }
+
+  #pathOf(name: string): SharedPath {
+    const { epoch, view, generation } = this.#sources;
+    return `${layout.state(epoch)}/${layout.provedName(view, generation, name)}`;
+  }
+
+  #shown(name: string): string {
+    return this.#sources.directory.hostPath(this.#pathOf(name));
+  }
+}

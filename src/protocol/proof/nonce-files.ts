@@ -1,0 +1,259 @@
+/**
+ * The nonces that a holder writes under its lock, so that the next holder can distinguish current
+ * from stale data [P-42]. A working lock over stale data is a real fault: a client may show a
+ * file's old content for a second, with or without a lock.
+ *
+ * Each representative keeps one nonce file and rewrites it in place, with a changing length [P-3].
+ * It also writes each nonce under a fresh name. The names travel in an exchange before any master
+ * opens them [P-2].
+ *
+ * Guarantee: the directory holds at most two names per representative, even after crashes, because
+ * in the first proof of a view the lowest rank removes every name that no member announced. Nonces
+ * are never written to the lock file.
+ */
+import { openRecord, openText, sealRecord, sealText } from '../../base/records/envelope.ts';
+import { NONCE, type Nonce } from '../../base/records/generated/nonce.ts';
+import { layout } from '../../base/records/layout.ts';
+import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../../base/records/limits.ts';
+import type { Way } from './rules/phases.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import type { Random } from '../../base/ports/random.ts';
+import { describe, mustPropagate, type Bounded } from '../../base/ports/containment.ts';
+
+export const NONCE_BYTES = 16;
+export const NONCE_FILE_BYTES_MAX = 2 * REGISTER_PAGE_BYTES + REGISTER_TAIL_MODULUS;
+/** The names that a sweep may remove. This excludes a client's own files, such as `.nfs…`. */
+const OWN_NAME = /^[0-9a-f]{32}\.(file|fresh|replaced|proof|bell)$/;
+
+/** Encodes one line of a nonce file that is rewritten in place. */
+export const nonceLine = (nonce: string, sequence: number): Uint8Array => {
+  const line = Buffer.alloc(REGISTER_PAGE_BYTES, ' ');
+  line.write(sealText({ schema: NONCE.schema, nonce, sequence }), 0, 'utf8');
+  line[REGISTER_PAGE_BYTES - 1] = 0x0a;
+  return line;
+};
+
+/** The latest nonce in a record or in a file rewritten in place; null if the bytes are damaged. */
+export const nonceIn = (bytes: Uint8Array): string | null => {
+  let latest: Nonce | null = null;
+  for (const slot of [0, 1]) {
+    const start = slot * REGISTER_PAGE_BYTES;
+    const line = Buffer.from(bytes.subarray(start, start + REGISTER_PAGE_BYTES)).toString('utf8');
+    const opened = openText(line.trimEnd(), NONCE);
+    if (opened.ok && (latest === null || opened.value.sequence > latest.sequence))
+      latest = opened.value;
+  }
+  return latest?.nonce ?? null;
+};
+
+const whatIsWrongIn = (bytes: Uint8Array | null): string => {
+  if (bytes === null) return 'file is absent';
+  return nonceIn(bytes) === null ? 'content is damaged' : 'content is stale';
+};
+
+/** For each read method: '' if it returned the nonce, otherwise what was wrong. */
+export type NonceReadings = Readonly<Record<Way, string>>;
+
+export interface NonceFiles {
+  /** Creates this master's nonce file on the first call, and returns its name. */
+  open(): Promise<string>;
+  /** Writes a new random nonce in place and under a fresh name. The caller must hold its lock. */
+  write(): Promise<string>;
+  /**
+   * Loads a holder's file into this client's caches before the holder writes. Returns false while
+   * the file is not yet visible here.
+   */
+  prime(file: string): boolean;
+  /** Reads the nonce once by each method, without waiting. The caller must hold the lock. */
+  read(file: string, nonce: string): NonceReadings;
+  /** Removes the fresh name of the last write. */
+  withdraw(): Promise<void>;
+  /** The nonce and proof files that exist now. None for a proof that must not sweep. */
+  list(): string[];
+  /**
+   * Removes the files that dead masters left: those of `listed` that no member announced. The
+   * listing must precede the announcements, or a master that stalled would remove the files of a
+   * later view.
+   */
+  sweep(listed: readonly string[], announced: ReadonlySet<string>): Promise<void>;
+  /** Removes this master's own files. */
+  close(): Promise<void>;
+}
+
+/** Longer than the slowest measured delay of a new name (5 s on CephFS). */
+const NAME_VISIBLE_MS_MAX = 6_000;
+
+/**
+ * Waits for a holder's file before the write, because a late name says nothing about data under a
+ * lock.
+ */
+export const primeWhenVisible = async (
+  by: {
+    readonly nonceFiles: NonceFiles;
+    readonly clock: Clock;
+    readonly bounded: Bounded;
+    /** A time on `clock`. */
+    readonly deadlineMs: number;
+  },
+  file: string,
+): Promise<void> => {
+  const { nonceFiles, clock, bounded } = by;
+  const untilMs = Math.min(by.deadlineMs, clock.now() + NAME_VISIBLE_MS_MAX);
+  for (let backoffMs = 1; !nonceFiles.prime(file); backoffMs = Math.min(2 * backoffMs, 50)) {
+    if (clock.now() + backoffMs > untilMs) return;
+    await bounded('waiting for a nonce file', () => clock.sleep(backoffMs));
+  }
+};
+
+export interface NoncePorts {
+  readonly directory: SharedDirectory;
+  readonly random: Random;
+}
+
+/**
+ * The files are created by the first `open`. A proof that runs beside others must not sweep, because
+ * it does not know their files.
+ */
+export const createNonceFiles = (
+  ports: NoncePorts,
+  epoch: string,
+  { sweeps = true } = {},
+): NonceFiles => new SharedNonceFiles(ports, layout.litmus(epoch), sweeps);
+
+class SharedNonceFiles implements NonceFiles {
+  readonly #directory: SharedDirectory;
+  readonly #random: Random;
+  readonly #root: string;
+  readonly #sweeps: boolean;
+  /** This master's nonce file; null before `open` and after `close`. */
+  #own: { readonly name: string; readonly writer: RegisterWriter } | null = null;
+  #fresh: string | null = null;
+  #sequence = 0;
+  #closed = false;
+
+  constructor(ports: NoncePorts, root: string, sweeps: boolean) {
+    this.#sweeps = sweeps;
+    this.#directory = ports.directory;
+    this.#random = ports.random;
+    this.#root = root;
+  }
+
+  async open(): Promise<string> {
+    if (this.#own !== null) return this.#own.name;
+    await this.#directory.makeDirectory(this.#root);
+    const name = this.#random.hex(NONCE_BYTES);
+    await this.#retried(() => {
+      const writer = this.#directory.createRegister(this.#filePath(name), REGISTER_PAGE_BYTES);
+      this.#own = { name, writer };
+    });
+    // Both lines must be valid before any peer reads the file.
+    await this.#writeInPlace(this.#random.hex(NONCE_BYTES));
+    await this.#writeInPlace(this.#random.hex(NONCE_BYTES));
+    return name;
+  }
+
+  async write(): Promise<string> {
+    const nonce = this.#random.hex(NONCE_BYTES);
+    await this.#writeInPlace(nonce);
+    this.#fresh = nonce;
+    const path = this.#freshPath(nonce);
+    const record = sealRecord({ schema: NONCE.schema, nonce, sequence: this.#sequence });
+    const created = await this.#directory.createOnce(path, record, {
+      durable: false,
+      alone: true,
+    });
+    if (created.outcome !== 'created')
+      throw new FlockstepError('E_STORE', `a fresh nonce name exists already: ${path}`);
+    return nonce;
+  }
+
+  prime(file: string): boolean {
+    try {
+      this.#directory.listFresh(this.#root);
+      return this.#directory.readFresh(this.#filePath(file), NONCE_FILE_BYTES_MAX) !== null;
+    } catch (error) {
+      if (mustPropagate(error)) throw error;
+      // A read error matters only later, when the file is read under the lock.
+      return true;
+    }
+  }
+
+  read(file: string, nonce: string): NonceReadings {
+    const reopen = this.#contained(() => {
+      const bytes = this.#directory.readFresh(this.#filePath(file), NONCE_FILE_BYTES_MAX);
+      return bytes !== null && nonceIn(bytes) === nonce ? '' : whatIsWrongIn(bytes);
+    });
+    return {
+      reopen,
+      'fresh-name': this.#contained(() => this.#readByFreshName(nonce)),
+    };
+  }
+
+  async withdraw(): Promise<void> {
+    const nonce = this.#fresh;
+    if (nonce === null) return;
+    this.#fresh = null;
+    await this.#directory.remove(this.#freshPath(nonce));
+  }
+
+  list(): string[] {
+    const names = this.#sweeps ? this.#directory.listFresh(this.#root) : null;
+    return (names ?? []).filter((name) => OWN_NAME.test(name));
+  }
+
+  async sweep(listed: readonly string[], announced: ReadonlySet<string>): Promise<void> {
+    for (const name of listed)
+      if (!announced.has(name.slice(0, 2 * NONCE_BYTES)))
+        await this.#directory.remove(`${this.#root}/${name}`);
+  }
+
+  async close(): Promise<void> {
+    this.#closed = true;
+    await this.withdraw();
+    const own = this.#own;
+    this.#own = null;
+    if (own === null) return;
+    own.writer.close();
+    await this.#directory.remove(this.#filePath(own.name));
+  }
+
+  #writeInPlace(nonce: string): Promise<void> {
+    this.#sequence += 1;
+    const sequence = this.#sequence;
+    return this.#retried(() => this.#own?.writer.write(nonceLine(nonce, sequence), sequence));
+  }
+
+  async #retried(write: () => void): Promise<void> {
+    await withRetry(this.#directory, () => {
+      // A slow directory may answer after the caller has timed out and called `close`.
+      if (this.#closed) throw new FlockstepError('E_STORE', 'the nonce files are closed');
+      write();
+    });
+  }
+
+  #readByFreshName(nonce: string): string {
+    const names = this.#directory.listFresh(this.#root);
+    if (names === null) return 'directory is absent';
+    if (!names.includes(`${nonce}.fresh`)) return 'name is not listed';
+    const bytes = this.#directory.readFresh(this.#freshPath(nonce), REGISTER_PAGE_BYTES);
+    if (bytes === null) return 'name is listed but absent';
+    const opened = openRecord(bytes, NONCE);
+    if (!opened.ok) return `content is damaged: ${opened.reason}`;
+    return opened.value.nonce === nonce ? '' : 'content is foreign';
+  }
+
+  #contained(read: () => string): string {
+    try {
+      return read();
+    } catch (error) {
+      if (mustPropagate(error)) throw error;
+      return describe(error);
+    }
+  }
+
+  #filePath = (name: string): string => `${this.#root}/${name}.file`;
+  #freshPath = (nonce: string): string => `${this.#root}/${nonce}.fresh`;
+}

@@ -1,0 +1,72 @@
+/** A candidate's part in its probations: it follows root's invitations until a view names it. */
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { View } from '../../base/records/record-kinds.ts';
+import type { Invitation } from '../members/invitation.ts';
+import { shutdownStep } from '../members/membership.ts';
+import type { CandidateProbation } from '../members/roster-reader.ts';
+import { runProbation, type ProbationSide } from './probation.ts';
+import { CANDIDATE } from './rules/probation.ts';
+
+type Context = Pick<ProbationSide, 'options' | 'ports' | 'inputs' | 'lock' | 'own'>;
+
+/** After this many probations without a verdict, the join timeout runs again. */
+const AWAITED_MAX = 3;
+
+interface Running {
+  readonly id: string;
+  readonly stop: AbortController;
+  readonly ended: Promise<void>;
+}
+
+export class Probationer implements CandidateProbation {
+  isAwaited = false;
+  trouble = '';
+  private readonly context: Context;
+  private readonly begun = new Set<string>();
+  private running: Running | null = null;
+  private refusal = '';
+
+  constructor(context: Context) {
+    this.context = context;
+  }
+
+  /** A master whose local probes failed names no client, so that it always gets a probation. */
+  get client(): string {
+    const { identity, localError } = this.context.inputs;
+    return localError === '' ? (identity?.client ?? '') : '';
+  }
+
+  follow(view: View | null, invitations: readonly Invitation[]): void {
+    if (this.refusal !== '') throw new FlockstepError('E_NOT_QUALIFIED', this.refusal);
+    const ofView = invitations.filter((each) => each.view === view?.view);
+    const current = ofView.filter(({ candidate }) => candidate === this.context.ports.incarnation);
+    this.isAwaited = ofView.length > 0 && this.begun.size <= AWAITED_MAX;
+    const next = current.find(({ id }) => !this.begun.has(id));
+    const { running } = this;
+    if (running === null) {
+      if (view !== null && next !== undefined) this.begin(view, next);
+    } else if (next !== undefined || !current.some(({ id }) => id === running.id))
+      running.stop.abort();
+  }
+
+  private begin(view: View, invitation: Invitation): void {
+    const stop = new AbortController();
+    const { signal } = stop;
+    const side = { ...this.context, rank: CANDIDATE, view, invitation, signal } as const;
+    const ended = runProbation(side).then((verdict) => {
+      if (verdict.kind === 'refused') this.refusal = verdict.text;
+      this.trouble = verdict.kind === 'undecided' ? verdict.why : '';
+      this.running = null;
+    });
+    this.begun.add(invitation.id);
+    this.running = { id: invitation.id, stop, ended };
+  }
+
+  /** Ends a probation in progress, which must not write to the register once a view has begun. */
+  async close(): Promise<void> {
+    const { running } = this;
+    if (running === null) return;
+    running.stop.abort();
+    await shutdownStep(this.context.ports, 'ending the probation', () => running.ended);
+  }
+}

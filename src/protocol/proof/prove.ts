@@ -1,0 +1,243 @@
+/**
+ * Runs one proof of the lock on this master: does its part of each phase, exchanges the outcome
+ * with the other masters, and stops at the first phase that any master failed [P-41 to P-47].
+ *
+ * Guarantee: an ordinary failure becomes this master's message in the next exchange, so all masters
+ * end with the same text [P-33]. A lock call that never returns costs at most the deadline, and
+ * every descriptor is closed at the end. Not guaranteed: that peers which lost contact learn the
+ * outcome (they end by their own deadline), or a bound on synchronous reads and writes of the
+ * directory.
+ */
+import type { RootObserver } from '../../base/ports/locks.ts';
+import type { Log } from '../../base/ports/log.ts';
+import { proofTranscript } from '../../base/records/digest.ts';
+import type { Exchange, ExchangeResult } from '../../base/ports/exchange.ts';
+import {
+  admitMembership,
+  admitPhase,
+  admitTranscripts,
+  ATTESTATION,
+  isExpectedTopology,
+  MEMBERSHIP,
+  lockPhasesOf,
+  TRANSCRIPT_COMMIT,
+  type Member,
+  type Phase,
+  type Progress,
+} from './rules/phases.ts';
+import { membershipMessage, transcriptMessage } from './rules/messages.ts';
+import {
+  failedResult,
+  unverifiedResult,
+  verificationRefusal,
+  verifiedResult,
+  type PhaseTime,
+  type ProofResult,
+  type ResultFacts,
+  type WriteDelay,
+} from './rules/result.ts';
+import { containProof, localErrorOf, memberOf } from './inputs.ts';
+import type { LocalObservation } from '../../base/ports/identity.ts';
+import { ProofSteps, type ProofSources } from './steps.ts';
+
+export interface ProofInput extends ProofSources {
+  /** Makes every client hold a lock, however many there are [P-87]. */
+  readonly isWhole?: boolean;
+  /** Ranks of the view, ascending. */
+  readonly members: readonly number[];
+  /** Bound to the envelope token of this generation and view, and to `deadlineMs`. */
+  readonly exchange: Exchange;
+  /** One deadline for all phases, on the monotonic clock. */
+  readonly deadlineMs: number;
+  /** The result of `observeInputs`. */
+  readonly inputs: LocalObservation;
+  /** The roots that the capability names, which the proof checks again. */
+  readonly roots: readonly RootObserver[];
+  readonly admitted?: (members: readonly Member[]) => void;
+  /** Gets a debug line for each phase that all masters have passed. */
+  readonly log?: Log;
+}
+
+/** Always resolves with a result, except that interruptions and broken invariants are thrown. */
+export const prove = (input: ProofInput): Promise<ProofResult> =>
+  containProof(input, async () => {
+    const proof = new ProofRun(input);
+    let isClean = false;
+    try {
+      const result = await proof.run();
+      isClean = result.clean;
+      return result;
+    } finally {
+      await proof.cleanUp(isClean);
+    }
+  });
+
+const holdersIn = ({ locks }: Progress): number[] => locks.map(({ holder }) => holder);
+
+/**
+ * Root measures each delay on its own clock, from its announcement of the writes to the reader's
+ * message. A reader cannot time it: if its client is late, the announcement is equally late.
+ */
+const delaysIn = (
+  { locks }: Progress,
+  announcedAtMs: number,
+  receivedAtMs: readonly number[],
+): WriteDelay[] =>
+  locks.map(({ holder, successor: reader }) => ({
+    holder,
+    reader,
+    ms: Math.round((receivedAtMs[reader] ?? announcedAtMs) - announcedAtMs),
+  }));
+
+class ProofRun {
+  readonly #steps: ProofSteps;
+  readonly #input: ProofInput;
+  readonly #startMs: number;
+  readonly #phases: PhaseTime[] = [];
+  #delays: readonly WriteDelay[] | null = null;
+
+  constructor(input: ProofInput) {
+    this.#input = input;
+    this.#startMs = input.clock.now();
+    this.#steps = new ProofSteps(input);
+  }
+
+  cleanUp(isClean: boolean): Promise<void> {
+    return this.#steps.cleanUp(isClean);
+  }
+
+  async run(): Promise<ProofResult> {
+    const { rank, members, inputs, generation, isWhole = false } = this.#input;
+    if (!isExpectedTopology(members, rank)) return this.#failed('invalid expected master topology');
+    const localStartMs = this.#input.clock.now();
+    const localError = await localErrorOf(this.#input, this.#steps.bounded);
+    const message = membershipMessage(memberOf(rank, inputs), localError);
+    const joined = await this.#exchange(MEMBERSHIP, message, localStartMs);
+    if (!joined.ok) return this.#failed(joined.error);
+    const admitted = admitMembership(members, joined.payloads, { generation, isWhole });
+    if (!admitted.ok) return this.#failed(admitted.error, admitted.members);
+    const { progress } = admitted;
+    const { topology } = progress;
+    this.#input.admitted?.(topology.members);
+    if (topology.representatives.length < 2) return unverifiedResult(this.#facts(), topology);
+    this.#logPassed(MEMBERSHIP, progress);
+    return this.#prove(progress);
+  }
+
+  async #prove(start: Progress): Promise<ProofResult> {
+    let progress = start;
+    for (const phase of lockPhasesOf(this.#input.lock)) {
+      const localStartMs = this.#input.clock.now();
+      const message = await this.#steps.run(phase, progress);
+      const exchanged = await this.#exchange(phase, message, localStartMs);
+      if (!exchanged.ok) return this.#failedAt(progress, exchanged.error);
+      const admitted = admitPhase(progress, phase, exchanged.payloads);
+      if (!admitted.ok) return this.#refusedAt(phase, progress, admitted.error);
+      progress = admitted.progress;
+      if (phase === 'reacquired' && exchanged.receivedAtMs !== undefined)
+        this.#delays = delaysIn(progress, localStartMs, exchanged.receivedAtMs);
+      this.#logPassed(phase, progress);
+    }
+    return this.#commit(progress);
+  }
+
+  /**
+   * Ends a proof in which a master failed a phase. If that was the contention phase, the holders
+   * first attest that they still have their locks; a holder that does not is reported as the cause
+   * instead [P-39].
+   */
+  async #refusedAt(phase: Phase, progress: Progress, error: string): Promise<ProofResult> {
+    if (phase !== 'excluded') return this.#failedAt(progress, error);
+    const exchanged = await this.#input.exchange(
+      ATTESTATION,
+      await this.#steps.run(ATTESTATION, progress),
+    );
+    if (!exchanged.ok)
+      return this.#failedAt(progress, exchanged.silent === true ? exchanged.error : error);
+    const attested = admitPhase(progress, ATTESTATION, exchanged.payloads);
+    return this.#failedAt(progress, attested.ok ? error : attested.error);
+  }
+
+  /**
+   * Checks that the counts are complete, then agrees with all masters on the transcript [P-43,
+   * P-44].
+   */
+  async #commit(progress: Progress): Promise<ProofResult> {
+    const failed = (error: string): ProofResult => this.#failedAt(progress, error);
+    const { rank, epoch, generation, clock, inputs, lock } = this.#input;
+    const { topology, counts, ways } = progress;
+    const localStartMs = clock.now();
+    const holders = holdersIn(progress);
+    const { capability } = inputs;
+    const evidence = { ...topology, ...counts, generation, holders, ways, capability, lock };
+    const refusal = verificationRefusal(evidence);
+    if (refusal !== '') {
+      const message = transcriptMessage(rank, generation, { error: refusal });
+      const exchanged = await this.#exchange(TRANSCRIPT_COMMIT, message, localStartMs);
+      if (!exchanged.ok) return failed(exchanged.error);
+      // The proof fails whatever the others sent. The error names the lowest rank that refused.
+      const admitted = admitTranscripts(
+        topology,
+        { generation, transcript: '' },
+        exchanged.payloads,
+      );
+      return failed(admitted.ok ? refusal : admitted.error);
+    }
+    const transcript = proofTranscript({ epoch, generation, ...topology, ...counts, lock });
+    const message = transcriptMessage(rank, generation, { transcript });
+    const exchanged = await this.#exchange(TRANSCRIPT_COMMIT, message, localStartMs);
+    if (!exchanged.ok) return failed(exchanged.error);
+    const admitted = admitTranscripts(topology, { generation, transcript }, exchanged.payloads);
+    if (!admitted.ok) return failed(admitted.error);
+    this.#logPassed(TRANSCRIPT_COMMIT, progress);
+    return verifiedResult(this.#facts(), { topology, holders, counts, ways, transcript });
+  }
+
+  #logPassed(phase: string, { topology, locks, counts }: Progress): void {
+    const { log, generation } = this.#input;
+    const sizes = { masters: topology.members.length, holders: locks.length };
+    log?.debug(
+      { generation: String(generation), phase, ...sizes, ...counts },
+      'all masters have passed a phase of the proof',
+    );
+  }
+
+  async #exchange(phase: string, message: object, localStartMs: number): Promise<ExchangeResult> {
+    const { clock, exchange } = this.#input;
+    const sentMs = clock.now();
+    const result = await exchange(phase, message);
+    this.#phases.push({
+      phase,
+      localMs: sentMs - localStartMs,
+      elapsedMs: clock.now() - localStartMs,
+    });
+    return result;
+  }
+
+  #facts(): ResultFacts {
+    const { clock, generation, inputs, lock } = this.#input;
+    return {
+      ...(lock === undefined ? {} : { lock }),
+      generation,
+      capability: inputs.capability,
+      phases: this.#phases,
+      ...(this.#delays === null ? {} : { delays: this.#delays }),
+      elapsedMs: clock.now() - this.#startMs,
+    };
+  }
+
+  #failedAt(progress: Progress, error: string): ProofResult {
+    const { topology, counts, ways } = progress;
+    return failedResult(this.#facts(), {
+      error,
+      members: topology.members,
+      holders: holdersIn(progress),
+      counts,
+      ways: counts.rounds > 0 ? ways : [],
+    });
+  }
+
+  #failed(error: string, members: readonly Member[] = []): ProofResult {
+    return failedResult(this.#facts(), { error, members });
+  }
+}

@@ -1,0 +1,523 @@
+/**
+ * Manages the proofs of one view on one member: the first proof, its renewals, their events and
+ * their evidence. Jobs and the `qualify` command both use it.
+ *
+ * Guarantee: each generation is reported once, in order. After a failed generation the proof is
+ * invalid for good.
+ */
+import { invariant } from '../../base/records/assert.ts';
+import { boundedText, FlockstepError } from '../../base/records/errors.ts';
+import {
+  envelopeToken,
+  exchangeToken,
+  lockIdentity,
+  type Generation,
+  type RenewalTiming,
+} from '../../base/records/digest.ts';
+import { isTimeoutText } from '../../base/records/timeout-texts.ts';
+import type { Exchange } from '../../base/ports/exchange.ts';
+import { layout } from '../../base/records/layout.ts';
+import {
+  LOCK_HOLDERS_MAX,
+  RECORD_BYTES_MAX,
+  VISIBILITY_DEADLINE_MS,
+} from '../../base/records/limits.ts';
+import { proofMs } from './rules/phases.ts';
+import { failedAtFirst, renewalMetrics, renewalOf, renewalTiming } from './rules/renewal.ts';
+import { withLikelyCause, type HostFacts } from '../../base/mounts/mount-diagnoses.ts';
+import { failedResult, type ProofResult } from './rules/result.ts';
+import { boundedBy, describe, mustPropagate } from '../../base/ports/containment.ts';
+import { DelayStore } from './delays.ts';
+import { EvidenceStore, exchangeFacts } from './evidence.ts';
+import { makeExchange, observedExchange } from '../members/exchange.ts';
+import { prove } from './prove.ts';
+import { noFiles, type ProvedFiles } from './descriptors.ts';
+import { shutdownStep, type ViewMembership } from '../members/membership.ts';
+import { createNonceFiles, type NonceFiles } from './nonce-files.ts';
+import { largeViewPollMsOf } from '../members/pace.ts';
+import { pollMsForViewSize } from '../members/rules/pace.ts';
+import { Renewal } from './renewal.ts';
+import { reachOf } from './reach.ts';
+import { measureVisibility } from './visibility.ts';
+import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
+import type { Visibility } from './rules/visibility.ts';
+import { proveSomeKind, type Attempt } from './lock-kind.ts';
+
+/** The totals of a master's renewals, reported once. */
+export interface RenewalTotals {
+  readonly metrics: RenewalMetrics;
+  /** Number of invalid renewal requests that were ignored [P-92]. */
+  readonly quarantined: number;
+  /** The cause of the last failed generation, or ''. */
+  readonly lastFailure: string;
+}
+
+export interface ProverContext {
+  readonly membership: ViewMembership;
+  /** See RenewalContext. */
+  readonly heartbeat: () => Promise<unknown>;
+  readonly fatal: (error: unknown) => void;
+  /** See RenewalContext. */
+  readonly onTimeout?: (error: FlockstepError) => void;
+  /** See RenewalContext. Default: true. */
+  readonly isReliedOn?: boolean;
+  /** The reason to abandon the exchanges of this view, or ''. */
+  readonly interrupted?: () => string;
+  /** Whether a peer's failure with this code ends all masters. By default every failure does. */
+  readonly countsFailure?: (code: string) => boolean;
+  /** The renewal totals of this master's earlier views. */
+  readonly before?: RenewalTotals | null;
+  /** The file identities proved in this master's earlier views. */
+  readonly proved?: ProvedFiles;
+  /** Measures after generation 0 how soon clients see each other's writes [P-110]. */
+  readonly measuresVisibility?: boolean;
+  /** Called with the result of each generation, including the first. */
+  readonly onResult?: (result: ProofResult) => void;
+}
+
+/**
+ * Minimum sleep between polls in a renewal, as a fraction of the time left: initially 100 ms with
+ * the defaults.
+ */
+const RENEWAL_SLEEP_FRACTION = 1 / 100;
+
+/** The longest wait for the file of a proof's delays. A failing master has no more for its evidence. */
+const DELAYS_STORE_MS = 800;
+
+export class Prover {
+  private readonly context: ProverContext;
+  private first: ProofResult | null = null;
+  private last: ProofResult | null = null;
+  private nonceFiles: NonceFiles | null = null;
+  private readonly proved: ProvedFiles;
+  private renewals: Renewal | null = null;
+  private isReported = false;
+  /** True if the first proof of a later view has failed and ends the job. */
+  private hasLostFirst = false;
+  private timedOut = false;
+  private known: ReadonlyMap<number, HostFacts> = new Map();
+  private measured: Visibility | null = null;
+  private evidence: EvidenceStore | null = null;
+  private readonly delays: DelayStore;
+
+  constructor(context: ProverContext) {
+    this.context = context;
+    this.proved = context.proved ?? noFiles();
+    this.delays = new DelayStore(context.membership.ports.directory, context.membership.view);
+  }
+
+  /** The result of the last completed generation, or null. */
+  get latest(): ProofResult | null {
+    return this.last;
+  }
+
+  /** Null when there is nothing to renew: one client, or renewal is off. */
+  get renewal(): Renewal | null {
+    return this.renewals;
+  }
+
+  /** Host descriptions by rank, of the masters that reported one. */
+  get facts(): ReadonlyMap<number, HostFacts> {
+    return this.known;
+  }
+
+  /** Null unless the measurement was requested and the lock was verified. */
+  get visibility(): Visibility | null {
+    return this.measured;
+  }
+
+  /** The time limit T of one renewal [P-94], which also applies to storing its evidence. */
+  private get generationMs(): number {
+    return 1000 * this.timing.timeoutSeconds;
+  }
+
+  /**
+   * Equal on all masters, because it derives from shared options and exchanged round-trip times.
+   */
+  private get timing(): RenewalTiming {
+    const { options, view } = this.context.membership;
+    const { length } = view.members;
+    const locks = options.renewWhole === true ? length : Math.min(length, LOCK_HOLDERS_MAX);
+    return renewalTiming(options, this.neededMs(locks));
+  }
+
+  /**
+   * The time that a proof may need with the slowest reported round trip, if each master is its own
+   * client [P-88].
+   */
+  private neededMs(locks: number): number {
+    return proofMs(
+      { locks, masters: this.context.membership.view.members.length },
+      Math.max(...[...this.known.values()].map((each) => each.roundTripMs ?? 0)),
+    );
+  }
+
+  /** Creates an exchange with its own deadline. */
+  exchange(timeoutMs: number, generation: Generation = 0n): Exchange {
+    const { membership, interrupted, countsFailure } = this.context;
+    const { own, peers, rank, view, ports } = membership;
+    const { directory, clock, wakeup, log } = ports;
+    const token = exchangeToken(lockIdentity(view.epoch), generation);
+    const exchange = makeExchange(
+      {
+        rank,
+        size: view.members.length,
+        own,
+        peers,
+        directory,
+        clock,
+        wakeup,
+        log,
+        ...(interrupted === undefined ? {} : { interrupted }),
+        ...(countsFailure === undefined ? {} : { countsFailure }),
+        largeViewPollMs: largeViewPollMsOf(membership),
+        // Work continues during a renewal, so its exchanges can poll slowly.
+        ...(generation === 0n ? {} : { sleepFraction: RENEWAL_SLEEP_FRACTION }),
+      },
+      envelopeToken(token, view.digest),
+      clock.now() + timeoutMs,
+    );
+    return observedExchange(exchange, (renewalTotals) => {
+      if (!renewalTotals.ok && renewalTotals.silent === true) this.timedOut = true;
+    });
+  }
+
+  /**
+   * Runs generation 0, and reports and stores its result. Throws if a clean result cannot be
+   * stored.
+   */
+  async proveFirst(): Promise<ProofResult> {
+    const { options, ports, view, rank, inputs, control, own } = this.context.membership;
+    const { directory, random, clock } = ports;
+    const { localCode, localError } = inputs;
+    const beganMs = clock.now();
+    await this.exchangeFacts(this.exchange(options.clusterTimeoutMs));
+    const neededMs = this.neededMs(view.members.length);
+    const budgetMs = Math.max(options.clusterTimeoutMs, neededMs);
+    // Membership messages carry no error code, so publish it in the register for the peers to
+    // adopt.
+    if (localCode !== undefined) {
+      const { failedGeneration } = this;
+      own.update({ failure: { failedGeneration, code: localCode, text: localError } });
+    }
+    const told = [...this.known.values()].map(({ lock = 'flock' }) => lock);
+    const wishes = [this.context.membership.lock.wish, ...told];
+    let attemptBeganMs: number | null = beganMs;
+    const outcome = await proveSomeKind(this.context.membership, wishes, (attempt) => {
+      // The first attempt shares its deadline with the exchange of facts; a second has its own.
+      const deadlineMs = (attemptBeganMs ?? clock.now()) + budgetMs;
+      attemptBeganMs = null;
+      return this.proveKind(attempt, deadlineMs);
+    });
+    const lock = outcome.lock ?? 'flock';
+    // A kind that one member insists on is decided too, so that no probation passes with another.
+    const isDecided = outcome.verified || told.some((wish) => wish !== 'auto');
+    if (outcome.clean) this.context.membership.lock.adopt(lock, isDecided);
+    if (isTimeoutText(outcome.error)) this.timedOut = true;
+    const result = this.withCause(outcome);
+    this.first = result;
+    this.last = result;
+    this.context.onResult?.(result);
+    if (result.clean)
+      control.onEvent({
+        kind: 'qualified',
+        lock,
+        verified: result.verified,
+        clients: result.clients,
+        generation: String(result.generation),
+        transcript: result.transcript,
+        elapsedMs: result.elapsedMs,
+      });
+    if (result.verified && this.context.measuresVisibility === true)
+      this.measured = await measureVisibility({
+        epoch: view.epoch,
+        rank,
+        representatives: result.representatives,
+        directory,
+        clock,
+        random,
+        exchange: () => this.exchange(options.clusterTimeoutMs + VISIBILITY_DEADLINE_MS),
+      });
+    await Promise.all([this.storeEvidence(result, this.measured), this.storeDelays(result)]);
+    return result;
+  }
+
+  private proveKind(
+    { lock, inputs, ofAttempt }: Attempt,
+    deadlineMs: number,
+  ): Promise<ProofResult> {
+    const { ports, view, rank } = this.context.membership;
+    const { locks, directory, random, clock, roots } = ports;
+    // A failed attempt may have opened this view's lock files on some masters only.
+    this.proved.locks.clear();
+    return prove({
+      generation: 0n,
+      epoch: view.epoch,
+      view: view.view,
+      rank,
+      members: view.members.map((member) => member.rank),
+      exchange: ofAttempt(this.exchange(deadlineMs - clock.now())),
+      locks,
+      lock,
+      directory,
+      random,
+      clock,
+      deadlineMs,
+      inputs,
+      roots,
+      proved: this.proved,
+      log: ports.log,
+      admitted: (known) => ports.reach?.(reachOf(known, rank)),
+    });
+  }
+
+  /**
+   * Times one read of the shared directory; 0 if it fails. Rounded up, so that peers receive
+   * exactly this value.
+   */
+  private roundTripMs(): number {
+    const { clock, directory } = this.context.membership.ports;
+    const beganMs = clock.now();
+    try {
+      directory.readFresh(layout.marker, RECORD_BYTES_MAX);
+      return Math.ceil(clock.now() - beganMs);
+    } catch (error) {
+      if (mustPropagate(error)) throw error;
+      return 0;
+    }
+  }
+
+  /**
+   * A failure here only leaves host descriptions empty in the evidence; the proof itself finds the
+   * cause.
+   */
+  private async exchangeFacts(exchange: Exchange): Promise<void> {
+    const { membership } = this.context;
+    const { rank, inputs, ports, view } = membership;
+    try {
+      const { identity } = inputs;
+      const roundTripMs = this.roundTripMs();
+      this.known = await exchangeFacts(exchange, {
+        rank,
+        identity,
+        roundTripMs,
+        lock: membership.lock.wish,
+      });
+    } catch (error) {
+      if (mustPropagate(error)) throw error;
+      ports.log.warn(
+        { error: describe(error) },
+        'the masters could not exchange their host descriptions',
+      );
+    }
+    this.evidence = new EvidenceStore(ports.directory, {
+      epoch: view.epoch,
+      view: view.view,
+      writer: rank,
+      facts: this.known,
+    });
+  }
+
+  /**
+   * Stores the evidence of a generation [P-100]. Root stores a clean result. Every master tries to
+   * store a failure, and the first one wins; that attempt is bounded and never changes the error.
+   */
+  private async storeEvidence(result: ProofResult, visibility: Visibility | null): Promise<void> {
+    const { rank, ports } = this.context.membership;
+    const { evidence } = this;
+    if (evidence === null) return;
+    // An interrupted proof says nothing about the lock.
+    if (!result.clean && (this.context.interrupted?.() ?? '') !== '') return;
+    if (!result.clean) {
+      await shutdownStep(ports, 'storing the evidence', () => evidence.store(result, visibility));
+      return;
+    }
+    if (rank !== 0) return;
+    // No work starts before the first record is stored, so a disk that syncs slowly can be given
+    // more time.
+    const { clusterTimeoutMs } = this.context.membership.options;
+    const storeMs = result.generation === 0n ? clusterTimeoutMs : this.generationMs;
+    const bounded = boundedBy(ports.clock, ports.clock.now() + storeMs);
+    await bounded('storing the evidence', () => evidence.store(result, visibility));
+  }
+
+  private async storeDelays(result: ProofResult): Promise<void> {
+    if (result.delays === undefined) return;
+    const { membership } = this.context;
+    const { clock } = membership.ports;
+    const renewalDeadlineMs = this.generationMs;
+    const sleepMs = RENEWAL_SLEEP_FRACTION * renewalDeadlineMs;
+    const largeViewMs = pollMsForViewSize(membership.view.members.length, null);
+    const timing = { renewalDeadlineMs, pollMs: Math.max(sleepMs, largeViewMs) };
+    const bounded = boundedBy(clock, clock.now() + DELAYS_STORE_MS);
+    try {
+      await bounded('storing the delays', () => this.delays.store(result, timing));
+    } catch (error) {
+      if (mustPropagate(error)) throw error;
+    }
+  }
+
+  /** Enables renewals, if the lock was verified across clients and renewal is on. */
+  async prepareRenewal(): Promise<void> {
+    const { membership, heartbeat, fatal, isReliedOn = true, onTimeout = null } = this.context;
+    const { options, view, ports } = membership;
+    const proof = this.first;
+    if (proof?.verified !== true || options.renewIntervalMs === 0) return;
+    this.nonceFiles = createNonceFiles(ports, view.epoch);
+    this.renewals = new Renewal(
+      {
+        membership,
+        timing: this.timing,
+        isReliedOn,
+        endsAtMs: membership.control.endsAtMs,
+        exchange: (generation, deadlineMs) =>
+          this.exchange(deadlineMs - ports.clock.now(), generation),
+        nonceFiles: this.nonceFiles,
+        proved: this.proved,
+        heartbeat,
+        record: (result) => this.record(result),
+        fatal,
+        onTimeout,
+        changed: () => ports.wakeup.nudge(),
+      },
+      proof,
+    );
+  }
+
+  /**
+   * Adds the likely cause to the text of a lock failure, judging by the masters' mounts. This
+   * master's mount is observed again, because a remount during the job is one such cause.
+   */
+  private causeOf(text: string): string {
+    const { ports, rank } = this.context.membership;
+    const facts = new Map(this.known);
+    try {
+      facts.set(rank, ports.identity.observe());
+    } catch (error) {
+      if (mustPropagate(error)) throw error;
+    }
+    return withLikelyCause(text, facts);
+  }
+
+  private withCause(result: ProofResult): ProofResult {
+    return result.clean ? result : { ...result, error: this.causeOf(result.error) };
+  }
+
+  /** Returns the error with its likely cause added, if it is a failure of the lock. */
+  nameCause(error: FlockstepError): FlockstepError {
+    const text = this.causeOf(error.message);
+    if (text === error.message) return error;
+    return new FlockstepError(error.code, text, { details: { ...error.details }, cause: error });
+  }
+
+  /** True if an exchange ended because a master did not answer in time. */
+  get hasTimedOut(): boolean {
+    return this.timedOut;
+  }
+
+  /** True while work may rely on the proof [P-96]. */
+  get isProofValid(): boolean {
+    return this.renewals === null || this.renewals.isProofValid();
+  }
+
+  /**
+   * Looks for the underlying cause of the error that ends the job, and returns the error to report
+   * to the peers. Also counts a generation that the peers have failed, or that fails by this error
+   * [P-99].
+   */
+  async explain(error: FlockstepError): Promise<FlockstepError> {
+    if (this.renewals === null) return this.nameCause(error);
+    const explained = await this.renewals.explain(error);
+    this.renewals.concede(explained);
+    return this.nameCause(explained);
+  }
+
+  /** Counts a generation that the other masters failed without this one [P-99]. */
+  concede(error: FlockstepError): void {
+    this.renewals?.concede(error);
+    this.hasLostFirst = this.first?.clean === false && error.code === 'E_CONTROL';
+  }
+
+  /**
+   * Stores the evidence of a generation that failed without this master. Call this late in the
+   * shutdown, because the first record wins and a participant's record says more.
+   */
+  async storeConceded(error: FlockstepError): Promise<void> {
+    const generation = BigInt(this.failedGeneration);
+    if (generation === 0n || this.last?.generation === generation) return;
+    const lock = this.first?.lock;
+    const facts = { generation, lock, capability: null, phases: [], elapsedMs: 0 };
+    await this.storeEvidence(failedResult(facts, { error: error.message }), null);
+  }
+
+  /** In decimal; '0' if no generation failed. */
+  get failedGeneration(): string {
+    return this.renewals?.failedGeneration ?? '0';
+  }
+
+  /** The renewal totals of all this master's views so far; null if there was nothing to renew. */
+  get renewalTotals(): RenewalTotals | null {
+    return this.ownTotals ?? this.context.before ?? null;
+  }
+
+  /** Like `renewalTotals`, but null unless this view has renewals or has failed in their place. */
+  get ownTotals(): RenewalTotals | null {
+    const { renewals, first } = this;
+    const { metrics = null, quarantined = 0, lastFailure = '' } = this.context.before ?? {};
+    if (renewals !== null)
+      return {
+        metrics: renewals.metrics(metrics),
+        quarantined: quarantined + renewals.quarantined,
+        lastFailure: boundedText(renewals.failure || lastFailure),
+      };
+    if (first === null || !this.hasLostFirst) return null;
+    const { epoch, digest } = this.context.membership.view;
+    const state = renewalOf({ epoch, view: digest, timing: this.timing, first }, 0);
+    return {
+      metrics: renewalMetrics(failedAtFirst(state, first.elapsedMs), metrics),
+      quarantined,
+      lastFailure: boundedText(first.error),
+    };
+  }
+
+  /**
+   * Emits the totals once per master, in its last view: at once on failure, otherwise at the end.
+   */
+  reportRenewals(): void {
+    const { renewalTotals } = this;
+    if (renewalTotals === null || this.isReported) return;
+    this.isReported = true;
+    const hasFailed = (this.ownTotals?.metrics.failures ?? 0) > 0;
+    this.context.membership.control.onEvent({ kind: 'renewals', ...renewalTotals, hasFailed });
+  }
+
+  /** Waits until no generation is in flight, for at most the time limit of one. */
+  settled(): Promise<void> {
+    const { ports } = this.context.membership;
+    const settle = async (): Promise<void> => this.renewals?.settled();
+    return shutdownStep(ports, 'the renewal', settle, this.generationMs);
+  }
+
+  /** Removes this master's own nonce files. */
+  async close(): Promise<void> {
+    await this.nonceFiles?.close();
+  }
+
+  private async record(outcome: ProofResult): Promise<void> {
+    const result = this.withCause(outcome);
+    invariant(
+      this.last !== null && result.generation > this.last.generation,
+      'generations are reported once, in order',
+    );
+    this.last = result;
+    this.context.onResult?.(result);
+    this.context.membership.control.onEvent({
+      kind: 'renewed',
+      generation: String(result.generation),
+      verified: result.verified,
+      transcript: result.transcript,
+      elapsedMs: result.elapsedMs,
+    });
+    await Promise.all([this.storeEvidence(result, null), this.storeDelays(result)]);
+  }
+}

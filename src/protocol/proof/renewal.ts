@@ -1,0 +1,350 @@
+/**
+ * Renews the proof of the lock on one master. Root writes a request to its register when a
+ * generation is due, each peer accepts it once, and all run the proof [P-91 to P-99]. Commands
+ * continue meanwhile, and their results are kept.
+ *
+ * Guarantee: a failed generation ends the job on every master with the same counts. Invalid
+ * requests are counted and ignored. Not guaranteed: that a fault which heals between two
+ * generations is seen, because a proof is a sample.
+ */
+import { boundedText, FlockstepError } from '../../base/records/errors.ts';
+import type { Generation, RenewalTiming } from '../../base/records/digest.ts';
+import { isTimeoutText } from '../../base/records/timeout-texts.ts';
+import type { Exchange } from '../../base/ports/exchange.ts';
+import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
+import { rejectedResult, type ProofResult } from './rules/result.ts';
+import {
+  begun,
+  conceded,
+  failed,
+  fitsInto,
+  hasExpired,
+  isDue,
+  newestOf,
+  nextRequest,
+  renewalMetrics,
+  renewalOf,
+  renewed,
+  requestRefusal,
+  resultRefusal,
+  type RenewalState,
+} from './rules/renewal.ts';
+import { boundedBy, describe, mustPropagate } from '../../base/ports/containment.ts';
+import { observedExchange } from '../members/exchange.ts';
+import type { ProvedFiles } from './descriptors.ts';
+import { observeInputs } from './inputs.ts';
+import { isFullDisk } from '../../base/records/file-failure.ts';
+import { prove } from './prove.ts';
+import type { ViewMembership } from '../members/membership.ts';
+import type { NonceFiles } from './nonce-files.ts';
+import { isObservedChange, ROOT_CHANGE_CODES, rootChange, UNOBSERVED } from './root-change.ts';
+
+export interface RenewalContext {
+  readonly membership: ViewMembership;
+  readonly timing: RenewalTiming;
+  /**
+   * False if no work relies on the proof, so that it may expire between generations (`qualify`).
+   */
+  readonly isReliedOn: boolean;
+  /** When this master's time limit ends, on its clock. */
+  readonly endsAtMs?: number | undefined;
+  /** Creates the exchange of one generation, with one deadline for all phases. */
+  readonly exchange: (generation: Generation, deadlineMs: number) => Exchange;
+  readonly nonceFiles: NonceFiles;
+  readonly proved: ProvedFiles;
+  /** Checks this master's leases and writes a heartbeat [P-93]. */
+  readonly heartbeat: () => Promise<unknown>;
+  /** Reports and stores the result of each generation. */
+  readonly record: (result: ProofResult) => Promise<void>;
+  readonly fatal: (error: unknown) => void;
+  /**
+   * Called if a renewal times out without any reported failure. Work must then pause until the next
+   * view is proved [P-180]. Null if membership is fixed, which makes a timeout fatal.
+   */
+  readonly onTimeout: ((error: FlockstepError) => void) | null;
+  readonly changed: () => void;
+}
+
+const lost = (text: string): FlockstepError => new FlockstepError('E_CONTROL', text);
+
+export class Renewal {
+  private readonly context: RenewalContext;
+  private readonly first: ProofResult;
+  private state: RenewalState;
+  private running: Promise<void> | null = null;
+  /** Text of the last request checked. Root's register shows the same request on every poll. */
+  private lastChecked = '';
+  /** Text of the last request accepted, so that it is not counted as invalid if it reappears. */
+  private lastAccepted = '';
+  private quarantinedCount = 0;
+  private askedUpTo: Generation = 0n;
+  private failureText = '';
+
+  /** `first` is the result of the view's first proof. */
+  constructor(context: RenewalContext, first: ProofResult) {
+    const { epoch, digest } = context.membership.view;
+    const { timing } = context;
+    this.context = context;
+    this.first = first;
+    this.state = renewalOf({ epoch, view: digest, timing, first }, this.nowSeconds);
+  }
+
+  private get nowSeconds(): number {
+    return this.context.membership.ports.clock.now() / 1000;
+  }
+
+  /** Starts the first interval. Called when work begins. */
+  restart(): void {
+    this.state = { ...this.state, provedAtSeconds: this.nowSeconds };
+  }
+
+  get inFlight(): boolean {
+    return this.running !== null;
+  }
+
+  /**
+   * When the next generation is due on this master's clock, which approximates when root requests
+   * it.
+   */
+  get dueAtMs(): number {
+    const { isInFlight, failures, provedAtSeconds, nextDelaySeconds } = this.state;
+    const isAwaited = !isInFlight && failures === 0;
+    return isAwaited ? 1000 * (provedAtSeconds + nextDelaySeconds) : Number.POSITIVE_INFINITY;
+  }
+
+  get generation(): Generation {
+    return this.state.generation;
+  }
+
+  get quarantined(): number {
+    return this.quarantinedCount;
+  }
+
+  /** The cause of the failed generation, or ''. */
+  get failure(): string {
+    return this.failureText;
+  }
+
+  /** `before` holds the metrics of this master's previous view. */
+  metrics(before: RenewalMetrics | null): RenewalMetrics {
+    return renewalMetrics(this.state, before);
+  }
+
+  /** True while the last proof is valid [P-96]. */
+  isProofValid(): boolean {
+    return !hasExpired(this.state, this.nowSeconds);
+  }
+
+  /**
+   * Starts a generation: on root if one is due and `safe` (no vote on quiescence is open), on a
+   * peer if root requested one.
+   */
+  poll(safe: boolean): void {
+    if (this.running !== null || this.state.failures > 0) return;
+    const begins =
+      this.context.membership.rank === 0 ? this.beginsAsRoot(safe) : this.beginsAsPeer();
+    if (begins) {
+      this.state = begun(this.state);
+      this.start(() => this.renew());
+    } else if (this.context.isReliedOn && !this.isProofValid()) this.start(() => this.expire());
+  }
+
+  private get hasTime(): boolean {
+    const { endsAtMs = Number.POSITIVE_INFINITY } = this.context;
+    return fitsInto(this.state, endsAtMs / 1000 - this.nowSeconds);
+  }
+
+  private beginsAsRoot(safe: boolean): boolean {
+    if (!safe || !this.hasTime || !isDue(this.state, this.nowSeconds, this.askedUpTo)) return false;
+    const { own } = this.context.membership;
+    own.update({ renewal: { ...nextRequest(this.state) } });
+    own.flush();
+    return true;
+  }
+
+  private beginsAsPeer(): boolean {
+    const { peers, ports } = this.context.membership;
+    const request = peers.frame(0)?.renewal ?? null;
+    const text = JSON.stringify(request);
+    if (request === null || text === this.lastChecked || text === this.lastAccepted) return false;
+    this.lastChecked = text;
+    const error = requestRefusal(this.state, request);
+    if (error === '') this.lastAccepted = text;
+    else {
+      this.quarantinedCount += 1;
+      ports.log.warn({ error }, 'a malformed request to prove the lock again is ignored');
+    }
+    return error === '';
+  }
+
+  private start(task: () => Promise<void>): void {
+    const { fatal, changed } = this.context;
+    this.running = task()
+      .catch(fatal)
+      .finally(() => {
+        this.running = null;
+        changed();
+      });
+  }
+
+  private async renew(): Promise<void> {
+    const { membership, exchange, nonceFiles, proved, record } = this.context;
+    const { ports, view, rank, options } = membership;
+    const { clock } = ports;
+    const generation = newestOf(this.state);
+    const deadlineMs = clock.now() + this.state.timing.timeoutSeconds * 1000;
+    let isSilent = false;
+    const result = await prove({
+      generation,
+      isWhole: options.renewWhole === true,
+      epoch: view.epoch,
+      view: view.view,
+      rank,
+      members: view.members.map((member) => member.rank),
+      exchange: observedExchange(exchange(generation, deadlineMs), (reported) => {
+        if (!reported.ok && reported.silent === true) isSilent = true;
+      }),
+      locks: ports.locks,
+      lock: this.first.lock ?? 'flock',
+      directory: ports.directory,
+      random: ports.random,
+      clock,
+      deadlineMs,
+      inputs: await observeInputs({
+        localError: await this.heartbeatError(deadlineMs),
+        capability: { known: this.first.capability },
+        identity: ports.identity,
+      }),
+      roots: ports.roots,
+      nonceFiles,
+      proved,
+      log: ports.log,
+    });
+    const refusal = resultRefusal(this.state, result);
+    if (refusal === '') {
+      this.state = renewed(this.state, result.elapsedMs, this.nowSeconds);
+      await record(result);
+      return;
+    }
+    this.state = failed(this.state, result.elapsedMs);
+    this.failureText = refusal;
+    const text = `proving the lock again failed (renewal ${generation}): ${refusal}`;
+    const error = isFullDisk(refusal)
+      ? new FlockstepError('E_NO_SPACE', boundedText(text))
+      : lost(text);
+    const fault = isSilent || isTimeoutText(refusal) ? await this.faultBehind(error) : error;
+    // Report the failure before storing it, so that an operation refused meanwhile does not become
+    // the first cause.
+    this.end(error, fault);
+    await record(rejectedResult(result, refusal));
+  }
+
+  /**
+   * Runs the heartbeat once, without retry, because a failed one may be partly done. Returns its
+   * error or '' [P-93].
+   */
+  private async heartbeatError(untilMs: number): Promise<string> {
+    const { heartbeat, membership } = this.context;
+    try {
+      await boundedBy(membership.ports.clock, untilMs)('the heartbeat', heartbeat);
+      return '';
+    } catch (error) {
+      if (mustPropagate(error)) throw error;
+      return boundedText(`pre-renewal work lease heartbeat failed: ${describe(error)}`);
+    }
+  }
+
+  private async expire(): Promise<void> {
+    const next = this.state.generation + 1n;
+    const error = lost(`the lock's proof has run out: renewal ${next} did not begin in time`);
+    const fault = await this.faultBehind(error);
+    if (fault !== null) this.countAsFailed(next, fault.message);
+    this.end(error, fault);
+  }
+
+  /**
+   * Returns the error that ends the job after a timeout, or null if another view may succeed. If
+   * one of this master's roots has changed, that is the cause of the timeout, and is fatal.
+   */
+  private async faultBehind(failure: FlockstepError): Promise<FlockstepError | null> {
+    const { onTimeout, membership, proved } = this.context;
+    if (onTimeout === null) return failure;
+    const change = await rootChange(membership, proved);
+    if (!isObservedChange(change)) return null;
+    return lost(boundedText(`${change} (${failure.message})`));
+  }
+
+  private end(failure: FlockstepError, fault: FlockstepError | null): void {
+    const { onTimeout, fatal } = this.context;
+    if (fault === null) onTimeout?.(failure);
+    else fatal(fault);
+  }
+
+  /**
+   * Checks whether a file error or a peer's silence is caused by a replaced or remounted root. If
+   * so, returns that cause, and counts the next generation as failed [P-99].
+   */
+  async explain(error: FlockstepError): Promise<FlockstepError> {
+    const isExplained = this.state.failures > 0 || 'failedGeneration' in error.details;
+    if (isExplained || !ROOT_CHANGE_CODES.has(error.code)) return error;
+    const change = await rootChange(this.context.membership, this.context.proved);
+    // For a master that was stalled, the check may simply time out. Only an observed change
+    // explains its eviction.
+    const isLate = error.code === 'E_EVICTED' && change.startsWith(UNOBSERVED);
+    if (change === '' || isLate) return error;
+    this.countAsFailed(this.state.generation + 1n, change);
+    return new FlockstepError('E_CONTROL', boundedText(`${change} (${error.message})`), {
+      cause: error,
+    });
+  }
+
+  /**
+   * Called when `cause` ends the job. Counts as failed a generation that the other masters have
+   * begun or failed, so that all masters end with the same counts [P-99].
+   */
+  concede(cause: FlockstepError): void {
+    const { rank, peers } = this.context.membership;
+    const request = rank === 0 ? null : (peers.frame(0)?.renewal ?? null);
+    const { failedGeneration } = cause.details;
+    const reported = typeof failedGeneration === 'string' ? BigInt(failedGeneration) : 0n;
+    const isAsked = requestRefusal(this.state, request) === '';
+    this.countAsFailed(isAsked ? this.state.generation + 1n : reported, cause.message);
+  }
+
+  private countAsFailed(generation: Generation, cause: string): void {
+    const before = this.state;
+    this.state = conceded(before, generation);
+    if (this.state !== before) this.failureText = cause;
+  }
+
+  /** In decimal; '0' if no generation failed. */
+  get failedGeneration(): string {
+    return this.state.failures > 0 ? this.state.generation.toString() : '0';
+  }
+
+  /** Resolves when no generation is in flight. */
+  async settled(): Promise<void> {
+    await this.running;
+  }
+
+  /** The generation that would begin next, or why this master cannot request one. */
+  next(): { readonly generation: Generation } | { readonly refusal: string } {
+    if (this.context.membership.rank !== 0) return { refusal: 'master 0 begins renewals: ask it' };
+    if (this.state.failures > 0) return { refusal: 'a renewal has failed' };
+    if (!this.hasTime)
+      return { refusal: 'the time limit of master 0 leaves no time for a renewal' };
+    return { generation: newestOf(this.state) + 1n };
+  }
+
+  /** The newest generation that has begun or has been requested through `ask`. */
+  get begunOrAsked(): Generation {
+    const newest = newestOf(this.state);
+    return this.askedUpTo > newest ? this.askedUpTo : newest;
+  }
+
+  /** Root only: begins this generation at the next safe poll, without waiting for the interval. */
+  ask(generation: Generation): void {
+    if (generation > this.askedUpTo) this.askedUpTo = generation;
+    this.context.changed();
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * Checks whether a job's directories are still those that were proved. It runs after a failure that
+ * may only be a consequence of such a change [P-99].
+ *
+ * Guarantee: returns one line that names the change, within a second if the directory answers. Not
+ * guaranteed: that a change which was undone is seen.
+ */
+import { FlockstepError, storeErrnoOf, type ErrorCode } from '../../base/records/errors.ts';
+import { isMomentary } from '../../base/records/file-failure.ts';
+import { layout } from '../../base/records/layout.ts';
+import { bindingError } from './rules/result.ts';
+import { boundedBy, describe, mustPropagate } from '../../base/ports/containment.ts';
+import { sameFile, type ProvedFiles } from './descriptors.ts';
+import { observeRoots } from './inputs.ts';
+import type { ViewMembership } from '../members/membership.ts';
+
+/** Errors that a replaced directory, or a mount on top of it, may cause. */
+export const ROOT_CHANGE_CODES: ReadonlySet<ErrorCode> = new Set([
+  'E_CONTROL',
+  'E_LOCK',
+  'E_STORE',
+  'E_RECORD',
+  'E_MEMBER_LOST',
+  'E_EVICTED',
+]);
+/** Prefix of the text returned when the roots could not be observed. */
+export const UNOBSERVED = 'the directories of the job cannot be read';
+const ROOTS_MS_MAX = 800;
+
+/** True if `rootChange` saw a change, and did not merely fail to look. */
+export const isObservedChange = (change: string): boolean =>
+  change !== '' && !change.startsWith(UNOBSERVED);
+
+/**
+ * Describes what changed since the proof, or returns ''. A failing or hanging lock service is not a
+ * change, nor is a failing server or connection.
+ */
+export const rootChange = async (
+  { ports, inputs, view }: ViewMembership,
+  proved: ProvedFiles,
+): Promise<string> => {
+  const { clock, roots, locks } = ports;
+  const bounded = boundedBy(clock, clock.now() + ROOTS_MS_MAX);
+  try {
+    const observed = await bounded('observing the roots', () => observeRoots(roots));
+    const change = bindingError(inputs.capability?.roots ?? observed, observed);
+    if (change !== '' || proved.root === null) return change;
+  } catch (error) {
+    if (mustPropagate(error)) throw error;
+    if (isMomentary(storeErrnoOf(error))) return '';
+    return `${UNOBSERVED}: ${describe(error)}`;
+  }
+  try {
+    const opening = () => locks.anchor(layout.state(view.epoch));
+    const anchor = await bounded('opening the state root', opening, (late) => late.close());
+    await bounded('closing the state root', () => anchor.close());
+    return sameFile(anchor.identity, proved.root) ? '' : 'cluster lock root identity changed';
+  } catch (error) {
+    if (mustPropagate(error)) throw error;
+    const isStore = error instanceof FlockstepError && error.code === 'E_STORE';
+    const isGone = isStore && !isMomentary(storeErrnoOf(error));
+    return isGone ? `cluster lock root cannot be opened: ${describe(error)}` : '';
+  }
+};

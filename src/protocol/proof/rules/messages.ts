@@ -1,0 +1,83 @@
+/** The messages that a master sends in the phases of a proof, and the texts of its failures. */
+import { check } from '../../../base/records/assert.ts';
+import type { Generation } from '../../../base/records/digest.ts';
+import type { PayloadMembership } from '../../../base/records/generated/payload-membership.ts';
+import type { PayloadPhase } from '../../../base/records/generated/payload-phase.ts';
+import type { PayloadTranscript } from '../../../base/records/generated/payload-transcript.ts';
+import type { Token } from '../../../base/records/ids.ts';
+import { bounded } from '../../../base/strings/error-text.ts';
+
+/** Reports that this master's part of a phase succeeded. */
+export const passedMessage = (
+  rank: number,
+  more?: { readonly nonce?: string; readonly ways?: readonly PayloadPhase['ways'][number][] },
+): PayloadPhase => ({
+  schema: 'flockstep-payload-phase-v1',
+  rank,
+  ok: true,
+  error: '',
+  nonce: more?.nonce ?? '',
+  ways: [...(more?.ways ?? [])],
+});
+
+/** Reports that this master's part of a phase failed, which ends the proof on every master. */
+export const failedMessage = (rank: number, error: string): PayloadPhase => {
+  check(error !== '', 'a failure has a reason');
+  return { ...passedMessage(rank), ok: false, error: bounded(error) };
+};
+
+export const membershipMessage = (
+  member: Pick<PayloadMembership, 'rank' | 'client' | 'synthetic'>,
+  localError: string,
+): PayloadMembership => ({
+  schema: 'flockstep-payload-membership-v1',
+  rank: member.rank,
+  client: member.client,
+  synthetic: member.synthetic,
+  localProbeOk: localError === '',
+  localError: bounded(localError),
+});
+
+export const transcriptMessage = (
+  rank: number,
+  generation: Generation,
+  outcome: { readonly transcript: Token } | { readonly error: string },
+): PayloadTranscript => ({
+  schema: 'flockstep-payload-transcript-v1',
+  rank,
+  ok: 'transcript' in outcome,
+  error: 'error' in outcome ? bounded(outcome.error) : '',
+  generation: generation.toString(),
+  transcript: 'transcript' in outcome ? outcome.transcript : '',
+});
+
+export const NAME_WON_TWICE = 'the file system let several masters create one name';
+
+export const LOCK_FAILURES = {
+  nameTaken: (holder: number): string => `${NAME_WON_TWICE} (master ${holder} had it)`,
+  nameRefused: (path: string): string => `was refused the free name ${path}`,
+  nameForeign: (path: string): string => `${path} does not hold what its creator wrote`,
+  root: 'cluster lock root identity changed',
+  rootBetween: 'cluster lock root identity changed between generations',
+  path: 'cluster lock path identity changed',
+  pathBetween: 'cluster lock path identity changed between generations',
+  record: 'cluster lock record identity mismatch',
+  missing: 'cluster lock file was missing or empty between generations',
+  granted: (holder: number): string =>
+    `got the lock while another master held it (master ${holder})`,
+  /**
+   * If a client gets only one lock at a time, its refusals say nothing about the others' locks
+   * [P-85].
+   */
+  second: 'was refused a free lock: the server refuses a client that has another lock',
+  foreign: (place: string): string => `cluster lock record identity mismatch (move ${place} away)`,
+  held: (state: string): string => `holder lock state was ${state}`,
+  contending: (state: string): string => `contending lock state was ${state}`,
+  free: (state: string): string => `free lock state was ${state}`,
+  released: (state: string): string => `released lock state was ${state}`,
+  /** Takes what each read method returned instead of the nonce. */
+  stale: (readings: Readonly<Record<string, string>>): string => {
+    const seen = Object.entries(readings).map(([way, found]) => `${way}: ${found}`);
+    return `data was not current under the reacquired lock (${seen.join(', ')})`;
+  },
+} as const;

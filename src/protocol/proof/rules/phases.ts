@@ -1,0 +1,386 @@
+/**
+ * The phases of a proof as pure decisions: which masters hold which locks, which messages are
+ * valid, and what the messages of a phase amount to.
+ *
+ * One representative per client holds its own lock, all at the same time, and every other master
+ * must find it held [P-41]. After the release, a master of another client takes each lock and must
+ * read what was written under it [P-42]. Each phase is one exchange, and their number is constant
+ * [P-47]. A phase's verdict depends only on the exchanged messages, so all masters reach the same
+ * verdict with the same text.
+ *
+ * Guarantee: counts derive from messages that were really exchanged, and a phase that any master
+ * failed ends the proof. Not guaranteed: anything about the lock between two proofs, or on a file
+ * system that shows a record before it was written.
+ */
+import {
+  isPayloadMembership,
+  type PayloadMembership,
+} from '../../../base/records/generated/payload-membership.ts';
+import {
+  isPayloadPhase,
+  type PayloadPhase,
+} from '../../../base/records/generated/payload-phase.ts';
+import {
+  isPayloadTranscript,
+  type PayloadTranscript,
+} from '../../../base/records/generated/payload-transcript.ts';
+import type { Generation } from '../../../base/records/digest.ts';
+import { INCOMPLETE_RESPONSE } from '../../members/rules/exchange.ts';
+import type { Token } from '../../../base/records/ids.ts';
+import { LOCK_HOLDERS_MAX } from '../../../base/records/limits.ts';
+import { bounded } from '../../../base/strings/error-text.ts';
+import type { LockKind } from '../../../base/records/lock-kinds.ts';
+import { NAME_WON_TWICE } from './messages.ts';
+
+/**
+ * Methods of reading another client's write: reopen a known name, or find a fresh name by listing.
+ */
+export type Way = PayloadPhase['ways'][number];
+export const WAYS: readonly Way[] = ['reopen', 'fresh-name'];
+
+export interface Member {
+  readonly rank: number;
+  /** Client identity; empty only for a member that reports a local failure. */
+  readonly client: string;
+  readonly synthetic: boolean;
+}
+
+export interface Topology {
+  /** In rank order. */
+  readonly members: readonly Member[];
+  /** Lowest rank of each client, in order of first appearance. */
+  readonly representatives: readonly number[];
+  readonly syntheticTopology: boolean;
+}
+
+/** Members must already be in rank order. */
+export const topologyOf = (members: readonly Member[]): Topology => {
+  const firstOfClient = new Map<string, number>();
+  for (const { rank, client } of members)
+    if (!firstOfClient.has(client)) firstOfClient.set(client, rank);
+  return {
+    members,
+    representatives: [...firstOfClient.values()],
+    syntheticTopology: members.some(({ synthetic }) => synthetic),
+  };
+};
+
+/** True if the ranks ascend strictly and contain the local one. */
+export const isExpectedTopology = (ranks: readonly number[], localRank: number): boolean =>
+  ranks.length > 0 &&
+  ranks.every((rank, index) => {
+    const prior = index === 0 ? -1 : (ranks[index - 1] as number);
+    return Number.isSafeInteger(rank) && rank > prior;
+  }) &&
+  ranks.includes(localRank);
+
+/** One lock of a generation. Each has its own file, and all are held at the same time. */
+export interface ProofLock {
+  /** The file's number: the index of the representative that creates it. */
+  readonly file: number;
+  readonly holder: number;
+  /** The next client's representative, which takes the lock after its release. */
+  readonly successor: number;
+}
+
+/**
+ * The locks of a generation, in the order of their holders. No master holds the file that it
+ * created, and the files rotate with the generation [P-86]: a client may grant some file's lock
+ * locally, for instance to its creator, and is exposed once it contends for that file. With two
+ * clients each file has only one possible holder. With many clients, the holders take turns across
+ * renewals unless `isWhole` is set [P-87].
+ */
+export const locksOf = (
+  representatives: readonly number[],
+  generation: Generation,
+  isWhole: boolean,
+): ProofLock[] => {
+  const { length } = representatives;
+  if (length < 2) return [];
+  const turn = 1 + Number(generation % BigInt(length - 1));
+  const parts = isWhole || generation === 0n ? 1 : Math.ceil(length / LOCK_HOLDERS_MAX);
+  const part = Number(generation % BigInt(parts));
+  return representatives
+    .map((holder, place) => ({
+      file: (place + length - turn) % length,
+      holder,
+      successor: representatives[(place + 1) % length] as number,
+    }))
+    .filter((_, place) => place % parts === part);
+};
+
+/**
+ * True if `holders` are either all representatives or exactly those whose turn it is in this
+ * generation.
+ */
+export const areHoldersOf = (
+  holders: readonly number[],
+  representatives: readonly number[],
+  generation: Generation,
+): boolean =>
+  [true, false].some((isWhole) => {
+    const locks = locksOf(representatives, generation, isWhole);
+    return String(locks.map(({ holder }) => holder)) === String(holders);
+  });
+
+/**
+ * The masters whose free locks this representative creates and keeps open: all masters of the
+ * preceding client. A file that only one client has open might be locked without asking the server
+ * [P-85].
+ */
+export const freeLockOwnersOf = (
+  { members, representatives }: Topology,
+  rank: number,
+): number[] => {
+  const place = representatives.indexOf(rank);
+  if (place < 0) return [];
+  const before = representatives.at(place - 1);
+  const client = members.find((member) => member.rank === before)?.client;
+  return members.filter((member) => member.client === client).map((member) => member.rank);
+};
+
+export const LOCK_PHASES = [
+  /** Open the state root, create the lock files and announce the nonce files. */
+  'prepare',
+  /** Every master opens all lock files before any is locked [P-66]. */
+  'open',
+  'held',
+  'excluded',
+  'released',
+  'reacquired',
+  'namespace-identity-closed',
+] as const;
+/**
+ * An extra phase after a master obtained a lock that another should have held. A process that dies
+ * releases its locks, so the lock has failed only if every holder still answers here [P-39].
+ */
+export const ATTESTATION = 'attested';
+/** Replaces `open` in a proof by names: all masters create one name at once [P-105]. */
+const RACE = 'raced';
+export type Phase = (typeof LOCK_PHASES)[number] | typeof ATTESTATION | typeof RACE;
+
+export const lockPhasesOf = (kind?: LockKind): readonly Phase[] =>
+  LOCK_PHASES.map((phase) => (kind === 'names' && phase === 'open' ? RACE : phase));
+
+export const MEMBERSHIP = 'membership';
+export const TRANSCRIPT_COMMIT = 'qualification-transcript-commit';
+
+/** The phases of a complete proof, in order. Each is one exchange. */
+export const phaseNamesOf = (kind?: LockKind): readonly string[] => [
+  MEMBERSHIP,
+  ...lockPhasesOf(kind),
+  TRANSCRIPT_COMMIT,
+];
+export const PHASE_NAMES = phaseNamesOf('flock');
+
+/** File system calls per master: for each lock (open, read, try, close) and for each exchange. */
+const CALLS = { lock: 4, exchange: 6 };
+/** Safety factor, because all masters use the same server at the same time. */
+const LOAD_FACTOR = 4;
+
+/** In each exchange root reads every master's register, this many concurrently. */
+const READS_AT_ONCE = 4;
+
+/** The time that a proof may need if a file system call takes `roundTripMs` [P-88]. */
+export const proofMs = (
+  { locks, masters }: { readonly locks: number; readonly masters: number },
+  roundTripMs: number,
+): number => {
+  const exchange = CALLS.exchange + Math.floor(masters / READS_AT_ONCE);
+  return LOAD_FACTOR * roundTripMs * (CALLS.lock * locks + exchange * PHASE_NAMES.length);
+};
+
+export interface Counts {
+  /** Locks that were held, released and taken again. */
+  readonly rounds: number;
+  readonly contentionChecks: number;
+  readonly releaseChecks: number;
+  /** Locks whose next holder read, by at least one method, what was written under them. */
+  readonly visibilityChecks: number;
+  readonly identityChecks: number;
+}
+
+export const NO_COUNTS: Counts = {
+  rounds: 0,
+  contentionChecks: 0,
+  releaseChecks: 0,
+  visibilityChecks: 0,
+  identityChecks: 0,
+};
+
+/** The counts of a complete proof [P-43]. */
+export const expectedCounts = (masters: number, holders: number): Counts => ({
+  rounds: holders,
+  contentionChecks: holders * (masters - 1),
+  releaseChecks: holders,
+  visibilityChecks: holders,
+  identityChecks: masters,
+});
+
+/** The state of a proof after some phases that all masters passed. */
+export interface Progress {
+  readonly topology: Topology;
+  readonly locks: readonly ProofLock[];
+  readonly counts: Counts;
+  /** The read methods that returned current data under every lock. */
+  readonly ways: readonly Way[];
+  /** Nonce file of each representative, by rank. */
+  readonly nonceFiles: ReadonlyMap<number, string>;
+  /** The nonce that each holder wrote before its release, by rank. */
+  readonly nonces: ReadonlyMap<number, string>;
+}
+
+export type Admission<T> =
+  ({ readonly ok: true } & T) | { readonly ok: false; readonly error: string };
+
+const refuse = (error: string): { ok: false; error: string } => ({
+  ok: false,
+  error: bounded(error),
+});
+const malformed = (rank: number): { ok: false; error: string } =>
+  refuse(`malformed cluster exchange from master ${rank}`);
+
+const isMembershipOf = (payload: unknown, rank: number): payload is PayloadMembership =>
+  isPayloadMembership(payload) &&
+  payload.rank === rank &&
+  // Only a master that failed locally may lack a client identity.
+  (payload.client !== '' || !payload.localProbeOk);
+
+/**
+ * The verdict of the membership phase. A local failure of any master ends the proof for all; the
+ * refusal then lists the members as far as they are known.
+ */
+export const admitMembership = (
+  ranks: readonly number[],
+  payloads: readonly unknown[],
+  { generation, isWhole }: { readonly generation: Generation; readonly isWhole: boolean },
+):
+  | { readonly ok: true; readonly progress: Progress }
+  | { readonly ok: false; readonly error: string; readonly members: readonly Member[] } => {
+  if (payloads.length !== ranks.length) return { ...refuse(INCOMPLETE_RESPONSE), members: [] };
+  const records: PayloadMembership[] = [];
+  for (const [index, rank] of ranks.entries()) {
+    const payload = payloads[index];
+    if (!isMembershipOf(payload, rank)) return { ...malformed(rank), members: [] };
+    records.push(payload);
+  }
+  const members = records.map(({ rank, client, synthetic }) => ({ rank, client, synthetic }));
+  const failed = records.find(({ localProbeOk }) => !localProbeOk);
+  if (failed !== undefined)
+    return {
+      ...refuse(`master ${failed.rank} local probe failed: ${reason(failed.localError)}`),
+      members,
+    };
+  const topology = topologyOf(members);
+  const locks = locksOf(topology.representatives, generation, isWhole);
+  const nothing = { counts: NO_COUNTS, ways: WAYS, nonceFiles: new Map(), nonces: new Map() };
+  return { ok: true, progress: { topology, locks, ...nothing } };
+};
+
+const reason = (error: string): string => (error === '' ? 'no reason given' : error);
+
+/**
+ * The verdict of a phase. A malformed message takes precedence, then the failure of the lowest
+ * rank.
+ */
+export const admitPhase = (
+  progress: Progress,
+  phase: Phase,
+  payloads: readonly unknown[],
+): Admission<{ readonly progress: Progress }> => {
+  const { topology, locks } = progress;
+  if (payloads.length !== topology.members.length) return refuse(INCOMPLETE_RESPONSE);
+  const announce = new Set(phase === 'prepare' ? topology.representatives : []);
+  if (phase === 'released') for (const { holder } of locks) announce.add(holder);
+  if (phase === RACE) for (const { rank } of topology.members) announce.add(rank);
+  const read = new Set(phase === 'reacquired' ? locks.map(({ successor }) => successor) : []);
+  const messages: PayloadPhase[] = [];
+  for (const [index, { rank }] of topology.members.entries()) {
+    const message = payloads[index];
+    if (!isPayloadPhase(message) || message.rank !== rank) return malformed(rank);
+    if (new Set(message.ways).size !== message.ways.length) return malformed(rank);
+    if ((message.nonce !== '') !== (message.ok && announce.has(rank))) return malformed(rank);
+    if (message.ways.length > 0 !== (message.ok && read.has(rank))) return malformed(rank);
+    messages.push(message);
+  }
+  const failed = messages.find(({ ok }) => !ok);
+  if (failed !== undefined)
+    return refuse(`master ${failed.rank} ${phase} failed: ${reason(failed.error)}`);
+  return advance(progress, phase, messages);
+};
+
+/** The state after a phase that every master passed. */
+const advance = (
+  progress: Progress,
+  phase: Phase,
+  messages: readonly PayloadPhase[],
+): Admission<{ readonly progress: Progress }> => {
+  const { counts, locks } = progress;
+  const moved = (change: Partial<Progress>): { ok: true; progress: Progress } => ({
+    ok: true,
+    progress: { ...progress, ...change },
+  });
+  const announced = new Map(
+    messages.filter(({ nonce }) => nonce !== '').map(({ rank, nonce }) => [rank, nonce]),
+  );
+  switch (phase) {
+    case 'prepare':
+      return new Set(announced.values()).size === announced.size
+        ? moved({ nonceFiles: announced })
+        : refuse('two masters announced the same nonce file');
+    case RACE: {
+      // In place of a nonce, each master announces the winner that it read.
+      const winners = new Set(announced.values()).size;
+      return winners === 1
+        ? moved({})
+        : refuse(`${NAME_WON_TWICE}: ${winners} masters won the race`);
+    }
+    case 'excluded': {
+      // Each master's message covers all locks except its own.
+      const contentionChecks = locks.length * messages.length - locks.length;
+      return moved({ counts: { ...counts, contentionChecks } });
+    }
+    case 'released':
+      return moved({ nonces: announced });
+    case 'reacquired': {
+      const read = messages.filter((message) => message.ways.length > 0);
+      const ways = WAYS.filter((way) => read.every((message) => message.ways.includes(way)));
+      if (ways.length === 0) return refuse('no way of reading was current under every lock');
+      const { length } = read;
+      const taken = { rounds: length, releaseChecks: length, visibilityChecks: length };
+      return moved({ ways, counts: { ...counts, ...taken } });
+    }
+    case 'namespace-identity-closed':
+      return moved({ counts: { ...counts, identityChecks: messages.length } });
+    case 'open':
+    case 'held':
+    case 'attested':
+      return moved({});
+  }
+};
+
+/**
+ * The verdict of the last phase: all masters must have the same transcript and generation [P-44].
+ */
+export const admitTranscripts = (
+  topology: Topology,
+  own: { readonly generation: Generation; readonly transcript: Token },
+  payloads: readonly unknown[],
+): Admission<object> => {
+  if (payloads.length !== topology.members.length) return refuse(INCOMPLETE_RESPONSE);
+  const records: PayloadTranscript[] = [];
+  for (const [index, { rank }] of topology.members.entries()) {
+    const payload = payloads[index];
+    if (!isPayloadTranscript(payload) || payload.rank !== rank) return malformed(rank);
+    if (payload.ok !== (payload.transcript !== '')) return malformed(rank);
+    records.push(payload);
+  }
+  const failed = records.find(({ ok }) => !ok);
+  if (failed !== undefined)
+    return refuse(`master ${failed.rank} ${TRANSCRIPT_COMMIT} failed: ${reason(failed.error)}`);
+  const generation = own.generation.toString();
+  const agreed = records.every(
+    (record) => record.generation === generation && record.transcript === own.transcript,
+  );
+  return agreed ? { ok: true } : refuse('cluster qualification transcript mismatch');
+};

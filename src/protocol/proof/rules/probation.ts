@@ -1,0 +1,116 @@
+/**
+ * The verdict on a probation, and the message that refuses a candidate [P-197].
+ *
+ * Guarantee: a candidate is refused only for a failure that one side has observed and reported.
+ * Silence, a full disk, a lost lock process and a file error of root leave the probation undecided.
+ */
+import { isFullDisk } from '../../../base/records/file-failure.ts';
+import { optionThatKeepsLocal } from '../../../base/mounts/lock-advice.ts';
+import { likelyCause, type HostFacts } from '../../../base/mounts/mount-diagnoses.ts';
+import { GRANTED_TWICE, type LockKind, type LockOption } from '../../../base/records/lock-kinds.ts';
+import { isSlowText } from '../../../base/records/timeout-texts.ts';
+import { ATTESTATION } from './phases.ts';
+import type { ProofResult } from './result.ts';
+
+/**
+ * The ranks within a probation. The lowest failing rank supplies the error of a proof, so the
+ * candidate's own failure comes first.
+ */
+export const CANDIDATE = 0;
+export const EXAMINER = 1;
+
+export type ProbationVerdict =
+  | { readonly kind: 'passed'; readonly lock: LockKind }
+  | { readonly kind: 'refused'; readonly text: string }
+  | { readonly kind: 'undecided'; readonly why: string };
+
+export interface ProbationFacts {
+  /** The key is the rank within the probation. */
+  readonly hosts: ReadonlyMap<number, HostFacts>;
+  /** The number of clients among the members. */
+  readonly clients: number;
+  /** The kinds of lock that the probation may try. */
+  readonly wish: LockOption;
+  /** The clients, this candidate's included, whose failure `mayBeRootsFault`. */
+  readonly failedClients: number;
+}
+
+const FAILURE = /^master (\d) (.+?) failed: (.*)$/s;
+/** The phases in which root can fail through the candidate's mount. */
+const SHARED_PHASES: ReadonlySet<string> = new Set(['raced', 'excluded', 'reacquired']);
+
+const hostOf = ({ hosts }: ProbationFacts, rank: number): string =>
+  hosts.get(rank)?.host || 'without a name';
+
+/** The likely cause by the mounts of `ranks`. It names hosts, because these ranks are not a view's. */
+const causeBy = ({ hosts }: ProbationFacts, ranks: readonly number[], error: string): string =>
+  likelyCause(new Map([...hosts].filter(([rank]) => ranks.includes(rank))), error).replace(
+    /; master \d on /,
+    '; on ',
+  );
+
+/** With one client among the members, two mounts disagree and no third one decides between them. */
+const causeBetweenTwo = (facts: ProbationFacts, error: string): string => {
+  const [ofCandidate, ofRoot] = [CANDIDATE, EXAMINER].map(
+    (rank) => causeBy(facts, [rank], error).split(' (')[0],
+  );
+  const cause = causeBy(facts, [CANDIDATE, EXAMINER], error);
+  return ofCandidate === ofRoot ? cause.replace(/; on [^)]*\)/, '; on either host)') : cause;
+};
+
+const isLocalByOption = ({ hosts, wish }: ProbationFacts, rank: number): boolean => {
+  const mount = hosts.get(rank)?.mount;
+  return mount !== undefined && optionThatKeepsLocal(mount, wish) !== null;
+};
+
+/** True if two mounts do not exclude each other, and nothing shows that the candidate's is at fault. */
+export const mayBeRootsFault = (facts: ProbationFacts, error: string): boolean =>
+  facts.clients === 1 && GRANTED_TWICE.test(error) && !isLocalByOption(facts, CANDIDATE);
+
+/**
+ * Whom to suspect if the members have one client. Root stays at work in any case: where all mounts
+ * keep their locks, every successor would fail in the same way.
+ */
+const suspectOfTwo = (facts: ProbationFacts, error: string): string => {
+  const root = hostOf(facts, EXAMINER);
+  const remedy = 'stop the job and start it without that host';
+  if (isLocalByOption(facts, CANDIDATE))
+    return isLocalByOption(facts, EXAMINER) ? 'both mounts are at fault' : 'its mount is at fault';
+  if (isLocalByOption(facts, EXAMINER)) return `the mount of ${root} is at fault: ${remedy}`;
+  if (mayBeRootsFault(facts, error) && facts.failedClients > 1)
+    return `${facts.failedClients} clients have failed against ${root}: unless all are mounted alike, ${remedy}`;
+  return 'either mount may be at fault, as the masters at work use only one';
+};
+
+const refusalText = (facts: ProbationFacts, error: string, detail: string): string => {
+  const refused = `host ${hostOf(facts, CANDIDATE)} may not join`;
+  const parts =
+    facts.clients > 1
+      ? [
+          `${refused}: its lock fails against the masters at work, whose locks are proved (${detail})`,
+          causeBy(facts, [CANDIDATE], error),
+        ]
+      : [
+          `${refused}: it shares no working lock with host ${hostOf(facts, EXAMINER)} (${detail})`,
+          suspectOfTwo(facts, error),
+          causeBetweenTwo(facts, error),
+        ];
+  return parts.filter((part) => part !== '').join('; ');
+};
+
+/** `isSilent`: an exchange ended without an answer. */
+export const probationVerdict = (
+  { clean, error, lock = 'flock' }: Pick<ProofResult, 'clean' | 'error' | 'lock'>,
+  isSilent: boolean,
+  facts: ProbationFacts,
+): ProbationVerdict => {
+  if (clean) return { kind: 'passed', lock };
+  const [, rank, phase = '', said = error] = FAILURE.exec(error) ?? [];
+  const isOfRoot = rank === String(EXAMINER);
+  const isRootsOwn = isOfRoot && !SHARED_PHASES.has(phase);
+  const hasLostLocks = phase === ATTESTATION || said.includes('ELOCKGONE');
+  if (isSilent || isSlowText(error) || isFullDisk(error) || hasLostLocks || isRootsOwn)
+    return { kind: 'undecided', why: error };
+  const detail = `${isOfRoot ? 'a member reported: ' : ''}${said.replace(/ \(master \d[^)]*\)/, '')}`;
+  return { kind: 'refused', text: refusalText(facts, error, detail) };
+};

@@ -1,0 +1,245 @@
+/**
+ * One master's renewal state in a view, with a pure function for each transition.
+ *
+ *   idle(g) -- begun --> in flight(g+1) -- renewed, failed --> idle(g+1)
+ *   idle(g) -- conceded: failed without this master ---------> idle(g+1)
+ *
+ * Guarantee: a generation runs at most once, and consumes its number even if it fails [P-94]. After
+ * a failure nothing is due and the proof is invalid. The jitter derives from epoch and generation
+ * alone, so jobs that started together drift apart while each stays reproducible. Not guaranteed:
+ * that the other masters are in the same state; the proof detects that.
+ */
+import {
+  configurationFingerprint,
+  envelopeToken,
+  renewalRequestToken,
+  scheduledDelaySeconds,
+  type Generation,
+  type RenewalTiming,
+} from '../../../base/records/digest.ts';
+import type { RenewalMetrics } from '../../../base/records/generated/renewal-metrics.ts';
+import {
+  isRenewalRequest,
+  type RenewalRequest,
+} from '../../../base/records/generated/renewal-request.ts';
+import type { Token } from '../../../base/records/ids.ts';
+import type { ProofResult } from './result.ts';
+
+/** The values that are constant within a view. */
+interface RenewalConstants {
+  readonly epoch: Token;
+  /** Digest of the view. */
+  readonly view: Token;
+  readonly timing: RenewalTiming;
+  /** The view's first proof. Renewals must find the same clients and capability [P-95]. */
+  readonly first: Pick<ProofResult, 'members' | 'capability'>;
+}
+
+/** All times are seconds on this master's monotonic clock. */
+export interface RenewalState extends RenewalConstants {
+  /** The last completed generation. */
+  readonly generation: Generation;
+  /** True while the generation after it is running. */
+  readonly isInFlight: boolean;
+  /** When the last proof was completed. */
+  readonly provedAtSeconds: number;
+  readonly successes: number;
+  readonly failures: number;
+  readonly totalElapsedSeconds: number;
+  readonly lastElapsedSeconds: number;
+  /** The delay scheduled before the last completed generation; 0 if there was none. */
+  readonly lastDelaySeconds: number;
+  /** The delay from the last proof to the next generation. */
+  readonly nextDelaySeconds: number;
+}
+
+/**
+ * A renewal must end within a third of the member TTL, before any master can count as lost, unless
+ * the number of clients and the directory's latency require more [P-94].
+ */
+export const renewalTiming = (
+  options: {
+    readonly renewIntervalMs: number;
+    readonly renewJitter: number;
+    readonly clusterTimeoutMs: number;
+    readonly memberTtlMs: number;
+  },
+  neededMs: number,
+): RenewalTiming => ({
+  intervalSeconds: options.renewIntervalMs / 1000,
+  timeoutSeconds:
+    Math.max(Math.min(options.clusterTimeoutMs, options.memberTtlMs / 3), neededMs) / 1000,
+  jitterFraction: options.renewJitter,
+});
+
+const delayBefore = ({ epoch, timing }: RenewalConstants, generation: Generation): number =>
+  scheduledDelaySeconds(epoch, generation, timing.intervalSeconds, timing.jitterFraction);
+
+/** The initial state, after the first proof of a view. */
+export const renewalOf = (constants: RenewalConstants, nowSeconds: number): RenewalState => ({
+  ...constants,
+  generation: 0n,
+  isInFlight: false,
+  provedAtSeconds: nowSeconds,
+  successes: 0,
+  failures: 0,
+  totalElapsedSeconds: 0,
+  lastElapsedSeconds: 0,
+  lastDelaySeconds: 0,
+  nextDelaySeconds: delayBefore(constants, 1n),
+});
+
+/** Newest generation that has begun. */
+export const newestOf = ({ generation, isInFlight }: RenewalState): Generation =>
+  isInFlight ? generation + 1n : generation;
+
+/** True if root may begin the next generation: its delay has passed, or a caller requested it. */
+export const isDue = (state: RenewalState, nowSeconds: number, askedUpTo: Generation): boolean =>
+  !state.isInFlight &&
+  state.failures === 0 &&
+  (askedUpTo > state.generation || nowSeconds - state.provedAtSeconds >= state.nextDelaySeconds);
+
+/** The time to store a renewal's evidence and to report it. */
+const AFTER_RENEWAL_SECONDS = 1;
+
+/**
+ * True if a renewal may use all of its deadline and still end within root's time limit. Otherwise
+ * the last proof is valid until root has left, because the deadline counts towards its validity.
+ */
+export const fitsInto = ({ timing }: RenewalState, leftSeconds: number): boolean =>
+  leftSeconds > timing.timeoutSeconds + AFTER_RENEWAL_SECONDS;
+
+/**
+ * True if the last proof is no longer valid: a renewal has failed, or the next one should have
+ * completed by now [P-96].
+ */
+export const hasExpired = (state: RenewalState, nowSeconds: number): boolean =>
+  state.failures > 0 ||
+  nowSeconds > state.provedAtSeconds + state.nextDelaySeconds + state.timing.timeoutSeconds;
+
+/**
+ * Root's request for the next generation. It names the view, because a register outlives its
+ * writer.
+ */
+export const nextRequest = ({ epoch, view, timing, generation }: RenewalState): RenewalRequest => {
+  const next = generation + 1n;
+  const configuration = configurationFingerprint(epoch, timing);
+  return {
+    schema: 'flockstep-renewal-request-v1',
+    epoch,
+    view,
+    generation: next.toString(),
+    configuration,
+    token: envelopeToken(renewalRequestToken(epoch, next, configuration), view),
+  };
+};
+
+/** Why `request` is not a valid request for the next generation, or '' [P-92]. */
+export const requestRefusal = (state: RenewalState, request: unknown): string => {
+  if (!isRenewalRequest(request)) return 'the request is malformed';
+  const expected = nextRequest(state);
+  const fields = Object.keys(expected) as (keyof RenewalRequest)[];
+  const other = fields.find((field) => request[field] !== expected[field]);
+  return other === undefined ? '' : `the request is of another ${other}`;
+};
+
+export const begun = (state: RenewalState): RenewalState => ({ ...state, isInFlight: true });
+
+/** Why a result does not renew the proof, or '' [P-95]. */
+export const resultRefusal = ({ first }: RenewalState, result: ProofResult): string => {
+  const { clean, verified, error, members, capability } = result;
+  if (!clean) return error;
+  if (!verified) return 'only one client is left: no lock can be proved across clients';
+  // The same code built both values, so their keys are in the same order.
+  if (JSON.stringify(members) !== JSON.stringify(first.members))
+    return 'clients changed without the agreement of the view';
+  return JSON.stringify(capability) === JSON.stringify(first.capability)
+    ? ''
+    : 'filesystem capability is not that of the view';
+};
+
+const ended = (state: RenewalState, elapsedMs: number): RenewalState => {
+  const generation = state.generation + 1n;
+  return {
+    ...state,
+    generation,
+    isInFlight: false,
+    totalElapsedSeconds: state.totalElapsedSeconds + elapsedMs / 1000,
+    lastElapsedSeconds: elapsedMs / 1000,
+    lastDelaySeconds: state.nextDelaySeconds,
+    nextDelaySeconds: delayBefore(state, generation + 1n),
+  };
+};
+
+export const renewed = (
+  state: RenewalState,
+  elapsedMs: number,
+  nowSeconds: number,
+): RenewalState => ({
+  ...ended(state, elapsedMs),
+  successes: state.successes + 1,
+  provedAtSeconds: nowSeconds,
+});
+
+export const failed = (state: RenewalState, elapsedMs: number): RenewalState => ({
+  ...ended(state, elapsedMs),
+  failures: state.failures + 1,
+});
+
+/**
+ * Counts a generation that failed without this master [P-99]: either peers reported the failure, or
+ * the proof expired without a request, so root cannot have completed it. A generation in flight is
+ * left alone, because it is counted when it ends.
+ */
+export const conceded = (state: RenewalState, generation: Generation): RenewalState =>
+  !state.isInFlight && state.failures === 0 && generation === state.generation + 1n
+    ? failed(state, 0)
+    : state;
+
+/** The state of a view whose first proof has failed: generation 0 is its only attempt. */
+export const failedAtFirst = (state: RenewalState, elapsedMs: number): RenewalState => ({
+  ...state,
+  failures: 1,
+  totalElapsedSeconds: elapsedMs / 1000,
+  lastElapsedSeconds: elapsedMs / 1000,
+});
+
+/**
+ * The metrics that a master reports once. Generations restart in each view, so earlier views are
+ * summed separately. `before` holds the metrics of the previous view.
+ */
+export const renewalMetrics = (
+  state: RenewalState,
+  before: RenewalMetrics | null,
+): RenewalMetrics => {
+  const { timing, successes, failures } = state;
+  const { intervalSeconds, jitterFraction, timeoutSeconds } = timing;
+  return {
+    schema: 'flockstep-renewal-metrics-v1',
+    intervalSeconds,
+    jitterFraction,
+    maximumIntervalSeconds: intervalSeconds * (1 + jitterFraction),
+    lastScheduledIntervalSeconds: state.lastDelaySeconds,
+    nextScheduledIntervalSeconds: state.nextDelaySeconds,
+    timeoutSeconds,
+    generation: state.generation.toString(),
+    inFlightGeneration: state.isInFlight ? newestOf(state).toString() : '0',
+    attempts: successes + failures,
+    successes,
+    failures,
+    totalElapsedSeconds: state.totalElapsedSeconds,
+    lastElapsedSeconds: state.lastElapsedSeconds,
+    earlier: {
+      views: before === null ? 0 : before.earlier.views + 1,
+      attempts: sumOf(before, 'attempts'),
+      successes: sumOf(before, 'successes'),
+      failures: sumOf(before, 'failures'),
+      totalElapsedSeconds: sumOf(before, 'totalElapsedSeconds'),
+    },
+  };
+};
+
+const sumOf = (
+  before: RenewalMetrics | null,
+  field: 'attempts' | 'successes' | 'failures' | 'totalElapsedSeconds',
+): number => (before === null ? 0 : before.earlier[field] + before[field]);

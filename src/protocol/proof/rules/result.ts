@@ -1,0 +1,323 @@
+/**
+ * The preconditions of a proof, the conditions for calling a lock verified, and the result.
+ *
+ * Guarantee: only `verifiedResult` sets `verified`, only after `verificationRefusal` passes, and
+ * never for a single client [P-45]. Not guaranteed: that the lock still works later; renewals check
+ * that.
+ */
+import { check } from '../../../base/records/assert.ts';
+import { isGeneration, type Generation } from '../../../base/records/digest.ts';
+import { isToken, type Token } from '../../../base/records/ids.ts';
+import {
+  areHoldersOf,
+  expectedCounts,
+  NO_COUNTS,
+  topologyOf,
+  WAYS,
+  type Counts,
+  type Member,
+  type Topology,
+  type Way,
+} from './phases.ts';
+import { bounded } from '../../../base/strings/error-text.ts';
+import { type RootIdentity, type Capability, operationsFor } from '../../../base/ports/identity.ts';
+import type { LockKind } from '../../../base/records/lock-kinds.ts';
+
+const CLIENT_CHARACTERS_MAX = 255;
+
+export const isClient = (value: unknown): value is string =>
+  typeof value === 'string' &&
+  value !== '' &&
+  // A string never has more characters than code units, so most need not be counted.
+  (value.length <= CLIENT_CHARACTERS_MAX || Array.from(value).length <= CLIENT_CHARACTERS_MAX) &&
+  !value.includes('\0');
+
+const isCapability = (value: unknown): value is Capability =>
+  typeof value === 'object' &&
+  value !== null &&
+  'operations' in value &&
+  Array.isArray(value.operations) &&
+  'roots' in value &&
+  Array.isArray(value.roots);
+
+export interface Preconditions {
+  /** The failure of an earlier local step, or ''. */
+  readonly localError: string;
+  readonly generation: unknown;
+  readonly client: unknown;
+  readonly epoch: unknown;
+  readonly capability: unknown;
+  readonly lock?: LockKind | undefined;
+}
+
+/**
+ * The local failure that this master reports in the membership phase, or ''. The order of the
+ * checks decides which of several causes the peers see: an invalid epoch or generation comes first.
+ */
+export const preconditionError = (given: Preconditions): string => {
+  if (!isToken(given.epoch)) return 'invalid work epoch';
+  if (!isGeneration(given.generation)) return 'invalid cluster lock generation';
+  if (given.localError !== '') return bounded(given.localError);
+  if (!isClient(given.client)) return 'invalid client identity';
+  const { capability } = given;
+  if (capability === null || capability === undefined)
+    return 'local filesystem capability is unavailable';
+  if (!isCapability(capability)) return 'filesystem capability input is invalid';
+  const missing = operationsFor(given.lock).filter((name) => !capability.operations.includes(name));
+  if (missing.length > 0)
+    return bounded(`local filesystem operations are not qualified: ${missing.join(', ')}`);
+  return '';
+};
+
+/** Describes how two mounts differ, leaving out the options that they share. */
+const changedOptions = (before: string, after: string): string => {
+  const optionsOf = (text: string): string[] => text.split(/[ ,]/);
+  const only = (text: string, other: string): string =>
+    optionsOf(text)
+      .filter((option) => !optionsOf(other).includes(option))
+      .join(',') || 'nothing';
+  return `had ${only(before, after)}, has ${only(after, before)}`;
+};
+
+/** Why the roots that the proof will use are not the ones that were probed, or ''. */
+export const bindingError = (
+  expected: readonly RootIdentity[],
+  observed: readonly RootIdentity[],
+): string => {
+  for (const root of expected) {
+    const current = observed.find(({ label }) => label === root.label);
+    if (current?.device === root.device && current.inode === root.inode) {
+      if ((current.mount ?? '') === (root.mount ?? '')) continue;
+      return bounded(
+        `${root.label} was mounted anew: ${changedOptions(root.mount ?? '', current.mount ?? '')}`,
+      );
+    }
+    const text = (identity: RootIdentity | undefined): string =>
+      identity === undefined ? 'nothing' : `${identity.device}/${identity.inode}`;
+    return bounded(
+      `${root.label} filesystem identity changed: expected device/inode=${text(root)}, observed=${text(current)}`,
+    );
+  }
+  return expected.length === observed.length
+    ? ''
+    : 'filesystem roots differ from those that were probed';
+};
+
+/** The facts that decide whether the lock is verified. */
+export interface Evidence extends Counts {
+  /** Default: flock. */
+  readonly lock?: LockKind | undefined;
+  readonly capability: Capability | null;
+  readonly members: readonly Member[];
+  readonly representatives: readonly number[];
+  readonly generation: Generation;
+  /** The representatives that held a lock: all, or those whose turn it was in a renewal [P-87]. */
+  readonly holders: readonly number[];
+  /** The read methods that returned current data under every lock. */
+  readonly ways: readonly Way[];
+}
+
+const COUNT_NAMES = Object.keys(NO_COUNTS) as readonly (keyof Counts)[];
+
+const membersRefusal = (members: readonly Member[]): string => {
+  const ranks = new Set<number>();
+  for (const { rank, client } of members) {
+    if (!Number.isSafeInteger(rank) || rank < 0)
+      return 'a member rank is not a non-negative integer';
+    if (ranks.has(rank)) return 'a member rank appears twice';
+    if (!isClient(client)) return 'a member has no valid client';
+    ranks.add(rank);
+  }
+  return members.length < 2 ? 'fewer than two members' : '';
+};
+
+const inRankOrder = (members: readonly Member[]): readonly Member[] =>
+  members.every(({ rank }, index) => index === 0 || rank > (members[index - 1]?.rank ?? -1))
+    ? members
+    : [...members].sort((left, right) => left.rank - right.rank);
+
+/**
+ * Why the lock must not be called verified, or ''. This runs several times per generation while
+ * peers wait for a message, so it allocates little.
+ */
+export const verificationRefusal = (evidence: Evidence): string => {
+  const { capability, members, representatives, generation, holders, ways } = evidence;
+  const local = capability?.operations ?? [];
+  const isProbed =
+    local.includes('advisory_lock_exclusion') && local.includes('advisory_lock_release');
+  if (evidence.lock !== 'names' && !isProbed)
+    return 'local lock exclusion and release are not both proved';
+  const refusal = membersRefusal(members);
+  if (refusal !== '') return refusal;
+  const topology = topologyOf(inRankOrder(members));
+  if (topology.representatives.length < 2) return 'fewer than two clients';
+  if (
+    representatives.length !== topology.representatives.length ||
+    !representatives.every((rank, index) => rank === topology.representatives[index])
+  )
+    return 'representatives are not the lowest rank of each client';
+  if (!areHoldersOf(holders, representatives, generation))
+    return 'not all clients held a lock whose turn it was';
+  const expected = expectedCounts(members.length, holders.length);
+  for (const name of COUNT_NAMES)
+    if (evidence[name] !== expected[name])
+      return `${name} is ${evidence[name]} instead of ${expected[name]}`;
+  if (ways.length === 0 || !ways.every((way) => WAYS.includes(way)))
+    return 'no way of reading was current under the lock';
+  return '';
+};
+
+/** What a clean result proved, and by which means. A failed result has 'none'. */
+export type Scope = 'same-client-v1' | 'cross-client-files-v1' | 'none';
+
+export interface PhaseTime {
+  readonly phase: string;
+  /** Duration of this master's own step. */
+  readonly localMs: number;
+  /** Duration of the step and its exchange. */
+  readonly elapsedMs: number;
+}
+
+/** How long the next holder of a lock took to see what its holder had written [P-109]. */
+export interface WriteDelay {
+  readonly holder: number;
+  readonly reader: number;
+  readonly ms: number;
+}
+
+/**
+ * The result of a proof. It has one of three forms: clean and verified; clean and unverified,
+ * because there is only one client; or not clean, with the error and the counts reached.
+ */
+export interface ProofResult extends Evidence {
+  readonly clean: boolean;
+  readonly verified: boolean;
+  readonly scope: Scope;
+  readonly clients: number;
+  /** True if any member's identity was injected, in which case the result describes a test. */
+  readonly syntheticTopology: boolean;
+  /** A token if verified, otherwise ''. */
+  readonly transcript: string;
+  readonly error: string;
+  readonly phases: readonly PhaseTime[];
+  /** Only on root, and only if the proof got that far. */
+  readonly delays?: readonly WriteDelay[];
+  readonly elapsedMs: number;
+}
+
+/** The fields that every result has, whatever the outcome. */
+export interface ResultFacts {
+  readonly lock?: LockKind | undefined;
+  readonly generation: Generation;
+  readonly capability: Capability | null;
+  readonly phases: readonly PhaseTime[];
+  readonly delays?: readonly WriteDelay[];
+  readonly elapsedMs: number;
+}
+
+const factsOf = (
+  topology: Topology,
+): Pick<ProofResult, 'members' | 'representatives' | 'clients' | 'syntheticTopology'> => ({
+  members: topology.members,
+  representatives: topology.representatives,
+  clients: topology.representatives.length,
+  syntheticTopology: topology.syntheticTopology,
+});
+
+export const verifiedResult = (
+  facts: ResultFacts,
+  proof: {
+    readonly topology: Topology;
+    readonly holders: readonly number[];
+    readonly counts: Counts;
+    readonly ways: readonly Way[];
+    readonly transcript: Token;
+  },
+): ProofResult => {
+  const result: ProofResult = {
+    ...facts,
+    ...factsOf(proof.topology),
+    ...proof.counts,
+    holders: proof.holders,
+    ways: proof.ways,
+    clean: true,
+    verified: true,
+    scope: 'cross-client-files-v1',
+    transcript: proof.transcript,
+    error: '',
+  };
+  check(
+    verificationRefusal(result) === '',
+    'only evidence that passed the gate is called verified',
+  );
+  check(isToken(proof.transcript), 'a proof has a transcript');
+  return result;
+};
+
+export const unverifiedResult = (facts: ResultFacts, topology: Topology): ProofResult => {
+  check(topology.representatives.length === 1, 'only one client goes unverified and clean');
+  return {
+    ...facts,
+    ...factsOf(topology),
+    ...NO_COUNTS,
+    holders: [],
+    ways: [],
+    clean: true,
+    verified: false,
+    scope: 'same-client-v1',
+    transcript: '',
+    error: '',
+  };
+};
+
+export const failedResult = (
+  facts: ResultFacts,
+  failure: {
+    readonly error: string;
+    readonly members?: readonly Member[];
+    readonly holders?: readonly number[];
+    readonly counts?: Counts;
+    readonly ways?: readonly Way[];
+  },
+): ProofResult => ({
+  ...facts,
+  // A member that failed locally may have no client, and then represents none.
+  ...factsOf(topologyOf((failure.members ?? []).filter(({ client }) => client !== ''))),
+  members: failure.members ?? [],
+  ...(failure.counts ?? NO_COUNTS),
+  holders: failure.holders ?? [],
+  ways: failure.ways ?? [],
+  clean: false,
+  verified: false,
+  scope: 'none',
+  transcript: '',
+  error: bounded(failure.error === '' ? 'qualification failed' : failure.error),
+});
+
+/**
+ * Marks a result as failed because a renewal rejects it, even if the proof itself passed [P-95].
+ */
+export const rejectedResult = (result: ProofResult, error: string): ProofResult => ({
+  ...result,
+  clean: false,
+  verified: false,
+  scope: 'none',
+  transcript: '',
+  error: bounded(result.error || error || 'qualification rejected'),
+});
+
+/** The result of a proof that an exception ended. It contains no measurements. */
+export const raisedResult = (
+  generation: unknown,
+  capability: unknown,
+  detail: string,
+): ProofResult =>
+  failedResult(
+    {
+      generation: isGeneration(generation) ? generation : 0n,
+      capability: isCapability(capability) ? capability : null,
+      phases: [],
+      elapsedMs: 0,
+    },
+    { error: `cluster lock qualification raised: ${detail}` },
+  );

@@ -1,0 +1,183 @@
+/**
+ * The visibility test as pure decisions: its phases, and what their messages amount to [P-110 to
+ * P-112].
+ *
+ * Each representative is the writer once, and announces each of three kinds of write. Every other
+ * representative measures on its own clock how long after the announcement it sees the write. The
+ * announcement takes time too, so a delay of 0 means "no later than the message", not "at once".
+ *
+ * The verdict is independent of the lock's proof. Visible does not mean durable: a crash may still
+ * lose a write that was seen.
+ */
+import type { Evidence } from '../../../base/records/generated/evidence.ts';
+import {
+  isPayloadVisibility,
+  type PayloadVisibility,
+} from '../../../base/records/generated/payload-visibility.ts';
+import { VISIBILITY_DEADLINE_MS } from '../../../base/records/limits.ts';
+import { bounded } from '../../../base/strings/error-text.ts';
+
+/**
+ * In the order of measurement. The kind that lists the directory is last, because a listing
+ * refreshes caches.
+ */
+export const VISIBILITY_KINDS = ['replaced-file', 'in-place-rewrite', 'created-name'] as const;
+export type VisibilityKind = (typeof VISIBILITY_KINDS)[number];
+
+export type Visibility = NonNullable<Evidence['visibility']>;
+export type VisibilityMeasurement = Visibility['measurements'][number];
+
+export type VisibilityStep =
+  /** The writer creates its files and announces their name. */
+  | { readonly phase: string; readonly writer: number; readonly act: 'prepare' }
+  /** Readers read the old contents, to fill their caches. */
+  | { readonly phase: string; readonly writer: number; readonly act: 'prime' }
+  | {
+      readonly phase: string;
+      readonly writer: number;
+      readonly act: 'write' | 'see';
+      readonly kind: VisibilityKind;
+    };
+
+/** Eight phases per representative: prepare, prime, and a write and a read for each kind. */
+export const visibilitySteps = (representatives: readonly number[]): VisibilityStep[] =>
+  representatives.flatMap((writer): VisibilityStep[] => [
+    { phase: `visibility-${writer}-prepare`, writer, act: 'prepare' },
+    { phase: `visibility-${writer}-prime`, writer, act: 'prime' },
+    ...VISIBILITY_KINDS.flatMap((kind): VisibilityStep[] => [
+      { phase: `visibility-${writer}-${kind}-write`, writer, act: 'write', kind },
+      { phase: `visibility-${writer}-${kind}-see`, writer, act: 'see', kind },
+    ]),
+  ]);
+
+export const visibilityMessage = (
+  rank: number,
+  message: Partial<Pick<PayloadVisibility, 'name' | 'nonce' | 'delayMs' | 'error'>> = {},
+): PayloadVisibility => ({
+  schema: 'flockstep-payload-visibility-v1',
+  rank,
+  name: message.name ?? '',
+  nonce: message.nonce ?? '',
+  delayMs: message.delayMs ?? null,
+  error: bounded(message.error ?? ''),
+});
+
+/** The state of the test, which is equal on all masters. */
+export interface VisibilityProgress {
+  readonly representatives: readonly number[];
+  /** The name of the current writer's files. */
+  readonly name: string;
+  /** The nonce of the current write; '' if the write failed. */
+  readonly nonce: string;
+  /** Errors by rank; '' or absent means none. An error lasts until the next writer's turn. */
+  readonly errors: ReadonlyMap<number, string>;
+  readonly measurements: readonly VisibilityMeasurement[];
+}
+
+export const beginVisibility = (representatives: readonly number[]): VisibilityProgress => ({
+  representatives,
+  name: '',
+  nonce: '',
+  errors: new Map(),
+  measurements: [],
+});
+
+export type AdmittedVisibility =
+  | { readonly ok: true; readonly progress: VisibilityProgress }
+  | { readonly ok: false; readonly error: string };
+
+const messagesIn = (payloads: readonly unknown[]): readonly PayloadVisibility[] | null =>
+  payloads.every(
+    (payload, rank): payload is PayloadVisibility =>
+      isPayloadVisibility(payload) && payload.rank === rank,
+  )
+    ? payloads
+    : null;
+
+const errorsOf = (
+  known: ReadonlyMap<number, string>,
+  messages: readonly PayloadVisibility[],
+): ReadonlyMap<number, string> => {
+  const errors = new Map(known);
+  for (const { rank, error } of messages)
+    if (error !== '' && !errors.has(rank)) errors.set(rank, error);
+  return errors;
+};
+
+/** Applies the messages of a step, given in rank order. */
+export const admitVisibility = (
+  progress: VisibilityProgress,
+  step: VisibilityStep,
+  payloads: readonly unknown[],
+): AdmittedVisibility => {
+  const messages = messagesIn(payloads);
+  const writerMessage = messages?.[step.writer];
+  if (messages === null || writerMessage === undefined)
+    return { ok: false, error: `malformed messages in phase ${step.phase}` };
+  const prior = step.act === 'prepare' ? new Map<number, string>() : progress.errors;
+  const errors = errorsOf(prior, messages);
+  const next = { ...progress, errors };
+  if (step.act === 'prepare') return { ok: true, progress: { ...next, name: writerMessage.name } };
+  if (step.act === 'prime') return { ok: true, progress: next };
+  if (step.act === 'write') return { ok: true, progress: { ...next, nonce: writerMessage.nonce } };
+  const readers = progress.representatives.filter((rank) => rank !== step.writer);
+  const writerError = errors.get(step.writer) ?? '';
+  const measured = readers.map((reader): VisibilityMeasurement => {
+    const own = errors.get(reader) ?? '';
+    const error = writerError === '' ? own : bounded(`the writer: ${writerError}`);
+    const delayMs = error === '' ? (messages[reader]?.delayMs ?? null) : null;
+    return { kind: step.kind, writer: step.writer, reader, delayMs, error };
+  });
+  const measurements = [...progress.measurements, ...measured];
+  return { ok: true, progress: { ...next, nonce: '', measurements } };
+};
+
+/** The verdict is 'failed' if a measurement failed, and 'late' if a write was not seen in time. */
+export const visibilityOf = (progress: VisibilityProgress, error = ''): Visibility => {
+  const { measurements } = progress;
+  const isFailed = error !== '' || measurements.some((each) => each.error !== '');
+  const isLate = measurements.some(({ delayMs }) => delayMs === null);
+  return {
+    verdict: isFailed ? 'failed' : isLate ? 'late' : 'seen',
+    deadlineMs: VISIBILITY_DEADLINE_MS,
+    measurements: measurements.map((each) => ({ ...each })),
+    error: bounded(error),
+  };
+};
+
+/**
+ * Checks a stored result: each pair of clients and each kind must appear once, and the verdict must
+ * match.
+ */
+export const verifyVisibility = (
+  visibility: Visibility,
+  representatives: readonly number[],
+): string[] => {
+  const { verdict, deadlineMs, measurements, error } = visibility;
+  const found: string[] = [];
+  const key = (kind: string, writer: number, reader: number): string =>
+    `${kind} from ${writer} to ${reader}`;
+  const seen = measurements.map(({ kind, writer, reader }) => key(kind, writer, reader));
+  const expected = representatives.flatMap((writer) =>
+    VISIBILITY_KINDS.flatMap((kind) =>
+      representatives
+        .filter((reader) => reader !== writer)
+        .map((reader) => key(kind, writer, reader)),
+    ),
+  );
+  for (const [index, name] of seen.entries()) {
+    if (!expected.includes(name)) found.push(`visibility of ${name} cannot have been measured`);
+    if (seen.indexOf(name) !== index) found.push(`visibility of ${name} is recorded twice`);
+  }
+  for (const name of expected)
+    if (error === '' && !seen.includes(name)) found.push(`visibility of ${name} is missing`);
+  for (const { kind, writer, reader, delayMs } of measurements)
+    if (delayMs !== null && delayMs > deadlineMs)
+      found.push(
+        `visibility of ${key(kind, writer, reader)} took ${delayMs} ms, beyond the deadline`,
+      );
+  const measured = { ...beginVisibility(representatives), measurements };
+  const due = visibilityOf(measured, error).verdict;
+  if (verdict !== due) found.push(`visibility is called ${verdict}, its measurements say ${due}`);
+  return found;
+};

@@ -1,0 +1,396 @@
+/**
+ * This master's part of each phase of a proof: what it opens, locks, writes and reads [P-47].
+ *
+ * Guarantee: every operation is bounded by the proof's deadline, and every descriptor is closed at
+ * the end, including one from a late call. Not guaranteed: a bound on synchronous reads and writes
+ * of the directory.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import { assertNever } from '../../base/records/assert.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import {
+  locksOfKind,
+  type DirectoryAnchor,
+  type LockDescriptor,
+  type LockOutcome,
+  type LockPort,
+} from '../../base/ports/locks.ts';
+import type { Random } from '../../base/ports/random.ts';
+import { lockRecord, type Generation } from '../../base/records/digest.ts';
+import { layout } from '../../base/records/layout.ts';
+import {
+  freeLockOwnersOf,
+  WAYS,
+  type Phase,
+  type Progress,
+  type ProofLock,
+  type Way,
+} from './rules/phases.ts';
+import { failedMessage, LOCK_FAILURES, passedMessage } from './rules/messages.ts';
+import type { PayloadPhase } from '../../base/records/generated/payload-phase.ts';
+import {
+  boundedBy,
+  describe,
+  FAIR_FRACTION,
+  mustPropagate,
+  type Bounded,
+} from '../../base/ports/containment.ts';
+import {
+  callForEach,
+  ProofDescriptors,
+  sameFile,
+  stateOf,
+  type ProvedFiles,
+} from './descriptors.ts';
+import { retryOutcome, retryProofStep } from '../../base/ports/retry-policy.ts';
+import { momentaryErrnoIn } from '../../base/records/file-failure.ts';
+import {
+  createNonceFiles,
+  primeWhenVisible,
+  type NonceFiles,
+  type NonceReadings,
+} from './nonce-files.ts';
+import type { LockKind } from '../../base/records/lock-kinds.ts';
+import { ProofNames } from './names.ts';
+
+/**
+ * Local operations time out this long before the exchange does, so that the peers still learn of
+ * it.
+ */
+const OPERATION_MARGIN_MS_MAX = 1000;
+const OPERATION_MARGIN_FRACTION = 0.3;
+
+/**
+ * The deadline of local operations, and the least time that one must get for its timeout to count
+ * as a failure.
+ */
+const operationBound = (
+  clock: Clock,
+  deadlineMs: number,
+): { readonly untilMs: number; readonly fairMs: number } => {
+  const budgetMs = Math.max(0, deadlineMs - clock.now());
+  const marginMs = Math.min(OPERATION_MARGIN_MS_MAX, budgetMs * OPERATION_MARGIN_FRACTION);
+  return { untilMs: deadlineMs - marginMs, fairMs: budgetMs * FAIR_FRACTION };
+};
+
+/** Poll interval while waiting for a holder's write to become visible. */
+const POLL_MS = 5;
+
+const waysOf = (readings: NonceReadings): Way[] => WAYS.filter((way) => readings[way] === '');
+
+/** Unwraps a value that an earlier phase must have set. */
+const opened = <T>(value: T | null | undefined): T => {
+  if (value === null || value === undefined) throw lockError('a phase of the proof was left out');
+  return value;
+};
+
+const lockError = (text: string): FlockstepError => new FlockstepError('E_LOCK', text);
+
+export interface ProofSources {
+  readonly epoch: string;
+  /** Labels the lock files (`layout.clusterLock`). */
+  readonly view: number | string;
+  readonly rank: number;
+  readonly generation: Generation;
+  readonly locks: LockPort;
+  /** Default: flock. */
+  readonly lock?: LockKind;
+  readonly directory: SharedDirectory;
+  readonly random: Random;
+  readonly clock: Clock;
+  readonly deadlineMs: number;
+  /** Nonce files that outlive this generation. By default they are created for it alone. */
+  readonly nonceFiles?: NonceFiles;
+  /** The file identities proved by earlier generations. This proof adds its own. */
+  readonly proved?: ProvedFiles;
+}
+
+export class ProofSteps {
+  readonly bounded: Bounded;
+  readonly #input: ProofSources;
+  readonly #record: Uint8Array;
+  readonly #nonceFiles: NonceFiles;
+  #oldNonceFiles: readonly string[] = [];
+  readonly #descriptors: ProofDescriptors;
+  /** Null unless the kind of lock is `names`. */
+  readonly #names: ProofNames | null;
+  #root: DirectoryAnchor | null = null;
+  /** The key is the number of the lock file. */
+  readonly #locks = new Map<number, LockDescriptor>();
+  #free: LockDescriptor | null = null;
+  /** When this master finished its part of the `released` phase. */
+  #releasedMs = 0;
+
+  constructor(input: ProofSources) {
+    this.#input = input;
+    const { clock, deadlineMs } = input;
+    const bound = operationBound(clock, deadlineMs);
+    this.bounded = boundedBy(clock, bound.untilMs, bound.fairMs);
+    this.#record = lockRecord(input.epoch);
+    const locks = locksOfKind(input.locks, () => input.lock ?? 'flock');
+    this.#descriptors = new ProofDescriptors({ ...input, locks }, this.#record, bound);
+    this.#names = input.lock === 'names' ? new ProofNames(input, this.bounded) : null;
+    this.#nonceFiles = input.nonceFiles ?? createNonceFiles(input, input.epoch);
+  }
+
+  /** Closes everything. This cannot fail the proof or delay it for long. */
+  cleanUp(isClean: boolean): Promise<void> {
+    const { nonceFiles: kept } = this.#input;
+    return this.#descriptors.closeAll(async () => {
+      await (kept ? kept.withdraw() : this.#nonceFiles.close());
+      if (isClean) await this.#names?.remove();
+    });
+  }
+
+  /**
+   * Runs this master's part of a phase and returns its message, which reports any ordinary failure.
+   */
+  async run(phase: Phase, progress: Progress): Promise<PayloadPhase> {
+    const { rank } = this.#input;
+    try {
+      const names = this.#names;
+      const step = names ? this.#stepByNames(phase, progress, names) : this.#step(phase, progress);
+      return passedMessage(rank, await step);
+    } catch (error) {
+      if (mustPropagate(error)) throw error;
+      return failedMessage(rank, describe(error));
+    }
+  }
+
+  /** Runs this master's part of a phase. Returns the additional fields of its success message. */
+  async #step(phase: Phase, progress: Progress): Promise<Parameters<typeof passedMessage>[1]> {
+    const { rank } = this.#input;
+    const own = progress.locks.find(({ holder }) => holder === rank);
+    switch (phase) {
+      case 'prepare':
+        return this.#prepare(progress);
+      case 'open':
+      case 'raced':
+        return this.#open(progress);
+      case 'held':
+        return own && this.#take(own, LOCK_FAILURES.held);
+      case 'excluded':
+        return this.#contend(progress);
+      case 'released': {
+        const message = own && (await this.#release(own));
+        this.#releasedMs = this.#input.clock.now();
+        return message;
+      }
+      case 'reacquired':
+        return this.#reacquire(progress);
+      case 'namespace-identity-closed':
+        return this.#closeNamespace(own ?? progress.locks[rank % progress.locks.length]);
+      case 'attested':
+        // Closing fails if the lock process has died, in which case this holder had lost its lock
+        // [P-39].
+        return own && this.#descriptors.close(this.#lockOf(own)).then(() => undefined);
+      default:
+        return assertNever(phase, 'phase');
+    }
+  }
+
+  /** Like `#step`, with a create-once name in place of each lock [P-105]. */
+  async #stepByNames(
+    phase: Phase,
+    progress: Progress,
+    names: ProofNames,
+  ): Promise<Parameters<typeof passedMessage>[1]> {
+    const { rank } = this.#input;
+    const own = progress.locks.find(({ holder }) => holder === rank);
+    switch (phase) {
+      case 'prepare':
+        return this.#prepare(progress);
+      case 'open':
+      case 'raced': {
+        const nonce = await names.race();
+        await this.#sweep(progress);
+        return { nonce };
+      }
+      case 'held':
+        return own && names.take(own, 'holder');
+      case 'excluded':
+        for (const lock of progress.locks) if (lock !== own) await names.lose(lock);
+        return this.#prime(progress);
+      case 'released': {
+        const message = own && { nonce: await this.#writeNonce() };
+        this.#releasedMs = this.#input.clock.now();
+        return message;
+      }
+      case 'reacquired':
+        return this.#reacquire(progress);
+      case 'namespace-identity-closed':
+        await names.checkRace();
+        return this.#closeNamespace(undefined);
+      case 'attested':
+        // A name outlives its creator, so nothing can have released it.
+        return undefined;
+      default:
+        return assertNever(phase, 'phase');
+    }
+  }
+
+  async #prepare({ topology }: Progress): Promise<{ nonce: string } | undefined> {
+    const { rank } = this.#input;
+    this.#root = await this.#descriptors.openAnchoredRoot();
+    if (this.#sweeps(topology))
+      this.#oldNonceFiles = await retryProofStep(this.#input, () => this.#nonceFiles.list());
+    const place = topology.representatives.indexOf(rank);
+    if (place < 0) return undefined;
+    const making = this.bounded('making the nonce file', () => this.#nonceFiles.open());
+    if (this.#names !== null) return { nonce: await making };
+    const [nonce] = await Promise.all([
+      making,
+      // An earlier generation created the lock file. If it is missing now, opening it must fail.
+      this.#descriptors.isProvedBefore ? undefined : this.#makeLock(place),
+      ...freeLockOwnersOf(topology, rank).map((owner) => this.#descriptors.openFreeLock(owner)),
+    ]);
+    return { nonce };
+  }
+
+  /** Creates the lock file with its record, unless it exists. */
+  async #makeLock(file: number): Promise<void> {
+    const { directory, epoch, view } = this.#input;
+    const name = layout.clusterLock(view, file);
+    const found = await retryProofStep(this.#input, () =>
+      this.bounded('preparing the cluster lock', () =>
+        opened(this.#root).prepareLock(name, this.#record),
+      ),
+    );
+    if (found !== 'different') return;
+    throw lockError(LOCK_FAILURES.foreign(directory.hostPath(`${layout.state(epoch)}/${name}`)));
+  }
+
+  /**
+   * Every master opens every lock file before any is locked, because SMB refuses that afterwards
+   * [P-66].
+   */
+  async #open(progress: Progress): Promise<undefined> {
+    const { rank } = this.#input;
+    const { locks } = progress;
+    await this.#sweep(progress);
+    const root = opened(this.#root);
+    const opening = callForEach(locks, async ({ file }) => {
+      this.#locks.set(file, await this.#descriptors.openLock(root, file));
+    });
+    [this.#free] = await Promise.all([this.#descriptors.openFreeLock(rank), opening]);
+  }
+
+  /** Only the first proof of a view sweeps: a later one would remove files that renewals keep. */
+  #sweeps(topology: Progress['topology']): boolean {
+    const { rank, generation } = this.#input;
+    const isFirst = this.#names === null ? !this.#descriptors.isProvedBefore : generation === 0n;
+    return rank === topology.members[0]?.rank && isFirst;
+  }
+
+  async #sweep({ topology, nonceFiles }: Progress): Promise<void> {
+    if (this.#sweeps(topology))
+      await this.bounded('sweeping old nonce files', () =>
+        this.#nonceFiles.sweep(this.#oldNonceFiles, new Set(nonceFiles.values())),
+      );
+  }
+
+  async #take(lock: ProofLock, failure: (state: string) => string): Promise<undefined> {
+    const outcome = await this.#tryExclusive(this.#lockOf(lock));
+    if (outcome.kind !== 'acquired') throw lockError(failure(stateOf(outcome)));
+  }
+
+  async #contend(progress: Progress): Promise<undefined> {
+    const { rank } = this.#input;
+    const others = progress.locks.filter(({ holder }) => holder !== rank);
+    const tries = await callForEach(others, async (lock) => {
+      const descriptor = this.#lockOf(lock);
+      const outcome = await this.#tryExclusive(descriptor);
+      // Release a wrongly granted lock at once.
+      if (outcome.kind === 'acquired') await this.#descriptors.close(descriptor);
+      return { lock, outcome };
+    });
+    for (const { lock, outcome } of tries) {
+      if (outcome.kind === 'acquired') throw lockError(LOCK_FAILURES.granted(lock.holder));
+      if (outcome.kind === 'failed') throw lockError(LOCK_FAILURES.contending(stateOf(outcome)));
+    }
+    await this.#takeFreeLock();
+    return this.#prime(progress);
+  }
+
+  /**
+   * Reads the holder's file before it is rewritten, because only a client that has cached it can
+   * show it stale.
+   */
+  async #prime({ locks, nonceFiles }: Progress): Promise<undefined> {
+    const { rank, clock, deadlineMs } = this.#input;
+    const before = locks.find(({ successor }) => successor === rank);
+    if (before !== undefined)
+      await primeWhenVisible(
+        { nonceFiles: this.#nonceFiles, bounded: this.bounded, clock, deadlineMs },
+        nonceFiles.get(before.holder) ?? '',
+      );
+  }
+
+  /**
+   * Takes a lock that no master holds. Refusals prove nothing if this master is refused every lock
+   * [P-85].
+   */
+  async #takeFreeLock(): Promise<void> {
+    const free = opened(this.#free);
+    const outcome = await this.#tryExclusive(free);
+    await this.#descriptors.close(free);
+    if (outcome.kind === 'contended') throw lockError(LOCK_FAILURES.second);
+    if (outcome.kind === 'failed') throw lockError(LOCK_FAILURES.free(stateOf(outcome)));
+  }
+
+  /**
+   * Writes the nonce just before the release, so that the successor's cache has no time to expire
+   * by itself.
+   */
+  async #release(lock: ProofLock): Promise<{ nonce: string }> {
+    const nonce = await this.#writeNonce();
+    // Closing the descriptor releases the lock.
+    await this.#descriptors.close(this.#lockOf(lock));
+    return { nonce };
+  }
+
+  #writeNonce(): Promise<string> {
+    return this.bounded('writing the nonce', () => this.#nonceFiles.write());
+  }
+
+  async #reacquire({ locks, nonceFiles, nonces }: Progress): Promise<{ ways: Way[] } | undefined> {
+    const { rank, clock } = this.#input;
+    const lock = locks.find(({ successor }) => successor === rank);
+    if (lock === undefined) return undefined;
+    const untilMs = 2 * clock.now() - this.#releasedMs;
+    await (this.#names?.take(lock, 'successor') ?? this.#take(lock, LOCK_FAILURES.released));
+    const [file, nonce] = [nonceFiles, nonces].map((by) => by.get(lock.holder) ?? '');
+    const read = (): NonceReadings => this.#nonceFiles.read(file ?? '', nonce ?? '');
+    let readings = await retryOutcome(
+      (step) => retryProofStep(this.#input, step),
+      async () => read(),
+      (found) => momentaryErrnoIn(Object.values(found).join()),
+    );
+    // The data may be as late as the message that announced it [P-42].
+    while (waysOf(readings).length < WAYS.length && clock.now() + POLL_MS <= untilMs) {
+      await clock.sleep(POLL_MS);
+      readings = read();
+    }
+    const ways = waysOf(readings);
+    if (this.#names === null) await this.#descriptors.close(this.#lockOf(lock));
+    if (ways.length === 0) throw lockError(LOCK_FAILURES.stale(readings));
+    return { ways };
+  }
+
+  /** Checks that the paths still lead to the directory and the lock file that were tested. */
+  async #closeNamespace(lock: ProofLock | undefined): Promise<undefined> {
+    const root = await this.#descriptors.openRoot();
+    if (!sameFile(root.identity, opened(this.#root).identity)) throw lockError(LOCK_FAILURES.root);
+    // `cleanUp` closes both descriptors.
+    if (lock !== undefined) await this.#descriptors.openLock(root, lock.file, true);
+  }
+
+  #tryExclusive(descriptor: LockDescriptor): Promise<LockOutcome> {
+    return this.bounded('taking the cluster lock', () => descriptor.tryExclusive());
+  }
+
+  #lockOf({ file }: ProofLock): LockDescriptor {
+    return opened(this.#locks.get(file));
+  }
+}

@@ -1,0 +1,213 @@
+/**
+ * Runs the visibility test of rules/visibility.ts on this master, as writer and as reader.
+ *
+ * Guarantee: resolves with a result, and each measurement ends by its deadline as long as the
+ * directory answers. The test removes its files, and the next view's proof removes any left by a
+ * crash. Not guaranteed: a resolution finer than the poll interval [P-111].
+ */
+import type { Clock } from '../../base/ports/clock.ts';
+import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
+import type { Random } from '../../base/ports/random.ts';
+import { sealRecord } from '../../base/records/envelope.ts';
+import type { Exchange } from '../../base/ports/exchange.ts';
+import type { PayloadVisibility } from '../../base/records/generated/payload-visibility.ts';
+import { layout } from '../../base/records/layout.ts';
+import { REGISTER_PAGE_BYTES, VISIBILITY_DEADLINE_MS } from '../../base/records/limits.ts';
+import {
+  admitVisibility,
+  beginVisibility,
+  visibilityOf,
+  visibilitySteps,
+  visibilityMessage,
+  type Visibility,
+  type VisibilityKind,
+  type VisibilityProgress,
+  type VisibilityStep,
+} from './rules/visibility.ts';
+import { describe, mustPropagate } from '../../base/ports/containment.ts';
+import { NONCE_FILE_BYTES_MAX, NONCE_BYTES, nonceIn, nonceLine } from './nonce-files.ts';
+import { NONCE } from '../../base/records/generated/nonce.ts';
+
+const POLL_MS_MAX = 10;
+
+export interface VisibilityContext {
+  readonly epoch: string;
+  readonly rank: number;
+  /** The representatives of the proof, ascending. */
+  readonly representatives: readonly number[];
+  readonly directory: SharedDirectory;
+  readonly clock: Clock;
+  readonly random: Random;
+  /**
+   * Creates an exchange with a new deadline for each phase, because some phases wait for slow
+   * readers.
+   */
+  readonly exchange: () => Exchange;
+}
+
+export const measureVisibility = async (context: VisibilityContext): Promise<Visibility> => {
+  const files = new VisibilityFiles(context);
+  let progress = beginVisibility(context.representatives);
+  try {
+    for (const step of visibilitySteps(context.representatives)) {
+      const message = await runStep(context, files, step, progress);
+      const exchanged = await context.exchange()(step.phase, message);
+      if (!exchanged.ok) return visibilityOf(progress, exchanged.error);
+      const admitted = admitVisibility(progress, step, exchanged.payloads);
+      if (!admitted.ok) return visibilityOf(progress, admitted.error);
+      progress = admitted.progress;
+    }
+    return visibilityOf(progress);
+  } catch (error) {
+    if (mustPropagate(error)) throw error;
+    return visibilityOf(progress, describe(error));
+  } finally {
+    await files.remove();
+  }
+};
+
+/**
+ * Runs this master's part of a step and returns its message, which reports any ordinary failure.
+ */
+const runStep = async (
+  context: VisibilityContext,
+  files: VisibilityFiles,
+  step: VisibilityStep,
+  progress: VisibilityProgress,
+): Promise<PayloadVisibility> => {
+  const { rank, representatives } = context;
+  const isWriter = rank === step.writer;
+  const isReader = !isWriter && representatives.includes(rank);
+  // After a failure, a master sends empty messages until the next writer's turn.
+  const hasFailed =
+    step.act !== 'prepare' && (progress.errors.has(rank) || progress.errors.has(step.writer));
+  try {
+    if (hasFailed) return visibilityMessage(rank);
+    if (step.act === 'prepare')
+      return visibilityMessage(rank, isWriter ? { name: await files.make() } : {});
+    if (step.act === 'write')
+      return visibilityMessage(rank, isWriter ? { nonce: await files.write(step.kind) } : {});
+    if (!isReader) return visibilityMessage(rank);
+    if (step.act === 'prime')
+      return visibilityMessage(rank, { error: await prime(context, progress) });
+    const isSeen = (): boolean => files.isSeen(step.kind, progress);
+    return visibilityMessage(rank, { delayMs: await delayUntil(context.clock, isSeen) });
+  } catch (error) {
+    if (mustPropagate(error)) throw error;
+    return visibilityMessage(rank, { error: describe(error) });
+  }
+};
+
+/** Milliseconds until the predicate holds, or null if it does not hold by the deadline. */
+const delayUntil = async (clock: Clock, isSeen: () => boolean): Promise<number | null> => {
+  const announcedMs = clock.now();
+  for (let pollMs = 1; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+    // Take the time before the read, because a slow read is not a delay of the write.
+    const afterMs = clock.now() - announcedMs;
+    if (afterMs > VISIBILITY_DEADLINE_MS) return null;
+    // Rounded to microseconds.
+    if (isSeen()) return Math.round(afterMs * 1000) / 1000;
+    await clock.sleep(pollMs);
+  }
+};
+
+const prime = async (context: VisibilityContext, progress: VisibilityProgress): Promise<string> => {
+  const { directory, clock, epoch } = context;
+  const root = layout.litmus(epoch);
+  const found = await delayUntil(clock, () => {
+    directory.listFresh(root);
+    return ENDINGS_PREPARED.every(
+      (ending) => readNonce(directory, `${root}/${progress.name}.${ending}`) !== null,
+    );
+  });
+  return found === null ? 'the files of the writer did not become visible in time' : '';
+};
+
+const ENDINGS_PREPARED = ['replaced', 'file'] as const;
+
+const readNonce = (directory: SharedDirectory, path: string): string | null => {
+  const bytes = directory.readFresh(path, NONCE_FILE_BYTES_MAX);
+  return bytes === null ? null : nonceIn(bytes);
+};
+
+/** Writes this master's test files, and reads those of other writers. */
+class VisibilityFiles {
+  readonly #context: VisibilityContext;
+  readonly #root: string;
+  #made: { readonly name: string; readonly register: RegisterWriter } | null = null;
+  #created: string | null = null;
+  #sequence = 0;
+
+  constructor(context: VisibilityContext) {
+    this.#context = context;
+    this.#root = layout.litmus(context.epoch);
+  }
+
+  /** Creates the files that later steps modify, and returns their name. */
+  async make(): Promise<string> {
+    const { directory, random } = this.#context;
+    const name = random.hex(NONCE_BYTES);
+    await directory.makeDirectory(this.#root);
+    const register = directory.createRegister(this.#path(name, 'file'), REGISTER_PAGE_BYTES);
+    this.#made = { name, register };
+    this.#rewrite(random.hex(NONCE_BYTES));
+    this.#rewrite(random.hex(NONCE_BYTES));
+    await directory.replace(this.#path(name, 'replaced'), this.#record(random.hex(NONCE_BYTES)));
+    return name;
+  }
+
+  async write(kind: VisibilityKind): Promise<string> {
+    const { directory, random } = this.#context;
+    const nonce = random.hex(NONCE_BYTES);
+    const name = this.#made?.name ?? '';
+    if (kind === 'in-place-rewrite') this.#rewrite(nonce);
+    else if (kind === 'replaced-file')
+      await directory.replace(this.#path(name, 'replaced'), this.#record(nonce));
+    else {
+      this.#created = nonce;
+      const path = this.#path(nonce, 'fresh');
+      await directory.createOnce(path, this.#record(nonce), { durable: false });
+    }
+    return nonce;
+  }
+
+  isSeen(kind: VisibilityKind, { name, nonce }: VisibilityProgress): boolean {
+    const { directory } = this.#context;
+    if (kind === 'replaced-file')
+      return readNonce(directory, this.#path(name, 'replaced')) === nonce;
+    if (kind === 'in-place-rewrite')
+      return readNonce(directory, this.#path(name, 'file')) === nonce;
+    // List first, because a client may cache a name as absent if it is looked up too early [P-2].
+    if (directory.listFresh(this.#root)?.includes(`${nonce}.fresh`) !== true) return false;
+    return readNonce(directory, this.#path(nonce, 'fresh')) === nonce;
+  }
+
+  /** Ignores errors, because the measurements are complete. */
+  async remove(): Promise<void> {
+    const { directory } = this.#context;
+    const made = this.#made;
+    made?.register.close();
+    const paths =
+      made === null ? [] : ENDINGS_PREPARED.map((ending) => this.#path(made.name, ending));
+    if (this.#created !== null) paths.push(this.#path(this.#created, 'fresh'));
+    for (const path of paths)
+      try {
+        await directory.remove(path);
+      } catch (error) {
+        if (mustPropagate(error)) throw error;
+      }
+  }
+
+  #rewrite(nonce: string): void {
+    this.#sequence += 1;
+    this.#made?.register.write(nonceLine(nonce, this.#sequence), this.#sequence);
+  }
+
+  #record(nonce: string): Uint8Array {
+    this.#sequence += 1;
+    return sealRecord({ schema: NONCE.schema, nonce, sequence: this.#sequence });
+  }
+
+  #path = (name: string, ending: 'file' | 'replaced' | 'fresh'): string =>
+    `${this.#root}/${name}.${ending}`;
+}

@@ -1,0 +1,174 @@
+/**
+ * The built-in procedures that every master serves: `flockstep.statistics`, `vote`, `stop`, `renew`
+ * and `steal`.
+ *
+ * Stop, renew and steal act on the process and not on the replier's state, so they have class
+ * `marked`: they are committed with their reply, then applied. Each effect is bound to the view in
+ * which it was requested, so it cannot stop or renew a later run that resumes the job. All three
+ * may be applied twice: a stop never becomes milder, and a requested generation begins only once.
+ */
+import {
+  isControlNothing,
+  whyControlNothing,
+} from '../../base/records/generated/control-nothing.ts';
+import {
+  isControlRenewal,
+  whyControlRenewal,
+} from '../../base/records/generated/control-renewal.ts';
+import { isControlSteal, whyControlSteal } from '../../base/records/generated/control-steal.ts';
+import { isControlStolen, whyControlStolen } from '../../base/records/generated/control-stolen.ts';
+import { isControlStop, whyControlStop } from '../../base/records/generated/control-stop.ts';
+import {
+  isControlStopping,
+  whyControlStopping,
+} from '../../base/records/generated/control-stopping.ts';
+import {
+  isControlVote,
+  whyControlVote,
+  type ControlVote,
+} from '../../base/records/generated/control-vote.ts';
+import {
+  isPayloadStatistics,
+  whyPayloadStatistics,
+  type PayloadStatistics,
+} from '../../base/records/generated/payload-statistics.ts';
+import type { MarkedProcedure, Procedure, ReadingProcedure } from './rules/procedure.ts';
+
+export type StopKind = 'drain' | 'now';
+
+/** The operations of a master that the built-in procedures use. */
+export interface ControlHooks {
+  readonly rank: number;
+  readonly view: number;
+  readonly statistics: () => PayloadStatistics;
+  readonly vote: () => Omit<ControlVote, 'rank' | 'view'>;
+  readonly stopping: () => StopKind | null;
+  readonly stop: (kind: StopKind) => void;
+  /** The generation of the next renewal, or why there can be none. */
+  readonly nextRenewal: () => { readonly generation: bigint } | { readonly refusal: string };
+  /** The newest generation that has begun or was requested. */
+  readonly renewedUpTo: () => bigint;
+  readonly renew: (generation: bigint) => void;
+  /** The number of leases whose command has not started. */
+  readonly unstartedLeases: () => number;
+  /** Releases up to `count` unstarted leases, and resolves once that is durable. */
+  readonly releaseLeases: (count: number) => Promise<void>;
+}
+
+export const checker =
+  (is: (value: unknown) => boolean, why: () => string) =>
+  (value: unknown): string =>
+    is(value) ? '' : why();
+
+const nothing = checker(isControlNothing, whyControlNothing);
+
+const statistics = (hooks: ControlHooks): ReadingProcedure => ({
+  name: 'flockstep.statistics',
+  effect: 'none',
+  checkArguments: nothing,
+  checkResult: checker(isPayloadStatistics, whyPayloadStatistics),
+  run: async () => ({ ok: true, result: hooks.statistics() }),
+});
+
+const vote = (hooks: ControlHooks): ReadingProcedure => ({
+  name: 'flockstep.vote',
+  effect: 'none',
+  checkArguments: nothing,
+  checkResult: checker(isControlVote, whyControlVote),
+  run: async () => ({
+    ok: true,
+    result: { rank: hooks.rank, view: hooks.view, ...hooks.vote() },
+  }),
+});
+
+interface Stop {
+  readonly view: number;
+  readonly kind: StopKind;
+}
+
+/** The stricter of the requested stop and the one in progress. */
+const stricter = (asked: StopKind, current: StopKind | null): StopKind =>
+  current === 'now' ? 'now' : asked;
+
+const stop = (hooks: ControlHooks): MarkedProcedure => ({
+  name: 'flockstep.stop',
+  effect: 'marked',
+  checkArguments: checker(isControlStop, whyControlStop),
+  checkResult: checker(isControlStopping, whyControlStopping),
+  prepare: async (args) => {
+    const { rank, view } = hooks;
+    const kind = stricter((args as { kind: StopKind }).kind, hooks.stopping());
+    const effect: Stop = { view, kind };
+    return { outcome: { ok: true, result: { rank, view, kind } }, effect };
+  },
+  apply: async (effect) => {
+    const { view, kind } = effect as Stop;
+    if (view === hooks.view) hooks.stop(kind);
+  },
+  isApplied: async (effect) => {
+    const { view, kind } = effect as Stop;
+    return view !== hooks.view || stricter(kind, hooks.stopping()) === hooks.stopping();
+  },
+});
+
+interface Renew {
+  readonly view: number;
+  readonly generation: string;
+}
+
+const renew = (hooks: ControlHooks): MarkedProcedure => ({
+  name: 'flockstep.renew',
+  effect: 'marked',
+  checkArguments: nothing,
+  checkResult: checker(isControlRenewal, whyControlRenewal),
+  prepare: async () => {
+    const next = hooks.nextRenewal();
+    if ('refusal' in next) return { outcome: { ok: false, text: next.refusal }, effect: null };
+    const effect: Renew = { view: hooks.view, generation: String(next.generation) };
+    return { outcome: { ok: true, result: { ...effect } }, effect };
+  },
+  apply: async (effect) => {
+    const { view, generation } = effect as Renew;
+    if (view === hooks.view) hooks.renew(BigInt(generation));
+  },
+  isApplied: async (effect) => {
+    const { view, generation } = effect as Renew;
+    return view !== hooks.view || BigInt(generation) <= hooks.renewedUpTo();
+  },
+});
+
+interface Steal {
+  readonly view: number;
+  readonly count: number;
+}
+
+/**
+ * The effect is stored in the ledger. Applying it twice only releases more unstarted leases, which
+ * is harmless.
+ */
+const steal = (hooks: ControlHooks): MarkedProcedure => ({
+  name: 'flockstep.steal',
+  effect: 'marked',
+  checkArguments: checker(isControlSteal, whyControlSteal),
+  checkResult: checker(isControlStolen, whyControlStolen),
+  prepare: async (args) => {
+    const { rank, view } = hooks;
+    const count = Math.min((args as { count: number }).count, hooks.unstartedLeases());
+    const effect: Steal | null = count === 0 ? null : { view, count };
+    return { outcome: { ok: true, result: { rank, view, count } }, effect };
+  },
+  apply: async (effect) => {
+    const { view, count } = effect as Steal;
+    if (view === hooks.view) await hooks.releaseLeases(count);
+  },
+  isApplied: async (effect) =>
+    (effect as Steal).view !== hooks.view || hooks.unstartedLeases() === 0,
+});
+
+export const controlProcedures = (hooks: ControlHooks): readonly Procedure[] => [
+  statistics(hooks),
+  vote(hooks),
+  stop(hooks),
+  renew(hooks),
+  steal(hooks),
+];

@@ -1,0 +1,276 @@
+/**
+ * Stores mail as files, in one mailbox per pair of endpoints:
+ *
+ *   epochs/<E>/calls/<replier>/<requester>/calls      written by the requester
+ *                                          replies    written by the replier
+ *                                          refusals   written by the replier, one per slot
+ *                                          noise      files that were set aside, at most NOISE_MAX
+ *
+ * Only its writer removes or replaces a file, and only its reader sets it aside. Only regular files
+ * of bounded size are read, and links are not followed. Files are not synced: the side that waits
+ * for an answer posts a lost file again.
+ */
+import { layout } from '../../base/records/layout.ts';
+import { parseMailName } from './rules/envelope.ts';
+import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
+import type {
+  Announcement,
+  MailKind,
+  MailReading,
+  PostedAnswer,
+  Posting,
+} from '../../base/ports/mail.ts';
+import { SerialQueue } from '../../base/ports/queues.ts';
+
+/** Limit on the files set aside per mailbox. Further ones are removed. */
+export const NOISE_MAX = 64;
+/** Limit on the names that `NoiseKeeper` remembers as already handled. */
+const NOISE_KNOWN_MAX = 1024;
+const NOISE_NAME_CHARACTERS = 80;
+
+const FOLDERS = { call: 'calls', reply: 'replies', refusal: 'refusals' } as const;
+const EXTENSION = '.json';
+
+const parentOf = (path: SharedPath): SharedPath => path.slice(0, path.lastIndexOf('/'));
+
+const leafOf = (path: SharedPath): string => path.slice(path.lastIndexOf('/') + 1);
+
+export const isEndpoint = (text: string): boolean => /^[a-z0-9][a-z0-9-]{0,31}$/.test(text);
+
+/**
+ * The file name of a piece of mail, without the extension. Refusals share one name per slot, so
+ * that a new one replaces the old one. Refusals of openings share one name per life of the
+ * requester.
+ */
+export const stemOf = (kind: MailKind, name: string): string => {
+  if (kind !== 'refusal') return name;
+  const parsed = parseMailName(name);
+  if (parsed === null) return name;
+  return parsed.kind === 'slot' ? `${parsed.session}.${parsed.slot}` : `${parsed.tag}.o`;
+};
+
+export const fileOf = (kind: MailKind, name: string): string => `${stemOf(kind, name)}${EXTENSION}`;
+
+const isRefusalStem = (stem: string): boolean => /^[0-9a-f]{32}\.(o|0|[1-9][0-9]{0,9})$/.test(stem);
+
+const isStem = (kind: MailKind, stem: string): boolean =>
+  kind === 'refusal' ? isRefusalStem(stem) : parseMailName(stem) !== null;
+
+/** Temporary files of writers and editors, which are ignored. */
+const isTemporary = (name: string): boolean => /^\.|~$|\.tmp$/.test(name);
+
+export interface FoldersContext {
+  readonly epoch: string;
+  readonly endpoint: string;
+  readonly directory: SharedDirectory;
+}
+
+export interface FolderListing {
+  readonly mail: readonly Announcement[];
+  /**
+   * Files whose names are not valid mail names. Here `name` is the file name with its extension.
+   */
+  readonly noise: readonly Announcement[];
+  /** The endpoints that have a folder for calls. */
+  readonly repliers: readonly string[];
+}
+
+export class MailFolders {
+  readonly endpoint: string;
+  private readonly epoch: string;
+  private readonly directory: SharedDirectory;
+  private readonly made = new Set<SharedPath>();
+
+  constructor(context: FoldersContext) {
+    this.endpoint = context.endpoint;
+    this.epoch = context.epoch;
+    this.directory = context.directory;
+  }
+
+  /**
+   * Creates this endpoint's folder and its parents early, so that no client caches them as absent.
+   */
+  async open(): Promise<void> {
+    await this.directory.makeDirectory(layout.callsTo(this.epoch, this.endpoint));
+  }
+
+  /**
+   * Writes a file. Returns 'conflict' and changes nothing if the name exists with other content.
+   */
+  async write(to: string, kind: MailKind, name: string, text: string): Promise<Posting> {
+    const folder = this.folder(this.endpoint, to, kind);
+    const path = `${folder}/${fileOf(kind, name)}`;
+    await this.make(folder);
+    const bytes = Buffer.from(text, 'utf8');
+    const create = (): Promise<{ outcome: 'created' | 'exists' }> =>
+      this.directory.createOnce(path, bytes, { durable: false });
+    if ((await create()).outcome === 'created') return 'posted';
+    if (kind !== 'refusal') return 'conflict';
+    // Remove and create instead of renaming over the file, which is slow or refused on some mounts.
+    // The replacement need not be atomic.
+    await this.directory.remove(path);
+    return (await create()).outcome === 'created' ? 'posted' : 'conflict';
+  }
+
+  /** Removes a file that this endpoint wrote. */
+  async remove(to: string, kind: MailKind, name: string): Promise<void> {
+    const folder = this.folder(this.endpoint, to, kind);
+    await this.directory.remove(`${folder}/${fileOf(kind, name)}`);
+  }
+
+  read({ from, kind, name }: Announcement, maxBytes: number): MailReading {
+    const folder = this.folder(from, this.endpoint, kind);
+    const path = `${folder}/${fileOf(kind, name)}`;
+    let reading = this.directory.examine(path, maxBytes);
+    if (reading.kind === 'absent') {
+      // The file was announced, so the client may have cached its absence. Fresh listings clear
+      // that cache.
+      if (!this.isListed(path)) return reading;
+      reading = this.directory.examine(path, maxBytes);
+    }
+    if (reading.kind !== 'bytes') return reading;
+    const text = Buffer.from(reading.bytes).toString('utf8');
+    return { kind: 'text', text, bytes: reading.bytes.length };
+  }
+
+  /**
+   * Lists the calls, replies and refusals for this endpoint from the senders that `isMeant`
+   * accepts. It descends by listings, so that it never looks up a name that may be absent.
+   */
+  list(isMeant: (endpoint: string) => boolean = () => true): FolderListing {
+    const mail: Announcement[] = [];
+    const noise: Announcement[] = [];
+    const listFolder = (from: string, kind: MailKind): void => {
+      const folder = this.folder(from, this.endpoint, kind);
+      if (!this.names(parentOf(folder)).includes(FOLDERS[kind])) return;
+      for (const file of this.names(folder)) {
+        if (isTemporary(file)) continue;
+        const stem = file.endsWith(EXTENSION) ? file.slice(0, -EXTENSION.length) : '';
+        if (isStem(kind, stem)) mail.push({ from, kind, name: stem });
+        else noise.push({ from, kind, name: file });
+      }
+    };
+    const repliers = this.names(layout.calls(this.epoch)).filter(isEndpoint);
+    if (repliers.includes(this.endpoint))
+      for (const from of this.names(layout.callsTo(this.epoch, this.endpoint)))
+        if (isEndpoint(from) && isMeant(from)) listFolder(from, 'call');
+    for (const replier of repliers) {
+      if (!isMeant(replier)) continue;
+      if (!this.names(layout.callsTo(this.epoch, replier)).includes(this.endpoint)) continue;
+      listFolder(replier, 'reply');
+      listFolder(replier, 'refusal');
+    }
+    return { mail, noise, repliers };
+  }
+
+  /**
+   * Whether any mail folder was ever created. This lists a parent that always exists, to avoid
+   * caching an absence.
+   */
+  exist(): boolean {
+    return this.names(layout.state(this.epoch)).includes(leafOf(layout.calls(this.epoch)));
+  }
+
+  /**
+   * The call files that this endpoint has in repliers' mailboxes. At startup they are leftovers of
+   * an earlier life.
+   */
+  ownCalls(): readonly { readonly to: string; readonly name: string }[] {
+    return this.names(layout.calls(this.epoch))
+      .filter(isEndpoint)
+      .filter((to) => this.names(layout.callsTo(this.epoch, to)).includes(this.endpoint))
+      .flatMap((to) =>
+        this.names(this.folder(this.endpoint, to, 'call'))
+          .filter(
+            (file) => file.endsWith(EXTENSION) && isStem('call', file.slice(0, -EXTENSION.length)),
+          )
+          .map((file) => ({ to, name: file.slice(0, -EXTENSION.length) })),
+      );
+  }
+
+  /** The reply and refusal files that this endpoint has written. */
+  answers(): readonly PostedAnswer[] {
+    return this.names(layout.callsTo(this.epoch, this.endpoint))
+      .filter(isEndpoint)
+      .flatMap((to) =>
+        (['reply', 'refusal'] as const).flatMap((kind) =>
+          this.names(this.folder(this.endpoint, to, kind))
+            .filter((file) => file.endsWith(EXTENSION) && !isTemporary(file))
+            .map((file) => ({ to, kind, name: file.slice(0, -EXTENSION.length) })),
+        ),
+      );
+  }
+
+  /**
+   * Moves a file to the `noise` folder, or removes it if that is full. `file` includes the
+   * extension.
+   */
+  async setAside({ from, kind }: Pick<Announcement, 'from' | 'kind'>, file: string): Promise<void> {
+    const folder = this.folder(from, this.endpoint, kind);
+    const noise = `${parentOf(folder)}/noise`;
+    await this.make(noise);
+    const kept = new Set(this.directory.listFresh(noise) ?? []);
+    const leaf = `${kind}.${file}`.slice(0, NOISE_NAME_CHARACTERS);
+    for (let count = 0; count < NOISE_MAX && kept.size < NOISE_MAX; count++) {
+      const target = count === 0 ? leaf : `${leaf}.${count}`;
+      if (!kept.has(target)) return this.directory.move(`${folder}/${file}`, `${noise}/${target}`);
+    }
+    await this.directory.remove(`${folder}/${file}`);
+  }
+
+  private async make(folder: SharedPath): Promise<void> {
+    if (!this.made.has(folder)) await this.directory.makeDirectory(folder);
+    this.made.add(folder);
+  }
+
+  private names(path: SharedPath): readonly string[] {
+    return this.directory.listFresh(path) ?? [];
+  }
+
+  /** Whether fresh listings show each component of the path, starting from the `calls` folder. */
+  private isListed(path: SharedPath): boolean {
+    let folder = layout.calls(this.epoch);
+    for (const name of path.slice(folder.length + 1).split('/')) {
+      if (!this.names(folder).includes(name)) return false;
+      folder = `${folder}/${name}`;
+    }
+    return true;
+  }
+
+  /** A call and its answers share the mailbox below the replier's folder. */
+  private folder(from: string, to: string, kind: MailKind): SharedPath {
+    const [replier, requester] = kind === 'call' ? [to, from] : [from, to];
+    return `${layout.mailbox(this.epoch, replier, requester)}/${FOLDERS[kind]}`;
+  }
+}
+
+/** Sets unrecognised files aside in the background, with one attempt per name. */
+export class NoiseKeeper {
+  private readonly folders: MailFolders;
+  private readonly known = new Set<string>();
+  private readonly moves = new SerialQueue();
+
+  constructor(folders: MailFolders) {
+    this.folders = folders;
+  }
+
+  /** The number of unrecognised names seen so far. */
+  get count(): number {
+    return this.known.size;
+  }
+
+  take(noise: readonly Announcement[]): void {
+    for (const each of noise) {
+      const key = `${each.from} ${each.kind} ${each.name}`;
+      if (this.known.has(key) || this.known.size >= NOISE_KNOWN_MAX) continue;
+      this.known.add(key);
+      const move = (): Promise<void> => this.folders.setAside(each, each.name);
+      // A file that cannot be moved is harmless, because it is never read.
+      this.moves.run(move).catch(() => undefined);
+    }
+  }
+
+  settled(): Promise<void> {
+    return this.moves.idle();
+  }
+}

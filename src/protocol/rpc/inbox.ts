@@ -1,0 +1,282 @@
+/**
+ * Tracks the calls that are announced to a replier, and decides when each is read and judged. A
+ * call stays announced until its requester has received the answer.
+ *
+ * An answered call is not handed out again while it stays announced, unless its text changes. A
+ * refused call therefore cannot be executed later, when the reason for the refusal is gone. Calls
+ * that their sender never withdraws are set aside after LINGER_MS. A sender with many calls cannot
+ * delay other senders.
+ */
+import { messageOf } from '../../base/records/errors.ts';
+import type { Log } from '../../base/ports/log.ts';
+import type { Announcement, MailPort, MailReading } from '../../base/ports/mail.ts';
+
+/** Limit on the calls of one sender that are handled per round. */
+const ROUND_MAX = 64;
+/** Backoff for rereading a call that seems torn, or is announced but not yet visible. */
+const REREAD_MS_MIN = 20;
+const REREAD_MS_MAX = 1_000;
+const RECHECK_MS_MIN = 1_000;
+const RECHECK_MS_MAX = 30_000;
+/** How long a call may stay announced after it was refused or its reply was superseded. */
+export const LINGER_MS = 60_000;
+
+interface Entry {
+  readonly call: Announcement;
+  state:
+    | 'taken'
+    | 'replied'
+    /** Refused, or its reply was superseded. It is set aside after LINGER_MS. */
+    | 'over'
+    | 'torn'
+    | 'absent'
+    | 'again'
+    | 'gone'
+    | 'aside';
+  /** The end of the text at the last read. It includes the digest, so it identifies the text. */
+  seen: string | null;
+  sinceMs: number;
+  dueMs: number;
+  pauseMs: number;
+  /** Whether a request of this name is executing, even if its text has changed since. */
+  isRunning: boolean;
+  /** How many times its procedure has thrown. */
+  throws: number;
+  round: number;
+}
+
+export interface Picked {
+  readonly from: string;
+  readonly name: string;
+  readonly mail: Extract<MailReading, { kind: 'text' | 'too-large' }>;
+  /** The text seemed torn but has not changed for `growMs`, so it is judged as it is. */
+  readonly isStable: boolean;
+}
+
+export interface InboxContext {
+  readonly mail: MailPort;
+  readonly log: Log;
+  readonly bytesMax: number;
+  /** How long text that seems torn is given to become complete. */
+  readonly growMs: number;
+  /** Called when a call is no longer announced. */
+  readonly gone: (from: string, name: string) => void;
+  /** Whether the reply to this call is still the published reply of its slot. */
+  readonly isHeld: (from: string, name: string) => boolean;
+  /** Called when an answered call is still announced, because its reply may have been lost. */
+  readonly repeat: (from: string, name: string) => void;
+}
+
+const tailOf = (reading: Picked['mail']): string =>
+  reading.kind === 'text' ? reading.text.slice(-80) : `${reading.bytes}`;
+
+const keyOf = (from: string, name: string): string => `${from} ${name}`;
+
+export class Inbox {
+  private readonly context: InboxContext;
+  private readonly entries = new Map<string, Entry>();
+  private readonly moving = new Set<Promise<void>>();
+  private round = 0;
+  noise = 0;
+
+  constructor(context: InboxContext) {
+    this.context = context;
+  }
+
+  /** Passes each announced call that is due to `take`. Returns the time of the next poll. */
+  poll(nowMs: number, take: (picked: Picked) => void): number {
+    const taken = new Map<string, number>();
+    let nextMs = Infinity;
+    this.round += 1;
+    for (const call of this.context.mail.announced()) {
+      if (call.kind !== 'call') continue;
+      const entry = this.entries.get(keyOf(call.from, call.name));
+      if (entry !== undefined) {
+        entry.round = this.round;
+        // The call is announced again, perhaps with different text.
+        if (entry.state === 'gone') entry.dueMs = nowMs;
+        if (entry.dueMs > nowMs) {
+          nextMs = Math.min(nextMs, entry.dueMs);
+          continue;
+        }
+      }
+      const count = taken.get(call.from) ?? 0;
+      if (count >= ROUND_MAX) {
+        nextMs = nowMs;
+        continue;
+      }
+      taken.set(call.from, count + 1);
+      this.consider(entry ?? this.begin(call, nowMs), nowMs, take);
+    }
+    this.forgetGone();
+    return nextMs;
+  }
+
+  /** Records that a call has begun to execute. */
+  began(from: string, name: string, nowMs: number): void {
+    const entry = this.entries.get(keyOf(from, name));
+    if (entry === undefined) return;
+    entry.isRunning = true;
+    this.backOff(entry, nowMs, REREAD_MS_MIN);
+  }
+
+  ended(from: string, name: string): void {
+    const entry = this.entries.get(keyOf(from, name));
+    if (entry !== undefined) entry.isRunning = false;
+  }
+
+  /** Records that a call was answered. */
+  answered(from: string, name: string, as: 'reply' | 'refusal', nowMs: number): void {
+    const entry = this.entries.get(keyOf(from, name));
+    if (entry === undefined) return;
+    entry.state = as === 'reply' ? 'replied' : 'over';
+    this.backOff(entry, nowMs, RECHECK_MS_MIN);
+    entry.sinceMs = nowMs;
+  }
+
+  /** Records that a call seems torn. It is not answered until it changes or `growMs` has passed. */
+  torn(from: string, name: string, nowMs: number): void {
+    const entry = this.entries.get(keyOf(from, name));
+    if (entry === undefined) return;
+    entry.sinceMs = nowMs;
+    entry.state = 'torn';
+    this.backOff(entry, nowMs, REREAD_MS_MIN);
+    entry.dueMs = Math.min(entry.dueMs, entry.sinceMs + this.context.growMs);
+  }
+
+  /** Counts a throw of the call's procedure, and returns the total. */
+  threw(from: string, name: string): number {
+    const entry = this.entries.get(keyOf(from, name));
+    if (entry === undefined) return 1;
+    entry.throws += 1;
+    return entry.throws;
+  }
+
+  scheduleRetry(from: string, name: string, nowMs: number): void {
+    const entry = this.entries.get(keyOf(from, name));
+    if (entry === undefined) return;
+    entry.state = 'again';
+    entry.dueMs = nowMs + REREAD_MS_MIN * 2 ** entry.throws;
+  }
+
+  /** Leaves a call unanswered, to be judged again after a backoff. */
+  defer(from: string, name: string, nowMs: number): void {
+    const entry = this.entries.get(keyOf(from, name));
+    if (entry === undefined) return;
+    entry.state = 'again';
+    this.backOff(entry, nowMs, REREAD_MS_MIN);
+  }
+
+  setAside(from: string, name: string): void {
+    const entry = this.entries.get(keyOf(from, name));
+    if (entry !== undefined) this.moveAside(entry);
+  }
+
+  /** Sets aside the answered calls of a session that has ended, other than `except`. */
+  setAsideSession(from: string, session: string, except: string): void {
+    for (const entry of this.entries.values()) {
+      const { call, state } = entry;
+      const isOfSession = call.from === from && call.name.startsWith(`${session}.`);
+      const isAnswered = state === 'replied' || state === 'over';
+      if (isOfSession && isAnswered && call.name !== except) this.moveAside(entry);
+    }
+  }
+
+  /** Forgets all calls, so that they are judged again. */
+  clear(): void {
+    this.entries.clear();
+  }
+
+  async settled(): Promise<void> {
+    while (this.moving.size > 0) await Promise.all(this.moving);
+  }
+
+  private begin(call: Announcement, nowMs: number): Entry {
+    const entry: Entry = {
+      call,
+      state: 'again',
+      seen: null,
+      sinceMs: nowMs,
+      dueMs: nowMs,
+      pauseMs: 0,
+      isRunning: false,
+      throws: 0,
+      round: this.round,
+    };
+    this.entries.set(keyOf(call.from, call.name), entry);
+    return entry;
+  }
+
+  /** Schedules the next read, doubling the previous delay. */
+  private backOff(entry: Entry, nowMs: number, leastMs: number): void {
+    const mostMs = leastMs === RECHECK_MS_MIN ? RECHECK_MS_MAX : REREAD_MS_MAX;
+    entry.pauseMs = Math.min(Math.max(leastMs, 2 * entry.pauseMs), mostMs);
+    entry.dueMs = nowMs + entry.pauseMs;
+  }
+
+  private consider(entry: Entry, nowMs: number, take: (picked: Picked) => void): void {
+    const { mail, bytesMax, growMs, isHeld, repeat } = this.context;
+    const { from, name } = entry.call;
+    const isOver = entry.state === 'over' || (entry.state === 'replied' && !isHeld(from, name));
+    if (isOver && nowMs - entry.sinceMs >= LINGER_MS) return this.moveAside(entry);
+    const reading = mail.read(entry.call, bytesMax);
+    if (reading.kind === 'odd') return this.moveAside(entry);
+    if (reading.kind === 'absent') {
+      if (entry.state === 'again') entry.state = 'absent';
+      return this.backOff(entry, nowMs, REREAD_MS_MIN);
+    }
+    const isSame = tailOf(reading) === entry.seen;
+    if (isSame && entry.isRunning) return this.backOff(entry, nowMs, REREAD_MS_MIN);
+    if (isSame && isOver) {
+      this.backOff(entry, nowMs, RECHECK_MS_MIN);
+      entry.dueMs = Math.min(entry.dueMs, entry.sinceMs + LINGER_MS);
+      return;
+    }
+    // This is not a new request, so it is not judged. An abandoned file must not renew its client's
+    // lease.
+    if (isSame && entry.state === 'replied') {
+      repeat(from, name);
+      return this.backOff(entry, nowMs, RECHECK_MS_MIN);
+    }
+    const isStable = entry.state === 'torn' && nowMs - entry.sinceMs >= growMs;
+    if (isSame && entry.state === 'torn' && !isStable) {
+      this.backOff(entry, nowMs, REREAD_MS_MIN);
+      entry.dueMs = Math.min(entry.dueMs, entry.sinceMs + growMs);
+      return;
+    }
+    if (!isSame) entry.pauseMs = 0;
+    entry.seen = tailOf(reading);
+    if (entry.state !== 'torn') entry.state = 'taken';
+    entry.dueMs = Infinity;
+    take({ from, name, mail: reading, isStable });
+  }
+
+  private forgetGone(): void {
+    for (const entry of this.entries.values()) {
+      if (entry.round === this.round) continue;
+      const { from, name } = entry.call;
+      if (!entry.isRunning) this.entries.delete(keyOf(from, name));
+      else if (entry.state === 'gone') continue;
+      // A running call has no reply yet, but other text under its name may have a refusal to
+      // withdraw.
+      entry.state = 'gone';
+      entry.seen = null;
+      this.context.gone(from, name);
+    }
+  }
+
+  private moveAside(entry: Entry): void {
+    if (entry.state === 'aside') return;
+    const { mail, log, gone } = this.context;
+    const { from, name } = entry.call;
+    entry.state = 'aside';
+    entry.dueMs = Infinity;
+    this.noise += 1;
+    gone(from, name);
+    const moving = mail.setAside(entry.call).catch((error: unknown) => {
+      log.warn({ from, name, error: messageOf(error) }, 'mail could not be set aside');
+    });
+    this.moving.add(moving);
+    void moving.then(() => this.moving.delete(moving));
+  }
+}

@@ -1,0 +1,136 @@
+/**
+ * Describes a life record, or a segment of a replier's journal or a requester's outbox. A segment
+ * is replayed by the same recovery code that repliers and requesters use.
+ *
+ * Other segments are not read. The states of procedures are not shown, because their reducers
+ * belong to the user's program.
+ */
+import { isCallOutboxSession } from '../../../base/records/generated/call-outbox-session.ts';
+import { recoverOutbox } from '../rules/requester/outbox.ts';
+import { describeCall } from './mail.ts';
+import type { CallLife } from '../../../base/records/generated/call-life.ts';
+import { recover, type Recovery } from '../rules/replier/recovery.ts';
+import { readSegment } from '../rules/segment.ts';
+import type { CallTable, SessionEntry } from '../rules/replier/table.ts';
+import { U32_MAX } from '../rules/sequence.ts';
+import {
+  fact,
+  tally,
+  moreFact,
+  type Fact,
+  type InspectContext,
+  type Description,
+  type OptionalFact,
+} from '../../../base/records/inspection.ts';
+import { plural } from '../../../base/strings/words.ts';
+import { parseJson } from '../../../base/strings/json.ts';
+
+export const describeLife = (life: CallLife, context: InspectContext): Description => {
+  const named = /^([1-9][0-9]{0,9})\.json$/.exec(context.name)?.[1];
+  return {
+    headline: `number ${life.life} of the writer of this journal`,
+    facts: [fact('begun by', life.incarnation)],
+    findings: named === undefined || Number(named) === life.life ? [] : [`is named life ${named}`],
+  };
+};
+
+const SESSIONS_SHOWN = 16;
+
+const sessionFact = ({ record, slots }: SessionEntry): Fact => {
+  const used = slots.filter(({ state }) => state !== 'free');
+  const keptBytes = slots.reduce((sum, { body }) => sum + Buffer.byteLength(body), 0);
+  const states = used.length === 0 ? 'none used' : tally(used.map(({ state }) => state));
+  return fact(
+    'session',
+    `${record.session} of ${record.requester}: ${plural(slots.length, 'slot')} (${states}), ` +
+      `${plural(keptBytes, 'byte')} of replies kept${record.dead ? ', answers retries only' : ''}`,
+  );
+};
+
+const tableFacts = (table: CallTable): OptionalFact[] => {
+  const sessions = [...table.sessions.values()];
+  return [
+    fact(
+      'made so far',
+      `${plural(table.clientsMade, 'client')}, ${plural(table.sessionsMade, 'session')}`,
+    ),
+    ...[...table.clients.values()]
+      .slice(0, SESSIONS_SHOWN)
+      .map(({ clientId, owner, principal, confirmed }) =>
+        fact(
+          'client',
+          `${clientId}: ${owner}, principal ${principal.id}${confirmed ? '' : ', not confirmed'}`,
+        ),
+      ),
+    ...sessions.slice(0, SESSIONS_SHOWN).map(sessionFact),
+    moreFact(sessions.length, SESSIONS_SHOWN, 'sessions'),
+    table.states.size > 0 && fact('state of', [...table.states.keys()].join(', ')),
+    table.pending.size > 0 && fact('to be applied', plural(table.pending.size, 'effect')),
+  ];
+};
+
+const recoveryFindings = (recovery: Recovery): string[] => {
+  if (recovery.kind === 'refused') return [`a replier would not start from it: ${recovery.reason}`];
+  const { damaged, lostSessions, lostClients } = recovery.report;
+  return [
+    ...damaged.map(({ line, reason }) => `line ${line} cannot be read: ${reason}`),
+    ...(lostSessions.length === 0 ? [] : [`lost with it: session ${lostSessions.join(', ')}`]),
+    ...(lostClients.length === 0 ? [] : [`lost with it: client ${lostClients.join(', ')}`]),
+  ];
+};
+
+/** A stand-in reducer. Only the names of states are shown, so effects need not be applied. */
+const keepState = (_procedure: string, state: unknown): unknown => state ?? null;
+
+const linesFacts = (lines: readonly string[], isCut: boolean): OptionalFact[] => [
+  fact('lines', `${isCut ? lines.length - 1 : lines.length}`),
+  isCut && fact('last line', 'not whole: it was not committed'),
+];
+
+export const describeJournal = (bytes: Uint8Array): Description => {
+  const { lines, isCut } = readSegment(bytes);
+  const recovery = recover({ lines, isCut }, { life: U32_MAX, reduce: keepState });
+  const facts = linesFacts(lines, isCut);
+  const findings = recoveryFindings(recovery);
+  if (recovery.kind === 'refused') return { headline: 'of a replier', facts, findings };
+  const { table, position } = recovery;
+  return {
+    headline:
+      `of a replier, up to commit ${position.number}: ` +
+      `${plural(table.clients.size, 'client')}, ${plural(table.sessions.size, 'session')}`,
+    facts: [...facts, ...tableFacts(table)],
+    findings,
+  };
+};
+
+export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Description => {
+  const { lines, isCut } = readSegment(bytes);
+  // `recoverOutbox` reports damaged lines.
+  const last = lines.map(parseJson).findLast((line) => isCallOutboxSession(line));
+  const { epoch = '', from: endpoint = '', to: peer = '' } = last ?? {};
+  const whose = last === undefined ? 'of a requester' : `of ${endpoint} for calls to ${peer}`;
+  const facts = linesFacts(lines, isCut);
+  const recovered = recoverOutbox({ epoch, endpoint, peer }, lines, isCut);
+  if (recovered.kind === 'fresh')
+    return {
+      headline: `${whose}: nothing to go on with`,
+      facts,
+      findings:
+        recovered.reason === ''
+          ? []
+          : [
+              `a requester would begin anew, and not learn what became of its calls: ${recovered.reason}`,
+            ],
+    };
+  const { record, out } = recovered;
+  return {
+    headline: `${whose}: ${plural(out.length, 'call')} without a known outcome`,
+    facts: [
+      ...facts,
+      fact('session', `${record.session}, ${plural(record.limits.slots, 'slot')}`),
+      ...out.map(({ slot, sequence, call }) =>
+        fact(`slot ${slot}`, `sequence ${sequence}: ${describeCall(call, context).headline}`),
+      ),
+    ],
+  };
+};

@@ -1,0 +1,281 @@
+/**
+ * Describes calls and replies: caller, replier, steps and outcome, and checks their consistency.
+ *
+ * Whether a call was executed is not shown, because only the replier's journal records that.
+ */
+import {
+  PROCEDURE_NULL,
+  PROCEDURE_STEPS,
+  PROGRAM,
+  PROGRAM_VERSION,
+  openCall,
+  openReply,
+  parseMailName,
+  workDigestOf,
+  type Call,
+  type CallStep,
+  type Reply,
+} from '../rules/envelope.ts';
+import { isVerified, principalOf, VERIFIER } from '../rules/authentication.ts';
+import { envelopeText } from '../rules/bells.ts';
+import { acceptName, authName, REJECT, rejectName, STATUS, statusName } from '../rules/status.ts';
+import { isBell } from '../../../base/records/generated/bell.ts';
+import type { Frame } from '../../../base/records/record-kinds.ts';
+import { isReplyBody, type ReplyBody } from '../../../base/records/generated/reply-body.ts';
+import {
+  isStepSequence,
+  type StepSequence,
+} from '../../../base/records/generated/step-sequence.ts';
+import { unpackBatch } from '../../../base/records/legacy/call-batches.ts';
+import {
+  fact,
+  jsonLine,
+  short,
+  describeOpened,
+  moreFact,
+  type Fact,
+  type InspectContext,
+  type Description,
+  type OptionalFact,
+} from '../../../base/records/inspection.ts';
+
+const headerOf = (call: Call): StepSequence | null => {
+  const first = call.steps[0];
+  if (first?.step !== 'sequence') return null;
+  const header: unknown = first.arguments;
+  return isStepSequence(header) ? header : null;
+};
+
+/** Descriptions of the control steps. Other steps are shown by name alone. */
+const STEP_DESCRIPTIONS: Readonly<Record<string, string>> = {
+  sequence: 'header: session, slot and sequence number',
+  'exchange-id': 'makes a client known',
+  'create-session': 'makes a session',
+  'destroy-session': 'ends a session',
+  'destroy-client': 'ends a client',
+};
+
+const stepFact = (step: CallStep, index: number): Fact => {
+  const what = STEP_DESCRIPTIONS[step.step];
+  return fact(
+    `step ${index}`,
+    `${step.step}${what === undefined ? '' : ` (${what})`} ${jsonLine(step.arguments)}`,
+  );
+};
+
+/** Checks the file name in the mailbox against the envelope. */
+const nameFindings = (
+  context: InspectContext,
+  place: { session: string; slot: number; sequence: number } | null,
+): string[] => {
+  const name = parseMailName(context.name.replace(/\.json$/, ''));
+  if (name?.kind !== 'slot' || place === null) return [];
+  const isSame =
+    name.session === place.session && name.slot === place.slot && name.sequence === place.sequence;
+  return isSame ? [] : ['session, slot and sequence number are not those of its name'];
+};
+
+const workFindings = (call: Call): string[] => {
+  const named = principalOf(call.credential);
+  if (!named.ok) return [];
+  return workDigestOf(call, named.principal) === call.workDigest
+    ? []
+    : ['the work digest does not fit steps and principal: a replier answers GARBAGE_ARGS'];
+};
+
+const verifierFact = ({ verifier }: Call | Reply, { clusterKey }: InspectContext): Fact => {
+  if (verifier.flavor === VERIFIER.NONE) return fact('verifier', 'none');
+  const name =
+    verifier.flavor === VERIFIER.HMAC ? 'HMAC-SHA256' : `of flavor ${verifier.flavor}, not ours`;
+  return fact(
+    'verifier',
+    clusterKey === null ? `${name}, not checked: that takes --cluster-key` : `${name}, checked`,
+  );
+};
+
+/** A verifier can be checked only with the cluster key. */
+const verifierFindings = (envelope: Call | Reply, { clusterKey }: InspectContext): string[] =>
+  clusterKey === null || isVerified(envelope, clusterKey)
+    ? []
+    : ['its verifier is not the one that this cluster key makes'];
+
+const requestText = (call: Call): string => {
+  const names = call.steps.map(({ step }) => step).filter((step) => step !== 'sequence');
+  if (call.procedure === PROCEDURE_NULL) return 'for a sign of life';
+  return names.length === 0 ? 'for nothing: the header alone' : `for ${names.join(', ')}`;
+};
+
+const programFact = ({ rpcVersion, program, version, procedure }: Call): Fact => {
+  const isOurs = program === PROGRAM && version === PROGRAM_VERSION;
+  const what = procedure === PROCEDURE_STEPS ? 'steps' : procedure === PROCEDURE_NULL ? 'null' : '';
+  return fact(
+    'program',
+    `${isOurs ? 'flockstep calls' : `0x${program.toString(16)}, none that is known`}, version ${version}, ` +
+      `procedure ${procedure}${what === '' ? '' : ` (${what})`}, rpc version ${rpcVersion}`,
+  );
+};
+
+const placeText = (place: { session: string; slot: number; sequence: number }): string =>
+  `${place.session}, slot ${place.slot}, sequence ${place.sequence}`;
+
+export const describeCall = (call: Call, context: InspectContext): Description => {
+  const header = headerOf(call);
+  const named = principalOf(call.credential);
+  const where =
+    header === null
+      ? 'outside a session'
+      : `slot ${header.slot}, sequence ${header.sequence} of session ${short(header.session)}`;
+  return {
+    headline: `${call.from} asks ${call.to} ${requestText(call)} (${where})`,
+    facts: [
+      fact('job', call.epoch),
+      header && fact('session', placeText(header)),
+      header &&
+        fact(
+          'slots in use',
+          `up to ${header.highest}; resize generation ${header.acknowledgedGeneration} was seen; ` +
+            `the reply is ${header.cacheThis ? 'to be kept' : 'not needed again'}`,
+        ),
+      fact('xid', String(call.xid)),
+      programFact(call),
+      fact(
+        'principal',
+        named.ok
+          ? `${named.principal.id}, groups ${named.principal.groups.join(', ') || '(none)'}`
+          : `none: a replier answers AUTH_ERROR ${authName(named.status)}`,
+      ),
+      verifierFact(call, context),
+      ...call.steps.map(stepFact),
+      fact('work digest', call.workDigest),
+    ],
+    findings: [
+      ...workFindings(call),
+      ...verifierFindings(call, context),
+      ...nameFindings(context, header),
+    ],
+  };
+};
+
+const bodyOf = (reply: Reply): ReplyBody | null => {
+  const body: unknown = reply.body;
+  return isReplyBody(body) ? body : null;
+};
+
+/** The outcome of the call, starting with "refused" or "answered". */
+const verdictOf = (reply: Reply): string => {
+  const { denied, accepted, header } = reply;
+  if (denied !== null)
+    return denied.status === REJECT.AUTH_ERROR
+      ? `refused: ${rejectName(denied.status)}, ${authName(denied.authentication)}`
+      : `refused: ${rejectName(denied.status)}, versions ${denied.low} to ${denied.high} are supported`;
+  if (accepted !== null && accepted.status !== 0) {
+    const { status, low, high } = accepted;
+    const versions = low === 0 && high === 0 ? '' : `, versions ${low} to ${high} are supported`;
+    return `refused: ${acceptName(status)}${versions}`;
+  }
+  if (header !== null && header.status !== STATUS.OK)
+    return `refused: ${statusName(header.status)}`;
+  const body = bodyOf(reply);
+  if (body === null) return 'answered, without a body';
+  return body.status === STATUS.OK ? 'answered: OK' : `answered: ${statusName(body.status)}`;
+};
+
+const resultFact = (result: ReplyBody['results'][number], index: number): Fact =>
+  fact(
+    `result ${index}`,
+    `${result.step}: ${statusName(result.status)}${result.text === '' ? '' : `, ${result.text}`}` +
+      `${result.result === null ? '' : ` ${jsonLine(result.result)}`}`,
+  );
+
+export const describeReply = (reply: Reply, context: InspectContext): Description => {
+  const { header } = reply;
+  const body = bodyOf(reply);
+  const where =
+    header === null
+      ? ''
+      : ` (slot ${header.slot}, sequence ${header.sequence} of session ${short(header.session)})`;
+  return {
+    headline: `${reply.from} to ${reply.to}, ${verdictOf(reply)}${where}`,
+    facts: [
+      fact('job', reply.epoch),
+      header &&
+        fact('session', `${placeText(header)}${header.dead ? '; it answers retries only' : ''}`),
+      header && fact('header', statusName(header.status)),
+      header &&
+        fact(
+          'slots',
+          `up to ${header.highest} may be used, the target is ${header.target}, ` +
+            `resize generation ${header.resizeGeneration}`,
+        ),
+      fact('xid', String(reply.xid)),
+      fact('life', `${reply.life} of the replier`),
+      verifierFact(reply, context),
+      ...(body?.results ?? []).map(resultFact),
+      fact(
+        'work digest',
+        reply.workDigest === '' ? '(the call could not be read)' : reply.workDigest,
+      ),
+    ],
+    findings: [
+      ...(reply.body !== null && body === null ? ['its body is not a valid reply body'] : []),
+      ...((reply.denied === null) === (reply.accepted === null)
+        ? ['it must be either denied or accepted']
+        : []),
+      ...verifierFindings(reply, context),
+      ...nameFindings(context, header),
+    ],
+  };
+};
+
+const BELLS_SHOWN = 16;
+
+interface Announcement {
+  readonly peer: string;
+  readonly kind: 'call' | 'reply' | 'refusal';
+  readonly name: string;
+  /** The envelope; null if it is in a separate file. */
+  readonly text: string | null;
+}
+
+/** The mail that one entry of `Frame.calls` announces; null for a malformed entry. */
+const announcedBy = (
+  each: unknown,
+  frame: Pick<Frame, 'epoch' | 'rank'>,
+): readonly (Announcement | null)[] => {
+  if (isBell(each)) {
+    const { peer, kind, name, envelope } = each;
+    return [{ peer, kind, name, text: envelope === null ? null : envelopeText(envelope) }];
+  }
+  return unpackBatch(each, frame) ?? [null];
+};
+
+/** Describes one piece of mail that a register frame announces or carries. */
+const announcementFact = (announced: Announcement | null, context: InspectContext): Fact => {
+  if (announced === null) return fact('rings', 'nobody: the bell is malformed');
+  const { peer, kind, name, text } = announced;
+  const head = `${peer}: ${kind} ${name}`;
+  if (text === null) return fact('rings', `${head}, in a file`);
+  const within = { ...context, name };
+  const description =
+    kind === 'call'
+      ? describeOpened(openCall(text), describeCall, within)
+      : describeOpened(openReply(text), describeReply, within);
+  if (typeof description === 'string')
+    return fact('rings', `${head}, inside but damaged: ${description}`);
+  const faults = (description.findings ?? [])
+    .map((finding) => `; DOES NOT HOLD: ${finding}`)
+    .join('');
+  return fact('rings', `${head}: ${description.headline}${faults}`);
+};
+
+export const bellFacts = (
+  frame: Pick<Frame, 'epoch' | 'rank' | 'calls'>,
+  context: InspectContext,
+): OptionalFact[] => {
+  if (!Array.isArray(frame.calls)) return [];
+  const announced = (frame.calls as readonly unknown[]).flatMap((each) => announcedBy(each, frame));
+  return [
+    ...announced.slice(0, BELLS_SHOWN).map((each) => announcementFact(each, context)),
+    moreFact(announced.length, BELLS_SHOWN, 'bells'),
+  ];
+};

@@ -1,0 +1,338 @@
+/**
+ * Implements the journal port (base/ports/journal.ts) with these files:
+ *
+ *   lives/<life>.json        create-once record of the process that began a life: the fence
+ *   <life>.<k>.ndjson        segments, read in that order; all but a first begin with a snapshot
+ *   damaged/<life>.ndjson    unreadable lines, kept for inspection
+ *
+ * Appends that arrive during a sync share the next one. The fence ensures that a successor sees
+ * every line that a stale writer has acknowledged:
+ *
+ *   stale writer (life 3)          successor
+ *   writes and syncs its line
+ *   lists lives/: no 4             makes lives/4.json durable
+ *   answers its requester          lists and reads the segments: the line is there
+ *
+ * Otherwise the stale writer sees life 4, and fails with E_EVICTED without answering.
+ *
+ * Where a fresh listing can miss a name (NFSv3, with two changes in one clock tick), view
+ * membership is the only fence.
+ */
+import { invariant } from '../../base/records/assert.ts';
+import { FlockstepError, isFlockstepError, storeError } from '../../base/records/errors.ts';
+import type {
+  JournalContents,
+  JournalFiles,
+  JournalPort,
+  SegmentHandle,
+  SegmentName,
+} from '../../base/ports/journal.ts';
+import { groupBytes, readSegment } from './rules/segment.ts';
+import { sealRecord } from '../../base/records/envelope.ts';
+import { CALL_LIFE } from '../../base/records/generated/call-life.ts';
+
+/**
+ * The steps of the journal's writes, in order, so that a test can stop the process at each. The
+ * `half` points exist only with an `onPoint` listener, for which writes are split in two.
+ */
+export const JOURNAL_POINTS = [
+  'life.begin',
+  'life.made',
+  'life.end',
+  'read.end',
+  'append.begin',
+  'append.half',
+  'append.written',
+  'append.end',
+  'replace.begin',
+  'replace.half',
+  'replace.written',
+  'replace.synced',
+  'replace.named',
+  'replace.durable',
+  'replace.removed',
+  'replace.end',
+] as const;
+export type JournalPoint = (typeof JOURNAL_POINTS)[number];
+
+export interface JournalOptions {
+  readonly onPoint?: (point: JournalPoint) => void;
+}
+
+/** Number of life records to keep. The fence needs only the newest. */
+const LIVES_KEPT = 8;
+/** Limit on rereads while a stale writer's compaction changes the set of segments. */
+const READ_ATTEMPTS_MAX = 8;
+const DAMAGED_BYTES_MAX = 4 * 1024 * 1024;
+const LIFE_MAX = 0xffff_ffff;
+
+interface Task {
+  readonly kind: 'append' | 'replace';
+  readonly lines: readonly string[];
+  readonly resolve: () => void;
+  readonly reject: (error: unknown) => void;
+}
+
+export class Journal implements JournalPort {
+  readonly #files: JournalFiles;
+  readonly #onPoint: ((point: JournalPoint) => void) | null;
+  readonly #tasks: Task[] = [];
+  #life = 0;
+  #index = 0;
+  #segment: SegmentHandle | null = null;
+  #bytes = 0;
+  #running = false;
+  /** The error with which writes are rejected, or null while the journal is open. */
+  #closed: FlockstepError | null;
+
+  constructor(files: JournalFiles, options: JournalOptions = {}) {
+    this.#files = files;
+    this.#onPoint = options.onPoint ?? null;
+    this.#closed = this.#notOpen();
+  }
+
+  get path(): string {
+    return this.#files.path;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  async open(
+    incarnation: string,
+  ): Promise<{ readonly life: number; readonly contents: JournalContents }> {
+    invariant(this.#closed !== null && !this.#running, 'a journal is opened when it is closed');
+    await this.#files.prepare();
+    this.#life = await this.#beginLife(incarnation);
+    this.#index = 0;
+    const contents = this.#read();
+    this.#reach('read.end');
+    this.#closed = null;
+    return { life: this.#life, contents };
+  }
+
+  append(lines: readonly string[]): Promise<void> {
+    return this.#enqueue('append', lines);
+  }
+
+  replace(lines: readonly string[]): Promise<void> {
+    return this.#enqueue('replace', lines);
+  }
+
+  setAside(lines: readonly string[]): Promise<void> {
+    const bytes = Buffer.from(lines.map((line) => `${line}\n`).join(''), 'utf8');
+    return this.#files.setAside(this.#life, bytes.subarray(0, DAMAGED_BYTES_MAX));
+  }
+
+  close(): void {
+    this.#closed ??= this.#notOpen();
+    if (!this.#running) void this.#release();
+  }
+
+  // --- Opening ---
+
+  async #beginLife(incarnation: string): Promise<number> {
+    const lives = this.#files.lives();
+    const segments = this.#files.segments();
+    if (lives.length === 0 && segments.length > 0)
+      throw this.#recordError(
+        `holds a journal, but its lives/ is empty: the ids already used are unknown; ` +
+          `put lives/ back from a copy, or move the journal away and lose its sessions`,
+      );
+    const life = Math.max(lives.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
+    if (life > LIFE_MAX) throw this.#recordError(`has a life number above ${LIFE_MAX}`);
+    this.#reach('life.begin');
+    const record = sealRecord({ schema: CALL_LIFE.schema, life, incarnation });
+    if (!(await this.#files.createLife(life, record))) throw this.#evicted(life);
+    this.#reach('life.made');
+    this.#checkFence(life);
+    for (const old of lives.slice(0, Math.max(0, lives.length + 1 - LIVES_KEPT)))
+      await this.#files.removeLife(old);
+    this.#reach('life.end');
+    return life;
+  }
+
+  /**
+   * Throws E_EVICTED if a later life has begun, and E_RECORD if the record of this life is gone.
+   */
+  #checkFence(life: number): void {
+    const newest = this.#files.lives().at(-1) ?? 0;
+    if (newest > life) throw this.#evicted(newest);
+    if (newest < life)
+      throw this.#recordError(`has lost the record of life ${life}: it was removed`);
+  }
+
+  /** Rereads until the set of segments is stable, because a stale writer may still compact. */
+  #read(): JournalContents {
+    for (let attempt = 0; attempt < READ_ATTEMPTS_MAX; attempt += 1) {
+      const before = this.#files.segments();
+      const contents = this.#readSegments(before);
+      const same = JSON.stringify(before) === JSON.stringify(this.#files.segments());
+      if (contents !== null && same) return contents;
+    }
+    throw new FlockstepError(
+      'E_IN_USE',
+      `${this.path}: its files change while they are read; another program writes here`,
+    );
+  }
+
+  #readSegments(segments: readonly SegmentName[]): JournalContents | null {
+    const lines: string[] = [];
+    let isCut = false;
+    this.#bytes = 0;
+    for (const segment of segments) {
+      const bytes = this.#files.read(segment);
+      if (bytes === null) return null;
+      // The life that wrote the next segment treated the cut line as uncommitted, so drop it here
+      // too.
+      if (isCut) lines.pop();
+      const text = readSegment(bytes);
+      this.#bytes += text.bytes;
+      for (const line of text.lines) lines.push(line);
+      ({ isCut } = text);
+    }
+    return { lines, isCut };
+  }
+
+  // --- Writing ---
+
+  #enqueue(kind: Task['kind'], lines: readonly string[]): Promise<void> {
+    if (this.#closed !== null) return Promise.reject(this.#closed);
+    return new Promise((resolve, reject) => {
+      this.#tasks.push({ kind, lines, resolve, reject });
+      if (!this.#running) void this.#run();
+    });
+  }
+
+  /** Drains the queue in groups that share a sync. Never throws. */
+  async #run(): Promise<void> {
+    this.#running = true;
+    // Lets the other appends of this turn join the first group.
+    await Promise.resolve();
+    while (this.#tasks.length > 0 && this.#closed === null) {
+      const group = this.#takeGroup();
+      try {
+        const [first] = group;
+        if (first?.kind === 'replace') await this.#replace(groupBytes(first.lines, true));
+        else await this.#append(group.flatMap(({ lines }) => lines));
+        for (const { resolve } of group) resolve();
+      } catch (error) {
+        this.#closed = isFlockstepError(error)
+          ? error
+          : storeError('write journal', this.path, error);
+        for (const { reject } of group) reject(this.#closed);
+      }
+    }
+    this.#running = false;
+    if (this.#closed === null) return;
+    for (const { reject } of this.#tasks.splice(0)) reject(this.#closed);
+    await this.#release();
+  }
+
+  #takeGroup(): Task[] {
+    const end = this.#tasks.findIndex(({ kind }) => kind === 'replace');
+    return this.#tasks.splice(0, end < 0 ? this.#tasks.length : Math.max(1, end));
+  }
+
+  async #append(lines: readonly string[]): Promise<void> {
+    const isFirst = this.#segment === null;
+    const segment = this.#segment ?? (await this.#beginSegment());
+    const bytes = groupBytes(lines, isFirst);
+    this.#reach('append.begin');
+    await this.#write(segment, bytes, 'append.half');
+    this.#reach('append.written');
+    await segment.sync();
+    this.#bytes += bytes.length;
+    this.#checkFence(this.#life);
+    this.#reach('append.end');
+  }
+
+  /** Creates an empty segment, for a life that appends before its first `replace`. */
+  async #beginSegment(): Promise<SegmentHandle> {
+    const segment = await this.#files.create();
+    this.#segment = segment;
+    this.#index += 1;
+    await segment.name({ life: this.#life, index: this.#index });
+    await this.#files.syncNames();
+    return segment;
+  }
+
+  async #replace(bytes: Uint8Array): Promise<void> {
+    this.#reach('replace.begin');
+    const segment = await this.#files.create();
+    try {
+      await this.#write(segment, bytes, 'replace.half');
+      this.#reach('replace.written');
+      await segment.sync();
+      this.#reach('replace.synced');
+      await segment.name({ life: this.#life, index: this.#index + 1 });
+      this.#index += 1;
+      this.#reach('replace.named');
+      await this.#files.syncNames();
+    } catch (error) {
+      await segment.close();
+      throw error;
+    }
+    this.#reach('replace.durable');
+    await this.#release();
+    this.#segment = segment;
+    // Check the fence before removing segments that a successor may be reading.
+    this.#checkFence(this.#life);
+    await this.#removeOlder();
+    this.#bytes = bytes.length;
+    this.#reach('replace.end');
+  }
+
+  /**
+   * Removes the oldest first, so that an interruption leaves a suffix that begins with a snapshot.
+   */
+  async #removeOlder(): Promise<void> {
+    for (const segment of this.#files.segments()) {
+      const { life, index } = segment;
+      if (life > this.#life || (life === this.#life && index >= this.#index)) continue;
+      await this.#files.remove(segment);
+      this.#reach('replace.removed');
+    }
+  }
+
+  async #write(segment: SegmentHandle, bytes: Uint8Array, half: JournalPoint): Promise<void> {
+    if (this.#onPoint === null) return segment.append(bytes);
+    const middle = bytes.length >> 1;
+    await segment.append(bytes.subarray(0, middle));
+    this.#reach(half);
+    await segment.append(bytes.subarray(middle));
+  }
+
+  // --- Helpers ---
+
+  #reach(point: JournalPoint): void {
+    this.#onPoint?.(point);
+  }
+
+  /**
+   * Closes the segment. A failure to close loses nothing: each write was synced or reported as
+   * failed.
+   */
+  async #release(): Promise<void> {
+    const segment = this.#segment;
+    this.#segment = null;
+    await segment?.close();
+  }
+
+  #notOpen(): FlockstepError {
+    return new FlockstepError('E_STORE', `${this.#files.path}: the journal is not open`);
+  }
+
+  #recordError(what: string): FlockstepError {
+    return new FlockstepError('E_RECORD', `${this.path} ${what}`, { details: { path: this.path } });
+  }
+
+  #evicted(life: number): FlockstepError {
+    return new FlockstepError(
+      'E_EVICTED',
+      `${this.path}: life ${life} of this journal was begun by another process; this one stops`,
+      { details: { path: this.path, life } },
+    );
+  }
+}

@@ -1,0 +1,120 @@
+/**
+ * Stores the state of `journal` procedures, and the effects of `marked` ones, for a program whose
+ * functions run in another process. A replier calls such functions synchronously, so the program
+ * computes the new state, and a call to a local replier commits it. That gives it the replier's
+ * journal, fence and recovery.
+ *
+ * The journal belongs to a rank, as that of `runMaster` does. Whoever has the rank next goes on with it.
+ */
+import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { Journal } from './journal.ts';
+import { LocalMail } from './local-mail.ts';
+import type { MemberCallContext } from './member-calls.ts';
+import { Replier } from './replier.ts';
+import { REQUESTED_LIMITS } from './rules/requester/state.ts';
+import { Requester } from './requester.ts';
+import { CREDENTIAL } from './rules/authentication.ts';
+import type { Procedure } from './rules/procedure.ts';
+import { resultOf, type CallResult } from './service.ts';
+
+const STATE = 'flockstep.state';
+const EFFECT = 'flockstep.effect';
+
+/** `json` is the whole state of a `journal` procedure, or one effect of a `marked` one. */
+interface Entry {
+  readonly procedure: string;
+  readonly json: string;
+  readonly mark: string;
+}
+
+/** Applies an effect unless its mark is there. After a rejection it is called again. */
+export type ApplyEffect = (entry: Entry) => Promise<void>;
+
+type States = Readonly<Record<string, string>>;
+
+const DONE = { ok: true, result: {} } as const;
+/** Only this class calls the procedures. */
+const UNCHECKED = { checkArguments: () => '', checkResult: () => '' };
+
+const proceduresOf = (apply: ApplyEffect): Procedure[] => [
+  {
+    ...UNCHECKED,
+    name: STATE,
+    effect: 'journal',
+    initialState: {},
+    decide: (_states, entry) => ({ outcome: DONE, effect: entry }),
+    reduce: (states, entry) => {
+      const { procedure, json } = entry as Entry;
+      return { ...(states as States), [procedure]: json };
+    },
+  },
+  {
+    ...UNCHECKED,
+    name: EFFECT,
+    effect: 'marked',
+    prepare: async (entry) => ({ outcome: DONE, effect: entry }),
+    isApplied: async () => false,
+    apply: (entry) => apply(entry as Entry),
+  },
+];
+
+export class KeptState {
+  /** False once the journal has failed or was closed. Another `KeptState` may then open it again. */
+  isOpen = true;
+  private readonly mail: LocalMail;
+  private readonly replier: Replier;
+  private readonly requester: Requester;
+  private readonly stopping = new AbortController();
+  private readonly started: Promise<void>;
+  private readonly running: Promise<void>;
+
+  constructor(context: MemberCallContext, rank: number, apply: ApplyEffect) {
+    const { epoch, incarnation, ports, mayAct } = context;
+    const { clock, random, log } = ports;
+    const endpoint = `kept-${rank}`;
+    this.mail = new LocalMail(endpoint, clock);
+    const common = { epoch, endpoint, mail: this.mail, clock, random, key: null };
+    this.replier = new Replier({
+      ...common,
+      incarnation,
+      log,
+      journal: new Journal(ports.journal(epoch, endpoint)),
+      procedures: proceduresOf(apply),
+      isPaused: () => !mayAct(),
+      isAlive: () => true,
+      settings: { requestBytesMax: REQUESTED_LIMITS.requestBytesMax },
+    });
+    const principal = { flavor: CREDENTIAL.NAMED, id: endpoint, groups: [] };
+    this.requester = new Requester({ ...common, peer: endpoint, principal });
+    this.started = this.replier.start();
+    this.running = this.started
+      .then(() => this.replier.run(this.stopping.signal))
+      .catch((error: unknown) => this.requester.peerGone(messageOf(error)))
+      .then(() => {
+        this.isOpen = false;
+        this.mail.wake();
+        return this.requester.close();
+      });
+  }
+
+  /** The JSON of a procedure's state, or null if it has none yet. Rejects if the journal is unusable. */
+  async stateOf(procedure: string): Promise<string | null> {
+    await this.started;
+    const table = this.replier.current?.state.table;
+    if (table === undefined) throw new FlockstepError('E_STORE', 'the journal is not open');
+    const states = (table.states.get(STATE) ?? {}) as States;
+    return Object.hasOwn(states, procedure) ? (states[procedure] ?? null) : null;
+  }
+
+  /** A reply means that the state is durable, or that the effect is durable and applied. */
+  async commit(kind: 'state' | 'effect', entry: Entry): Promise<CallResult> {
+    await this.started;
+    const steps = [{ step: kind === 'state' ? STATE : EFFECT, arguments: entry }];
+    return resultOf(await this.requester.call(steps));
+  }
+
+  close(): Promise<void> {
+    this.stopping.abort();
+    return this.running;
+  }
+}

@@ -1,0 +1,487 @@
+/**
+ * Carries mail between the masters of a view. The sender's register announces each piece with a
+ * bell. Small envelopes travel inside the register, and larger ones as files (folders.ts).
+ *
+ * A call is announced until it is withdrawn. An answer is announced only while its call is, so a
+ * received answer takes no space. Bells never displace other fields of a frame, and a peer's
+ * malformed bells are ignored.
+ *
+ * The mail of a rank ends with its view, and neither sends nor receives once the master may no longer
+ * act. It finds mail from processes outside the view by periodic listings. The mail of a member, whose
+ * endpoint is its incarnation, outlives views: while the master may not act, it only holds new answers
+ * back.
+ */
+import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import {
+  chooseBells,
+  envelopeText,
+  readBells,
+  inlineEnvelope,
+  type Bell,
+  type WaitingMail,
+} from './rules/bells.ts';
+import { HEARTBEAT_MS } from '../../base/records/limits.ts';
+import { isIncarnation } from '../../base/records/ids.ts';
+import type { Frame } from '../../base/records/record-kinds.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { Log } from '../../base/ports/log.ts';
+import type {
+  Announcement,
+  MailKind,
+  MailReading,
+  PostedAnswer,
+  Posting,
+  ReplierMail,
+} from '../../base/ports/mail.ts';
+import type { Wakeup } from '../../base/ports/wakeup.ts';
+import type { Peers } from '../members/peers.ts';
+import type { OwnRegister } from '../members/register.ts';
+import { MailFolders, NoiseKeeper, stemOf, fileOf, type FoldersContext } from './folders.ts';
+import { MailWait } from './mail-wait.ts';
+import { PostedMail, type Posted } from './posted-mail.ts';
+
+export const endpointOfRank = (rank: number): string => `rank-${rank}`;
+
+/** NaN if the endpoint is not a master's. */
+export const rankOfEndpoint = (endpoint: string): number =>
+  Number(/^rank-([0-9]+)$/.exec(endpoint)?.[1] ?? Number.NaN);
+
+/** The polling intervals of a master whose program serves or makes calls. */
+const SERVING: MailPace = { pollMs: HEARTBEAT_MS, outsideMs: 1_000, callers: null };
+
+/** While mail from outside the view keeps changing, its sender is waiting for each answer. */
+const EXCHANGE = { lastsMs: 2_000, pollMs: 50 };
+
+export interface MailPace {
+  /** The interval between register polls while no mail is expected. */
+  readonly pollMs: number;
+  /** The interval between listings for mail from outside the view. */
+  readonly outsideMs: number;
+  /** The ranks whose registers are polled for calls, or null for all. */
+  readonly callers: readonly number[] | null;
+}
+
+/** The bells for this endpoint in one peer's newest frame. */
+interface PeerBells {
+  readonly frame: Frame;
+  readonly bells: ReadonlyMap<string, Bell>;
+}
+
+/** Another master of the view, whose register announces its mail. */
+export interface Sender {
+  readonly rank: number;
+  readonly frame: () => Frame | null;
+  readonly poll: () => unknown;
+}
+
+/** The senders by endpoint. */
+export type Senders = ReadonlyMap<string, Sender>;
+
+export const sendersByRank = (peers: Peers): Senders =>
+  new Map(
+    peers.ranks.map((rank) => [
+      endpointOfRank(rank),
+      { rank, frame: () => peers.frame(rank), poll: () => peers.get(rank).poll() },
+    ]),
+  );
+
+export interface RegisterMailContext extends FoldersContext {
+  readonly own: OwnRegister;
+  readonly senders: Senders;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly wakeup: Wakeup;
+  readonly log: Log;
+  /** False once this master may neither start work nor publish anything. */
+  readonly mayAct: () => boolean;
+  /** True if reading a register needs no request to a server. Default: true. */
+  readonly readsQuickly?: () => boolean;
+  /** Default: SERVING. */
+  readonly pace?: () => MailPace;
+}
+
+const bellKey = ({ kind, name }: { readonly kind: MailKind; readonly name: string }): string =>
+  `${kind} ${name}`;
+
+const keyOf = (each: Announcement): string => `${each.from} ${bellKey(each)}`;
+
+/** Whether both list the same keys in the same order. */
+const areSame = (a: Iterable<string>, b: Iterable<string>): boolean =>
+  [...a].join() === [...b].join();
+
+export class RegisterMail implements ReplierMail {
+  readonly endpoint: string;
+  private readonly context: RegisterMailContext;
+  private readonly folders: MailFolders;
+  private readonly noise: NoiseKeeper;
+  private readonly isOfMember: boolean;
+  private senders: Senders;
+  private readonly posted = new PostedMail();
+  private readonly peerBells = new Map<string, PeerBells>();
+  /** Mail that was set aside. It is hidden until its sender stops announcing it. */
+  private readonly ignored = new Set<string>();
+  /** Answers that were posted while this member might not act. */
+  private readonly held = new Set<Posted>();
+  private readonly spills = new Set<Promise<void>>();
+  private outside: readonly Announcement[] = [];
+  private outsideAtMs = Number.NEGATIVE_INFINITY;
+  private outsideChangedAtMs = Number.NEGATIVE_INFINITY;
+  /** Whether the last listing showed a mailbox of another replier than root. */
+  private isFoundBeyondRoot = false;
+  /** The mail that the last frame announced. */
+  private lastAnnounced: ReadonlySet<WaitingMail> = new Set();
+  /** Whether some mail did not fit into the last frame. */
+  private isFrameFull = false;
+  private readonly waiting: MailWait;
+  private hasWarned = false;
+  /** Whether mail folders are known to exist. */
+  private isFound = false;
+  private isClosed = false;
+
+  constructor(context: RegisterMailContext) {
+    this.context = context;
+    this.endpoint = context.endpoint;
+    this.folders = new MailFolders(context);
+    this.noise = new NoiseKeeper(this.folders);
+    this.isOfMember = isIncarnation(context.endpoint);
+    this.senders = context.senders;
+    this.waiting = new MailWait({
+      clock: context.clock,
+      wakeup: context.wakeup,
+      look: () => this.pollRegisters(),
+      isClosed: () => this.isClosed,
+      hasCalls: () => this.posted.all.some(({ kind }) => kind === 'call'),
+      idleMs: () => this.hastened(this.pace.pollMs),
+      readsQuickly: () => context.readsQuickly?.() ?? true,
+    });
+    context.own.setCallAnnouncer((roomBytes) => this.encodeBells(roomBytes), this.endpoint);
+  }
+
+  /** Whether mail was sent or received recently, so that more is likely. */
+  get isActive(): boolean {
+    return this.waiting.isActive;
+  }
+
+  /** Whether mail folders exist that other masters than root must list. */
+  get hasFolders(): boolean {
+    return this.isFoundBeyondRoot;
+  }
+
+  private hastened(intervalMs: number): number {
+    const isExchange = this.context.clock.now() - this.outsideChangedAtMs < EXCHANGE.lastsMs;
+    return isExchange ? Math.min(intervalMs, EXCHANGE.pollMs) : intervalMs;
+  }
+
+  private get pace(): MailPace {
+    return this.context.pace?.() ?? SERVING;
+  }
+
+  /**
+   * Creates this endpoint's folders, and removes the call files that an earlier life left behind.
+   */
+  async open(): Promise<void> {
+    const isNew = !this.folders.exist();
+    await this.folders.open();
+    this.isFound = true;
+    if (isNew) return;
+    for (const { to, name } of this.folders.ownCalls())
+      if (this.posted.to(to, 'call', name) === undefined)
+        await this.folders.remove(to, 'call', name);
+  }
+
+  /** Moves a member's mail to the next view. Call `pollRegisters` before, for the last answers. */
+  setSenders(senders: Senders): void {
+    this.senders = senders;
+    for (const endpoint of this.peerBells.keys())
+      if (!senders.has(endpoint)) this.peerBells.delete(endpoint);
+    this.waiting.note();
+  }
+
+  /** Announces the answers that were held back. */
+  releaseHeld(): void {
+    if (this.held.size === 0) return;
+    this.held.clear();
+    this.waiting.note();
+    this.context.own.update({});
+  }
+
+  /** Whether the registers read so far announce a call to this endpoint. */
+  hasIncomingCall(): boolean {
+    return this.announced().some(({ kind }) => kind === 'call');
+  }
+
+  /** Resolves when the requesters have received all answers, or at `untilMs`. */
+  async delivered(untilMs: number): Promise<void> {
+    const { clock } = this.context;
+    const isAwaited = (): boolean => {
+      this.collectBells();
+      const isCalled = ({ peer, name }: Posted): boolean =>
+        this.outside.some((call) => call.from === peer && call.name === name);
+      return this.posted.all.some(
+        (mail) => mail.kind !== 'call' && (this.shouldAnnounce(mail) || isCalled(mail)),
+      );
+    };
+    while (!this.isClosed && clock.now() < untilMs && isAwaited()) await this.wait(untilMs);
+  }
+
+  async post(to: string, kind: MailKind, name: string, text: string): Promise<Posting> {
+    this.checkMayAct();
+    const before = this.posted.to(to, kind, name);
+    if (before !== undefined && before.name === name && before.text === text)
+      // A retry: write the file again, in case it was lost.
+      return before.hasFile ? this.folders.write(to, kind, name, text) : 'posted';
+    if (before !== undefined && kind !== 'refusal') return 'conflict';
+    const bytes = Buffer.byteLength(text);
+    const isOwn = to === this.endpoint;
+    // A member that has left reads no more mail.
+    if (this.isOfMember && !isOwn && !this.senders.has(to)) return 'posted';
+    const fits = this.senders.has(to) && bytes <= this.context.own.capacity / 2;
+    const envelope = fits ? inlineEnvelope(text) : null;
+    const mail = { peer: to, kind, name, text, envelope, bytes, hasFile: false, isStuck: false };
+    if (envelope === null && !isOwn) {
+      if ((await this.folders.write(to, kind, name, text)) === 'conflict') return 'conflict';
+      mail.hasFile = true;
+      this.checkMayAct();
+    } else if (before?.hasFile === true) await this.folders.remove(to, kind, before.name);
+    this.posted.add(mail);
+    if (kind !== 'call' && !this.context.mayAct()) this.held.add(mail);
+    this.waiting.expect();
+    if (!isOwn && !this.senders.has(to)) this.outsideChangedAtMs = this.context.clock.now();
+    if (!isOwn) this.announce();
+    else {
+      this.waiting.note();
+      this.context.wakeup.nudge();
+    }
+    return 'posted';
+  }
+
+  async withdraw(to: string, kind: MailKind, name: string): Promise<void> {
+    const mail = this.posted.to(to, kind, name);
+    // Keep a newer refusal that has replaced this one under the slot's name.
+    if (mail !== undefined && mail.name !== name && name !== stemOf(kind, name)) return;
+    if (mail !== undefined) this.posted.delete(mail);
+    if (mail !== undefined) this.held.delete(mail);
+    this.ignored.delete(keyOf({ from: to, kind, name }));
+    // If no mail waits for space, the next heartbeat removes the bell soon enough.
+    if (this.isFrameFull) this.context.own.update({});
+    // Only a rank's mailbox can have the files of an earlier process.
+    if (mail?.hasFile ?? !this.isOfMember) await this.folders.remove(to, kind, name);
+  }
+
+  announced(): readonly Announcement[] {
+    if (this.isStopped) return [];
+    this.collectBells();
+    const found: Announcement[] = [];
+    for (const [from, { bells }] of this.peerBells)
+      for (const { kind, name } of bells.values()) found.push({ from, kind, name });
+    for (const mail of this.posted.all)
+      if (mail.peer === this.endpoint && !this.held.has(mail))
+        found.push({ from: mail.peer, kind: mail.kind, name: mail.name });
+    found.push(...this.outside);
+    return found.filter((each) => !this.ignored.has(keyOf(each)));
+  }
+
+  read(announcement: Announcement, maxBytes: number): MailReading {
+    const text = this.inlineText(announcement);
+    if (text === null) {
+      const reading = this.folders.read(announcement, maxBytes);
+      if (reading.kind === 'absent') this.waiting.miss();
+      return reading;
+    }
+    const bytes = Buffer.byteLength(text);
+    return bytes > maxBytes ? { kind: 'too-large', bytes } : { kind: 'text', text, bytes };
+  }
+
+  answers(): readonly PostedAnswer[] {
+    return this.isOfMember ? [] : this.folders.answers();
+  }
+
+  async setAside(announcement: Announcement): Promise<void> {
+    const key = keyOf(announcement);
+    const { from } = announcement;
+    if (from === this.endpoint || this.senders.has(from)) this.ignored.add(key);
+    this.outside = this.outside.filter((each) => keyOf(each) !== key);
+    if (this.inlineText(announcement) !== null) return;
+    await this.folders.setAside(announcement, fileOf(announcement.kind, announcement.name));
+  }
+
+  wait(untilMs: number): Promise<void> {
+    return this.waiting.until(untilMs);
+  }
+
+  /**
+   * Stops announcing mail and removes this endpoint's files. With `keepsAnswers`, the answers that a
+   * peer still waits for stay in the register, where it finds them when it sees this master leave.
+   */
+  async close({ keepsAnswers = false } = {}): Promise<void> {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    const ended = this.posted.all.filter(
+      (mail) => !keepsAnswers || mail.kind === 'call' || !this.shouldAnnounce(mail),
+    );
+    const files = ended.filter(({ hasFile }) => hasFile);
+    for (const mail of ended) this.posted.delete(mail);
+    if (!keepsAnswers) this.context.own.setCallAnnouncer(null, this.endpoint);
+    await Promise.all(this.spills);
+    for (const { peer, kind, name } of files) await this.folders.remove(peer, kind, name);
+    await this.noise.settled();
+  }
+
+  private get isStopped(): boolean {
+    return this.isClosed || (!this.isOfMember && !this.context.mayAct());
+  }
+
+  /** The register is written once at the end of this turn, for all mail posted in it. */
+  private announce(): void {
+    const beganMs = this.context.clock.now();
+    this.context.own.update({});
+    queueMicrotask(() => this.waiting.wrote(beganMs));
+  }
+
+  private checkMayAct(): void {
+    if (this.isStopped)
+      throw new FlockstepError('E_EVICTED', 'this master may no longer make or answer calls');
+  }
+
+  /**
+   * The text of mail that came inside a frame or from this endpoint itself. Null if it is in a
+   * file.
+   */
+  private inlineText(announcement: Announcement): string | null {
+    const { from, kind, name } = announcement;
+    if (from === this.endpoint) {
+      const mail = this.posted.to(from, kind, name);
+      return mail?.name === name ? mail.text : null;
+    }
+    const envelope = this.peerBells.get(from)?.bells.get(bellKey(announcement))?.envelope ?? null;
+    return envelope === null ? null : envelopeText(envelope);
+  }
+
+  /**
+   * Whether to announce this mail: a call until it is withdrawn, an answer only while its call is
+   * announced.
+   */
+  private shouldAnnounce(mail: Posted): boolean {
+    const { peer, kind, name } = mail;
+    if (!this.senders.has(peer) || this.held.has(mail)) return false;
+    return kind === 'call' || this.peerBells.get(peer)?.bells.has(`call ${name}`) === true;
+  }
+
+  private encodeBells(roomBytes: number): string {
+    const wanted = this.posted.all.filter((mail) => this.shouldAnnounce(mail));
+    const { ringing, needsFile, waiting } = chooseBells(wanted, roomBytes);
+    this.isFrameFull = waiting.length > 0;
+    this.lastAnnounced = new Set(ringing.map(({ mail }) => mail));
+    for (const mail of needsFile) this.spill(mail);
+    return ringing.length === 0 ? '' : JSON.stringify(ringing.map(({ bell }) => bell));
+  }
+
+  /** Writes a file for mail whose envelope does not fit into the frame. */
+  private spill(mail: Posted): void {
+    if (mail.isStuck || this.isClosed) return;
+    mail.isStuck = true;
+    const { peer, kind, name, text } = mail;
+    const isPosted = (): boolean => this.posted.to(peer, kind, name) === mail;
+    const write = async (): Promise<void> => {
+      const outcome = await this.folders.write(peer, kind, name, text);
+      if (outcome === 'conflict') throw new FlockstepError('E_RECORD', 'its name is taken');
+      mail.hasFile = true;
+      mail.isStuck = false;
+      if (isPosted()) this.context.own.update({});
+      else await this.folders.remove(peer, kind, name);
+    };
+    // After a failure the mail stays posted, and is announced once its envelope fits into the
+    // frame.
+    const running = write().catch((error: unknown) => {
+      this.context.log.warn(
+        { peer, kind, name, error: messageOf(error) },
+        'a mail file could not be written',
+      );
+    });
+    this.spills.add(running);
+    void running.then(() => this.spills.delete(running));
+  }
+
+  pollRegisters(): void {
+    const { callers } = this.pace;
+    const called = new Set(this.posted.all.map(({ peer }) => peer));
+    for (const [endpoint, { rank, poll }] of this.senders) {
+      if (callers?.includes(rank) === false && !called.has(endpoint)) continue;
+      try {
+        poll();
+      } catch {
+        // The main loop handles unreadable registers.
+      }
+    }
+    this.collectBells();
+  }
+
+  /** Collects the bells from the newest frames, including frames that other code has read. */
+  private collectBells(): void {
+    let hasChanged = false;
+    for (const [endpoint, { frame }] of this.senders)
+      if (this.updateBells(endpoint, frame())) hasChanged = true;
+    if (!this.isOfMember) this.listOutsideIfDue(this.context.clock.now());
+    if (!hasChanged) return;
+    this.waiting.note();
+    this.forgetIgnored();
+    if (this.hasUnannouncedMail()) this.context.own.update({});
+  }
+
+  /** Returns true if the peer's bells for this endpoint have changed. */
+  private updateBells(endpoint: string, frame: Frame | null): boolean {
+    const before = this.peerBells.get(endpoint);
+    if (frame === null || frame === before?.frame) return false;
+    const { bells, malformed } = readBells(frame.calls, this.endpoint);
+    if (malformed > 0 && !this.hasWarned) {
+      this.hasWarned = true;
+      this.context.log.warn(
+        { peer: endpoint, malformed },
+        'malformed mail announcements are ignored',
+      );
+    }
+    const peerBells = { frame, bells: new Map(bells.map((bell) => [bellKey(bell), bell])) };
+    this.peerBells.set(endpoint, peerBells);
+    return !areSame(peerBells.bells.keys(), before?.bells.keys() ?? []);
+  }
+
+  /**
+   * Whether mail is due but missing from the last frame: it did not fit, or its call is announced
+   * again.
+   */
+  private hasUnannouncedMail(): boolean {
+    return this.posted.all.some(
+      (mail) => !this.lastAnnounced.has(mail) && !mail.isStuck && this.shouldAnnounce(mail),
+    );
+  }
+
+  private forgetIgnored(): void {
+    const announced = new Set<string>();
+    for (const [from, { bells }] of this.peerBells)
+      for (const key of bells.keys()) announced.add(`${from} ${key}`);
+    for (const key of this.ignored)
+      if (!key.startsWith(`${this.endpoint} `) && !announced.has(key)) this.ignored.delete(key);
+  }
+
+  private listOutsideIfDue(now: number): void {
+    if (now - this.outsideAtMs < this.hastened(this.pace.outsideMs)) return;
+    this.outsideAtMs = now;
+    try {
+      this.isFound ||= this.folders.exist();
+      if (!this.isFound) return;
+      const isOutside = (from: string): boolean =>
+        from !== this.endpoint && !this.senders.has(from) && !isIncarnation(from);
+      const { mail, noise, repliers } = this.folders.list(isOutside);
+      this.noise.take(noise);
+      this.isFoundBeyondRoot = repliers.some(
+        (replier) => replier !== endpointOfRank(0) && !isIncarnation(replier),
+      );
+      if (!areSame(mail.map(keyOf), this.outside.map(keyOf))) {
+        this.outsideChangedAtMs = now;
+        this.waiting.note();
+      }
+      this.outside = mail;
+    } catch (error) {
+      this.context.log.warn({ error: messageOf(error) }, 'the mailboxes cannot be listed');
+    }
+  }
+}

@@ -1,0 +1,169 @@
+/**
+ * The calls of one member for its whole life. Its endpoint is its incarnation, so a session ends only
+ * when one of its two members leaves the view, whoever else joins or leaves.
+ *
+ * No other process ever has this endpoint, so the replier needs no journal. While the master may not
+ * act, as between two views, it starts no procedure and announces no new answer.
+ */
+import type { Peers } from '../members/peers.ts';
+import { messageOf } from '../../base/records/errors.ts';
+import type { View } from '../../base/records/record-kinds.ts';
+import { RegisterMail, type Sender } from './mail.ts';
+import { Replier } from './replier.ts';
+import { Requester } from './requester.ts';
+import { CREDENTIAL } from './rules/authentication.ts';
+import type { Procedure } from './rules/procedure.ts';
+import {
+  DELIVERY_MS,
+  resultOf,
+  type CallOptions,
+  type CallResult,
+  type CallServiceContext,
+} from './service.ts';
+
+/** How long a leaving member waits for procedures, which its signal has told to end. */
+const DRAIN_MS = 500;
+
+export type MemberCallContext = Pick<
+  CallServiceContext,
+  'epoch' | 'incarnation' | 'host' | 'own' | 'ports' | 'mayAct' | 'tally'
+>;
+
+export interface MemberCalls {
+  /** True once this member has begun to end. */
+  readonly isClosed: boolean;
+  /** Calls a member by its incarnation, which may be this member's own. Never rejects. */
+  call(member: string, procedure: string, args: object, options?: CallOptions): Promise<CallResult>;
+}
+
+export class MemberCallService implements MemberCalls {
+  private readonly context: MemberCallContext;
+  private readonly mail: RegisterMail;
+  private readonly requesters = new Map<string, Requester>();
+  private readonly stopping = new AbortController();
+  private procedures: readonly Procedure[] = [];
+  private members: ReadonlySet<string> = new Set();
+  private replying: Promise<void> | null = null;
+
+  constructor(context: MemberCallContext) {
+    const { ports, incarnation: endpoint } = context;
+    this.context = context;
+    this.mail = new RegisterMail({ ...ports, ...context, endpoint, senders: new Map() });
+  }
+
+  /** Whether mail was sent or received recently. */
+  get isActive(): boolean {
+    return this.mail.isActive;
+  }
+
+  get isClosed(): boolean {
+    return this.stopping.signal.aborted;
+  }
+
+  serve(procedures: readonly Procedure[]): void {
+    this.procedures = procedures;
+  }
+
+  /** Ends the sessions with the members that the view drops, after a last look for their answers. */
+  enter(view: View, peers: Peers): void {
+    this.members = new Set(view.members.map(({ incarnation }) => incarnation));
+    const dropped = [...this.requesters].filter(([member]) => !this.members.has(member));
+    if (dropped.length > 0) this.mail.pollRegisters();
+    for (const [member, requester] of dropped) {
+      requester.peerGone('the called member is gone');
+      this.requesters.delete(member);
+      void requester.close();
+    }
+    const senders = peers.ranks.map((rank): [string, Sender] => {
+      const register = peers.get(rank);
+      return [
+        register.incarnation,
+        { rank, frame: () => register.frame, poll: () => register.poll() },
+      ];
+    });
+    this.mail.setSenders(new Map(senders));
+  }
+
+  /** Called in every turn of the main loop. Starts the replier when the first call arrives. */
+  poll(): void {
+    if (this.isClosed || !this.context.mayAct()) return;
+    this.mail.releaseHeld();
+    if (this.replying !== null || !this.mail.hasIncomingCall()) return;
+    this.replying = this.reply().catch((error: unknown) => {
+      this.context.ports.log.error({ error: messageOf(error) }, 'calls are not answered any more');
+    });
+  }
+
+  async call(
+    member: string,
+    procedure: string,
+    args: object,
+    options: CallOptions = {},
+  ): Promise<CallResult> {
+    if (this.isClosed) return { kind: 'refused', status: 'CLOSED', text: 'this member has ended' };
+    if (!this.members.has(member))
+      return { kind: 'refused', status: 'GONE', text: 'the called member is gone' };
+    const steps = [{ step: procedure, arguments: args }];
+    return resultOf(await this.requester(member).call(steps, options));
+  }
+
+  /** Settles all calls. An orderly end leaves the last answers for the members that wait for them. */
+  async close({ isOrderly }: { readonly isOrderly: boolean }): Promise<void> {
+    if (this.isClosed) return;
+    const { clock, wakeup } = this.context.ports;
+    this.stopping.abort();
+    wakeup.nudge();
+    await this.replying;
+    if (isOrderly) {
+      this.mail.releaseHeld();
+      this.mail.pollRegisters();
+      await this.mail.delivered(clock.now() + DELIVERY_MS);
+    }
+    for (const requester of this.requesters.values()) requester.peerGone('this member has ended');
+    await Promise.all([...this.requesters.values()].map((requester) => requester.close()));
+    await this.mail.close({ keepsAnswers: isOrderly });
+  }
+
+  private requester(peer: string): Requester {
+    const known = this.requesters.get(peer);
+    if (known !== undefined) return known;
+    const { epoch, ports, host, incarnation: endpoint } = this.context;
+    const requester = new Requester({
+      endpoint,
+      peer,
+      epoch,
+      mail: this.mail,
+      clock: ports.clock,
+      random: ports.random,
+      principal: { flavor: CREDENTIAL.NAMED, id: endpoint, groups: [] },
+      machine: host,
+      key: ports.clusterKey,
+      onResent: this.context.tally.onResent,
+    });
+    this.requesters.set(peer, requester);
+    return requester;
+  }
+
+  private async reply(): Promise<void> {
+    const { epoch, incarnation, ports, mayAct, tally } = this.context;
+    const { clock, random, log, clusterKey } = ports;
+    const replier = new Replier({
+      epoch,
+      endpoint: incarnation,
+      incarnation,
+      mail: this.mail,
+      journal: null,
+      clock,
+      random,
+      log,
+      key: clusterKey,
+      procedures: this.procedures,
+      isPaused: () => !mayAct(),
+      isAlive: (endpoint) => this.members.has(endpoint),
+      settings: { drainMs: DRAIN_MS },
+      onReplayed: tally.onReplayed,
+    });
+    await replier.start();
+    await tally.run(replier, this.stopping.signal);
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * One call to root from a process that is no member of the view [P-244].
+ *
+ * The caller has no register, so its mail travels as files in a mailbox of its own. Root lists
+ * mailboxes only rarely, so the caller also rings the bell in the roster while it waits. Root is
+ * addressed by its rank: if it dies, its successor finds the call.
+ */
+import { layout } from '../../base/records/layout.ts';
+import type { ClusterKey } from '../../base/records/cluster-key.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type {
+  Announcement,
+  MailKind,
+  MailPort,
+  MailReading,
+  Posting,
+} from '../../base/ports/mail.ts';
+import type { Random } from '../../base/ports/random.ts';
+import { bellPath, ring } from '../members/bell.ts';
+import { nextPollMs } from '../members/rules/pace.ts';
+import { MailFolders, stemOf } from './folders.ts';
+import { endpointOfRank } from './mail.ts';
+import { Requester } from './requester.ts';
+import { resultOf, type CallResult } from './service.ts';
+import { CREDENTIAL } from './rules/authentication.ts';
+
+const ROOT = endpointOfRank(0);
+const RING_MS = 1_000;
+const POLL = { leastMs: 20, mostMs: 500 };
+const FOLDERS = ['calls', 'replies', 'refusals'];
+
+interface OutsidePorts {
+  readonly directory: SharedDirectory;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+export interface OutsideCall {
+  readonly epoch: string;
+  /** The id of the run whose root is alive now. */
+  readonly run: () => string;
+  readonly key: ClusterKey;
+  readonly procedure: string;
+  readonly args: object;
+  /**
+   * False if the call must not be executed again after a change of view. The session is then
+   * persistent, so that the next root answers a retry from the journal.
+   */
+  readonly isRepeatable?: boolean;
+  readonly signal: AbortSignal;
+}
+
+class OutsideMail implements MailPort {
+  readonly endpoint: string;
+  private readonly ports: OutsidePorts;
+  private readonly call: OutsideCall;
+  private readonly id: string;
+  private readonly mailbox: string;
+  private readonly folders: MailFolders;
+  private readonly posted = new Set<string>();
+  private readonly rungRuns = new Set<string>();
+  private readonly closing = new AbortController();
+  private ringing: Promise<void> = Promise.resolve();
+  private postedAtMs = 0;
+
+  constructor(ports: OutsidePorts, call: OutsideCall) {
+    this.ports = ports;
+    this.call = call;
+    this.id = ports.random.hex(16);
+    this.endpoint = `user-${this.id.slice(0, 24)}`;
+    this.mailbox = layout.mailbox(call.epoch, ROOT, this.endpoint);
+    this.folders = new MailFolders({ ...ports, epoch: call.epoch, endpoint: this.endpoint });
+  }
+
+  /** Creates the folders for answers too, so that this client never caches them as absent. */
+  async open(): Promise<void> {
+    for (const name of FOLDERS) await this.ports.directory.makeDirectory(`${this.mailbox}/${name}`);
+    this.ringing = this.keepRinging();
+  }
+
+  private async keepRinging(): Promise<void> {
+    const { directory, clock } = this.ports;
+    const { signal } = this.closing;
+    while (!signal.aborted) {
+      const run = this.call.run();
+      this.rungRuns.add(run);
+      // Without the bell, root finds the call with its next periodic listing.
+      await ring(directory, run, this.id).catch(() => undefined);
+      await clock.sleep(RING_MS, signal);
+    }
+  }
+
+  post(to: string, kind: MailKind, name: string, text: string): Promise<Posting> {
+    if (!this.posted.has(name)) this.postedAtMs = this.ports.clock.now();
+    this.posted.add(name);
+    return this.folders.write(to, kind, name, text);
+  }
+
+  withdraw(to: string, kind: MailKind, name: string): Promise<void> {
+    this.posted.delete(name);
+    return this.folders.remove(to, kind, name);
+  }
+
+  announced(): readonly Announcement[] {
+    const listed = this.listed();
+    return [...this.posted].flatMap((name) =>
+      listed
+        .filter((answer) => answer.name === stemOf(answer.kind, name))
+        .map((answer) => ({ ...answer, name })),
+    );
+  }
+
+  /** A failed listing is like a late answer: the next poll lists again. */
+  private listed(): readonly Announcement[] {
+    try {
+      return this.folders.list((replier) => replier === ROOT).mail;
+    } catch {
+      return [];
+    }
+  }
+
+  read(announcement: Announcement, maxBytes: number): MailReading {
+    try {
+      return this.folders.read(announcement, maxBytes);
+    } catch {
+      return { kind: 'absent' };
+    }
+  }
+
+  setAside(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  wait(untilMs: number): Promise<void> {
+    const { clock } = this.ports;
+    const pauseMs = nextPollMs(clock.now() - this.postedAtMs, POLL);
+    return clock.sleep(Math.max(0, Math.min(pauseMs, untilMs - clock.now())), this.closing.signal);
+  }
+
+  async close(): Promise<void> {
+    const { directory } = this.ports;
+    this.closing.abort();
+    await this.ringing;
+    for (const run of this.rungRuns) await directory.remove(bellPath(run, this.id));
+    for (const folder of directory.listFresh(this.mailbox) ?? []) {
+      const path = `${this.mailbox}/${folder}`;
+      for (const name of directory.listFresh(path) ?? []) await directory.remove(`${path}/${name}`);
+      await directory.removeDirectory(path);
+    }
+    await directory.removeDirectory(this.mailbox);
+  }
+}
+
+/** Resolves with root's answer, or when `signal` aborts. Rejects only before anything is sent. */
+export const callRoot = async (ports: OutsidePorts, call: OutsideCall): Promise<CallResult> => {
+  const { epoch, key, procedure, args, isRepeatable = true, signal } = call;
+  const mail = new OutsideMail(ports, call);
+  const { endpoint } = mail;
+  await mail.open();
+  const requester = new Requester({
+    ...ports,
+    endpoint,
+    peer: ROOT,
+    epoch,
+    mail,
+    key,
+    principal: { flavor: CREDENTIAL.NAMED, id: endpoint, groups: [] },
+    limits: { slots: 1 },
+    persistent: !isRepeatable,
+  });
+  const steps = [{ step: procedure, arguments: args }];
+  const outcome = await requester.call(steps, { signal, guarded: isRepeatable });
+  await requester.close();
+  // Leftover files must not hide the outcome. `gc` removes them.
+  await mail.close().catch(() => undefined);
+  return resultOf(outcome);
+};

@@ -1,0 +1,85 @@
+/**
+ * Validates procedure definitions and builds a replier's registry, which is fixed before the
+ * replier starts.
+ *
+ * A faulty definition is rejected at once, with a one-line error that names the procedure.
+ * Arguments and results are checked against the compiled schemas.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import { CONTROL_STEPS } from './rules/replier/control-steps.ts';
+import type { CompileSchema } from './schema.ts';
+import type { Procedure } from './rules/procedure.ts';
+
+type WithoutChecks<P> = P extends Procedure ? Omit<P, 'checkArguments' | 'checkResult'> : never;
+
+/**
+ * The definition of a procedure, as a plain object. `arguments` and `result` are JSON Schemas
+ * (2020-12) of objects. `effect` is its effect class, which determines what a crash can leave
+ * (docs/reference/calls.md).
+ */
+export type ProcedureSpec = WithoutChecks<Procedure> & {
+  readonly arguments: object;
+  readonly result: object;
+};
+
+export const PROCEDURE_NAME = /^[a-z][a-z0-9.-]{0,63}$/;
+/** The prefix of the built-in procedures, which user procedures may not use. */
+export const OWN_PREFIX = 'flockstep.';
+
+/** The functions that each effect class requires. */
+const FUNCTIONS = {
+  none: ['run'],
+  journal: ['decide', 'reduce'],
+  marked: ['prepare', 'apply', 'isApplied'],
+  outside: ['run'],
+} as const;
+
+const refused = (name: unknown, why: string): FlockstepError =>
+  new FlockstepError('E_USAGE', `procedure ${String(name)}: ${why}`);
+
+const isJson = (value: unknown): boolean => {
+  try {
+    const text = JSON.stringify(value);
+    return text !== undefined && JSON.stringify(JSON.parse(text)) === text;
+  } catch {
+    return false;
+  }
+};
+
+/** Why `name` is not a valid procedure name, or ''. */
+const whyNotName = (name: unknown): string => {
+  if (typeof name !== 'string' || !PROCEDURE_NAME.test(name))
+    return 'a name is a lowercase letter and up to 63 lowercase letters, digits, dots and hyphens';
+  if (CONTROL_STEPS.has(name) || name === 'sequence') return 'the name is taken';
+  return name.startsWith(OWN_PREFIX) ? `names that begin with ${OWN_PREFIX} are taken` : '';
+};
+
+/** Validates a definition and compiles its schemas. Throws E_USAGE. */
+export const procedureOf = (spec: ProcedureSpec, compile: CompileSchema): Procedure => {
+  const { name, effect } = spec;
+  const why = whyNotName(name);
+  if (why !== '') throw refused(name, why);
+  if (!Object.hasOwn(FUNCTIONS, effect))
+    throw refused(name, `effect is one of ${Object.keys(FUNCTIONS).join(', ')}`);
+  for (const key of FUNCTIONS[effect])
+    if (!Object.hasOwn(spec, key) || typeof (spec as object)[key as never] !== 'function')
+      throw refused(name, `an effect of class ${effect} needs the function ${key}`);
+  if (effect === 'journal' && !isJson(spec.initialState))
+    throw refused(name, 'initialState must be a JSON value');
+  const { arguments: argumentsSchema, result: resultSchema, ...rest } = spec;
+  return {
+    ...rest,
+    checkArguments: compile(argumentsSchema, `procedure ${name}: its schema of arguments`),
+    checkResult: compile(resultSchema, `procedure ${name}: its schema of results`),
+  };
+};
+
+/** Indexes procedures by name. Throws E_USAGE for a duplicate name. */
+export const registryOf = (procedures: readonly Procedure[]): ReadonlyMap<string, Procedure> => {
+  const registry = new Map<string, Procedure>();
+  for (const procedure of procedures) {
+    if (registry.has(procedure.name)) throw refused(procedure.name, 'is defined twice');
+    registry.set(procedure.name, procedure);
+  }
+  return registry;
+};

@@ -1,0 +1,225 @@
+/**
+ * Publishes and withdraws a replier's answers.
+ *
+ * At most one reply and one refusal are published per slot, and the older one is withdrawn before a
+ * newer one is posted. At most OPENING_REPLIES_MAX replies to one sender's openings are published.
+ * A failed post is retried while the answer is still needed. Other content under an answer's name
+ * is never overwritten: the conflict is logged and counted.
+ */
+import { isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import type { Log } from '../../base/ports/log.ts';
+import type { MailPort } from '../../base/ports/mail.ts';
+import { SerialQueue } from '../../base/ports/queues.ts';
+
+/** Limit on the replies to one sender's openings that are published at once. */
+export const OPENING_REPLIES_MAX = 8;
+const RETRY_MS_MIN = 100;
+const RETRY_MS_MAX = 5_000;
+
+type AnswerKind = 'reply' | 'refusal';
+
+interface Item {
+  readonly kind: AnswerKind;
+  readonly to: string;
+  /** The mail name of the call that this answers. */
+  readonly name: string;
+  /** The sealed envelope. */
+  readonly text: string;
+  /** False until a post has succeeded. */
+  isPosted: boolean;
+  retryAtMs: number;
+  retryMs: number;
+}
+
+export type PublisherPoint = 'publish.begin' | 'publish.end' | 'withdraw.begin' | 'withdraw.end';
+
+export interface PublisherContext {
+  readonly mail: MailPort;
+  readonly log: Log;
+  readonly now: () => number;
+  readonly onPoint: (point: PublisherPoint) => void;
+  /** Called when a refusal is withdrawn or replaced. */
+  readonly refusalGone: (to: string, name: string) => void;
+  /** Called when this process may no longer publish. */
+  readonly failed: (error: unknown) => void;
+}
+
+/** Openings are named `<tag>.o<number>`. */
+const isOpening = (name: string): boolean => name.charAt(name.lastIndexOf('.') + 1) === 'o';
+
+/**
+ * The key under which answers replace each other: one per slot, and one for all openings of a
+ * requester's life.
+ */
+const keyOf = ({ to, name }: Pick<Item, 'to' | 'name'>): string =>
+  `${to} ${name.slice(0, name.lastIndexOf('.') + (isOpening(name) ? 2 : 0))}`;
+
+const isOf = (item: Item, kind: AnswerKind, name: string): boolean =>
+  item.kind === kind && item.name === name;
+
+/** Selects the answers that a new one replaces, among those with the same key. */
+const replacedBy = (items: readonly Item[], kind: AnswerKind, name: string): Item[] => {
+  const others = items.filter((item) => item.name !== name);
+  if (!isOpening(name))
+    return [
+      ...others.filter((item) => item.kind === kind),
+      // A reply makes an earlier refusal of the same call obsolete.
+      ...(kind === 'reply' ? items.filter((item) => isOf(item, 'refusal', name)) : []),
+    ];
+  const replies = others.filter((item) => item.kind === 'reply');
+  return [
+    ...(kind === 'refusal' ? others.filter((item) => item.kind === 'refusal') : []),
+    ...replies.slice(0, Math.max(0, replies.length - OPENING_REPLIES_MAX + 1)),
+  ];
+};
+
+export class Publisher {
+  private readonly context: PublisherContext;
+  private readonly lanes = new SerialQueue();
+  private readonly byKey = new Map<string, Item[]>();
+  private readonly unposted = new Set<Item>();
+  conflicts = 0;
+
+  constructor(context: PublisherContext) {
+    this.context = context;
+  }
+
+  count(kind: AnswerKind): number {
+    let count = 0;
+    for (const items of this.byKey.values())
+      for (const item of items) if (item.kind === kind) count += 1;
+    return count;
+  }
+
+  has(to: string, kind: AnswerKind, name: string): boolean {
+    return this.find(kind, to, name) !== undefined;
+  }
+
+  publish(kind: AnswerKind, to: string, name: string, text: string): void {
+    const items = this.byKey.get(keyOf({ to, name })) ?? [];
+    const before = items.find((item) => isOf(item, kind, name));
+    const replaced = replacedBy(items, kind, name);
+    // Different text under the same name, for example with a new xid or slot limit, replaces the
+    // old text.
+    const isSame = before !== undefined && before.text === text;
+    if (before !== undefined && !isSame) replaced.push(before);
+    const item: Item =
+      before !== undefined && isSame
+        ? before
+        : { kind, to, name, text, isPosted: false, retryAtMs: 0, retryMs: RETRY_MS_MIN };
+    for (const old of replaced) this.forget(old);
+    this.remember(item);
+    void this.run(item, async () => {
+      for (const old of replaced) await this.remove(old);
+      await this.post(item);
+    });
+  }
+
+  /** Posts a reply again, in case its file was lost. False if none has been posted. */
+  repeat(to: string, name: string): boolean {
+    const item = this.find('reply', to, name);
+    if (item?.isPosted !== true) return false;
+    void this.run(item, () => this.post(item));
+    return true;
+  }
+
+  /** Withdraws the answers to a call that is no longer announced. */
+  withdraw(to: string, name: string): void {
+    for (const kind of ['reply', 'refusal'] as const) {
+      const item = this.find(kind, to, name);
+      if (item === undefined) continue;
+      this.forget(item);
+      void this.run(item, () => this.remove(item));
+    }
+  }
+
+  /** Withdraws all answers of a session that has ended. */
+  withdrawSession(to: string, session: string): void {
+    const names = [...this.byKey.values()].flatMap((items) =>
+      items.filter((item) => item.to === to).map(({ name }) => name),
+    );
+    for (const name of names) if (name.startsWith(`${session}.`)) this.withdraw(to, name);
+  }
+
+  /** Retries the failed posts that are due. Returns the time of the next retry. */
+  retry(nowMs: number): number {
+    let nextMs = Infinity;
+    for (const item of [...this.unposted]) {
+      if (item.retryAtMs <= nowMs) {
+        this.unposted.delete(item);
+        void this.run(item, () => this.post(item));
+      } else nextMs = Math.min(nextMs, item.retryAtMs);
+    }
+    return nextMs;
+  }
+
+  settled(): Promise<void> {
+    return this.lanes.idle();
+  }
+
+  private find(kind: AnswerKind, to: string, name: string): Item | undefined {
+    return this.byKey.get(keyOf({ to, name }))?.find((item) => isOf(item, kind, name));
+  }
+
+  /** Runs `work` after all earlier operations with the same key. */
+  private run(item: Item, work: () => Promise<void>): Promise<void> {
+    return this.lanes.run(work, keyOf(item));
+  }
+
+  private remember(item: Item): void {
+    const items = this.byKey.get(keyOf(item));
+    if (items === undefined) this.byKey.set(keyOf(item), [item]);
+    else if (!items.includes(item)) items.push(item);
+  }
+
+  private forget(item: Item): void {
+    const key = keyOf(item);
+    const items = (this.byKey.get(key) ?? []).filter((each) => each !== item);
+    if (items.length === 0) this.byKey.delete(key);
+    else this.byKey.set(key, items);
+    this.unposted.delete(item);
+    if (item.kind === 'refusal') this.context.refusalGone(item.to, item.name);
+  }
+
+  private isWanted(item: Item): boolean {
+    return this.byKey.get(keyOf(item))?.includes(item) === true;
+  }
+
+  private async post(item: Item): Promise<void> {
+    if (!this.isWanted(item)) return;
+    const { mail, log, onPoint, failed } = this.context;
+    const { kind, to, name, text } = item;
+    onPoint('publish.begin');
+    try {
+      if ((await mail.post(to, kind, name, text)) === 'posted') item.isPosted = true;
+      else {
+        this.conflicts += 1;
+        log.error({ to, kind, name }, 'the name of an answer is taken by other content');
+        this.scheduleRetry(item);
+      }
+    } catch (error) {
+      log.warn({ to, kind, name, error: messageOf(error) }, 'an answer could not be published');
+      if (isFlockstepError(error) && error.code === 'E_EVICTED') failed(error);
+      else this.scheduleRetry(item);
+    }
+    onPoint('publish.end');
+  }
+
+  private scheduleRetry(item: Item): void {
+    item.retryAtMs = this.context.now() + item.retryMs;
+    item.retryMs = Math.min(2 * item.retryMs, RETRY_MS_MAX);
+    if (this.isWanted(item)) this.unposted.add(item);
+  }
+
+  private async remove({ kind, to, name }: Item): Promise<void> {
+    const { mail, log, onPoint } = this.context;
+    onPoint('withdraw.begin');
+    try {
+      await mail.withdraw(to, kind, name);
+    } catch (error) {
+      // A leftover answer is harmless: it was true, and its requester either has it or ignores it.
+      log.warn({ to, kind, name, error: messageOf(error) }, 'an answer could not be withdrawn');
+    }
+    onPoint('withdraw.end');
+  }
+}

@@ -1,0 +1,102 @@
+/** The dependencies and default settings of a replier. */
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { JournalPort } from '../../base/ports/journal.ts';
+import type { Log } from '../../base/ports/log.ts';
+import type { ReplierMail } from '../../base/ports/mail.ts';
+import type { Random } from '../../base/ports/random.ts';
+import { authenticate } from './rules/authentication.ts';
+import type { ClusterKey } from '../../base/records/cluster-key.ts';
+import type { Procedure } from './rules/procedure.ts';
+import type { ReplierLimits, ReplierRules } from './rules/replier/state.ts';
+import type { PublisherPoint } from './publisher.ts';
+
+/** Session limits and timeouts. */
+export interface ReplierSettings extends ReplierLimits {
+  /** How long a call that seems torn is given to become complete before it is refused. */
+  readonly growMs: number;
+  /** How long a stopping replier waits for running procedures. */
+  readonly drainMs: number;
+  /** How many times a request's procedure may throw before the request gets SERVERFAULT. */
+  readonly attemptsMax: number;
+}
+
+export const REPLIER_SETTINGS: ReplierSettings = {
+  slotsMax: 64,
+  operationsMax: 16,
+  requestBytesMax: 256 * 1024,
+  replyBytesMax: 256 * 1024,
+  cachedReplyBytesMax: 64 * 1024,
+  clientsMax: 2_048,
+  sessionsPerClientMax: 8,
+  slotBudget: 16_384,
+  leaseMs: 90_000,
+  graceMs: 10_000,
+  afterRestart: 'reanimate',
+  growMs: 2_000,
+  drainMs: 10_000,
+  attemptsMax: 3,
+};
+
+/** The steps of a replier, so that a test can stop the process at each. */
+export type ReplierPoint =
+  | PublisherPoint
+  | 'pick'
+  | 'intent.durable'
+  | 'commit.begin'
+  | 'commit.durable'
+  | 'apply.begin'
+  | 'apply.end'
+  | 'expire.durable'
+  | 'gone.begin'
+  | 'recovery.read'
+  | 'recovery.durable'
+  | 'recovery.end';
+
+export interface ReplierContext {
+  readonly epoch: string;
+  /** The replier's endpoint, which must equal that of `mail`. */
+  readonly endpoint: string;
+  /** The incarnation of this process. */
+  readonly incarnation: string;
+  readonly mail: ReplierMail;
+  /** With null, nothing survives a restart and no session is persistent. */
+  readonly journal: JournalPort | null;
+  readonly clock: Pick<Clock, 'now' | 'sleep'>;
+  readonly random: Random;
+  readonly log: Log;
+  readonly key: ClusterKey;
+  readonly procedures: readonly Procedure[];
+  /** While true, the replier takes no call. Default: never. */
+  readonly isPaused?: () => boolean;
+  /** Whether a requester is known to be alive, so that its lease does not expire. Default: none is. */
+  readonly isAlive?: (endpoint: string) => boolean;
+  readonly settings?: Partial<ReplierSettings>;
+  /** Called when a call that is repeated, or still announced, gets its slot's reply again. */
+  readonly onReplayed?: () => void;
+  readonly onPoint?: (point: ReplierPoint) => void;
+}
+
+/** Builds the configuration for the functions in rules/replier. */
+export const rulesOf = (
+  context: ReplierContext,
+  settings: ReplierSettings,
+  procedures: ReadonlyMap<string, Procedure>,
+): ReplierRules => ({
+  ...settings,
+  epoch: context.epoch,
+  endpoint: context.endpoint,
+  persistent: context.journal !== null,
+  shape: (name) => procedures.get(name) ?? null,
+  reduce: (name, state, effect) => {
+    const procedure = procedures.get(name);
+    if (procedure?.effect !== 'journal')
+      throw new FlockstepError(
+        'E_USAGE',
+        `the journal holds effects of ${name}, which is not registered as a procedure of class journal`,
+      );
+    return procedure.reduce(state ?? procedure.initialState, effect as object);
+  },
+  authenticate: (call, from) => authenticate(call, { endpoint: from, key: context.key }),
+  random: () => context.random.hex(8),
+});

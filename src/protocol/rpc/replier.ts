@@ -1,0 +1,421 @@
+/**
+ * Drives a replier: reads announced calls, runs their procedures, commits their changes, and only
+ * then answers. The decisions are in rules/replier; this file adds the clock, the
+ * journal and the mail.
+ *
+ *   announced -> admit -> run steps -> finish -> commit ... durable -> apply marked -> publish
+ *
+ * No answer is published before all changes up to it are durable. Requests that finish together
+ * share one sync, and later requests run during that sync.
+ *
+ * If the journal fails, all changes that are not durable are discarded, and the state is recovered
+ * in a new life. Sessions that are not persistent end, as at a restart. If recovery is impossible,
+ * because another process has begun a later life or an essential line is damaged, `run` rejects and
+ * nothing more is answered.
+ */
+import { FlockstepError, isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import { NO_VERIFIER, signed } from './rules/authentication.ts';
+import { sealReply } from './rules/envelope.ts';
+import type { Procedure } from './rules/procedure.ts';
+import { admit, refusalWithdrawn } from './rules/replier/admission.ts';
+import { expire } from './rules/replier/leases.ts';
+import { enforce, setTarget } from './rules/replier/resize.ts';
+import type { Answer, GoneSession, ReplierRules, Run } from './rules/replier/state.ts';
+import type { Change, PendingEffect } from './rules/replier/table.ts';
+import { beginReplierLife, type Generation } from './replier-life.ts';
+import { Inbox, type Picked } from './inbox.ts';
+import { applyPending, pendingOf, runSteps, type RunEnd, type StepContext } from './run-steps.ts';
+import { Publisher } from './publisher.ts';
+import {
+  REPLIER_SETTINGS,
+  rulesOf,
+  type ReplierContext,
+  type ReplierPoint,
+  type ReplierSettings,
+} from './replier-options.ts';
+import { statisticsOf, type ReplierStatistics } from './replier-statistics.ts';
+
+const REOPEN_MS_MIN = 100;
+const REOPEN_MS_MAX = 5_000;
+/** The longest interval between checks for expired leases. */
+const EXPIRY_MS_MAX = 1_000;
+/** The interval at which a paused replier checks whether it may go on. */
+const PAUSED_MS = 50;
+
+/** File errors that may clear up, by themselves or when space is freed. */
+const isTransient = (error: unknown): boolean =>
+  isFlockstepError(error) && (error.code === 'E_STORE' || error.code === 'E_NO_SPACE');
+
+export class Replier {
+  private readonly context: ReplierContext;
+  private readonly settings: ReplierSettings;
+  private readonly procedures: ReadonlyMap<string, Procedure>;
+  private readonly rules: ReplierRules;
+  private readonly inbox: Inbox;
+  private readonly publisher: Publisher;
+  private readonly tasks = new Set<Promise<void>>();
+  private readonly stopping = new AbortController();
+  private generation: Generation | null = null;
+  private failure: unknown = null;
+  private expiryAtMs = 0;
+  private isDelaying = false;
+  private wake: (() => void) | null = null;
+  private reopened = 0;
+
+  constructor(context: ReplierContext) {
+    this.context = context;
+    this.settings = { ...REPLIER_SETTINGS, ...context.settings };
+    this.procedures = new Map(context.procedures.map((each) => [each.name, each]));
+    this.rules = rulesOf(context, this.settings, this.procedures);
+    const { mail, log, clock } = context;
+    this.publisher = new Publisher({
+      mail,
+      log,
+      now: () => clock.now(),
+      onPoint: (point) => this.reach(point),
+      refusalGone: (to, name) => {
+        if (this.generation !== null) refusalWithdrawn(this.generation.state, to, name);
+      },
+      failed: (error) => this.fail(error),
+    });
+    this.inbox = new Inbox({
+      mail,
+      log,
+      bytesMax: this.settings.requestBytesMax,
+      growMs: this.settings.growMs,
+      gone: (from, name) => this.publisher.withdraw(from, name),
+      isHeld: (from, name) => this.publisher.has(from, 'reply', name),
+      repeat: (from, name) => {
+        if (this.publisher.repeat(from, name)) context.onReplayed?.();
+      },
+    });
+  }
+
+  /**
+   * Recovers from the journal and removes the answers of an earlier life. Call this before `run`.
+   */
+  async start(): Promise<void> {
+    await this.begin();
+    await this.clearLeftovers();
+    this.reach('recovery.end');
+  }
+
+  /** Serves calls until `signal` aborts, then drains. Rejects on a fatal error. */
+  async run(signal: AbortSignal): Promise<void> {
+    const onAbort = (): void => this.wake?.();
+    signal.addEventListener('abort', onAbort);
+    try {
+      while (!signal.aborted && this.failure === null) {
+        const untilMs = this.poll();
+        const interrupted = new Promise<void>((resolve) => {
+          this.wake = resolve;
+        });
+        if (signal.aborted) break;
+        await Promise.race([this.context.mail.wait(untilMs), interrupted]);
+      }
+    } finally {
+      signal.removeEventListener('abort', onAbort);
+      await this.stop();
+    }
+    if (this.failure !== null) throw this.failure;
+  }
+
+  /**
+   * Does one round of work. Returns the time of the next round, unless a call is announced earlier.
+   */
+  poll(): number {
+    const { generation } = this;
+    const nowMs = this.context.clock.now();
+    if (generation === null || this.stopping.signal.aborted) return nowMs + EXPIRY_MS_MAX;
+    if (this.context.isPaused?.() === true) return nowMs + PAUSED_MS;
+    if (nowMs >= this.expiryAtMs) this.expire(generation, nowMs);
+    let pollAtMs = Infinity;
+    try {
+      pollAtMs = this.inbox.poll(nowMs, (picked) => this.take(generation, picked, nowMs));
+    } catch (error) {
+      // Retrying later is safe, because calls stay announced.
+      if (!isTransient(error)) throw error;
+      this.context.log.warn({ error: messageOf(error) }, 'the mail could not be read');
+      pollAtMs = nowMs + REOPEN_MS_MIN;
+    }
+    return Math.min(this.expiryAtMs, pollAtMs, this.publisher.retry(nowMs));
+  }
+
+  /** Stops accepting calls, waits up to `drainMs` for running ones, and closes the journal. */
+  async stop(): Promise<void> {
+    const { clock, journal } = this.context;
+    this.stopping.abort();
+    this.generation?.askToStop();
+    const drained = new AbortController();
+    const settled = this.settled().finally(() => drained.abort());
+    await Promise.race([settled, clock.sleep(this.settings.drainMs, drained.signal)]);
+    this.generation?.end();
+    this.generation = null;
+    journal?.close();
+  }
+
+  /** Resolves when no background task is running. */
+  async settled(): Promise<void> {
+    do {
+      await Promise.all(this.tasks);
+      await this.publisher.settled();
+      await this.inbox.settled();
+    } while (this.tasks.size > 0);
+  }
+
+  /** While true, requests for new sessions get DELAY. */
+  setDelaying(isDelaying: boolean): void {
+    this.isDelaying = isDelaying;
+    if (this.generation !== null) this.generation.state.isDelaying = isDelaying;
+  }
+
+  /** Sets a session's target highest slot. */
+  setTarget(session: string, target: number): void {
+    const { generation } = this;
+    if (generation !== null)
+      void this.commit(generation, setTarget(generation.state, session, target));
+  }
+
+  enforce(session: string): void {
+    const { generation } = this;
+    if (generation !== null) void this.commit(generation, enforce(generation.state, session));
+  }
+
+  statistics(): ReplierStatistics {
+    return statisticsOf(this.generation, this.publisher, this.inbox, this.reopened);
+  }
+
+  /**
+   * The current generation, or null if there is none. It is for diagnostics, tests and reading the
+   * state of procedures, and must not be modified.
+   */
+  get current(): Generation | null {
+    return this.generation;
+  }
+
+  // --- Generations ---
+
+  private async begin(): Promise<void> {
+    const generation = await beginReplierLife(this.context, this.rules, (error) =>
+      this.journalFailed(error),
+    );
+    generation.state.isDelaying = this.isDelaying;
+    // Retries of a request stay unanswered until its effect is applied.
+    for (const pending of generation.state.table.pending.values())
+      this.track(applyPending(this.stepContext(generation), pending));
+    this.generation = generation;
+    this.expiryAtMs = this.context.clock.now();
+  }
+
+  /**
+   * Withdraws the answers of an earlier life. A requester that still waits keeps its call
+   * announced, and is answered again.
+   */
+  private async clearLeftovers(): Promise<void> {
+    const { mail, log } = this.context;
+    try {
+      for (const { to, kind, name } of mail.answers()) await mail.withdraw(to, kind, name);
+    } catch (error) {
+      log.warn({ error: messageOf(error) }, 'answers of an earlier life could not be removed');
+    }
+  }
+
+  /**
+   * Discards the changes that are not durable. No answer has revealed them, so all announced calls
+   * are simply judged again.
+   */
+  private journalFailed(error: unknown): void {
+    if (this.generation === null) return;
+    this.context.log.error({ error: messageOf(error) }, 'the journal failed; reopening it');
+    this.generation.end();
+    this.generation = null;
+    this.inbox.clear();
+    if (!isTransient(error)) this.fail(error);
+    else if (!this.stopping.signal.aborted) this.track(this.reopen());
+  }
+
+  private async reopen(): Promise<void> {
+    const { clock, log } = this.context;
+    const { signal } = this.stopping;
+    for (let pauseMs = REOPEN_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, REOPEN_MS_MAX)) {
+      await clock.sleep(pauseMs, signal);
+      if (signal.aborted) return;
+      try {
+        await this.begin();
+        this.reopened += 1;
+        this.wake?.();
+        return;
+      } catch (error) {
+        if (!isTransient(error)) return this.fail(error);
+        log.warn({ error: messageOf(error) }, 'the journal cannot be opened yet');
+      }
+    }
+  }
+
+  /**
+   * Ends the replier for good. This also covers bugs here or in a reducer, after which the state
+   * cannot be trusted.
+   */
+  private fail(error: unknown): void {
+    this.failure ??= error ?? new FlockstepError('E_INVARIANT', 'a failure without a reason');
+    this.generation?.end();
+    this.generation = null;
+    this.wake?.();
+  }
+
+  // --- Requests ---
+
+  private take(generation: Generation, picked: Picked, nowMs: number): void {
+    const { from, name, mail, isStable } = picked;
+    // An earlier call in this round may have ended the generation.
+    if (generation.hasEnded) return;
+    this.reach('pick');
+    const admission = admit(generation.state, { from, name, mail }, nowMs);
+    switch (admission.kind) {
+      case 'noise':
+        return this.inbox.setAside(from, name);
+      case 'silent':
+        return this.inbox.defer(from, name, nowMs);
+      case 'answer':
+        if (admission.answer.mayGrow && !isStable) {
+          refusalWithdrawn(generation.state, from, name);
+          return this.inbox.torn(from, name, nowMs);
+        }
+        if (admission.isCached === true) this.context.onReplayed?.();
+        return this.answer(generation, admission.answer, []);
+      case 'execute':
+        this.inbox.began(from, name, nowMs);
+        return this.execute(generation, admission.run, admission.intent);
+    }
+  }
+
+  private stepContext(generation: Generation): StepContext {
+    return {
+      generation,
+      procedures: this.procedures,
+      clock: this.context.clock,
+      log: this.context.log,
+      attemptsMax: this.settings.attemptsMax,
+      threw: (run) => this.inbox.threw(run.from, run.name),
+      commit: (changes) => this.commit(generation, changes),
+      reach: (point) => this.reach(point),
+    };
+  }
+
+  private execute(generation: Generation, run: Run, intent: readonly Change[]): void {
+    if (intent.length > 0) return this.track(this.executeAfter(generation, run, intent));
+    try {
+      const ran = runSteps(this.stepContext(generation), run);
+      // A synchronous request is committed at once, so that no other request runs in between.
+      if (ran instanceof Promise) this.track(ran.then((end) => this.ended(generation, run, end)));
+      else this.ended(generation, run, ran);
+    } catch (error) {
+      this.fail(error);
+    }
+  }
+
+  private async executeAfter(
+    generation: Generation,
+    run: Run,
+    intent: readonly Change[],
+  ): Promise<void> {
+    await this.commit(generation, intent);
+    if (generation.hasEnded) return;
+    this.reach('intent.durable');
+    this.ended(generation, run, await runSteps(this.stepContext(generation), run));
+  }
+
+  private ended(generation: Generation, run: Run, end: RunEnd): void {
+    if (generation.hasEnded) return;
+    const { from, name } = run;
+    this.inbox.ended(from, name);
+    if (end.kind === 'answer')
+      return this.answer(generation, end.answer, pendingOf(generation.state, run));
+    if (end.kind === 'again') {
+      void this.commit(generation, end.changes);
+      this.inbox.scheduleRetry(from, name, this.context.clock.now());
+    } else this.inbox.defer(from, name, this.context.clock.now());
+    // The retry is due earlier than the loop planned to wake.
+    this.wake?.();
+  }
+
+  /** Commits an answer's changes, then applies its `marked` effects, then publishes it. */
+  private answer(generation: Generation, answer: Answer, pending: readonly PendingEffect[]): void {
+    if (answer.changes.length > 0) this.reach('commit.begin');
+    const durable = this.commit(generation, answer.changes);
+    this.track(this.publishWhenDurable(generation, answer, pending, durable));
+  }
+
+  private async publishWhenDurable(
+    generation: Generation,
+    answer: Answer,
+    pending: readonly PendingEffect[],
+    durable: Promise<void>,
+  ): Promise<void> {
+    await durable;
+    if (generation.hasEnded) return;
+    if (answer.changes.length > 0) this.reach('commit.durable');
+    for (const each of pending) await applyPending(this.stepContext(generation), each);
+    if (!generation.hasEnded) this.publish(answer);
+  }
+
+  private publish(answer: Answer): void {
+    const { as, to, name, reply, gone } = answer;
+    if (gone.length > 0) this.clear(gone, answer);
+    const text = sealReply(signed({ ...reply, verifier: NO_VERIFIER }, this.context.key));
+    this.publisher.publish(as, to, name, text);
+    this.inbox.answered(to, name, as, this.context.clock.now());
+  }
+
+  private commit(generation: Generation, changes: readonly Change[]): Promise<void> {
+    const done = generation.commit(changes);
+    generation.compactIfDue();
+    return done;
+  }
+
+  private expire(generation: Generation, nowMs: number): void {
+    const { leaseMs, graceMs } = this.settings;
+    for (const { clientId, principal } of generation.state.table.clients.values())
+      if (this.context.isAlive?.(principal.id) === true)
+        generation.state.leases.set(clientId, nowMs);
+    const { changes, gone } = expire(generation.state, nowMs);
+    this.expiryAtMs = nowMs + EXPIRY_MS_MAX;
+    for (const renewedAtMs of generation.state.leases.values()) {
+      const endMs = Math.floor(renewedAtMs + leaseMs + graceMs) + 1;
+      // An expired lease that remains belongs to a client with a running request.
+      if (endMs > nowMs) this.expiryAtMs = Math.min(this.expiryAtMs, endMs);
+    }
+    if (gone.length === 0 && changes.length === 0) return;
+    const clear = async (): Promise<void> => {
+      await this.commit(generation, changes);
+      if (generation.hasEnded) return;
+      this.reach('expire.durable');
+      this.clear(gone);
+    };
+    this.track(clear());
+  }
+
+  /**
+   * Removes the mail of ended sessions. It spares the call of `last`, which may have ended its own
+   * session and still needs its answer.
+   */
+  private clear(gone: readonly GoneSession[], last?: Answer): void {
+    for (const { session, requester } of gone) {
+      this.reach('gone.begin');
+      this.publisher.withdrawSession(requester, session);
+      this.inbox.setAsideSession(requester, session, last?.name ?? '');
+    }
+  }
+
+  // --- Helpers ---
+
+  private track(task: Promise<void>): void {
+    const kept = task.catch((error: unknown) => this.fail(error));
+    this.tasks.add(kept);
+    void kept.then(() => this.tasks.delete(kept));
+  }
+
+  private reach(point: ReplierPoint): void {
+    this.context.onPoint?.(point);
+  }
+}

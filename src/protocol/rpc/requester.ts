@@ -1,0 +1,425 @@
+/**
+ * Drives the requester for one peer: feeds it mail and timer events, and carries out its effects in
+ * order. The decisions are in rules/requester/requester.ts.
+ *
+ * Every call is settled. With an outbox, a call is posted only after its line is durable. All
+ * waiting goes through the clock and the mail, and no timer runs while no call is outstanding. A
+ * failed post is retried like lost mail. After an outbox failure, nothing is posted until the
+ * outbox has been reopened. If another process has opened it, this requester closes.
+ */
+import { errnoOf, isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { JournalPort } from '../../base/ports/journal.ts';
+import type { Announcement, MailPort } from '../../base/ports/mail.ts';
+import type { Random } from '../../base/ports/random.ts';
+import { credentialOf, isVerified, signed } from './rules/authentication.ts';
+import type { ClusterKey } from '../../base/records/cluster-key.ts';
+import type { CallStep, Principal } from './rules/envelope.ts';
+import { recoverOutbox, snapshotLines } from './rules/requester/outbox.ts';
+import { leftoverNames, resumeRequester, type ResumedCall } from './rules/requester/resume.ts';
+import { isExpected, stepRequester } from './rules/requester/requester.ts';
+import {
+  REQUESTED_LIMITS,
+  REQUESTER_TIMING,
+  type CallOutcome,
+  type RequesterConfig,
+  type RequesterCounters,
+  type RequesterEffect,
+  type RequesterEvent,
+  type RequesterState,
+  type RequesterTiming,
+  type RequesterDraw,
+} from './rules/requester/state.ts';
+import type { SessionLimits } from './rules/replier/table.ts';
+import { SerialQueue } from '../../base/ports/queues.ts';
+
+export interface RequesterOutbox {
+  readonly journal: JournalPort;
+  readonly incarnation: string;
+  /** Above this size the outbox is compacted to a snapshot. */
+  readonly bytesMax: number;
+  /** Receives the outcome of a call that an earlier life had posted. */
+  readonly onResumed?: (call: ResumedCall, outcome: CallOutcome) => void;
+}
+
+export interface RequesterOptions {
+  readonly endpoint: string;
+  readonly peer: string;
+  readonly epoch: string;
+  readonly mail: MailPort;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly principal: Principal;
+  /** The host name in the credential, for diagnostics only. */
+  readonly machine?: string;
+  /**
+   * The key that signs calls and verifies replies. Without one, calls carry no verifier, and
+   * replies that carry one are ignored.
+   */
+  readonly key?: ClusterKey;
+  readonly limits?: Partial<SessionLimits>;
+  readonly persistent?: boolean;
+  readonly timing?: Partial<RequesterTiming>;
+  readonly outbox?: RequesterOutbox | undefined;
+  /** Gets the number of calls that were just sent again. */
+  readonly onResent?: (count: number) => void;
+}
+
+export interface CallOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly deadlineMs?: number | undefined;
+  /** The call is safe to execute twice, so it is resent after its session is lost. */
+  readonly guarded?: boolean;
+  readonly cacheThis?: boolean;
+}
+
+/** An upper bound on what an envelope adds to the size of a reply's body. */
+const ENVELOPE_BYTES = 16 * 1024;
+
+const configOf = (options: RequesterOptions): RequesterConfig => {
+  const { endpoint, peer, epoch, principal, key = null } = options;
+  return {
+    endpoint,
+    peer,
+    epoch,
+    principal,
+    credential: credentialOf(principal, options.machine ?? ''),
+    sign: (call) => signed(call, key),
+    isAuthentic: (reply) => isVerified(reply, key),
+    asked: { ...REQUESTED_LIMITS, ...options.limits },
+    persistent: options.persistent ?? false,
+    durable: options.outbox !== undefined,
+    timing: { ...REQUESTER_TIMING, ...options.timing },
+  };
+};
+
+export class Requester {
+  readonly config: RequesterConfig;
+  private readonly options: RequesterOptions;
+  private state: RequesterState;
+  private wakeAt = Infinity;
+  private lastId = 0;
+  private readonly waiting = new Map<number, (outcome: CallOutcome) => void>();
+  private readonly resumed = new Map<number, ResumedCall>();
+  /** Serializes the posts and withdrawals of each mail name. */
+  private readonly names = new SerialQueue();
+  /** Effects that wait for an outbox line to become durable. */
+  private pending: RequesterEffect[] = [];
+  private flushing: Promise<void> = Promise.resolve();
+  private isFlushing = false;
+  private looping: Promise<void> = Promise.resolve();
+  private isLooping = false;
+  private pausedUntil = -Infinity;
+  private nudge: () => void = () => {};
+  private mailWait: { readonly promise: Promise<void>; readonly until: number } | null = null;
+  /** The texts of ignored answers, so that each is counted once and not in every poll. */
+  private readonly ignoredAnswers = new Map<string, string>();
+  private readonly ending = new AbortController();
+  private ready: Promise<void> | null;
+  /** The latest mail or outbox error, for diagnostics. */
+  lastError = '';
+
+  constructor(options: RequesterOptions) {
+    this.options = options;
+    this.config = configOf(options);
+    this.state = resumeRequester(this.draw(), { kind: 'fresh', reason: '' }).state;
+    this.ready = options.outbox === undefined ? null : this.open(options.outbox);
+    // `call` rethrows this error. Without a call, it must not count as an unhandled rejection.
+    this.ready?.catch((error: unknown) => {
+      this.lastError = `outbox: ${messageOf(error)}`;
+    });
+  }
+
+  get counters(): RequesterCounters {
+    return this.state.counters;
+  }
+
+  /** The number of slots in use. */
+  get outstanding(): number {
+    return this.state.session?.slots.filter(({ out }) => out !== null).length ?? 0;
+  }
+
+  get session(): string | null {
+    return this.state.session?.id ?? null;
+  }
+
+  /** Rejects only if the outbox cannot be opened. */
+  async call(steps: readonly CallStep[], options: CallOptions = {}): Promise<CallOutcome> {
+    if (this.ready !== null) await this.ready;
+    const { signal, deadlineMs = Infinity } = options;
+    if (signal?.aborted === true)
+      return { kind: 'refused', status: 'CANCELLED', text: 'cancelled before it was sent' };
+    this.lastId += 1;
+    const id = this.lastId;
+    return new Promise((resolve) => {
+      const cancel = (): void =>
+        this.dispatch({ kind: 'cancel', id, text: 'cancelled by its caller' });
+      signal?.addEventListener('abort', cancel, { once: true });
+      this.waiting.set(id, (outcome) => {
+        signal?.removeEventListener('abort', cancel);
+        resolve(outcome);
+      });
+      this.dispatch({
+        kind: 'call',
+        id,
+        steps,
+        guarded: options.guarded ?? false,
+        cacheThis: options.cacheThis ?? true,
+        deadlineAt: this.options.clock.now() + deadlineMs,
+      });
+    });
+  }
+
+  /** Reports that the peer has left for good. Calls that it has not answered end `unknown`. */
+  peerGone(text: string): void {
+    this.takeMail();
+    this.dispatch({ kind: 'peer-gone', text });
+  }
+
+  /**
+   * Settles all calls at once. Without an outbox, outstanding calls are withdrawn. With one, they
+   * stay posted, and the next life resumes them.
+   */
+  async close(): Promise<void> {
+    if (this.ready !== null) await this.ready.catch(() => {});
+    if (!this.state.closed) this.dispatch({ kind: 'close' });
+    this.ending.abort();
+    this.nudge();
+    await this.flushing;
+    await this.names.idle();
+    await this.looping;
+    this.options.outbox?.journal.close();
+  }
+
+  private draw(): RequesterDraw {
+    const { random } = this.options;
+    return {
+      seed: random.hex(16),
+      tag: random.hex(16),
+      verifier: random.hex(16),
+      xid: Number.parseInt(random.hex(4), 16),
+      jitter: Number.parseInt(random.hex(4), 16),
+    };
+  }
+
+  private async open(outbox: RequesterOutbox): Promise<void> {
+    const { contents } = await outbox.journal.open(outbox.incarnation);
+    const recovered = recoverOutbox(this.config, contents.lines, contents.isCut);
+    if (recovered.kind === 'fresh' && recovered.reason !== '') {
+      this.lastError = `outbox: ${recovered.reason}`;
+      await outbox.journal.setAside(contents.lines);
+    }
+    const { state, resumed } = resumeRequester(this.draw(), recovered);
+    this.state = state;
+    for (const call of resumed) this.resumed.set(call.id, call);
+    await outbox.journal.replace(snapshotLines(this.config, state));
+    // Withdraw finished calls before posting new ones, so that a slot never shows two sequence ids.
+    for (const name of leftoverNames(state)) this.carryOutMail({ kind: 'withdraw', name });
+    this.ready = null;
+    this.dispatch({ kind: 'timer' });
+  }
+
+  /** Feeds one event to the state machine and carries out its effects. */
+  private dispatch(event: RequesterEvent): void {
+    const step = stepRequester(this.config, this.state, event, this.options.clock.now());
+    const resent = step.state.counters.repeats - this.state.counters.repeats;
+    if (resent > 0) this.options.onResent?.(resent);
+    this.state = step.state;
+    this.wakeAt = step.wakeAt;
+    for (const effect of step.effects) this.carryOut(effect);
+    if (this.state.closed || this.wakeAt === Infinity) return;
+    if (!this.isLooping) {
+      // Set the flag first, because `loop` reads mail synchronously and so re-enters this method.
+      this.isLooping = true;
+      this.looping = this.loop();
+    } else if (this.wakeAt < this.pausedUntil) this.nudge();
+  }
+
+  private carryOut(effect: RequesterEffect): void {
+    if (effect.kind === 'settle') return this.settle(effect.id, effect.outcome);
+    if (this.options.outbox === undefined) return this.carryOutMail(effect);
+    this.pending.push(effect);
+    if (this.isFlushing) return;
+    this.isFlushing = true;
+    this.flushing = this.flush(this.options.outbox);
+  }
+
+  private settle(id: number, outcome: CallOutcome): void {
+    const waiting = this.waiting.get(id);
+    if (waiting !== undefined) {
+      this.waiting.delete(id);
+      return waiting(outcome);
+    }
+    const resumed = this.resumed.get(id);
+    this.resumed.delete(id);
+    if (resumed !== undefined) this.options.outbox?.onResumed?.(resumed, outcome);
+  }
+
+  // --- Outbox ---
+
+  /**
+   * Makes the lines of each batch of effects durable with one sync, then posts and withdraws the
+   * batch's mail.
+   */
+  private async flush(outbox: RequesterOutbox): Promise<void> {
+    // Lets the other effects of this turn join the batch.
+    await Promise.resolve();
+    try {
+      while (this.pending.length > 0) {
+        const batch = this.pending;
+        this.pending = [];
+        const lines = batch.flatMap((effect) => (effect.kind === 'record' ? [effect.line] : []));
+        if (lines.length > 0 && !(await this.persist(outbox, lines))) return;
+        for (const effect of batch) this.carryOutMail(effect);
+      }
+    } finally {
+      this.isFlushing = false;
+    }
+  }
+
+  /** Makes the lines durable. Returns false if the requester closed instead. */
+  private async persist(outbox: RequesterOutbox, lines: readonly string[]): Promise<boolean> {
+    const { journal } = outbox;
+    try {
+      // The snapshot also covers the effects still in `pending`. Appending their lines again later
+      // is harmless.
+      if (journal.bytes > outbox.bytesMax) await this.compact(journal);
+      else await journal.append(lines);
+      return true;
+    } catch (error) {
+      return this.reopen(outbox, error);
+    }
+  }
+
+  private compact(journal: JournalPort): Promise<void> {
+    return journal.replace(snapshotLines(this.config, this.state));
+  }
+
+  private async reopen(outbox: RequesterOutbox, first: unknown): Promise<boolean> {
+    let error = first;
+    while (!this.state.closed) {
+      this.lastError = `outbox: ${messageOf(error)}`;
+      if (isFlockstepError(error) && error.code === 'E_EVICTED') {
+        this.pending = [];
+        this.dispatch({ kind: 'close' });
+        return false;
+      }
+      await this.options.clock.sleep(this.config.timing.retryMs, this.ending.signal);
+      try {
+        await outbox.journal.open(outbox.incarnation);
+        // The snapshot covers all effects so far, including those whose lines failed.
+        await this.compact(outbox.journal);
+        return true;
+      } catch (again) {
+        error = again;
+      }
+    }
+    return false;
+  }
+
+  // --- Mail ---
+
+  private carryOutMail(effect: RequesterEffect): void {
+    if (effect.kind === 'post') this.chain(effect.name, () => this.post(effect));
+    else if (effect.kind === 'withdraw') {
+      this.ignoredAnswers.delete(`reply ${effect.name}`);
+      this.ignoredAnswers.delete(`refusal ${effect.name}`);
+      this.chain(effect.name, () =>
+        this.options.mail.withdraw(this.config.peer, 'call', effect.name),
+      );
+    }
+  }
+
+  private async post({ name, text }: Extract<RequesterEffect, { kind: 'post' }>): Promise<void> {
+    const outcome = await this.options.mail.post(this.config.peer, 'call', name, text);
+    if (outcome === 'conflict') this.dispatch({ kind: 'conflict', name });
+  }
+
+  private chain(name: string, operation: () => Promise<void>): void {
+    this.names.run(operation, name).catch((error: unknown) => {
+      // A failed post is repeated by the next retry, like lost mail.
+      this.lastError = `mail: ${errnoOf(error) ?? ''} ${messageOf(error)}`;
+    });
+  }
+
+  private async loop(): Promise<void> {
+    const { clock } = this.options;
+    try {
+      while (!this.state.closed && this.wakeAt !== Infinity) {
+        this.takeMail();
+        if (this.wakeAt <= clock.now()) this.dispatch({ kind: 'timer' });
+        if (!this.state.closed && this.wakeAt !== Infinity) await this.pause();
+      }
+    } finally {
+      // Cleared in the same turn as the loop's last check, so that any later event restarts the
+      // loop.
+      this.isLooping = false;
+    }
+  }
+
+  private takeMail(): void {
+    const { mail } = this.options;
+    const expected = mail
+      .announced()
+      .filter(
+        ({ from, kind, name }) =>
+          kind !== 'call' && from === this.config.peer && isExpected(this.state, name),
+      );
+    // Replies go first, so that a reply wins over an old refusal of the same call.
+    for (const kind of ['reply', 'refusal'] as const)
+      for (const announcement of expected)
+        if (announcement.kind === kind) this.takeOne(announcement);
+  }
+
+  private takeOne(announcement: Announcement): void {
+    const { name, kind } = announcement;
+    if (!isExpected(this.state, name)) return;
+    const bytesMax = this.config.asked.replyBytesMax + ENVELOPE_BYTES;
+    const reading = this.options.mail.read(announcement, bytesMax);
+    if (reading.kind !== 'text') {
+      if (reading.kind !== 'absent') this.lastError = `mail: ${kind} ${name} is ${reading.kind}`;
+      return;
+    }
+    const key = `${kind} ${name}`;
+    const { text } = reading;
+    if (this.ignoredAnswers.get(key) === text) return;
+    const { ignored } = this.state.counters;
+    this.dispatch({ kind: 'mail', name, text });
+    if (this.state.counters.ignored > ignored) this.ignoredAnswers.set(key, text);
+  }
+
+  /**
+   * Waits until mail may have arrived, `wakeAt` is reached, or a new call has moved `wakeAt`
+   * forward.
+   */
+  private async pause(): Promise<void> {
+    const until = this.wakeAt;
+    const nudged = new Promise<void>((resolve) => {
+      this.nudge = resolve;
+    });
+    this.pausedUntil = until;
+    // Reuse the current wait for mail, unless it would end too late.
+    if (this.mailWait === null || until < this.mailWait.until)
+      this.mailWait = this.waitForMail(until);
+    await Promise.race([this.mailWait.promise, nudged]);
+    this.pausedUntil = -Infinity;
+    this.nudge = () => {};
+  }
+
+  private waitForMail(until: number): { readonly promise: Promise<void>; readonly until: number } {
+    const { clock, mail } = this.options;
+    const wait = {
+      until,
+      promise: mail
+        .wait(until)
+        .catch((error: unknown) => {
+          this.lastError = `mail: ${messageOf(error)}`;
+          return clock.sleep(this.config.timing.retryMs, this.ending.signal);
+        })
+        .finally(() => {
+          if (this.mailWait === wait) this.mailWait = null;
+        }),
+    };
+    return wait;
+  }
+}

@@ -1,0 +1,150 @@
+/**
+ * Authenticates calls and replies: credentials, verifiers, and which principal may use which
+ * mailbox.
+ *
+ * With a cluster key, a process without the key can neither have a call executed nor forge a reply.
+ * Verifiers are compared in constant time. There is no secrecy, and no protection against a holder
+ * of the key or, without a key, against a writer to the directory. A replayed call is handled by
+ * its slot.
+ */
+import { createHmac, timingSafeEqual } from 'node:crypto';
+import { check } from '../../../base/records/assert.ts';
+import type { Call, OpenedCall, OpenedReply, Principal } from './envelope.ts';
+import { AUTH, type AuthStatus } from './status.ts';
+import type { ClusterKey } from '../../../base/records/cluster-key.ts';
+
+/** Credential flavors: none, or a named principal. Other flavors are refused. */
+export const CREDENTIAL = { NONE: 0, NAMED: 1 } as const;
+/**
+ * Verifier flavors: none, or HMAC-SHA256 with the cluster key. Its number is in RFC 5531's range
+ * for users.
+ */
+export const VERIFIER = { NONE: 0, HMAC: 0x2002_0001 } as const;
+
+/** RFC 5531's limit on the body of a credential. */
+export const CREDENTIAL_BYTES_MAX = 400;
+
+export type Credential = Call['credential'];
+export type Verifier = Call['verifier'];
+
+export const NO_VERIFIER: Verifier = { flavor: VERIFIER.NONE, body: '' };
+
+const NAME = /^[A-Za-z0-9][A-Za-z0-9._@-]{0,127}$/;
+const MACHINE = /^[^\0]{0,255}$/u;
+const GROUPS_MAX = 16;
+
+const isName = (value: unknown): value is string => typeof value === 'string' && NAME.test(value);
+
+interface NamedBody {
+  readonly machine: string;
+  readonly id: string;
+  readonly groups: readonly string[];
+}
+
+const isNamedBody = (body: object): body is NamedBody => {
+  const { machine, id, groups } = body as Partial<NamedBody>;
+  return (
+    Object.keys(body).length === 3 &&
+    typeof machine === 'string' &&
+    MACHINE.test(machine) &&
+    isName(id) &&
+    Array.isArray(groups) &&
+    groups.length <= GROUPS_MAX &&
+    groups.every(isName)
+  );
+};
+
+/**
+ * Builds a principal's credential. The machine name is only informative, and is truncated to fit.
+ */
+export const credentialOf = (
+  principal: Pick<Principal, 'id' | 'groups'>,
+  machine: string,
+): Credential => {
+  const body = { machine: '', id: principal.id, groups: [...principal.groups] };
+  check(isNamedBody(body), 'the principal has a valid name');
+  const restBytes = CREDENTIAL_BYTES_MAX - Buffer.byteLength(JSON.stringify(body));
+  check(restBytes >= 0, 'a principal fits its credential');
+  const characters = [...machine.replaceAll('\0', '?')].slice(0, 255);
+  // Measure the JSON text, because an escape is longer than its character.
+  while (Buffer.byteLength(JSON.stringify(characters.join(''))) - 2 > restBytes) characters.pop();
+  return { flavor: CREDENTIAL.NAMED, body: { ...body, machine: characters.join('') } };
+};
+
+export type Authenticated =
+  | { readonly ok: true; readonly principal: Principal }
+  | { readonly ok: false; readonly status: AuthStatus };
+
+const refused = (status: AuthStatus): Authenticated => ({ ok: false, status });
+
+/** Validates a credential and returns the principal that it names. */
+export const principalOf = (credential: Credential): Authenticated => {
+  const { flavor, body } = credential;
+  if (flavor === CREDENTIAL.NONE) return refused(AUTH.BADCRED);
+  if (Buffer.byteLength(JSON.stringify(body)) > CREDENTIAL_BYTES_MAX) return refused(AUTH.BADCRED);
+  if (flavor !== CREDENTIAL.NAMED) return refused(AUTH.REJECTEDCRED);
+  if (!isNamedBody(body)) return refused(AUTH.BADCRED);
+  return { ok: true, principal: { flavor, id: body.id, groups: [...body.groups] } };
+};
+
+const RANK_ENDPOINT = /^rank-(0|[1-9][0-9]{0,9})$/;
+
+/**
+ * Only the master of a rank may use that rank's mailbox, and a principal named after a rank may use
+ * no other.
+ */
+export const mayUse = (principal: Principal, endpoint: string): boolean =>
+  principal.id === endpoint || (!RANK_ENDPOINT.test(endpoint) && !RANK_ENDPOINT.test(principal.id));
+
+const DOMAIN = 'flockstep-call-verifier-v1\0';
+
+type Envelope = OpenedCall | OpenedReply;
+
+/** The HMAC of the envelope without the fields that are computed last: verifier and digest. */
+const macOf = (envelope: Envelope, key: Uint8Array): Buffer => {
+  const rest: Record<string, unknown> = { ...envelope };
+  delete rest['verifier'];
+  delete rest['digest'];
+  return createHmac('sha256', key)
+    .update(DOMAIN + JSON.stringify(rest))
+    .digest();
+};
+
+/** Returns the envelope with its verifier filled in. The order of its fields is unchanged. */
+export const signed = <E extends Envelope>(envelope: E, key: ClusterKey): E => ({
+  ...envelope,
+  verifier:
+    key === null
+      ? NO_VERIFIER
+      : { flavor: VERIFIER.HMAC, body: macOf(envelope, key).toString('hex') },
+});
+
+/** With a key, the verifier must be the envelope's HMAC. Without a key, it must be empty. */
+export const isVerified = (envelope: Envelope, key: ClusterKey): boolean => {
+  const { flavor, body } = envelope.verifier;
+  if (key === null) return flavor === VERIFIER.NONE && body === '';
+  const given = Buffer.from(body, 'hex');
+  const right = macOf(envelope, key);
+  const isSame = given.length === right.length && timingSafeEqual(given, right);
+  return flavor === VERIFIER.HMAC && isSame;
+};
+
+/**
+ * Authenticates a call from the mailbox of `endpoint`. Checks credential, verifier and mailbox in
+ * that order, and stops at the first failure [P-242].
+ */
+export const authenticate = (
+  call: OpenedCall,
+  { endpoint, key }: { readonly endpoint: string; readonly key: ClusterKey },
+): Authenticated => {
+  const named = principalOf(call.credential);
+  if (!named.ok) return named;
+  if (!isVerified(call, key)) return refused(AUTH.BADVERF);
+  return mayUse(named.principal, endpoint) ? named : refused(AUTH.TOOWEAK);
+};
+
+const FINGERPRINT_DOMAIN = 'flockstep-cluster-key-v1\0';
+
+/** Identifies a key without revealing it. Returns '' without a key. */
+export const keyFingerprint = (key: ClusterKey): string =>
+  key === null ? '' : createHmac('sha256', key).update(FINGERPRINT_DOMAIN).digest('hex');

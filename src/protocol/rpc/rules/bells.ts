@@ -1,0 +1,121 @@
+/**
+ * A bell is an entry in a master's register that announces one piece of mail. Bells are state and
+ * not events: each appears in every frame until its mail is withdrawn.
+ *
+ * Whenever two bells fit, the oldest call and the oldest answer are announced [P-241]. So no mail
+ * starves, and two masters that call each other cannot deadlock. A malformed bell is ignored and
+ * does not invalidate its frame. Bells are unordered.
+ */
+import { isBell, type Bell } from '../../../base/records/generated/bell.ts';
+
+export type { Bell };
+
+/** A piece of mail that is to be announced. */
+export interface WaitingMail {
+  readonly peer: string;
+  readonly kind: Bell['kind'];
+  readonly name: string;
+  /** The envelope as an object if it may travel inside a frame, or null if it needs a file. */
+  readonly envelope: object | null;
+  /** The size of the sealed text. */
+  readonly bytes: number;
+  readonly hasFile: boolean;
+}
+
+/** A frame with more bells than this is treated as having none. */
+export const BELLS_MAX = 4096;
+
+const KEYS_BYTES = '{"peer":"","kind":"","name":"","envelope":},'.length;
+const NO_ENVELOPE_BYTES = 'null'.length;
+/** The brackets of the list. */
+const LIST_BYTES = 2;
+
+const bellBytes = (mail: WaitingMail, envelopeBytes: number): number =>
+  KEYS_BYTES + mail.peer.length + mail.kind.length + mail.name.length + envelopeBytes;
+
+/**
+ * Parses an envelope so that a frame can carry it. Returns null unless the text is an object that
+ * serializes back to the same bytes.
+ */
+export const inlineEnvelope = (text: string): object | null => {
+  try {
+    const value: unknown = JSON.parse(text);
+    if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
+    return JSON.stringify(value) === text ? value : null;
+  } catch {
+    return null; // Not JSON, or nested too deeply to serialize.
+  }
+};
+
+/** The inverse of `inlineEnvelope`. */
+export const envelopeText = (envelope: object): string => JSON.stringify(envelope);
+
+export interface BellChoice<M extends WaitingMail> {
+  readonly ringing: readonly { readonly mail: M; readonly bell: Bell }[];
+  /** Mail that is announced once it has a file. Space for its bell is reserved. */
+  readonly needsFile: readonly M[];
+  /** Mail whose bell does not fit. */
+  readonly waiting: readonly M[];
+}
+
+/**
+ * Orders mail by priority: the oldest call, then the answers, then the other calls. Answers come
+ * early because they free their space as soon as they are read, whereas a call holds its space
+ * until it is answered.
+ */
+const byPriority = <M extends WaitingMail>(mail: readonly M[]): readonly M[] => {
+  const calls = mail.filter(({ kind }) => kind === 'call');
+  const answers = mail.filter(({ kind }) => kind !== 'call');
+  return [...calls.slice(0, 1), ...answers, ...calls.slice(1)];
+};
+
+/**
+ * Chooses the mail to announce in `roomBytes` of a frame. `mail` must be ordered oldest first. The
+ * choice is made afresh for each frame, so newer mail never blocks older mail.
+ */
+export const chooseBells = <M extends WaitingMail>(
+  mail: readonly M[],
+  roomBytes: number,
+): BellChoice<M> => {
+  const ringing: { mail: M; bell: Bell }[] = [];
+  const needsFile: M[] = [];
+  const waiting: M[] = [];
+  let leftBytes = roomBytes - LIST_BYTES;
+  // An inline envelope gets at most half the space, so that an answer's bell fits beside the oldest
+  // call.
+  const inlineBytesMax = Math.floor(leftBytes / 2);
+  for (const each of byPriority(mail)) {
+    const { peer, kind, name, envelope } = each;
+    const inlineBytes = bellBytes(each, each.bytes);
+    const plainBytes = bellBytes(each, NO_ENVELOPE_BYTES);
+    if (envelope !== null && inlineBytes <= Math.min(inlineBytesMax, leftBytes)) {
+      leftBytes -= inlineBytes;
+      ringing.push({ mail: each, bell: { peer, kind, name, envelope } });
+    } else if (plainBytes > leftBytes || ringing.length >= BELLS_MAX) waiting.push(each);
+    else {
+      leftBytes -= plainBytes;
+      if (each.hasFile) ringing.push({ mail: each, bell: { peer, kind, name, envelope: null } });
+      else needsFile.push(each);
+    }
+  }
+  return { ringing, needsFile, waiting };
+};
+
+export interface ReceivedBells {
+  /** The bells for one endpoint, without duplicates. */
+  readonly bells: readonly Bell[];
+  /** The number of malformed entries. */
+  readonly malformed: number;
+}
+
+/** Extracts the bells for the endpoint `to` from the `calls` field of a peer's frame. */
+export const readBells = (calls: unknown, to: string): ReceivedBells => {
+  if (calls === null || calls === undefined) return { bells: [], malformed: 0 };
+  if (!Array.isArray(calls) || calls.length > BELLS_MAX) return { bells: [], malformed: 1 };
+  const bells = new Map<string, Bell>();
+  let malformed = 0;
+  for (const each of calls as readonly unknown[])
+    if (!isBell(each)) malformed += 1;
+    else if (each.peer === to) bells.set(`${each.kind} ${each.name}`, each);
+  return { bells: [...bells.values()], malformed };
+};

@@ -1,0 +1,131 @@
+/**
+ * The wire format of calls and replies: one sealed JSON object each (base/records/envelope.ts), readable
+ * with jq. Also defines mail names and the work digest, which distinguishes a retry from a
+ * different request.
+ *
+ * The seal detects damage only. For authenticity, see authentication.ts.
+ */
+import { hash } from 'node:crypto';
+import { openText, sealText, type Opened } from '../../../base/records/envelope.ts';
+import { CALL, type Call } from '../../../base/records/generated/call.ts';
+import { REPLY, type Reply } from '../../../base/records/generated/reply.ts';
+import { isReplyBody, type ReplyBody } from '../../../base/records/generated/reply-body.ts';
+
+export type { Call, Reply, ReplyBody };
+/** Envelopes without their digest, which sealing adds. */
+export type OpenedCall = Omit<Call, 'digest'>;
+export type OpenedReply = Omit<Reply, 'digest'>;
+export type CallStep = Call['steps'][number];
+export type StepResult = ReplyBody['results'][number];
+export type ReplyHeader = NonNullable<Reply['header']>;
+
+export const RPC_VERSION = 2;
+/** The RPC program number: 0x20 and 'FLK', in RFC 5531's range for users. */
+export const PROGRAM = 0x2046_4c4b;
+export const PROGRAM_VERSION = 1;
+export const PROCEDURE_NULL = 0;
+export const PROCEDURE_STEPS = 1;
+
+/** The identity of a caller. The credential's machine name is not part of it. */
+export interface Principal {
+  readonly flavor: number;
+  readonly id: string;
+  readonly groups: readonly string[];
+}
+
+/**
+ * Serializes a JSON value with sorted keys. It recurses, so the caller must have limited the depth.
+ */
+export const sortedText = (value: unknown): string => {
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null';
+  if (Array.isArray(value)) return `[${value.map(sortedText).join(',')}]`;
+  const fields = value as Readonly<Record<string, unknown>>;
+  // The default order is by UTF-16 code units, independent of the locale.
+  const texts = Object.keys(fields)
+    .toSorted()
+    .map((key) => `${JSON.stringify(key)}:${sortedText(fields[key])}`);
+  return `{${texts.join(',')}}`;
+};
+
+/**
+ * SHA-256 of the program, version, procedure, principal and all steps except `sequence` headers
+ * [P-206]. A retry may therefore differ in xid, verifier, highest slot, acknowledged generation,
+ * cacheThis and the order of keys.
+ */
+export const workDigestOf = (
+  { program, version, procedure, steps }: Pick<Call, 'program' | 'version' | 'procedure' | 'steps'>,
+  principal: Principal,
+): string => {
+  const work = steps.filter(({ step }) => step !== 'sequence');
+  const text = sortedText({ program, version, procedure, steps: work, principal });
+  return hash('sha256', `flockstep-call-work-v1\0${text}`, 'hex');
+};
+
+export const sealCall = (body: Omit<Call, 'digest'>): string => sealText(body);
+export const sealReply = (body: Omit<Reply, 'digest'>): string => sealText(body);
+
+export const openCall = (text: string): Opened<Call> => openText(text, CALL);
+export const openReply = (text: string): Opened<Reply> => openText(text, REPLY);
+
+/** Serializes a reply's body for the reply cache. */
+export const bodyText = (body: ReplyBody): string => JSON.stringify(body);
+
+/**
+ * Parses a cached body. Returns null if it is invalid, so that a damaged journal cannot produce a
+ * reply.
+ */
+export const openBody = (text: string): ReplyBody | null => {
+  try {
+    const value: unknown = JSON.parse(text);
+    return isReplyBody(value) && JSON.stringify(value) === text ? value : null;
+  } catch {
+    return null;
+  }
+};
+
+// --- Mail names ---
+
+/** Where a request stands in a session's slot table. */
+export interface Place {
+  readonly session: string;
+  readonly slot: number;
+  readonly sequence: number;
+}
+
+/**
+ * The name of a call, which its answers share. No two calls have the same name.
+ *
+ * An `opening` is a request outside any session: `tag` identifies the sender's life, and `number`
+ * counts its openings. It has no header and exactly one step: exchange-id, create-session,
+ * destroy-session or destroy-client. The last two therefore work even when all slots are in use.
+ */
+export type MailName =
+  | ({ readonly kind: 'slot' } & Place)
+  | { readonly kind: 'opening'; readonly tag: string; readonly number: number };
+
+export const mailNameText = (name: MailName): string =>
+  name.kind === 'slot'
+    ? `${name.session}.${name.slot}.${name.sequence}`
+    : `${name.tag}.o${name.number}`;
+
+const NUMBER = '(0|[1-9][0-9]{0,9})';
+const SLOT_NAME = new RegExp(`^([0-9a-f]{32})\\.${NUMBER}\\.${NUMBER}$`);
+const OPENING_NAME = new RegExp(`^([0-9a-f]{32})\\.o${NUMBER}$`);
+
+/**
+ * Parses a mail name. Returns null for any other name, such as that of a temporary file or a copy.
+ */
+export const parseMailName = (text: string): MailName | null => {
+  const slot = SLOT_NAME.exec(text);
+  if (slot !== null) {
+    const [, session = '', slotText = '', sequenceText = ''] = slot;
+    const [number, sequence] = [Number(slotText), Number(sequenceText)];
+    return number <= 0xffff_ffff && sequence <= 0xffff_ffff
+      ? { kind: 'slot', session, slot: number, sequence }
+      : null;
+  }
+  const opening = OPENING_NAME.exec(text);
+  if (opening === null) return null;
+  const [, tag = '', numberText = ''] = opening;
+  return { kind: 'opening', tag, number: Number(numberText) };
+};

@@ -1,0 +1,363 @@
+/**
+ * Decides what to do with an incoming call. The checks run in a fixed order: file size, shape of
+ * the text, schema and canonical integers, RPC fields, credential and verifier, mailbox, position
+ * of the header, session, and finally the slot (judge.ts).
+ *
+ * A refused call renews no lease, and changes its session only in the case of [P-205]. Mail that is
+ * not a call to this replier in this job is never answered.
+ */
+import {
+  openBody,
+  openCall,
+  parseMailName,
+  PROCEDURE_NULL,
+  PROCEDURE_STEPS,
+  PROGRAM,
+  PROGRAM_VERSION,
+  RPC_VERSION,
+  workDigestOf,
+  type Call,
+  type MailName,
+  type Principal,
+  type Place,
+} from '../envelope.ts';
+import { check } from '../../../../base/records/assert.ts';
+import {
+  acceptedWith,
+  bodyRefused,
+  bodyWith,
+  denied,
+  headerRefused,
+  inDoubt,
+  replied,
+} from './answers.ts';
+import { CONTROL_STEPS } from './control-steps.ts';
+import { beginRun, finish, nextStep } from './execution.ts';
+import {
+  isStepSequence,
+  type StepSequence,
+} from '../../../../base/records/generated/step-sequence.ts';
+import { judge, type Verdict } from './judge.ts';
+import {
+  liveSession,
+  applyAndCollect,
+  type Admission,
+  type Answer,
+  type Arrival,
+  type ReplierState,
+  type Addressee,
+} from './state.ts';
+import { ACCEPT, STATUS, type Status } from '../status.ts';
+import type { SessionEntry } from './table.ts';
+import { whyUnparsable } from '../../../../base/strings/wire-text.ts';
+import { parseJson } from '../../../../base/strings/json.ts';
+
+/** Limit on one sender's published refusals that belong to no slot of its sessions. */
+export const STRAY_REFUSALS_MAX = 8;
+
+interface Admitted {
+  readonly call: Call;
+  readonly addressee: Addressee;
+  readonly mailName: MailName;
+  readonly bytes: number;
+  readonly principal: Principal;
+}
+
+/**
+ * Counts a refusal, and suppresses it if it belongs to no slot and its sender is at
+ * STRAY_REFUSALS_MAX.
+ */
+const refuse = (state: ReplierState, mailName: MailName, answer: Answer): Admission => {
+  const { counters, strayRefusals } = state;
+  const entry = mailName.kind === 'slot' ? state.table.sessions.get(mailName.session) : undefined;
+  const isOfSlot =
+    mailName.kind === 'slot' &&
+    entry?.record.requester === answer.to &&
+    mailName.slot < entry.slots.length;
+  if (answer.as === 'refusal' && !isOfSlot) {
+    const names = strayRefusals.get(answer.to) ?? new Set();
+    if (!names.has(answer.name) && names.size >= STRAY_REFUSALS_MAX) {
+      counters.unanswered += 1;
+      return { kind: 'noise', reason: 'refused; its sender has too many refusals already' };
+    }
+    strayRefusals.set(answer.to, names.add(answer.name));
+  }
+  counters.refused += 1;
+  return { kind: 'answer', answer };
+};
+
+/** Records that the driver has withdrawn the refusal of the call `name`. */
+export const refusalWithdrawn = (state: ReplierState, to: string, name: string): void => {
+  const names = state.strayRefusals.get(to);
+  if (names?.delete(name) === true && names.size === 0) state.strayRefusals.delete(to);
+};
+
+const noise = (state: ReplierState, reason: string): Admission => {
+  state.counters.noise += 1;
+  return { kind: 'noise', reason };
+};
+
+/** Refuses a call that is too large to read, using only its name. */
+const admitUnread = (state: ReplierState, arrival: Arrival, mailName: MailName): Admission => {
+  const addressee = { from: arrival.from, name: arrival.name, xid: 0, workDigest: '' };
+  if (mailName.kind === 'opening') {
+    const body = bodyWith([], STATUS.REQ_TOO_BIG);
+    return refuse(state, mailName, bodyRefused(state, addressee, body));
+  }
+  const record = state.table.sessions.get(mailName.session)?.record;
+  const status = record?.requester === arrival.from ? STATUS.REQ_TOO_BIG : STATUS.BADSESSION;
+  return refuse(state, mailName, headerRefused(state, addressee, mailName, status));
+};
+
+/**
+ * Extracts the fields for a refusal from text that is not a valid call. Returns null if it must not
+ * be answered.
+ */
+const salvage = (text: string): { xid: number; workDigest: string } | null => {
+  const nothing = { xid: 0, workDigest: '' };
+  if (whyUnparsable(text) !== '') return nothing;
+  const value = parseJson(text);
+  if (typeof value !== 'object' || value === null) return nothing;
+  const { schema, xid, workDigest } = value as Record<string, unknown>;
+  // Never answer a misplaced record of another kind, such as a reply: two repliers could answer
+  // each other forever.
+  if (typeof schema === 'string' && !schema.startsWith('flockstep-call-')) return null;
+  return {
+    xid: typeof xid === 'number' && Number.isInteger(xid) && xid >= 0 ? xid >>> 0 : 0,
+    workDigest:
+      typeof workDigest === 'string' && /^[0-9a-f]{64}$/.test(workDigest) ? workDigest : '',
+  };
+};
+
+const garbage = (
+  state: ReplierState,
+  mailName: MailName,
+  addressee: Addressee,
+  mayGrow: boolean,
+): Admission => {
+  state.counters.garbage += 1;
+  const answer = acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS);
+  return refuse(state, mailName, { ...answer, mayGrow });
+};
+
+/** The checks that RFC 5531 requires before a procedure runs. Returns null if all pass. */
+const rpcRefusal = (state: ReplierState, call: Call, addressee: Addressee): Answer | null => {
+  if (call.rpcVersion !== RPC_VERSION) return denied(state, addressee, null);
+  if (call.program !== PROGRAM) return acceptedWith(state, addressee, ACCEPT.PROG_UNAVAIL);
+  if (call.version !== PROGRAM_VERSION) return acceptedWith(state, addressee, ACCEPT.PROG_MISMATCH);
+  if (call.procedure !== PROCEDURE_NULL && call.procedure !== PROCEDURE_STEPS)
+    return acceptedWith(state, addressee, ACCEPT.PROC_UNAVAIL);
+  return null;
+};
+
+/**
+ * The error for a call that does not begin with a header, or null if it may run outside a session.
+ */
+const positionFault = (call: Call): Status | null => {
+  const first = call.steps[0]?.step ?? '';
+  if (CONTROL_STEPS.has(first)) return call.steps.length === 1 ? null : STATUS.NOT_ONLY_OP;
+  return call.steps.some(({ step }) => step === 'sequence')
+    ? STATUS.SEQUENCE_POS
+    : STATUS.OP_NOT_IN_SESSION;
+};
+
+const admitOpening = (state: ReplierState, admitted: Admitted, nowMs: number): Admission => {
+  const { call, addressee, mailName } = admitted;
+  const isEmpty = call.procedure === PROCEDURE_NULL || call.steps.length === 0;
+  if (isEmpty) {
+    const body = call.procedure === PROCEDURE_NULL ? null : { status: STATUS.OK, results: [] };
+    return { kind: 'answer', answer: replied(state, addressee, null, body) };
+  }
+  const fault = call.from === addressee.from ? positionFault(call) : STATUS.CONN_NOT_BOUND;
+  if (fault !== null) {
+    const body = bodyWith(call.steps, fault);
+    return refuse(state, mailName, bodyRefused(state, addressee, body));
+  }
+  const run = beginRun(state, addressee, admitted.principal, call.steps, null);
+  const step = nextStep(state, run, nowMs);
+  check(step === null, 'a control step is decided at once');
+  const answer = finish(state, run, nowMs);
+  check(answer !== null, 'an opening has no session that could be gone');
+  return answer.as === 'reply' ? { kind: 'answer', answer } : refuse(state, mailName, answer);
+};
+
+const verdictOf = (
+  state: ReplierState,
+  admitted: Admitted,
+  header: StepSequence,
+  entry: SessionEntry,
+): Verdict => {
+  const { call, addressee, bytes } = admitted;
+  const { limits, enforcedHighest } = entry.record;
+  const run = state.live.get(header.session)?.runs.get(header.slot);
+  const kept = entry.slots[header.slot] ?? null;
+  const record =
+    run?.place === undefined || run.place === null
+      ? kept
+      : {
+          sequence: run.place.sequence,
+          state: 'running' as const,
+          workDigest: run.workDigest,
+          body: '',
+        };
+  if (header.highest < header.slot) state.counters.oddHighest += 1;
+  let replyBytesMin = 0;
+  for (const step of call.steps) {
+    const shape = state.rules.shape(step.step);
+    if (shape?.resultBytesMin !== undefined && shape.checkArguments(step.arguments) === '')
+      replyBytesMin += shape.resultBytesMin(step.arguments);
+  }
+  return judge(
+    record,
+    { ...limits, slots: entry.slots.length, enforcedHighest },
+    {
+      slot: header.slot,
+      sequence: header.sequence,
+      highest: Math.max(header.highest, header.slot),
+      cacheThis: header.cacheThis,
+      workDigest: addressee.workDigest,
+      operations: call.steps.length - 1,
+      bytes,
+      replyBytesMin,
+    },
+  );
+};
+
+const renew = (state: ReplierState, entry: SessionEntry, nowMs: number): void => {
+  state.leases.set(entry.record.clientId, nowMs);
+  liveSession(state, entry.record.session).usedAtMs = nowMs;
+};
+
+const isApplying = (state: ReplierState, place: Place): boolean => {
+  if (state.table.pending.size === 0) return false;
+  const start = `${place.session}.${place.slot}.${place.sequence}.`;
+  return [...state.table.pending.keys()].some((mark) => mark.startsWith(start));
+};
+
+const replay = (
+  state: ReplierState,
+  admitted: Admitted,
+  place: Place,
+  verdict: Extract<Verdict, { kind: 'replay' | 'uncached' }>,
+): Admission => {
+  if (isApplying(state, place)) return { kind: 'silent', reason: 'its effect is being applied' };
+  state.counters.replayed += 1;
+  const steps = admitted.call.steps.slice(1);
+  const body =
+    verdict.kind === 'replay'
+      ? openBody(verdict.body)
+      : bodyWith(steps, STATUS.RETRY_UNCACHED_REP, 'executed before; the reply was not kept');
+  check(body !== null, 'a cached body is valid');
+  const answer = replied(state, admitted.addressee, place, body);
+  return { kind: 'answer', answer, isCached: verdict.kind === 'replay' };
+};
+
+const admitInSession = (
+  state: ReplierState,
+  admitted: Admitted,
+  header: StepSequence,
+  nowMs: number,
+): Admission => {
+  const { call, addressee, mailName } = admitted;
+  const { session, slot, sequence } = header;
+  const place = { session, slot, sequence };
+  const refused = (status: Status): Admission =>
+    refuse(state, mailName, headerRefused(state, addressee, place, status));
+  if (call.from !== addressee.from) return refused(STATUS.CONN_NOT_BOUND);
+  const entry = state.table.sessions.get(session);
+  // Do not reveal that another requester's session exists.
+  if (entry?.record.requester !== addressee.from) return refused(STATUS.BADSESSION);
+  const verdict = verdictOf(state, admitted, header, entry);
+  switch (verdict.kind) {
+    case 'refused':
+      return refused(verdict.status);
+    case 'running':
+      return { kind: 'silent', reason: 'it is being executed' };
+    case 'in-doubt':
+      return refuse(state, mailName, inDoubt(state, addressee, place));
+    case 'replay':
+    case 'uncached':
+      renew(state, entry, nowMs);
+      return replay(state, admitted, place, verdict);
+    case 'retired': {
+      const changes = applyAndCollect(state, [
+        { kind: 'slot', session, slot, record: verdict.next },
+      ]);
+      const answer = headerRefused(state, addressee, place, STATUS.BADSLOT, changes);
+      return refuse(state, mailName, answer);
+    }
+    case 'new': {
+      if (entry.record.dead) return refused(STATUS.DEADSESSION);
+      renew(state, entry, nowMs);
+      const run = beginRun(state, addressee, admitted.principal, call.steps.slice(1), header);
+      // Before an `outside` step begins, the slot records a durable intent, so that recovery knows
+      // it may have acted.
+      const isOutside = run.steps.some(({ step }) => state.rules.shape(step)?.effect === 'outside');
+      if (isOutside) run.before = entry.slots[slot] ?? null;
+      const intent = isOutside
+        ? applyAndCollect(state, [{ kind: 'slot', session, slot, record: verdict.next }])
+        : [];
+      return { kind: 'execute', run, intent };
+    }
+  }
+};
+
+/** Admits a well-formed call, starting with the RPC checks. */
+const admitCall = (
+  state: ReplierState,
+  arrival: Arrival,
+  mailName: MailName,
+  call: Call,
+  nowMs: number,
+): Admission => {
+  const { from, name, mail } = arrival;
+  const addressee = { from, name, xid: call.xid, workDigest: call.workDigest };
+  const wrong = rpcRefusal(state, call, addressee);
+  if (wrong !== null) return refuse(state, mailName, wrong);
+  const authentication = state.rules.authenticate(call, from);
+  if (!authentication.ok) {
+    state.counters.denied += 1;
+    return refuse(state, mailName, denied(state, addressee, authentication.status));
+  }
+  const { principal } = authentication;
+  const refuseAsGarbage = (): Admission => garbage(state, mailName, addressee, false);
+  if (workDigestOf(call, principal) !== call.workDigest) return refuseAsGarbage();
+  const admitted = { call, addressee, mailName, bytes: mail.bytes, principal };
+  const first = call.steps[0];
+  if (call.procedure === PROCEDURE_NULL || first?.step !== 'sequence')
+    return admitOpening(state, admitted, nowMs);
+  const header: unknown = first.arguments;
+  if (!isStepSequence(header)) return refuseAsGarbage();
+  const matchesName =
+    mailName.kind === 'slot' &&
+    mailName.session === header.session &&
+    mailName.slot === header.slot &&
+    mailName.sequence === header.sequence;
+  if (!matchesName) return refuseAsGarbage();
+  return admitInSession(state, admitted, header, nowMs);
+};
+
+/** Parses a call, or returns null if the text is not one. */
+const callOf = (text: string): Call | null => {
+  const read = whyUnparsable(text) === '' ? openCall(text) : null;
+  return read?.ok === true ? read.value : null;
+};
+
+/** Decides what to do with one piece of mail that was announced as a call to this replier. */
+export const admit = (state: ReplierState, arrival: Arrival, nowMs: number): Admission => {
+  const mailName = parseMailName(arrival.name);
+  if (mailName === null) return noise(state, 'not a name of mail');
+  if (arrival.mail.kind === 'too-large' || arrival.mail.bytes > state.rules.requestBytesMax)
+    return admitUnread(state, arrival, mailName);
+  const call = callOf(arrival.mail.text);
+  if (call === null) {
+    const saved = salvage(arrival.mail.text);
+    if (saved === null) return noise(state, 'a record of another kind');
+    const addressee = { from: arrival.from, name: arrival.name, ...saved };
+    // The file may just be incomplete, so the driver should wait before it refuses.
+    return garbage(state, mailName, addressee, true);
+  }
+  if (call.epoch !== state.rules.epoch) return noise(state, 'a call of another job');
+  if (call.to !== state.rules.endpoint) return noise(state, 'a call to another endpoint');
+  return admitCall(state, arrival, mailName, call, nowMs);
+};

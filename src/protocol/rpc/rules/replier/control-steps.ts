@@ -1,0 +1,187 @@
+/**
+ * The steps that create and destroy clients and sessions: EXCHANGE_ID, CREATE_SESSION,
+ * DESTROY_SESSION and DESTROY_CLIENTID (RFC 8881, sections 18.35 to 18.37 and 18.50).
+ *
+ * Each step returns all its changes as one list. Client and session ids are never reused, because
+ * they contain the replier's life number and a counter.
+ */
+import { result } from './answers.ts';
+import { createSession } from './create-session.ts';
+import type { CallStep, StepResult } from '../envelope.ts';
+import {
+  endClient,
+  hex8,
+  samePrincipal,
+  statusOnly,
+  withoutChanges,
+  type Decided,
+} from './clients.ts';
+import {
+  isStepDestroyClient,
+  whyStepDestroyClient,
+} from '../../../../base/records/generated/step-destroy-client.ts';
+import {
+  isStepDestroySession,
+  whyStepDestroySession,
+} from '../../../../base/records/generated/step-destroy-session.ts';
+import {
+  isStepExchangeId,
+  whyStepExchangeId,
+  type StepExchangeId,
+} from '../../../../base/records/generated/step-exchange-id.ts';
+import { FREE_SLOT } from './judge.ts';
+import { leastRecentlyUsed } from './leases.ts';
+import { endSession, hasRuns, isApplyingFor, sessionsOf } from './state.ts';
+import type { ReplierState, Run } from './state.ts';
+import { STATUS } from '../status.ts';
+import type { ClientRecord } from './table.ts';
+import { successor } from '../sequence.ts';
+
+export const CONTROL_STEPS: ReadonlySet<string> = new Set([
+  'exchange-id',
+  'create-session',
+  'destroy-session',
+  'destroy-client',
+]);
+
+const UPDATE_CONFIRMED = 1;
+
+const identified = (step: CallStep, client: ClientRecord): StepResult => ({
+  step: step.step,
+  status: STATUS.OK,
+  result: {
+    clientId: client.clientId,
+    sequence: successor(client.creation.sequence),
+    confirmed: client.confirmed,
+  },
+  text: '',
+});
+
+/**
+ * Creates an unconfirmed client. It removes the clients in `replaced`, and evicts one if the table
+ * is full.
+ */
+const newClient = (
+  state: ReplierState,
+  run: Run,
+  step: CallStep,
+  args: StepExchangeId,
+  replaced: readonly ClientRecord[],
+  nowMs: number,
+): Decided => {
+  const { table, counters } = state;
+  const leaving = [...replaced];
+  if (table.clients.size - leaving.length >= state.rules.clientsMax) {
+    const evicted = leastRecentlyUsed(state, nowMs);
+    if (evicted === null) return statusOnly(step, STATUS.NOSPC, 'as many clients as there may be');
+    counters.evictedClients += 1;
+    leaving.push(evicted);
+  }
+  const ended = leaving.map((client) => endClient(state, client));
+  const client: ClientRecord = {
+    clientId: hex8(table.life) + hex8(table.clientsMade + 1),
+    owner: args.owner,
+    verifier: args.verifier,
+    principal: run.principal,
+    confirmed: false,
+    creation: FREE_SLOT,
+  };
+  state.leases.set(client.clientId, nowMs);
+  return {
+    result: identified(step, client),
+    changes: [...ended.flatMap(({ changes }) => changes), { kind: 'client', client }],
+    gone: ended.flatMap(({ gone }) => gone),
+  };
+};
+
+const holdsState = (state: ReplierState, client: ClientRecord, nowMs: number): boolean => {
+  const renewedAtMs = state.leases.get(client.clientId) ?? nowMs;
+  const sessions = sessionsOf(state, client.clientId);
+  const isAlive = nowMs - renewedAtMs <= state.rules.leaseMs;
+  return sessions.length > 0 && (isAlive || sessions.some((session) => hasRuns(state, session)));
+};
+
+/** Implements the nine cases of RFC 8881, section 18.35.4. */
+const exchangeId = (state: ReplierState, run: Run, step: CallStep, nowMs: number): Decided => {
+  const args: unknown = step.arguments;
+  if (!isStepExchangeId(args)) return statusOnly(step, STATUS.BADXDR, whyStepExchangeId());
+  if ((args.flags & ~UPDATE_CONFIRMED) !== 0)
+    return statusOnly(step, STATUS.INVAL, 'undefined flag');
+  const ofOwner = [...state.table.clients.values()].filter(({ owner }) => owner === args.owner);
+  const confirmed = ofOwner.find((client) => client.confirmed);
+  const unconfirmed = ofOwner.filter((client) => !client.confirmed);
+  const isSamePrincipal =
+    confirmed !== undefined && samePrincipal(confirmed.principal, run.principal);
+  if ((args.flags & UPDATE_CONFIRMED) !== 0) {
+    if (confirmed === undefined) return statusOnly(step, STATUS.NOENT, 'nothing confirmed');
+    if (confirmed.verifier !== args.verifier)
+      return statusOnly(step, STATUS.NOT_SAME, 'another life');
+    if (!isSamePrincipal) return statusOnly(step, STATUS.PERM, 'another principal');
+    return withoutChanges(identified(step, confirmed));
+  }
+  // A new EXCHANGE_ID replaces the owner's unconfirmed records.
+  if (confirmed === undefined || (isSamePrincipal && confirmed.verifier !== args.verifier))
+    return newClient(state, run, step, args, unconfirmed, nowMs);
+  if (isSamePrincipal) return withoutChanges(identified(step, confirmed));
+  if (holdsState(state, confirmed, nowMs))
+    return statusOnly(step, STATUS.CLID_INUSE, 'another principal uses this owner');
+  return newClient(state, run, step, args, [confirmed, ...unconfirmed], nowMs);
+};
+
+const destroySession = (
+  state: ReplierState,
+  run: Run,
+  step: CallStep,
+  isLast: boolean,
+): Decided => {
+  const args: unknown = step.arguments;
+  if (!isStepDestroySession(args)) return statusOnly(step, STATUS.BADXDR, whyStepDestroySession());
+  const { session, force } = args;
+  const isOwn = run.place?.session === session;
+  if (isOwn && !isLast)
+    return statusOnly(step, STATUS.NOT_ONLY_OP, 'its own session must end last');
+  const record = state.table.sessions.get(session)?.record;
+  if (record?.requester !== run.from) return statusOnly(step, STATUS.BADSESSION);
+  const runs = [...(state.live.get(session)?.runs.values() ?? [])];
+  const isBusy = runs.some((other) => other !== run) || isApplyingFor(state, session);
+  if (!force && isBusy)
+    return statusOnly(step, STATUS.DELAY, 'one of its requests is being executed');
+  const { change, gone } = endSession(state, session);
+  return {
+    result: { ...result(step.step, STATUS.OK), result: {} },
+    changes: [change],
+    gone: [gone],
+  };
+};
+
+const destroyClient = (state: ReplierState, run: Run, step: CallStep): Decided => {
+  const args: unknown = step.arguments;
+  if (!isStepDestroyClient(args)) return statusOnly(step, STATUS.BADXDR, whyStepDestroyClient());
+  const client = state.table.clients.get(args.clientId);
+  if (client === undefined || !samePrincipal(client.principal, run.principal))
+    return statusOnly(step, STATUS.STALE_CLIENTID);
+  if (sessionsOf(state, client.clientId).length > 0)
+    return statusOnly(step, STATUS.CLIENTID_BUSY, 'it has sessions');
+  return { result: { ...result(step.step, STATUS.OK), result: {} }, ...endClient(state, client) };
+};
+
+export const controlStep = (
+  state: ReplierState,
+  run: Run,
+  step: CallStep,
+  isLast: boolean,
+  nowMs: number,
+): Decided => {
+  switch (step.step) {
+    case 'exchange-id':
+      return exchangeId(state, run, step, nowMs);
+    case 'create-session':
+      return createSession(state, run, step, nowMs);
+    case 'destroy-session':
+      return destroySession(state, run, step, isLast);
+    case 'destroy-client':
+      return destroyClient(state, run, step);
+    default:
+      return statusOnly(step, STATUS.OP_ILLEGAL);
+  }
+};

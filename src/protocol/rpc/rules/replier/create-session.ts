@@ -1,0 +1,226 @@
+/**
+ * CREATE_SESSION in its four phases: find the client, check the sequence id against the client's
+ * one-slot table, confirm the client, create the session.
+ *
+ * A stale client id, invalid arguments, a misordered sequence id and DELAY leave the slot
+ * unchanged. Every other outcome advances the slot and is cached, in the same list of changes as
+ * the client and the session.
+ */
+import { hash } from 'node:crypto';
+import {
+  endClient,
+  hex8,
+  samePrincipal,
+  statusOnly,
+  withoutChanges,
+  type Decided,
+} from './clients.ts';
+import { bodyText, openBody, sortedText, type CallStep, type StepResult } from '../envelope.ts';
+import { check } from '../../../../base/records/assert.ts';
+import {
+  isStepCreateSession,
+  whyStepCreateSession,
+  type StepCreateSession,
+} from '../../../../base/records/generated/step-create-session.ts';
+import { judge } from './judge.ts';
+import { evictable } from './leases.ts';
+import { endSession, liveSession, sessionsOf } from './state.ts';
+import type { GoneSession, ReplierRules, ReplierState, Run } from './state.ts';
+import { grantSlots } from './resize.ts';
+import { STATUS, type Status } from '../status.ts';
+import type { Change, ClientRecord, SessionLimits, SessionRecord } from './table.ts';
+
+const PERSIST = 1;
+/** No useful reply or request fits into less. */
+const REPLY_BYTES_MIN = 256;
+const REQUEST_BYTES_MIN = 1024;
+
+/** The limits of a client's one-slot table. */
+const CREATION_LIMITS = {
+  operationsMax: 1,
+  requestBytesMax: 0,
+  replyBytesMax: 0,
+  cachedReplyBytesMax: 0,
+  slots: 1,
+  enforcedHighest: 0,
+} as const;
+
+/**
+ * The work digest of a CREATE_SESSION. It excludes the principal (RFC 8881, section 18.36.4, phase
+ * 2).
+ */
+const creationDigestOf = (args: object): string =>
+  hash('sha256', `flockstep-call-creation-v1\0${sortedText(args)}`, 'hex');
+
+const argumentFault = (args: StepCreateSession): Status | null => {
+  if ((args.flags & ~PERSIST) !== 0) return STATUS.INVAL;
+  const isTooSmall =
+    args.requestBytes < REQUEST_BYTES_MIN ||
+    args.replyBytes < REPLY_BYTES_MIN ||
+    args.cachedReplyBytes < REPLY_BYTES_MIN ||
+    args.operations < 1;
+  return isTooSmall ? STATUS.TOOSMALL : null;
+};
+
+const limitsFor = (args: StepCreateSession, rules: ReplierRules): SessionLimits => {
+  const replyBytesMax = Math.min(args.replyBytes, rules.replyBytesMax);
+  return {
+    slots: Math.max(1, Math.min(args.slots, rules.slotsMax)),
+    operationsMax: Math.min(args.operations, rules.operationsMax),
+    requestBytesMax: Math.min(args.requestBytes, rules.requestBytesMax),
+    replyBytesMax,
+    cachedReplyBytesMax: Math.min(args.cachedReplyBytes, rules.cachedReplyBytesMax, replyBytesMax),
+  };
+};
+
+interface Created {
+  readonly record: SessionRecord;
+  readonly changes: readonly Change[];
+  readonly gone: readonly GoneSession[];
+}
+
+/**
+ * Phase 4. Returns null if the client has no room for a session. The sessions in `leaving` end in
+ * the same commit.
+ */
+const create = (
+  state: ReplierState,
+  run: Run,
+  client: ClientRecord,
+  args: StepCreateSession,
+  leaving: readonly string[],
+): Created | null => {
+  const own = sessionsOf(state, client.clientId);
+  const changes: Change[] = [];
+  const gone: GoneSession[] = [];
+  const ending = [...leaving];
+  if (own.length >= state.rules.sessionsPerClientMax) {
+    const evicted = evictable(state, own);
+    if (evicted === null) return null;
+    state.counters.evictedSessions += 1;
+    ending.push(evicted);
+    const ended = endSession(state, evicted);
+    changes.push(ended.change);
+    gone.push(ended.gone);
+  }
+  const limits = limitsFor(args, state.rules);
+  const granted = grantSlots(state, limits.slots, ending);
+  const { table } = state;
+  const record: SessionRecord = {
+    session: hex8(table.life) + hex8(table.sessionsMade + 1) + state.rules.random(),
+    clientId: client.clientId,
+    requester: run.from,
+    persistent: state.rules.persistent && (args.flags & PERSIST) !== 0,
+    limits,
+    enforcedHighest: granted.count - 1,
+    targetHighest: granted.count - 1,
+    resizeGeneration: 0,
+    acknowledgedGeneration: 0,
+    dead: false,
+  };
+  changes.push(...granted.changes, { kind: 'session', record });
+  return { record, changes, gone };
+};
+
+const createdResult = (
+  step: CallStep,
+  args: StepCreateSession,
+  record: SessionRecord,
+): StepResult => ({
+  step: step.step,
+  status: STATUS.OK,
+  result: {
+    session: record.session,
+    sequence: args.sequence,
+    flags: record.persistent ? PERSIST : 0,
+    slots: record.limits.slots,
+    highest: record.enforcedHighest,
+    operations: record.limits.operationsMax,
+    requestBytes: record.limits.requestBytesMax,
+    replyBytes: record.limits.replyBytesMax,
+    cachedReplyBytes: record.limits.cachedReplyBytesMax,
+  },
+  text: '',
+});
+
+/** Phases 3 and 4. Their outcome is cached, even if it is a failure. */
+const confirmAndCreate = (
+  state: ReplierState,
+  run: Run,
+  step: CallStep,
+  client: ClientRecord,
+  args: StepCreateSession,
+  nowMs: number,
+): Decided & { readonly confirmed: boolean } => {
+  const failed = (status: Status, text: string): Decided & { confirmed: boolean } => ({
+    ...statusOnly(step, status, text),
+    confirmed: client.confirmed,
+  });
+  if (!samePrincipal(client.principal, run.principal))
+    return failed(STATUS.CLID_INUSE, 'another principal made this client known');
+  // Confirming a client removes the owner's previous client, in the same commit.
+  const earlier = client.confirmed
+    ? []
+    : [...state.table.clients.values()].filter(
+        (other) => other.confirmed && other.owner === client.owner,
+      );
+  const leaving = earlier.flatMap(({ clientId }) => sessionsOf(state, clientId));
+  const created = create(state, run, client, args, leaving);
+  if (created === null)
+    return failed(STATUS.NOSPC, 'as many sessions as there may be, all at work');
+  const ended = earlier.map((other) => endClient(state, other));
+  state.leases.set(client.clientId, nowMs);
+  liveSession(state, created.record.session).usedAtMs = nowMs;
+  return {
+    result: createdResult(step, args, created.record),
+    changes: [...ended.flatMap(({ changes }) => changes), ...created.changes],
+    gone: [...ended.flatMap(({ gone }) => gone), ...created.gone],
+    confirmed: true,
+  };
+};
+
+export const createSession = (
+  state: ReplierState,
+  run: Run,
+  step: CallStep,
+  nowMs: number,
+): Decided => {
+  const args: unknown = step.arguments;
+  if (!isStepCreateSession(args)) return statusOnly(step, STATUS.BADXDR, whyStepCreateSession());
+  const client = state.table.clients.get(args.clientId);
+  if (client === undefined) return statusOnly(step, STATUS.STALE_CLIENTID);
+  const fault = argumentFault(args);
+  if (fault !== null) return statusOnly(step, fault);
+  const workDigest = creationDigestOf(args);
+  const verdict = judge(client.creation, CREATION_LIMITS, {
+    slot: 0,
+    sequence: args.sequence,
+    highest: 0,
+    cacheThis: true,
+    workDigest,
+    operations: 1,
+    bytes: 0,
+    replyBytesMin: 0,
+  });
+  if (verdict.kind === 'refused') return statusOnly(step, verdict.status);
+  if (verdict.kind === 'replay') {
+    const kept = openBody(verdict.body)?.results[0];
+    check(kept !== undefined, 'a cached result of create-session is valid');
+    return withoutChanges(kept);
+  }
+  check(verdict.kind === 'new', 'creation is decided at once: never running, uncached or in doubt');
+  // DELAY neither advances the slot nor is cached, so the same request may be sent again.
+  if (state.isDelaying) return statusOnly(step, STATUS.DELAY);
+  const made = confirmAndCreate(state, run, step, client, args, nowMs);
+  const body = bodyText({ status: made.result.status, results: [made.result] });
+  const moved: ClientRecord = {
+    ...client,
+    confirmed: made.confirmed,
+    creation: { ...verdict.next, state: 'done', body },
+  };
+  return {
+    result: made.result,
+    changes: [...made.changes, { kind: 'client', client: moved }],
+    gone: made.gone,
+  };
+};

@@ -1,0 +1,276 @@
+/**
+ * Takes an admitted request from its first step to its answer. The driver gets the next step, runs
+ * it and feeds back its outcome. All changes of the request form one list, which is committed
+ * atomically.
+ *
+ *   run = admit(…)                 the slot is running, in memory only
+ *   while (step = nextStep(run))   control steps run here, procedures in the driver
+ *     feed(run, outcome)
+ *   answer = finish(run)           slot, effects and reply; or abandon(run), or doubt(run)
+ *
+ * `journal` and control steps change the table at once, so from the first of them until `finish`
+ * the driver must not yield. Only such steps may therefore follow; any other gets NOT_ONLY_OP.
+ */
+import {
+  bodyText,
+  type CallStep,
+  type Principal,
+  type ReplyBody,
+  type StepResult,
+} from '../envelope.ts';
+import { check } from '../../../../base/records/assert.ts';
+import { bodyRefused, inDoubt, result, replied } from './answers.ts';
+import { CONTROL_STEPS, controlStep } from './control-steps.ts';
+import type { StepSequence } from '../../../../base/records/generated/step-sequence.ts';
+import { markOf, type ProcedureOutcome } from '../procedure.ts';
+import {
+  liveSession,
+  applyAndCollect,
+  type Answer,
+  type ReplierState,
+  type Run,
+  type StepToRun,
+  type Addressee,
+} from './state.ts';
+import { afterUse } from './resize.ts';
+import { STATUS, type Status } from '../status.ts';
+import type { Change } from './table.ts';
+
+/** Space reserved in the body while steps remain, so that the next step's refusal always fits. */
+const REFUSED_STEP_BYTES = 160;
+const TEXT_MAX = 512;
+const EMPTY_BODY_BYTES = bodyText({ status: STATUS.OK, results: [] }).length;
+/** Space for a comma and the digits of the body's status. */
+const SPARE_BYTES = 6;
+
+/** The outcome of a step that the driver ran. */
+export type Outcome =
+  | {
+      readonly kind: 'outcome';
+      readonly outcome: ProcedureOutcome;
+      /** The effect of a `journal` or `marked` step, or null. */
+      readonly effect: object | null;
+    }
+  /** The procedure failed and is not retried. */
+  | { readonly kind: 'fault'; readonly text: string };
+
+export const beginRun = (
+  state: ReplierState,
+  addressee: Addressee,
+  principal: Principal,
+  steps: readonly CallStep[],
+  header: StepSequence | null,
+): Run => {
+  const run: Run = {
+    ...addressee,
+    principal,
+    place:
+      header === null
+        ? null
+        : { session: header.session, slot: header.slot, sequence: header.sequence },
+    highest: header === null ? 0 : Math.max(header.highest, header.slot),
+    cacheThis: header?.cacheThis ?? true,
+    acknowledgedGeneration: header?.acknowledgedGeneration ?? 0,
+    steps,
+    results: [],
+    changes: [],
+    prepared: [],
+    gone: [],
+    bytes: EMPTY_BODY_BYTES,
+    hasEnded: false,
+    isDeciding: false,
+    isOutside: false,
+    before: null,
+  };
+  if (run.place !== null) liveSession(state, run.place.session).runs.set(run.place.slot, run);
+  return run;
+};
+
+/** Whether the session ended during the run, by a forced destroy or a restart of its requester. */
+const isGone = (state: ReplierState, run: Run): boolean =>
+  run.place !== null && state.live.get(run.place.session)?.runs.get(run.place.slot) !== run;
+
+/** The size that the body may have including the next step, and the status for exceeding it. */
+const roomFor = (
+  state: ReplierState,
+  run: Run,
+): { readonly bytes: number; readonly status: Status } => {
+  const entry = run.place === null ? undefined : state.table.sessions.get(run.place.session);
+  if (entry === undefined) return { bytes: Infinity, status: STATUS.REP_TOO_BIG };
+  const { replyBytesMax, cachedReplyBytesMax } = entry.record.limits;
+  const isLast = run.results.length + 1 >= run.steps.length;
+  const kept = isLast ? 0 : REFUSED_STEP_BYTES;
+  return run.cacheThis && cachedReplyBytesMax < replyBytesMax
+    ? { bytes: cachedReplyBytesMax - kept, status: STATUS.REP_TOO_BIG_TO_CACHE }
+    : { bytes: replyBytesMax - kept, status: STATUS.REP_TOO_BIG };
+};
+
+const bytesOf = (stepResult: StepResult): number => Buffer.byteLength(JSON.stringify(stepResult));
+
+/**
+ * Appends a step's result. If it does not fit, appends the size error instead and returns false.
+ */
+const addResult = (state: ReplierState, run: Run, added: StepResult): boolean => {
+  const room = roomFor(state, run);
+  const separator = run.results.length === 0 ? 0 : 1;
+  // The body's status equals that of its last step, so count those digits too.
+  const bytes = run.bytes + separator + bytesOf(added) + String(added.status).length - 1;
+  const fits = bytes <= room.bytes;
+  const stepResult = fits ? added : result(added.step, room.status);
+  run.results.push(stepResult);
+  run.bytes = bytes - String(added.status).length + 1;
+  if (!fits || added.status !== STATUS.OK || run.results.length === run.steps.length)
+    run.hasEnded = true;
+  return fits;
+};
+
+/** Makes a procedure's text fit for a reply: bounded, without NUL or lone surrogates. */
+const plainText = (text: string): string =>
+  Buffer.from(text.replaceAll('\0', ' ').slice(0, TEXT_MAX)).toString();
+
+/** Fails the next step. The text is dropped if it does not fit, because the status matters more. */
+const refuseStep = (state: ReplierState, run: Run, status: Status, text = ''): void => {
+  const step = run.steps[run.results.length]?.step ?? '';
+  const stepResult = result(step, status, plainText(text));
+  const bytes = run.bytes + bytesOf(stepResult) + SPARE_BYTES;
+  addResult(state, run, bytes <= roomFor(state, run).bytes ? stepResult : result(step, status));
+};
+
+const decideControl = (state: ReplierState, run: Run, step: CallStep, nowMs: number): void => {
+  run.isDeciding = true;
+  const isLast = run.results.length + 1 === run.steps.length;
+  const decided = controlStep(state, run, step, isLast, nowMs);
+  run.changes.push(...applyAndCollect(state, decided.changes));
+  run.gone.push(...decided.gone);
+  addResult(state, run, decided.result);
+};
+
+/** Returns the next step for the driver to run, or null when the run is ready for `finish`. */
+export const nextStep = (state: ReplierState, run: Run, nowMs: number): StepToRun | null => {
+  while (!run.hasEnded && !isGone(state, run)) {
+    const step = run.steps[run.results.length];
+    if (step === undefined) break;
+    const shape = state.rules.shape(step.step);
+    if (CONTROL_STEPS.has(step.step)) decideControl(state, run, step, nowMs);
+    else if (step.step === 'sequence') refuseStep(state, run, STATUS.SEQUENCE_POS);
+    else if (shape === null || run.place === null)
+      refuseStep(state, run, STATUS.OP_ILLEGAL, `no such procedure: ${step.step}`);
+    else {
+      const reason = shape.checkArguments(step.arguments);
+      if (reason !== '') refuseStep(state, run, STATUS.BADXDR, reason);
+      else if (run.isDeciding && shape.effect !== 'journal')
+        refuseStep(state, run, STATUS.NOT_ONLY_OP, 'takes time after a step that must not wait');
+      else {
+        if (shape.effect === 'outside') run.isOutside = true;
+        if (shape.effect === 'journal') run.isDeciding = true;
+        return {
+          procedure: step.step,
+          effect: shape.effect,
+          args: step.arguments,
+          mark: markOf(run.place, run.results.length, run.workDigest),
+        };
+      }
+    }
+  }
+  return null;
+};
+
+/** Records the outcome of the step that `nextStep` returned. */
+export const feed = (state: ReplierState, run: Run, step: StepToRun, fed: Outcome): void => {
+  if (isGone(state, run)) return;
+  if (fed.kind === 'fault') return refuseStep(state, run, STATUS.SERVERFAULT, fed.text);
+  const { outcome, effect } = fed;
+  const fits = addResult(state, run, {
+    step: step.procedure,
+    status: outcome.ok ? STATUS.OK : STATUS.REFUSED_BY_PROCEDURE,
+    result: outcome.result ?? null,
+    text: outcome.ok ? '' : plainText(outcome.text),
+  });
+  // If the result does not fit into the reply, drop the effect too. An `outside` effect has already
+  // happened.
+  if (!fits || effect === null) return;
+  const { procedure, mark } = step;
+  if (step.effect === 'journal')
+    run.changes.push(...applyAndCollect(state, [{ kind: 'effect', procedure, effect }]));
+  else run.prepared.push({ kind: 'pending', pending: { mark, procedure, effect } });
+};
+
+const release = (state: ReplierState, run: Run): void => {
+  if (run.place !== null) state.live.get(run.place.session)?.runs.delete(run.place.slot);
+};
+
+/**
+ * Completes a run: updates the slot, commits the effects and builds the reply. Returns null if the
+ * session ended meanwhile, in which case nothing of the request is kept.
+ */
+export const finish = (state: ReplierState, run: Run, nowMs: number): Answer | null => {
+  const status = run.results.at(-1)?.status ?? STATUS.OK;
+  const body: ReplyBody = { status, results: run.results };
+  state.counters.executed += 1;
+  if (run.place === null) {
+    if (status === STATUS.OK) return replied(state, run, null, body, run.changes, run.gone);
+    return { ...bodyRefused(state, run, body), changes: run.changes, gone: run.gone };
+  }
+  const { session, slot, sequence } = run.place;
+  const endsItself = run.gone.some((gone) => gone.session === session);
+  if (endsItself) {
+    const changes = [...run.changes, ...applyAndCollect(state, run.prepared)];
+    return replied(state, run, run.place, body, changes, run.gone);
+  }
+  const entry = isGone(state, run) ? undefined : state.table.sessions.get(session);
+  if (entry === undefined) return null;
+  const text = bodyText(body);
+  const isCached = Buffer.byteLength(text) <= entry.record.limits.cachedReplyBytesMax;
+  const record = {
+    sequence,
+    state: isCached ? ('done' as const) : ('uncached' as const),
+    workDigest: run.workDigest,
+    body: isCached ? text : '',
+  };
+  release(state, run);
+  const changes = applyAndCollect(state, [
+    ...run.prepared,
+    ...afterUse(state, entry, run),
+    { kind: 'slot', session, slot, record },
+  ]);
+  liveSession(state, session).usedAtMs = nowMs;
+  state.leases.set(entry.record.clientId, nowMs);
+  const all = run.changes.length === 0 ? changes : [...run.changes, ...changes];
+  return replied(state, run, run.place, body, all, run.gone);
+};
+
+/**
+ * Cancels a run whose procedure threw before it had any effect, so that the request can be retried.
+ * Returns the changes that undo a durable intent.
+ */
+export const abandon = (state: ReplierState, run: Run): readonly Change[] => {
+  check(!run.isOutside, 'a run that began an outside step is never abandoned');
+  check(!run.isDeciding, 'a run that has changed the table is never abandoned');
+  if (run.place === null || isGone(state, run)) return [];
+  release(state, run);
+  if (run.before === null) return [];
+  const { session, slot } = run.place;
+  return applyAndCollect(state, [{ kind: 'slot', session, slot, record: run.before }]);
+};
+
+/**
+ * Ends a run whose `outside` effect may or may not have happened: marks the slot in doubt and the
+ * session dead.
+ */
+export const doubt = (state: ReplierState, run: Run): Answer | null => {
+  if (run.place === null || isGone(state, run)) return null;
+  const { session, slot, sequence } = run.place;
+  const entry = state.table.sessions.get(session);
+  if (entry === undefined) return null;
+  release(state, run);
+  const record = { sequence, state: 'in-doubt' as const, workDigest: run.workDigest, body: '' };
+  const changes = applyAndCollect(state, [
+    { kind: 'slot', session, slot, record },
+    { kind: 'session', record: { ...entry.record, dead: true } },
+  ]);
+  return inDoubt(state, run, run.place, changes);
+};
+
+/** Records that the `marked` effect with this mark has been applied. */
+export const applied = (state: ReplierState, mark: string): readonly Change[] =>
+  applyAndCollect(state, [{ kind: 'applied', mark }]);

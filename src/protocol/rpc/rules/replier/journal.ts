@@ -1,0 +1,110 @@
+/**
+ * The format of a replier's journal: one sealed JSON line per commit, and snapshot lines that hold
+ * the whole table and supersede all earlier lines. Snapshots omit sessions that are not persistent.
+ * recovery.ts reads the lines back.
+ *
+ * Each commit lists the ids and procedures that it touches (its scope), and repeats the scope of
+ * the previous line. A damaged line's successor therefore shows what was lost. The seal detects
+ * damage but not forgery: writers to the journal are trusted.
+ */
+import { sealText } from '../../../../base/records/envelope.ts';
+import { CALL_COMMIT } from '../../../../base/records/generated/call-commit.ts';
+import { CALL_SNAPSHOT } from '../../../../base/records/generated/call-snapshot.ts';
+import type { CallTable, Change } from './table.ts';
+
+/** The clients, sessions and procedures that a line changes. */
+export interface LineScope {
+  readonly clients: readonly string[];
+  readonly sessions: readonly string[];
+  /** The `journal` procedures whose state it changes. */
+  readonly procedures: readonly string[];
+}
+
+export const NOTHING: LineScope = { clients: [], sessions: [], procedures: [] };
+
+/** The number and scope of the last line written, which the next line repeats. */
+export interface JournalPosition {
+  readonly number: number;
+  readonly scope: LineScope;
+}
+
+export const JOURNAL_START: JournalPosition = { number: 0, scope: NOTHING };
+
+export interface JournalLine {
+  readonly line: string;
+  readonly position: JournalPosition;
+}
+
+export const scopeOf = (changes: readonly Change[]): LineScope => {
+  const clients = new Set<string>();
+  const sessions = new Set<string>();
+  const procedures = new Set<string>();
+  for (const change of changes) {
+    switch (change.kind) {
+      case 'client':
+        clients.add(change.client.clientId);
+        break;
+      case 'client-gone':
+        clients.add(change.clientId);
+        break;
+      case 'session':
+        sessions.add(change.record.session);
+        break;
+      case 'session-gone':
+      case 'slot':
+        sessions.add(change.session);
+        break;
+      case 'effect':
+        procedures.add(change.procedure);
+        break;
+      // `marked` effects are stored and checked elsewhere, so they are not part of the scope.
+      case 'pending':
+      case 'applied':
+        break;
+    }
+  }
+  return { clients: [...clients], sessions: [...sessions], procedures: [...procedures] };
+};
+
+/** Serializes one commit: the durable changes of all requests that finished in one turn. */
+export const commitLine = (before: JournalPosition, changes: readonly Change[]): JournalLine => {
+  const position = { number: before.number + 1, scope: scopeOf(changes) };
+  const line = sealText({
+    schema: CALL_COMMIT.schema,
+    number: position.number,
+    scope: position.scope,
+    previous: before,
+    changes,
+  });
+  return { line, position };
+};
+
+/**
+ * Serializes the whole table. Every durable field must be included, because compaction keeps
+ * nothing else.
+ */
+export const snapshotLine = (before: JournalPosition, table: CallTable): JournalLine => {
+  const position = { number: before.number + 1, scope: NOTHING };
+  const line = sealText({
+    schema: CALL_SNAPSHOT.schema,
+    number: position.number,
+    life: table.life,
+    clientsMade: table.clientsMade,
+    sessionsMade: table.sessionsMade,
+    clients: [...table.clients.values()],
+    sessions: [...table.sessions.values()]
+      .filter(({ record }) => record.persistent)
+      .map(({ record, slots }) => ({ record, slots })),
+    states: [...table.states].map(([procedure, value]) => ({ procedure, state: { value } })),
+    pending: [...table.pending.values()],
+  });
+  return { line, position };
+};
+
+/** A smaller journal is never compacted. */
+export const COMPACTION_BYTES_MIN = 1024 * 1024;
+const COMPACTION_FACTOR = 4;
+
+/** The size at which the journal is compacted. It can exceed this by one group of commits. */
+export const compactionBound = (snapshotBytes: number): number =>
+  Math.max(COMPACTION_BYTES_MIN, COMPACTION_FACTOR * snapshotBytes);

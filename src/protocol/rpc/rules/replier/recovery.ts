@@ -1,0 +1,343 @@
+/**
+ * Rebuilds the replier's table from the lines of its journal [P-216].
+ *
+ * The result is the table after all committed lines, minus the sessions and clients that damaged
+ * lines touched, which the report lists. A last line without a newline was not committed. Recovery
+ * refuses if a damaged line changed a procedure's state or its scope is unknown, because it would
+ * otherwise continue from a state that never existed. A damaged snapshot is harmless while the
+ * lines that it replaced still exist.
+ *
+ * Only at the end of the journal can a line be a torn write that was never acknowledged. If such a
+ * line is entirely unreadable, all sessions are dropped and the procedures' states are kept.
+ */
+import { openText } from '../../../../base/records/envelope.ts';
+import { CALL_COMMIT, type CallCommit } from '../../../../base/records/generated/call-commit.ts';
+import {
+  CALL_SNAPSHOT,
+  type CallSnapshot,
+} from '../../../../base/records/generated/call-snapshot.ts';
+import {
+  JOURNAL_START,
+  NOTHING,
+  scopeOf,
+  type JournalPosition,
+  type LineScope,
+} from './journal.ts';
+import {
+  applyChange,
+  emptyTable,
+  cachedBytesOf,
+  type CallTable,
+  type Change,
+  type Reducer,
+  type SessionEntry,
+} from './table.ts';
+import type { JournalContents } from '../../../../base/ports/journal.ts';
+
+export interface DamagedLine {
+  /** The line number across all segments, from 1. */
+  readonly line: number;
+  readonly reason: string;
+  readonly text: string;
+}
+
+export interface RecoveryReport {
+  readonly lines: number;
+  /** Whether the last line had no newline and was ignored. */
+  readonly isCut: boolean;
+  readonly damaged: readonly DamagedLine[];
+  readonly lostSessions: readonly string[];
+  readonly lostClients: readonly string[];
+}
+
+export type Recovery =
+  | {
+      readonly kind: 'recovered';
+      readonly table: CallTable;
+      /** The position of the last line, counting damaged ones. */
+      readonly position: JournalPosition;
+      readonly report: RecoveryReport;
+    }
+  | { readonly kind: 'refused'; readonly reason: string; readonly damaged: readonly DamagedLine[] };
+
+export interface RecoveryOptions {
+  /** The number of the life that is starting. */
+  readonly life: number;
+  readonly reduce: Reducer;
+}
+
+type Item =
+  | { readonly kind: 'snapshot'; readonly line: number; readonly value: CallSnapshot }
+  | { readonly kind: 'commit'; readonly line: number; readonly value: CallCommit }
+  | ({ readonly kind: 'damaged' } & DamagedLine);
+
+const SNAPSHOT_HEAD = `{"schema":"${CALL_SNAPSHOT.schema}"`;
+const HEADS = new RegExp(`(?=\\{"schema":"(?:${CALL_COMMIT.schema}|${CALL_SNAPSHOT.schema})")`);
+
+const openLine = (text: string, line: number): Item => {
+  if (text.startsWith(SNAPSHOT_HEAD)) {
+    const opened = openText(text, CALL_SNAPSHOT);
+    if (opened.ok) return { kind: 'snapshot', line, value: opened.value };
+    return { kind: 'damaged', line, reason: opened.reason, text };
+  }
+  const opened = openText(text, CALL_COMMIT);
+  if (opened.ok) return { kind: 'commit', line, value: opened.value };
+  return { kind: 'damaged', line, reason: opened.reason, text };
+};
+
+/**
+ * Opens a line. A damaged newline joins two records, so try to split it: each part has its own
+ * seal.
+ */
+const openItems = (text: string, line: number): Item[] => {
+  const item = openLine(text, line);
+  if (item.kind !== 'damaged') return [item];
+  const pieces = text.split(HEADS).filter((piece) => piece !== '');
+  if (pieces.length < 2) return [item];
+  return pieces.map((piece, index) => {
+    const shorter = openLine(piece.slice(0, -1), line);
+    return index < pieces.length - 1 && shorter.kind !== 'damaged'
+      ? shorter
+      : openLine(piece, line);
+  });
+};
+
+const isTexts = (value: unknown): value is string[] =>
+  Array.isArray(value) && value.every((entry) => typeof entry === 'string');
+
+const sameScope = (a: LineScope, b: LineScope): boolean => JSON.stringify(a) === JSON.stringify(b);
+
+/**
+ * Reads the number and scope of a damaged line. They are trusted only if the scope matches the
+ * changes, because damage in one spot cannot alter both consistently.
+ */
+const readLeniently = (text: string): JournalPosition | null => {
+  try {
+    const line = JSON.parse(text) as { number?: unknown; scope?: unknown; changes?: unknown };
+    const scope = line.scope as LineScope;
+    if (typeof line.number !== 'number' || !Array.isArray(line.changes)) return null;
+    if (!isTexts(scope.clients) || !isTexts(scope.sessions) || !isTexts(scope.procedures))
+      return null;
+    const kinds = new Set([
+      'client',
+      'client-gone',
+      'session',
+      'session-gone',
+      'slot',
+      'effect',
+      'pending',
+      'applied',
+    ] satisfies Change['kind'][]);
+    const changes = line.changes as Change[];
+    if (!changes.every(({ kind }) => kinds.has(kind))) return null;
+    return sameScope(scopeOf(changes), scope) ? { number: line.number, scope } : null;
+  } catch {
+    return null;
+  }
+};
+
+/** The number field at the start of a line, or null. */
+const numberOf = (text: string): number | null => {
+  const found = /^\{"schema":"[a-z0-9-]+","number":([0-9]{1,16}),/.exec(text);
+  return found === null ? null : Number(found[1]);
+};
+
+/** The state of one recovery. Use each instance once. */
+class Fold {
+  private table: CallTable;
+  private position: JournalPosition = JOURNAL_START;
+  private gap: DamagedLine[] = [];
+  private readonly damaged: DamagedLine[] = [];
+  private readonly lostSessions = new Set<string>();
+  private readonly lostClients = new Set<string>();
+  private readonly options: RecoveryOptions;
+
+  constructor(options: RecoveryOptions) {
+    this.options = options;
+    this.table = emptyTable(options.life);
+  }
+
+  recover(input: JournalContents): Recovery {
+    const texts = input.isCut ? input.lines.slice(0, -1) : input.lines;
+    const items = itemsSinceSnapshot(texts);
+    for (const item of items) {
+      const refusal = this.take(item);
+      if (refusal !== null) return this.refused(refusal);
+    }
+    const refusal = this.end();
+    if (refusal !== null) return this.refused(refusal);
+    this.dropLost();
+    return {
+      kind: 'recovered',
+      table: this.table,
+      position: this.position,
+      report: {
+        lines: texts.length,
+        isCut: input.isCut,
+        damaged: this.damaged,
+        lostSessions: [...this.lostSessions],
+        lostClients: [...this.lostClients],
+      },
+    };
+  }
+
+  /** Processes one line. Returns the reason if recovery must refuse, otherwise null. */
+  private take(item: Item): string | null {
+    switch (item.kind) {
+      case 'damaged': {
+        const { line, reason, text } = item;
+        this.gap.push({ line, reason, text });
+        return null;
+      }
+      case 'snapshot': {
+        // A snapshot supersedes all earlier lines, including damaged ones.
+        const { life } = item.value;
+        if (life >= this.options.life) return `line ${item.line} is of a later life (${life})`;
+        this.table = tableOf(item.value, this.options.life);
+        this.position = { number: item.value.number, scope: NOTHING };
+        return null;
+      }
+      case 'commit':
+        return this.closeGap(item.value, item.line) ?? this.apply(item.value);
+    }
+  }
+
+  /** Accounts for the damaged or missing lines between the last valid line and this commit. */
+  private closeGap(commit: CallCommit, line: number): string | null {
+    const { gap } = this;
+    this.gap = [];
+    this.damaged.push(...gap);
+    const first = this.position.number + 1;
+    if (commit.number < first)
+      return `line ${line} has number ${commit.number} after ${this.position.number}: two programs have written`;
+    if (commit.previous.number !== commit.number - 1)
+      return `line ${line} does not follow its own number`;
+    const where = gap[0] === undefined ? `before line ${line}` : `line ${gap[0].line}`;
+    if (commit.number === first)
+      return sameScope(commit.previous.scope, this.position.scope)
+        ? null
+        : `line ${line} does not follow the one before it: two programs have written`;
+    const known = new Map<number, LineScope>();
+    for (const { text } of gap) {
+      const read = readLeniently(text);
+      if (read !== null) known.set(read.number, read.scope);
+    }
+    known.set(commit.previous.number, commit.previous.scope);
+    for (let number = first; number < commit.number; number += 1) {
+      const scope = known.get(number);
+      if (scope === undefined)
+        return `${where}: number ${number} is missing, and its changes are unknown`;
+      const refusal = this.lose(scope, `${where} (number ${number})`);
+      if (refusal !== null) return refusal;
+    }
+    return null;
+  }
+
+  private lose(scope: LineScope, where: string): string | null {
+    if (scope.procedures.length > 0)
+      return `${where} is damaged and had changed the state of ${scope.procedures.join(', ')}`;
+    for (const session of scope.sessions) this.lostSessions.add(session);
+    for (const client of scope.clients) this.lostClients.add(client);
+    return null;
+  }
+
+  private apply(commit: CallCommit): null {
+    for (const change of commit.changes)
+      if (!this.isLost(change)) applyChange(this.table, change, this.options.reduce);
+    this.position = { number: commit.number, scope: commit.scope };
+    return null;
+  }
+
+  /**
+   * Whether a change concerns a lost session or client. It is skipped, because it builds on the
+   * lost line.
+   */
+  private isLost(change: Change): boolean {
+    switch (change.kind) {
+      case 'client':
+        return this.lostClients.has(change.client.clientId);
+      case 'session':
+        return this.lostSessions.has(change.record.session);
+      case 'slot':
+        return this.lostSessions.has(change.session);
+      case 'client-gone':
+      case 'session-gone':
+      case 'effect':
+      case 'pending':
+      case 'applied':
+        return false;
+    }
+  }
+
+  /** Accounts for damaged lines at the end, which have no successor to give their scope. */
+  private end(): string | null {
+    this.damaged.push(...this.gap);
+    for (const [index, { line, text }] of this.gap.entries()) {
+      if (text.startsWith(SNAPSHOT_HEAD)) {
+        // A snapshot that directly follows the lines already read held the same state, so nothing
+        // is lost.
+        if (this.position.number > 0 && numberOf(text) === this.position.number + index + 1)
+          continue;
+        return `line ${line} is a damaged snapshot, and what it replaced is gone`;
+      }
+      const read = readLeniently(text);
+      if (read === null) this.loseAll();
+      else {
+        const refusal = this.lose(read.scope, `line ${line} (number ${read.number})`);
+        if (refusal !== null) return refusal;
+      }
+    }
+    const number = this.position.number + this.gap.length;
+    if (this.gap.length > 0) this.position = { number, scope: NOTHING };
+    return null;
+  }
+
+  private loseAll(): void {
+    for (const session of this.table.sessions.keys()) this.lostSessions.add(session);
+    for (const client of this.table.clients.keys()) this.lostClients.add(client);
+  }
+
+  private dropLost(): void {
+    const { lostClients, lostSessions, table } = this;
+    if (lostClients.size === 0 && lostSessions.size === 0) return;
+    for (const [session, { record }] of table.sessions)
+      if (lostClients.has(record.clientId)) lostSessions.add(session);
+    for (const client of lostClients) table.clients.delete(client);
+    for (const session of lostSessions) table.sessions.delete(session);
+    table.cachedBytes = cachedBytesOf(table.sessions.values());
+  }
+
+  private refused(reason: string): Recovery {
+    return { kind: 'refused', reason, damaged: [...this.damaged, ...this.gap] };
+  }
+}
+
+/** The lines from the newest valid snapshot on, or all lines if there is none. */
+const itemsSinceSnapshot = (texts: readonly string[]): Item[] => {
+  const items: Item[][] = [];
+  for (let index = texts.length - 1; index >= 0; index -= 1) {
+    const opened = openItems(texts[index] as string, index + 1);
+    const start = opened.findLastIndex(({ kind }) => kind === 'snapshot');
+    items.push(start < 0 ? opened : opened.slice(start));
+    if (start >= 0) break;
+  }
+  return items.toReversed().flat();
+};
+
+const tableOf = (snapshot: CallSnapshot, life: number): CallTable => ({
+  life,
+  clientsMade: snapshot.clientsMade,
+  sessionsMade: snapshot.sessionsMade,
+  clients: new Map(snapshot.clients.map((client) => [client.clientId, client])),
+  sessions: new Map(
+    snapshot.sessions.map((entry): [string, SessionEntry] => [entry.record.session, entry]),
+  ),
+  cachedBytes: cachedBytesOf(snapshot.sessions),
+  states: new Map(
+    snapshot.states.map(({ procedure, state }) => [procedure, (state as { value: unknown }).value]),
+  ),
+  pending: new Map(snapshot.pending.map((entry) => [entry.mark, entry])),
+});
+
+export const recover = (input: JournalContents, options: RecoveryOptions): Recovery =>
+  new Fold(options).recover(input);

@@ -1,0 +1,132 @@
+/**
+ * Adjusts how many slots a session may use. A session grows when it uses its highest slot. To
+ * shrink it, the replier lowers the target, and then either gets an acknowledgement or enforces it.
+ * Each change has a generation, so that a delayed reply cannot restore an older limit.
+ *
+ * A cached reply above the target is released here only after the requester has acknowledged the
+ * newest generation and reported that it uses no higher slot. A slot's sequence id and digest last
+ * as long as the session.
+ */
+import { check } from '../../../../base/records/assert.ts';
+import { successor } from '../sequence.ts';
+import { liveSession, applyAndCollect } from './state.ts';
+import type { ReplierState, Run } from './state.ts';
+import type { Change, SessionEntry, SessionRecord } from './table.ts';
+
+/** A session grows by a fifth, and at least by one slot. */
+const GROWTH_SHARE = 5;
+
+const slotsInUse = (state: ReplierState, except: readonly string[] = []): number => {
+  let sum = 0;
+  for (const { record } of state.table.sessions.values())
+    if (!except.includes(record.session))
+      sum += Math.max(record.enforcedHighest, record.targetHighest) + 1;
+  return sum;
+};
+
+/**
+ * Releases the cached replies above a slot. Intent records stay, because their `outside` effect may
+ * have begun.
+ */
+const retire = (entry: SessionEntry, above: number): Change[] =>
+  entry.slots.flatMap((record, slot) =>
+    slot > above && (record.state === 'done' || record.state === 'uncached')
+      ? [
+          {
+            kind: 'slot' as const,
+            session: entry.record.session,
+            slot,
+            record: { ...record, state: 'free' as const, body: '' },
+          },
+        ]
+      : [],
+  );
+
+const withTarget = (record: SessionRecord, target: number): SessionRecord => ({
+  ...record,
+  targetHighest: target,
+  // Growth takes effect at once. Shrinking waits for the acknowledgement.
+  enforcedHighest: Math.max(record.enforcedHighest, target),
+  resizeGeneration: successor(record.resizeGeneration),
+});
+
+/**
+ * The changes to a session after one of its requests has executed: an acknowledged limit, or else
+ * growth.
+ */
+export const afterUse = (state: ReplierState, entry: SessionEntry, run: Run): Change[] => {
+  const { record } = entry;
+  const isCurrent = run.acknowledgedGeneration === record.resizeGeneration;
+  const isUnseen = record.acknowledgedGeneration !== record.resizeGeneration;
+  if (isCurrent && isUnseen && run.highest <= record.targetHighest)
+    return [
+      {
+        kind: 'session',
+        record: {
+          ...record,
+          enforcedHighest: record.targetHighest,
+          acknowledgedGeneration: record.resizeGeneration,
+        },
+      },
+      ...retire(entry, record.targetHighest),
+    ];
+  const isFull =
+    run.place?.slot === record.targetHighest && record.enforcedHighest === record.targetHighest;
+  const ceiling = liveSession(state, record.session).growthCeiling;
+  const wanted = Math.min(record.limits.slots - 1, ceiling) - record.targetHighest;
+  if (!isFull || wanted <= 0) return [];
+  const room = state.rules.slotBudget - slotsInUse(state);
+  const step = Math.max(1, Math.floor((record.targetHighest + 1) / GROWTH_SHARE));
+  const added = Math.min(wanted, room, step);
+  if (added <= 0) return [];
+  return [{ kind: 'session', record: withTarget(record, record.targetHighest + added) }];
+};
+
+/**
+ * Sets the target highest slot, which the requester adopts once it sees it. Slot 0 always remains.
+ */
+export const setTarget = (
+  state: ReplierState,
+  session: string,
+  target: number,
+): readonly Change[] => {
+  const record = state.table.sessions.get(session)?.record;
+  if (record === undefined) return [];
+  const bounded = Math.max(0, Math.min(Math.floor(target), record.limits.slots - 1));
+  liveSession(state, session).growthCeiling = bounded;
+  if (bounded === record.targetHighest) return [];
+  return applyAndCollect(state, [{ kind: 'session', record: withTarget(record, bounded) }]);
+};
+
+/** Lowers the enforced highest slot to the target, for a requester that does not comply. */
+export const enforce = (state: ReplierState, session: string): readonly Change[] => {
+  const record = state.table.sessions.get(session)?.record;
+  if (record === undefined || record.enforcedHighest === record.targetHighest) return [];
+  const lowered = { ...record, enforcedHighest: record.targetHighest };
+  return applyAndCollect(state, [{ kind: 'session', record: lowered }]);
+};
+
+/**
+ * Grants slots to a new session from the free budget, and at least one. If that is less than it
+ * wants, the targets of sessions above the fair share are lowered.
+ */
+export const grantSlots = (
+  state: ReplierState,
+  wanted: number,
+  leaving: readonly string[],
+): { readonly count: number; readonly changes: readonly Change[] } => {
+  check(wanted >= 1, 'a session has at least one slot');
+  const free = state.rules.slotBudget - slotsInUse(state, leaving);
+  if (free >= wanted) return { count: wanted, changes: [] };
+  const others = [...state.table.sessions.values()].filter(
+    ({ record }) => !leaving.includes(record.session),
+  );
+  const share = Math.max(1, Math.floor(state.rules.slotBudget / (others.length + 1)));
+  const changes = others.flatMap(({ record }): Change[] =>
+    record.targetHighest + 1 > share
+      ? [{ kind: 'session', record: withTarget(record, share - 1) }]
+      : [],
+  );
+  // Grant only what is free now. The session can grow once the others have shrunk.
+  return { count: Math.max(1, Math.min(wanted, free)), changes };
+};

@@ -1,0 +1,218 @@
+/**
+ * The requester's handshake: exchange-id, create-session and destroy-session. One opening is
+ * outstanding at a time, and it is retried with the same bytes until it is answered.
+ *
+ * After losing a session, the requester sends CREATE_SESSION with its known client id. On
+ * STALE_CLIENTID it sends EXCHANGE_ID, then CREATE_SESSION again. The sequence id of CREATE_SESSION
+ * advances on every answer except DELAY and STALE_CLIENTID. If the two sides still disagree on it,
+ * a new verifier makes the peer start a new client.
+ *
+ * Failed attempts are retried with backoff. After `attemptsMax` of them, the queued calls end
+ * `refused`, because they were never posted.
+ */
+import { check } from '../../../../base/records/assert.ts';
+import { mailNameText, type OpenedReply } from '../envelope.ts';
+import { bodyFor, matchAnswer } from './match.ts';
+import {
+  isResultCreateSession,
+  type ResultCreateSession,
+} from '../../../../base/records/generated/result-create-session.ts';
+import { isResultExchangeId } from '../../../../base/records/generated/result-exchange-id.ts';
+import { sessionLine } from './outbox.ts';
+import { settleUnexecuted, headerText, rpcRefusal, type Transition } from './transition.ts';
+import type { Opening, Session } from './state.ts';
+import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
+import { STATUS, statusName } from '../status.ts';
+
+const FLAG_PERSIST = 1;
+/**
+ * After this many unanswered retries of destroy-session, the requester gives up and creates the new
+ * session.
+ */
+const DESTROY_RETRIES_MAX = 3;
+
+/** Statuses that a retry cannot fix. */
+const FINAL: ReadonlySet<number> = new Set([
+  STATUS.INVAL,
+  STATUS.TOOSMALL,
+  STATUS.PERM,
+  STATUS.BADXDR,
+  STATUS.OP_ILLEGAL,
+]);
+
+const open = (work: Transition, step: Opening['step'], args: object): void => {
+  const number = work.state.openings;
+  const name = mailNameText({ kind: 'opening', tag: work.state.tag, number });
+  const sealed = work.seal([{ step, arguments: args }]);
+  work.set({
+    openings: number + 1,
+    opening: { step, name, ...sealed, isBackingOff: false, retryAt: work.backOff(0), retries: 0 },
+  });
+  work.post(name, sealed.text);
+};
+
+/**
+ * Sends the next request of the handshake. `openAt` must have passed, and no opening may be
+ * outstanding.
+ */
+export const openSession = (work: Transition): void => {
+  const { client, verifier } = work.state;
+  if (client === null) {
+    open(work, 'exchange-id', { owner: work.config.endpoint, verifier, flags: 0 });
+    return;
+  }
+  const { asked, persistent } = work.config;
+  open(work, 'create-session', {
+    clientId: client.clientId,
+    sequence: client.sequence,
+    flags: persistent ? FLAG_PERSIST : 0,
+    slots: asked.slots,
+    operations: asked.operationsMax,
+    requestBytes: asked.requestBytesMax,
+    replyBytes: asked.replyBytesMax,
+    cachedReplyBytes: asked.cachedReplyBytesMax,
+  });
+};
+
+export const destroySession = (work: Transition, session: string): void =>
+  open(work, 'destroy-session', { session, force: true });
+
+/** Withdraws the outstanding opening, whether or not it was answered. */
+export const endOpening = (work: Transition): void => {
+  if (work.state.opening !== null) work.withdraw(work.state.opening.name);
+  work.set({ opening: null });
+};
+
+/** Ends all queued and delayed calls with the reason why there is no session. */
+export const failWaiters = (work: Transition, status: string, text: string): void => {
+  const { queue, delayed } = work.state;
+  work.set({ queue: [], delayed: [], queueDeadlineAt: Infinity, attempts: 0 });
+  for (const call of [...delayed, ...queue]) settleUnexecuted(work, call, status, text);
+};
+
+/** Counts a failed attempt and schedules the next. */
+export const noteAttempt = (work: Transition, status: string, text: string): void => {
+  const attempts = work.state.attempts + 1;
+  if (attempts > work.config.timing.attemptsMax) {
+    failWaiters(work, status, `no session after ${attempts - 1} attempts: ${text}`);
+    work.set({ openAt: work.backOff(0), attempts: 0 });
+    return;
+  }
+  // The first two failures are normal after the replier has lost its table, so they need no
+  // backoff.
+  work.set({ attempts, openAt: attempts <= 2 ? work.now : work.backOff(attempts - 3) });
+};
+
+const backOffOpening = (work: Transition, opening: Opening): void => {
+  // This DELAY was already handled; the peer has not withdrawn it yet.
+  if (opening.isBackingOff) return;
+  work.withdraw(opening.name);
+  const retryAt = work.backOff(opening.retries);
+  work.set({ opening: { ...opening, isBackingOff: true, retryAt, retries: opening.retries + 1 } });
+};
+
+const takeExchanged = (work: Transition, status: number, result: unknown): void => {
+  if (status === STATUS.OK && isResultExchangeId(result)) {
+    const { clientId, sequence, confirmed } = result;
+    // The client is already confirmed, but its sequence id is unknown here, so start a new client.
+    if (confirmed) {
+      work.freshVerifier();
+      noteAttempt(work, 'CLID_INUSE', 'the peer knows this client from an earlier life');
+      return;
+    }
+    work.set({ client: { clientId, sequence } });
+    return;
+  }
+  fail(work, status);
+};
+
+const fail = (work: Transition, status: number): void => {
+  const name = statusName(status);
+  if (FINAL.has(status)) {
+    failWaiters(work, name, headerText(status));
+    work.set({ openAt: work.backOff(0) });
+  } else noteAttempt(work, name, headerText(status));
+};
+
+const startSession = (work: Transition, result: ResultCreateSession): void => {
+  const session: Session = {
+    id: result.session,
+    limits: {
+      slots: result.slots,
+      operationsMax: result.operations,
+      requestBytesMax: result.requestBytes,
+      replyBytesMax: result.replyBytes,
+      cachedReplyBytesMax: result.cachedReplyBytes,
+    },
+    persistent: (result.flags & FLAG_PERSIST) !== 0,
+    slots: Array.from({ length: result.slots }, () => ({
+      sequence: SEQUENCE_BEFORE_FIRST,
+      out: null,
+    })),
+    enforcedHighest: result.highest,
+    targetHighest: result.highest,
+    resizeGeneration: 0,
+    reportedGeneration: 0,
+    lastReplyAt: work.now,
+    draining: '',
+    drainUntil: Infinity,
+  };
+  work.set({ session });
+  work.count('sessionsMade');
+  work.record(() => sessionLine(work.config, work.state, false));
+};
+
+const takeCreated = (work: Transition, status: number, result: unknown): void => {
+  const { client } = work.state;
+  check(client !== null, 'a client that asked for a session');
+  if (status === STATUS.STALE_CLIENTID) {
+    work.set({ client: null });
+    return noteAttempt(work, statusName(status), headerText(status));
+  }
+  work.set({ client: { ...client, sequence: successor(client.sequence) } });
+  if (status === STATUS.OK && isResultCreateSession(result) && result.sequence === client.sequence)
+    return startSession(work, result);
+  // It is unknown whether the peer advanced its sequence id. A new verifier starts over with a new
+  // client.
+  work.freshVerifier();
+  fail(work, status === STATUS.OK ? STATUS.SEQ_MISORDERED : status);
+};
+
+const takeRefused = (work: Transition, opening: Opening, name: string): void => {
+  if (name === 'SYSTEM_ERR') return backOffOpening(work, opening);
+  endOpening(work);
+  if (opening.step === 'destroy-session') return;
+  const text = `the peer answered ${name}`;
+  // The peer's program may still be starting. Other RPC errors are permanent.
+  if (name.startsWith('PROG_')) return noteAttempt(work, name, text);
+  failWaiters(work, name, text);
+  work.set({ openAt: work.backOff(0) });
+};
+
+/** Handles an answer that has the name of the outstanding opening. */
+export const takeOpening = (work: Transition, opening: Opening, reply: OpenedReply): void => {
+  if (matchAnswer(reply, null, opening.sent) !== 'fits') return work.count('ignored');
+  const refusal = rpcRefusal(reply);
+  if (refusal !== '') return takeRefused(work, opening, refusal);
+  const body = bodyFor(reply, [{ step: opening.step, arguments: {} }]);
+  const result = body?.results[0];
+  if (body === null || result === undefined) return work.count('ignored');
+  if (result.status === STATUS.DELAY) return backOffOpening(work, opening);
+  endOpening(work);
+  // For destroy-session any other status will do, because the session is never used again.
+  if (opening.step === 'exchange-id') takeExchanged(work, result.status, result.result);
+  else if (opening.step === 'create-session') takeCreated(work, result.status, result.result);
+};
+
+/** Retries the outstanding opening. */
+export const retryOpening = (work: Transition, opening: Opening): void => {
+  if (opening.step === 'destroy-session' && opening.retries >= DESTROY_RETRIES_MAX) {
+    return endOpening(work);
+  }
+  const retries = opening.retries + 1;
+  work.count('repeats');
+  work.set({
+    opening: { ...opening, isBackingOff: false, retries, retryAt: work.backOff(retries) },
+  });
+  work.post(opening.name, opening.text);
+};

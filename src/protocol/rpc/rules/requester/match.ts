@@ -1,0 +1,72 @@
+/**
+ * Matches answers to calls [P-207]. The xid, work digest, session, slot, sequence id, endpoints and
+ * epoch must all match, and so must the verifier if a key is used. The 32-bit xid alone, or the
+ * slot and sequence id alone, could deliver one call's answer to another.
+ */
+import { ACCEPT, STATUS } from '../status.ts';
+import {
+  openReply,
+  type CallStep,
+  type OpenedReply,
+  type ReplyBody,
+  type Place,
+} from '../envelope.ts';
+import { isReplyBody } from '../../../../base/records/generated/reply-body.ts';
+import type { RequesterConfig, Sent } from './state.ts';
+
+/** 'other-call': the session, slot and sequence id match, but another call has used them too. */
+export type Match = 'fits' | 'other-call' | 'ignored';
+
+/** Opens an answer. Returns null unless its epoch, endpoints and verifier are the expected ones. */
+export const openAnswer = (config: RequesterConfig, text: string): OpenedReply | null => {
+  const opened = openReply(text);
+  if (!opened.ok) return null;
+  const { epoch, from, to } = opened.value;
+  const isOurs = epoch === config.epoch && from === config.peer && to === config.endpoint;
+  return isOurs && config.isAuthentic(opened.value) ? opened.value : null;
+};
+
+const isOf = (reply: OpenedReply, sent: Sent): boolean =>
+  reply.xid === sent.xid && reply.workDigest === sent.workDigest;
+
+/**
+ * Whether the RPC layer refused the call. The replier may then have been unable to read the work
+ * digest.
+ */
+const isRpcRefusal = (reply: OpenedReply): boolean =>
+  reply.header === null && reply.accepted?.status !== ACCEPT.SUCCESS;
+
+/** Whether the call was refused for its file size, without being read. */
+const isUnread = (reply: OpenedReply): boolean =>
+  reply.header?.status === STATUS.REQ_TOO_BIG && reply.workDigest === '';
+
+export const matchAnswer = (reply: OpenedReply, place: Place | null, sent: Sent): Match => {
+  if (isRpcRefusal(reply)) {
+    const fits = reply.xid === sent.xid && ['', sent.workDigest].includes(reply.workDigest);
+    return fits ? 'fits' : 'ignored';
+  }
+  const { header } = reply;
+  if (place === null) return header === null && isOf(reply, sent) ? 'fits' : 'ignored';
+  if (header === null) return 'ignored';
+  if (
+    header.session !== place.session ||
+    header.slot !== place.slot ||
+    header.sequence !== place.sequence
+  )
+    return 'ignored';
+  return isOf(reply, sent) || isUnread(reply) ? 'fits' : 'other-call';
+};
+
+/** Returns the reply's body if it is a valid outcome of these steps, otherwise null. */
+export const bodyFor = (reply: OpenedReply, steps: readonly CallStep[]): ReplyBody | null => {
+  if (reply.body === null) return steps.length === 0 ? { status: STATUS.OK, results: [] } : null;
+  const body: unknown = reply.body;
+  if (!isReplyBody(body) || body.results.length > steps.length) return null;
+  if (body.results.some(({ step }, index) => step !== steps[index]?.step)) return null;
+  // Only the last step that ran may have failed, and its status is that of the body.
+  const last = body.results.at(-1);
+  if (body.status !== (last?.status ?? STATUS.OK)) return null;
+  if (body.results.slice(0, -1).some(({ status }) => status !== STATUS.OK)) return null;
+  if (body.status === STATUS.OK && body.results.length !== steps.length) return null;
+  return body;
+};

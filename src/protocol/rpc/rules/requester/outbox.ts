@@ -1,0 +1,174 @@
+/**
+ * The format of a requester's outbox. It lets the next life resend outstanding calls with the same
+ * bytes, and never reuse a sequence id [P-227].
+ *
+ * Each line is a sealed JSON object. `session` records the session's state. `posted` must be
+ * durable before its call is posted. `settled` need not be: without it, the call is just resent and
+ * its reply replayed.
+ *
+ * Recovery either knows every call that may have been posted, or treats the outbox as lost, so that
+ * the requester starts with a new verifier and session. The outbox holds neither queued calls nor
+ * the partial results of a call that continued after DELAY.
+ */
+import { openText, sealText } from '../../../../base/records/envelope.ts';
+import { openCall, type Call } from '../envelope.ts';
+import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
+import type { RequesterConfig, RequesterState } from './state.ts';
+import {
+  CALL_OUTBOX_POSTED,
+  type CallOutboxPosted,
+} from '../../../../base/records/generated/call-outbox-posted.ts';
+import {
+  CALL_OUTBOX_SESSION,
+  type CallOutboxSession,
+} from '../../../../base/records/generated/call-outbox-session.ts';
+import {
+  CALL_OUTBOX_SETTLED,
+  type CallOutboxSettled,
+} from '../../../../base/records/generated/call-outbox-settled.ts';
+
+export const postedLine = (session: string, slot: number, sequence: number, text: string): string =>
+  sealText({
+    schema: CALL_OUTBOX_POSTED.schema,
+    session,
+    slot,
+    sequence,
+    call: JSON.parse(text) as object,
+  });
+
+export const settledLine = (
+  session: string,
+  slot: number,
+  sequence: number,
+  used: boolean,
+): string => sealText({ schema: CALL_OUTBOX_SETTLED.schema, session, slot, sequence, used });
+
+export const sessionLine = (
+  config: RequesterConfig,
+  state: RequesterState,
+  ended: boolean,
+): string => {
+  const { session, client } = state;
+  return sealText({
+    schema: CALL_OUTBOX_SESSION.schema,
+    epoch: config.epoch,
+    from: config.endpoint,
+    to: config.peer,
+    session: session?.id ?? '',
+    ended,
+    clientId: client?.clientId ?? '0'.repeat(16),
+    verifier: state.verifier,
+    clientSequence: client?.sequence ?? 0,
+    persistent: session?.persistent ?? false,
+    limits: session?.limits ?? config.asked,
+    sequences: session?.slots.map(({ sequence }) => sequence) ?? [SEQUENCE_BEFORE_FIRST],
+  });
+};
+
+/** The lines that recovery needs for the current state: at most 1 + slots. */
+export const snapshotLines = (config: RequesterConfig, state: RequesterState): string[] => {
+  const { session } = state;
+  if (session === null) return [];
+  const posted = session.slots.flatMap(({ out }, index) =>
+    out === null ? [] : [postedLine(session.id, index, out.sequence, out.text)],
+  );
+  return [sessionLine(config, state, false), ...posted];
+};
+
+export interface RecoveredCall {
+  readonly slot: number;
+  readonly sequence: number;
+  readonly text: string;
+  readonly call: Call;
+}
+
+export type RecoveredOutbox =
+  /** There is nothing to resume. `reason` is '' unless the outbox was unusable. */
+  | { readonly kind: 'fresh'; readonly reason: string }
+  | {
+      readonly kind: 'session';
+      readonly record: CallOutboxSession;
+      /** The last used sequence id of each slot. */
+      readonly sequences: readonly number[];
+      readonly out: readonly RecoveredCall[];
+    };
+
+const fresh = (reason: string): RecoveredOutbox => ({ kind: 'fresh', reason });
+
+interface Fold {
+  record: CallOutboxSession | null;
+  sequences: number[];
+  out: Map<number, RecoveredCall>;
+}
+
+const foldPosted = (fold: Fold, line: CallOutboxPosted): string => {
+  if (line.session !== fold.record?.session) return '';
+  const text = JSON.stringify(line.call);
+  const opened = openCall(text);
+  if (!opened.ok) return `posted call: ${opened.reason}`;
+  const used = fold.sequences[line.slot];
+  if (used === undefined) return 'a slot that was never granted';
+  const before = fold.out.get(line.slot)?.sequence;
+  // The `settled` line may be missing, but the slot's next sequence id implies it.
+  if (before !== undefined && line.sequence === successor(before))
+    fold.sequences[line.slot] = before;
+  else if (line.sequence !== successor(used)) return 'a number that is not the next of its slot';
+  const { slot, sequence } = line;
+  fold.out.set(slot, { slot, sequence, text, call: opened.value });
+  return '';
+};
+
+const foldSettled = (fold: Fold, line: CallOutboxSettled): void => {
+  if (line.session !== fold.record?.session) return;
+  // A `settled` line that was written late may refer to an earlier sequence id.
+  if (fold.out.get(line.slot)?.sequence !== line.sequence) return;
+  fold.out.delete(line.slot);
+  if (line.used) fold.sequences[line.slot] = line.sequence;
+};
+
+const foldLine = (fold: Fold, text: string): string => {
+  const session = openText(text, CALL_OUTBOX_SESSION);
+  if (session.ok) {
+    fold.record = session.value;
+    fold.sequences = [...session.value.sequences];
+    fold.out = new Map();
+    return '';
+  }
+  const posted = openText(text, CALL_OUTBOX_POSTED);
+  if (posted.ok) return foldPosted(fold, posted.value);
+  const settled = openText(text, CALL_OUTBOX_SETTLED);
+  if (!settled.ok) {
+    // Report the reason from the schema that the line claims to have.
+    const reasons = [session.reason, posted.reason, settled.reason];
+    return reasons.find((reason) => !reason.startsWith('unknown version')) ?? settled.reason;
+  }
+  foldSettled(fold, settled.value);
+  return '';
+};
+
+/**
+ * Recovers the outbox of an earlier life. A cut last line was not durable, so its call was never
+ * posted.
+ */
+export const recoverOutbox = (
+  config: Pick<RequesterConfig, 'epoch' | 'endpoint' | 'peer'>,
+  lines: readonly string[],
+  isCut: boolean,
+): RecoveredOutbox => {
+  const fold: Fold = { record: null, sequences: [], out: new Map() };
+  for (const [index, line] of lines.entries()) {
+    if (isCut && index === lines.length - 1) break;
+    const reason = foldLine(fold, line);
+    if (reason !== '') return fresh(`line ${index + 1}: ${reason}`);
+  }
+  const { record } = fold;
+  if (record === null || record.ended) return fresh('');
+  if (
+    record.epoch !== config.epoch ||
+    record.from !== config.endpoint ||
+    record.to !== config.peer ||
+    record.sequences.length !== record.limits.slots
+  )
+    return fresh('the outbox of another pair of endpoints');
+  return { kind: 'session', record, sequences: fold.sequences, out: [...fold.out.values()] };
+};

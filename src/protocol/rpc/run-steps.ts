@@ -1,0 +1,205 @@
+/**
+ * Runs the steps of a request: calls each procedure according to its effect class, and handles
+ * throws (docs/reference/calls.md).
+ *
+ * From the first `journal` or control step on, `runSteps` stays within one turn of the event loop.
+ * It is fully synchronous if no step is asynchronous. An `outside` step that began and has no
+ * outcome leaves its request in doubt, and never runs again.
+ */
+import { messageOf } from '../../base/records/errors.ts';
+import { assertNever } from '../../base/records/assert.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { Log } from '../../base/ports/log.ts';
+import type { Procedure, ProcedureOutcome } from './rules/procedure.ts';
+import {
+  abandon,
+  applied,
+  doubt,
+  feed,
+  finish,
+  nextStep,
+  type Outcome,
+} from './rules/replier/execution.ts';
+import type { Answer, ReplierState, Run, StepToRun } from './rules/replier/state.ts';
+import type { Change, PendingEffect } from './rules/replier/table.ts';
+import type { Generation } from './replier-life.ts';
+import type { ReplierPoint } from './replier-options.ts';
+
+const APPLY_MS_MIN = 100;
+const APPLY_MS_MAX = 5_000;
+
+export interface StepContext {
+  readonly generation: Generation;
+  readonly procedures: ReadonlyMap<string, Procedure>;
+  readonly clock: Pick<Clock, 'now' | 'sleep'>;
+  readonly log: Log;
+  readonly attemptsMax: number;
+  /** Counts a throw for this request, and returns the total. */
+  readonly threw: (run: Run) => number;
+  readonly commit: (changes: readonly Change[]) => Promise<void>;
+  readonly reach: (point: ReplierPoint) => void;
+}
+
+export type RunEnd =
+  | { readonly kind: 'answer'; readonly answer: Answer }
+  /** The request is to be retried. `changes` undo its intent record. */
+  | { readonly kind: 'again'; readonly changes: readonly Change[] }
+  /** The session or the generation ended while the request ran. */
+  | { readonly kind: 'gone' };
+
+/** Validates a procedure's outcome. A result that violates its schema is a fault. */
+const outcomeOf = (
+  procedure: Procedure,
+  outcome: ProcedureOutcome,
+  effect: object | null,
+): Outcome => {
+  const reason = outcome.ok ? procedure.checkResult(outcome.result) : '';
+  return reason === ''
+    ? { kind: 'outcome', outcome, effect }
+    : { kind: 'fault', text: `${procedure.name} gave a result that does not fit: ${reason}` };
+};
+
+const withDeadline = async <T>(
+  work: StepContext,
+  procedure: Procedure,
+  running: Promise<T>,
+): Promise<T> => {
+  const { name, deadlineMs } = procedure;
+  if (deadlineMs === undefined) return running;
+  const timer = new AbortController();
+  const late = work.clock.sleep(deadlineMs, timer.signal).then((): never => {
+    throw new Error(`${name} did not return within ${deadlineMs} ms`);
+  });
+  try {
+    return await Promise.race([running, late]);
+  } finally {
+    late.catch(() => undefined);
+    timer.abort();
+  }
+};
+
+const begin = (work: StepContext, run: Run, step: StepToRun): Outcome | Promise<Outcome> => {
+  const { generation, procedures } = work;
+  const procedure = procedures.get(step.procedure);
+  if (procedure === undefined) return { kind: 'fault', text: `${step.procedure} is not there` };
+  const context = { from: run.from, mark: step.mark, signal: generation.stopSignal };
+  switch (procedure.effect) {
+    case 'journal': {
+      const state = generation.state.table.states.get(procedure.name) ?? procedure.initialState;
+      const { outcome, effect } = procedure.decide(state, step.args, context);
+      return outcomeOf(procedure, outcome, effect);
+    }
+    case 'marked':
+      return withDeadline(work, procedure, procedure.prepare(step.args, context)).then(
+        ({ outcome, effect }) => outcomeOf(procedure, outcome, effect),
+      );
+    case 'none':
+    case 'outside':
+      return withDeadline(work, procedure, procedure.run(step.args, context)).then((outcome) =>
+        outcomeOf(procedure, outcome, null),
+      );
+    default:
+      return assertNever(procedure, 'class of a procedure');
+  }
+};
+
+/**
+ * Handles a throw. Returns null if the step was given a fault and the request should continue to
+ * its end.
+ */
+const afterThrow = (
+  work: StepContext,
+  run: Run,
+  step: StepToRun,
+  error: unknown,
+): RunEnd | null => {
+  const { generation, log, attemptsMax } = work;
+  const { state } = generation;
+  const { from, name } = run;
+  log.warn({ from, name, procedure: step.procedure, error: messageOf(error) }, 'a procedure threw');
+  if (run.isOutside) {
+    const answer = doubt(state, run);
+    return answer === null ? { kind: 'gone' } : { kind: 'answer', answer };
+  }
+  // `decide` is pure, so it would throw again, and its request must finish in this turn.
+  if (!run.isDeciding && work.threw(run) < attemptsMax)
+    return { kind: 'again', changes: abandon(state, run) };
+  feed(state, run, step, { kind: 'fault', text: `${step.procedure} broke` });
+  return null;
+};
+
+const continueAfter = async (
+  work: StepContext,
+  run: Run,
+  step: StepToRun,
+  first: Promise<Outcome>,
+): Promise<RunEnd> => {
+  const { generation } = work;
+  try {
+    const outcome = await first;
+    if (generation.hasEnded) return { kind: 'gone' };
+    feed(generation.state, run, step, outcome);
+  } catch (error) {
+    if (generation.hasEnded) return { kind: 'gone' };
+    const end = afterThrow(work, run, step, error);
+    if (end !== null) return end;
+  }
+  return runSteps(work, run);
+};
+
+/** Runs the remaining steps of a request. Returns synchronously if no step is asynchronous. */
+export const runSteps = (work: StepContext, run: Run): RunEnd | Promise<RunEnd> => {
+  const { generation, clock } = work;
+  const { state } = generation;
+  for (;;) {
+    const step = nextStep(state, run, clock.now());
+    if (step === null) {
+      const answer = finish(state, run, clock.now());
+      return answer === null ? { kind: 'gone' } : { kind: 'answer', answer };
+    }
+    try {
+      const outcome = begin(work, run, step);
+      if (outcome instanceof Promise) return continueAfter(work, run, step, outcome);
+      feed(state, run, step, outcome);
+    } catch (error) {
+      const end = afterThrow(work, run, step, error);
+      if (end !== null) return end;
+    }
+  }
+};
+
+/** The `marked` effects that this request has committed. A request in doubt has none. */
+export const pendingOf = (state: ReplierState, run: Run): readonly PendingEffect[] =>
+  run.prepared.flatMap((change) =>
+    change.kind === 'pending' && state.table.pending.has(change.pending.mark)
+      ? [change.pending]
+      : [],
+  );
+
+/**
+ * Applies a committed `marked` effect, retrying until it succeeds. Its request is answered only
+ * afterwards.
+ */
+export const applyPending = async (work: StepContext, pending: PendingEffect): Promise<void> => {
+  const { generation, procedures, clock, log, reach } = work;
+  const { mark, procedure: name, effect } = pending;
+  const procedure = procedures.get(name);
+  for (
+    let pauseMs = APPLY_MS_MIN;
+    !generation.hasEnded;
+    pauseMs = Math.min(2 * pauseMs, APPLY_MS_MAX)
+  ) {
+    try {
+      if (procedure?.effect !== 'marked')
+        throw new Error(`${name} is not registered as a procedure of class marked`);
+      reach('apply.begin');
+      if (!(await procedure.isApplied(effect, mark))) await procedure.apply(effect, mark);
+      reach('apply.end');
+      if (!generation.hasEnded) void work.commit(applied(generation.state, mark));
+      return;
+    } catch (error) {
+      log.warn({ mark, procedure: name, error: messageOf(error) }, 'an effect was not applied yet');
+      await clock.sleep(pauseMs, generation.signal);
+    }
+  }
+};

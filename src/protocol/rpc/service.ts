@@ -1,0 +1,373 @@
+/**
+ * The calls of one master during one view: it serves its procedures and calls those of others.
+ *
+ * Every call is settled, at the latest when the master leaves the view. A master that may no longer
+ * act (it was evicted, was silent for too long, has failed, or its proof has expired) starts no
+ * procedure and publishes no answer. The replier, its journal and its files are created only when
+ * the first call arrives. A failure here never ends the job: it is logged, and callers get
+ * `unknown`.
+ */
+import { messageOf, refuseUsage } from '../../base/records/errors.ts';
+import { CREDENTIAL } from './rules/authentication.ts';
+import type { Procedure } from './rules/procedure.ts';
+import type { CallOutcome, Known } from './rules/requester/state.ts';
+import { STATUS, statusName } from './rules/status.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type { Log } from '../../base/ports/log.ts';
+import type { Random } from '../../base/ports/random.ts';
+import type { Wakeup } from '../../base/ports/wakeup.ts';
+import type { CallPorts } from '../../base/ports/master.ts';
+import type { Peers } from '../members/peers.ts';
+import type { OwnRegister } from '../members/register.ts';
+import { Journal } from './journal.ts';
+import {
+  endpointOfRank,
+  RegisterMail,
+  rankOfEndpoint,
+  sendersByRank,
+  type MailPace,
+} from './mail.ts';
+import { registryOf, PROCEDURE_NAME } from './procedures.ts';
+import { Replier } from './replier.ts';
+import { REPLIER_SETTINGS } from './replier-options.ts';
+import { Requester, type RequesterOutbox } from './requester.ts';
+import type { CallTally } from './tally.ts';
+import { isEndpoint } from './folders.ts';
+import { hasEnded } from '../members/rules/register.ts';
+
+/** How long a leaving master waits for its last answers to be received. */
+export const DELIVERY_MS = 1_000;
+const TOO_BIG = `a reply may have ${REPLIER_SETTINGS.replyBytesMax / 1024} KiB`;
+/** An outbox is compacted above this size. */
+const OUTBOX_BYTES_MAX = 1024 * 1024;
+
+/** The options of `runMaster` for serving and making calls. */
+export interface CallsControl {
+  /**
+   * The procedures to serve, from `defineProcedure`. They may differ between the masters of a run.
+   */
+  readonly procedures?: readonly Procedure[];
+  /**
+   * Makes this master's sessions persistent: they are stored in the repliers' journals and survive
+   * a replier's restart, at the cost of a sync per reply. By default a session ends with either of
+   * its masters.
+   */
+  readonly persistent?: boolean;
+  /**
+   * Makes each call durable before it is sent. If the process dies, the next master of this rank
+   * resends the calls and learns their outcomes. Implies `persistent`, and costs a sync per call,
+   * which simultaneous calls share.
+   */
+  readonly outbox?: CallOutboxControl;
+  /**
+   * Called when the job is open and other masters can be called, and again with a new `Calls` for
+   * each later view.
+   */
+  readonly onOpen?: (calls: Calls) => void;
+}
+
+/** A call that an earlier process of this rank had sent. */
+export interface ResumedCallTold {
+  /** The endpoint that was called. */
+  readonly peer: string;
+  readonly procedure: string;
+  readonly args: object;
+}
+
+/** The option `outbox` of `CallsControl`. */
+export interface CallOutboxControl {
+  /** Receives the outcome of a call that an earlier process of this rank had sent. */
+  readonly onResumed?: (call: ResumedCallTold, result: CallResult) => void;
+}
+
+/** The options of one call. */
+export interface CallOptions {
+  /** Aborting ends the call at once: `refused` if it was not yet sent, otherwise `unknown`. */
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * A timeout in milliseconds, after which the call ends as if aborted. Default: it waits until the
+   * called master is gone, and under `runMaster` at most until the view ends.
+   */
+  readonly deadlineMs?: number | undefined;
+  /** Declares the call safe to execute twice, so that it is resent after its session is lost. */
+  readonly guarded?: boolean;
+}
+
+/** How a call has ended. `Result` is what its procedure returns. */
+export type CallResult<Result = object> =
+  /** The procedure was executed exactly once, and succeeded. */
+  | { readonly kind: 'replied'; readonly ok: true; readonly result: Result }
+  /** The replier processed the call, and it failed. docs/reference/calls.md lists the values of `status`. */
+  | {
+      readonly kind: 'replied';
+      readonly ok: false;
+      readonly status: string;
+      readonly text: string;
+      readonly result: object | null;
+    }
+  /** The call was not executed, and never will be. */
+  | { readonly kind: 'refused'; readonly status: string; readonly text: string }
+  /** The call may have been executed, may be later, or never. */
+  | { readonly kind: 'unknown'; readonly text: string; readonly known: Known | null };
+
+/** Makes calls from a running master, within one view. */
+export interface Calls {
+  /** This master's endpoint, for example 'rank-0'. */
+  readonly endpoint: string;
+  /** True once the view has ended. */
+  readonly isClosed: boolean;
+  /**
+   * Runs a procedure on a master (given by rank, which may be this master's own) or another process
+   * (given by endpoint). Rejects with E_USAGE for an invalid peer, name or arguments. Every other
+   * failure is a result.
+   */
+  call(
+    peer: number | string,
+    procedure: string,
+    args: object,
+    options?: CallOptions,
+  ): Promise<CallResult>;
+}
+
+export interface CallServiceContext {
+  readonly epoch: string;
+  readonly rank: number;
+  readonly incarnation: string;
+  /** This host's name, for diagnostics. */
+  readonly host: string;
+  readonly own: OwnRegister;
+  readonly peers: Peers;
+  readonly ports: CallPorts & {
+    readonly directory: SharedDirectory;
+    readonly clock: Clock;
+    readonly random: Random;
+    readonly wakeup: Wakeup;
+    readonly log: Log;
+  };
+  /** False once this master may neither start work nor publish anything. */
+  readonly mayAct: () => boolean;
+  readonly tally: CallTally;
+  readonly procedures: readonly Procedure[];
+  readonly persistent: boolean;
+  /** With null, no posted call outlives this process. */
+  readonly outbox: CallOutboxControl | null;
+  /** How long a leaving master waits for running procedures. */
+  readonly drainMs: number;
+  /** The polling intervals of the mail. */
+  readonly pace?: () => MailPace;
+}
+
+export const resultOf = (outcome: CallOutcome): CallResult => {
+  if (outcome.kind !== 'replied') return outcome;
+  const step = outcome.body.results[0];
+  if (step === undefined)
+    return { kind: 'unknown', text: 'a reply without any result', known: null };
+  const { status, result } = step;
+  const text = status === STATUS.REP_TOO_BIG ? TOO_BIG : step.text;
+  return status === STATUS.OK
+    ? { kind: 'replied', ok: true, result: result ?? {} }
+    : { kind: 'replied', ok: false, status: statusName(status), text, result };
+};
+
+export class CallService implements Calls {
+  readonly endpoint: string;
+  private readonly context: CallServiceContext;
+  private readonly mail: RegisterMail;
+  private readonly procedures: ReadonlyMap<string, Procedure>;
+  private readonly requesters = new Map<string, Requester>();
+  private readonly stopping = new AbortController();
+  private replying: Promise<void> | null = null;
+  private replier: Replier | null = null;
+  isClosed = false;
+  private isResumed = false;
+
+  /** Throws E_USAGE for a duplicate procedure name. */
+  constructor(context: CallServiceContext) {
+    this.context = context;
+    this.endpoint = endpointOfRank(context.rank);
+    this.procedures = registryOf(context.procedures);
+    this.mail = new RegisterMail({
+      ...context.ports,
+      ...context,
+      endpoint: this.endpoint,
+      senders: sendersByRank(context.peers),
+    });
+  }
+
+  /** Whether mail was sent or received recently. */
+  get isActive(): boolean {
+    return this.mail.isActive;
+  }
+
+  /** Whether mail folders exist that other masters than root must list. */
+  get hasMailboxes(): boolean {
+    return this.mail.hasFolders;
+  }
+
+  /** Called in every turn of the main loop. Starts the replier when the first call arrives. */
+  poll(): void {
+    if (this.isClosed) return;
+    this.resume();
+    this.closeEndedPeers();
+    if (this.replying !== null || !this.mail.hasIncomingCall()) return;
+    this.replying = this.reply().catch((error: unknown) => {
+      // The master keeps running. Its callers get no answer, and end `unknown`.
+      this.context.ports.log.error({ error: messageOf(error) }, 'calls are not answered any more');
+    });
+  }
+
+  async call(
+    peer: number | string,
+    procedure: string,
+    args: object,
+    options: CallOptions = {},
+  ): Promise<CallResult> {
+    const to = this.endpointOf(peer);
+    if (typeof args !== 'object' || args === null || Array.isArray(args))
+      refuseUsage(`arguments of ${procedure} must be an object`);
+    if (!PROCEDURE_NAME.test(procedure))
+      refuseUsage(`${JSON.stringify(procedure)} is not a valid procedure name`);
+    if (this.isClosed)
+      return { kind: 'refused', status: 'CLOSED', text: 'this master has left its view' };
+    try {
+      const steps = [{ step: procedure, arguments: args }];
+      // The replier caches every reply that fits its slot. With `cacheThis` it would refuse the others.
+      return resultOf(await this.requester(to).call(steps, { cacheThis: false, ...options }));
+    } catch (error) {
+      return { kind: 'refused', status: 'OUTBOX', text: messageOf(error) };
+    }
+  }
+
+  /** The replier's statistics, or null if no call has arrived yet. */
+  statistics(): ReturnType<Replier['statistics']> | null {
+    return this.replier?.statistics() ?? null;
+  }
+
+  /** Waits for running procedures, settles all calls and removes this master's mail files. */
+  async close(): Promise<void> {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    const { clock } = this.context.ports;
+    this.stopping.abort();
+    this.context.ports.wakeup.nudge();
+    // A master that may not act receives no answers, so its callers need not wait for the running
+    // procedures.
+    await Promise.all([this.replying, this.context.mayAct() ? null : this.closeRequesters()]);
+    if (this.context.mayAct()) await this.mail.delivered(clock.now() + DELIVERY_MS);
+    await this.closeRequesters();
+    await this.mail.close();
+  }
+
+  private async closeRequesters(): Promise<void> {
+    const requesters = [...this.requesters.values()];
+    this.requesters.clear();
+    await Promise.all(requesters.map((requester) => requester.close()));
+  }
+
+  private endpointOf(peer: number | string): string {
+    const { rank, peers } = this.context;
+    const isMember = (other: number): boolean => other === rank || peers.ranks.includes(other);
+    if (typeof peer === 'number') {
+      if (!isMember(peer)) refuseUsage(`there is no master ${peer} in this view`);
+      return endpointOfRank(peer);
+    }
+    const named = /^rank-(0|[1-9][0-9]{0,5})$/.exec(peer);
+    if (named !== null && !isMember(Number(named[1])))
+      refuseUsage(`there is no ${peer} in this view`);
+    if (!isEndpoint(peer)) refuseUsage(`${JSON.stringify(peer)} is not a valid endpoint`);
+    return peer;
+  }
+
+  private requester(peer: string): Requester {
+    const known = this.requesters.get(peer);
+    if (known !== undefined) return known;
+    const { epoch, ports, host, persistent } = this.context;
+    const { clock, random, clusterKey } = ports;
+    const requester = new Requester({
+      endpoint: this.endpoint,
+      peer,
+      epoch,
+      mail: this.mail,
+      clock,
+      random,
+      principal: { flavor: CREDENTIAL.NAMED, id: this.endpoint, groups: [] },
+      machine: host,
+      persistent,
+      key: clusterKey,
+      outbox: this.outboxOf(peer),
+      onResent: this.context.tally.onResent,
+    });
+    this.requesters.set(peer, requester);
+    return requester;
+  }
+
+  private outboxOf(peer: string): RequesterOutbox | undefined {
+    const { outbox, ports, epoch, incarnation } = this.context;
+    if (outbox === null) return undefined;
+    return {
+      journal: new Journal(ports.outbox(epoch, this.endpoint, peer)),
+      incarnation,
+      bytesMax: OUTBOX_BYTES_MAX,
+      onResumed: ({ steps }, outcome) => {
+        const { step: procedure = '', arguments: args = {} } = steps[0] ?? {};
+        outbox.onResumed?.({ peer, procedure, args }, resultOf(outcome));
+      },
+    };
+  }
+
+  /**
+   * On the first poll, starts a requester for each outbox of an earlier life, so that its calls
+   * resume even without a new call to that peer.
+   */
+  private resume(): void {
+    if (this.isResumed) return;
+    this.isResumed = true;
+    const { outbox, epoch, ports } = this.context;
+    if (outbox === null) return;
+    try {
+      const peers = ports.directory.listFresh(layout.callOutboxes(epoch, this.endpoint)) ?? [];
+      for (const peer of peers.filter(isEndpoint)) this.requester(peer);
+    } catch (error) {
+      ports.log.error({ error: messageOf(error) }, 'calls of an earlier life could not be resumed');
+    }
+  }
+
+  private async reply(): Promise<void> {
+    const { epoch, incarnation, ports, drainMs, tally } = this.context;
+    const { clock, random, log, clusterKey } = ports;
+    await this.mail.open();
+    const replier = new Replier({
+      epoch,
+      endpoint: this.endpoint,
+      incarnation,
+      mail: this.mail,
+      journal: new Journal(ports.journal(epoch, this.endpoint)),
+      clock,
+      random,
+      log,
+      key: clusterKey,
+      procedures: [...this.procedures.values()],
+      settings: { drainMs },
+      onReplayed: tally.onReplayed,
+    });
+    await replier.start();
+    this.replier = replier;
+    await tally.run(replier, this.stopping.signal);
+  }
+
+  /** Closes the requesters of masters that have ended, because they will never answer. */
+  private closeEndedPeers(): void {
+    const { peers } = this.context;
+    for (const [peer, requester] of this.requesters) {
+      const rank = rankOfEndpoint(peer);
+      if (!peers.ranks.includes(rank)) continue;
+      if (hasEnded(peers.frame(rank))) {
+        requester.peerGone(`master ${rank} has ended`);
+        this.requesters.delete(peer);
+        void requester.close();
+      }
+    }
+  }
+}

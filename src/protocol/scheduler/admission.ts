@@ -1,0 +1,240 @@
+/**
+ * Admits items by their own needs for processors, memory and devices [P-168].
+ *
+ * A master claims the items that its capacity can hold, in their order, and stops at the first one
+ * that must wait for running commands. No small item overtakes that one, so none starves it, and it
+ * stays pending for any master that has room sooner.
+ *
+ * An item that no member can hold stays pending while other commands run, because a larger host may
+ * still join. Then it fails.
+ */
+import type { ClaimLimits } from '../ledger/claims.ts';
+import { shardOf } from '../ledger/rules/ledger.ts';
+import { loadOf, takeDevices } from '../../base/records/items/device-shares.ts';
+import type { ItemState, Lease, Parameters } from '../../base/records/items/item.ts';
+import {
+  NO_RESOURCES,
+  RESOURCES,
+  fitsInto,
+  largestOf,
+  raisedNeeds,
+  without,
+  type ItemNeeds,
+  type Needs,
+  type Resources,
+} from '../../base/records/items/needs.ts';
+import { plural, sizeText } from '../../base/strings/words.ts';
+import type { AttemptOutcome } from './attempt-outcome.ts';
+import type { WorkContext } from './context.ts';
+
+type Item = Pick<Lease, 'parameters' | 'exhausted'>;
+
+const NO_VALUES: Parameters = [];
+
+/** How long a master that had no room waits before it looks again, unless a command ends. */
+const NO_ROOM_MS = 1_000;
+/** The interval of the search for items that no member can hold. */
+const SEARCH_MS = 250;
+const FAILED_AT_ONCE = 256;
+
+const amountsText = (amounts: Resources, shown: readonly (keyof Resources)[]): string => {
+  const texts = {
+    cpus: plural(amounts.cpus, 'processor'),
+    memoryBytes: `${sizeText(amounts.memoryBytes)} of memory`,
+    gpus: plural(amounts.gpus, 'device'),
+  };
+  return shown.map((resource) => texts[resource]).join(' and ');
+};
+
+export class Admission implements ClaimLimits {
+  readonly capacity: Resources;
+  private readonly context: Pick<WorkContext, 'clock' | 'ledger' | 'warn' | 'stop'>;
+  private readonly read: ItemNeeds['of'];
+  private readonly known = new WeakMap<Parameters, Needs>();
+  /** The leases whose commands are starting or running, with the positions of their devices. */
+  private readonly admitted = new Map<Lease, readonly number[]>();
+  /** The load of each device. A sum would not show whether a whole one is free. */
+  private readonly loads: number[];
+  private readonly share: Resources;
+  private room: Resources;
+  private fullUntilMs = Number.NEGATIVE_INFINITY;
+  private searchedAtMs = Number.NEGATIVE_INFINITY;
+  /** The largest capacities among all members that this master has known. */
+  private seen: readonly Resources[];
+  private hasWarned = false;
+
+  constructor(
+    context: Admission['context'],
+    { of: read, capacity = NO_RESOURCES, cpuShare = capacity.cpus }: ItemNeeds,
+  ) {
+    this.context = context;
+    this.read = read;
+    this.capacity = capacity;
+    this.share = { ...capacity, cpus: cpuShare };
+    this.room = this.share;
+    this.loads = Array.from({ length: capacity.gpus }, () => 0);
+    this.seen = [capacity];
+  }
+
+  /** An item with an unreadable value needs nothing, because it fails without a command. */
+  needsOf({ parameters = NO_VALUES, exhausted }: Item): Resources {
+    let needs = this.known.get(parameters);
+    if (needs === undefined) {
+      const found = this.read(parameters);
+      needs = 'refusal' in found ? NO_RESOURCES : found;
+      this.known.set(parameters, needs);
+    }
+    return raisedNeeds(needs, exhausted?.memory);
+  }
+
+  /** What an item takes from this master's share, apart from devices. */
+  private chargeOf(item: Item): Resources {
+    const needs = this.needsOf(item);
+    return { ...needs, cpus: Math.min(needs.cpus, this.share.cpus), gpus: 0 };
+  }
+
+  /** Null until every member has reported, and if a member has no limit on its capacity. */
+  private get capacities(): readonly Resources[] | null {
+    const { owners } = this.context.ledger;
+    return owners.masters === 1 ? [this.capacity] : (owners.all?.capacities ?? null);
+  }
+
+  private exceeds(item: Item, capacities: readonly Resources[] | null): boolean {
+    const needs = this.needsOf(item);
+    return capacities?.every((capacity) => !fitsInto(needs, capacity)) ?? false;
+  }
+
+  canHold(item: ItemState, key: string): boolean {
+    if (fitsInto(this.needsOf(item), this.capacity)) return true;
+    if (!this.hasWarned && this.exceeds(item, this.capacities) && this.isOwn(key)) {
+      this.hasWarned = true;
+      this.context.warn?.(
+        `${item.name} ${this.whyTooLarge(item)}; it fails unless a larger host joins`,
+      );
+    }
+    return false;
+  }
+
+  /** Only the owner of an item's shard warns, so that a large job does not repeat the warning. */
+  private isOwn(key: string): boolean {
+    const { ledger } = this.context;
+    return ledger.owners.isOwn(shardOf(key, ledger.states().length));
+  }
+
+  isTooLarge(item: ItemState): boolean {
+    return this.exceeds(item, this.capacities) && this.exceeds(item, this.seen);
+  }
+
+  private whyTooLarge(item: Item): string {
+    const needs = this.needsOf(item);
+    const capacities = this.capacities ?? [this.capacity];
+    const lacking = RESOURCES.filter((key) => capacities.some((each) => each[key] < needs[key]));
+    const offers = capacities.map((each) => amountsText(each, lacking));
+    return (
+      (item.exhausted?.memory === undefined ? '' : 'ran out of memory, and now ') +
+      `fits no host: it needs ${amountsText(needs, lacking)}, ` +
+      `and a master has at most ${[...new Set(offers)].join(', or ')}`
+    );
+  }
+
+  newBudget(): (item: ItemState) => boolean {
+    let { room } = this;
+    const loads = [...this.loads];
+    return (item) => {
+      const needs = this.chargeOf(item);
+      const hasRoom = fitsInto(needs, room) && takeDevices(loads, this.needsOf(item).gpus) !== null;
+      if (hasRoom) room = without(room, needs);
+      else this.fullUntilMs = this.context.clock.now() + NO_ROOM_MS;
+      return hasRoom;
+    };
+  }
+
+  /** True while the next item is known to wait for running commands. */
+  get isFull(): boolean {
+    return this.admitted.size > 0 && this.context.clock.now() < this.fullUntilMs;
+  }
+
+  /** Returns false if there is no room, because another request changed the outcome of the claim. */
+  admit(lease: Lease): boolean {
+    const needs = this.chargeOf(lease);
+    const devices = fitsInto(needs, this.room)
+      ? takeDevices(this.loads, this.needsOf(lease).gpus)
+      : null;
+    if (devices === null) {
+      // A claim that is chosen before the release is written would take the same item again.
+      this.fullUntilMs = this.context.clock.now() + NO_ROOM_MS;
+      return false;
+    }
+    this.room = without(this.room, needs);
+    this.admitted.set(lease, devices);
+    return true;
+  }
+
+  devicesOf(lease: Lease): readonly number[] {
+    return this.admitted.get(lease) ?? [];
+  }
+
+  dismiss(lease: Lease): void {
+    for (const position of this.devicesOf(lease))
+      this.loads[position] = (this.loads[position] ?? 0) - loadOf(this.needsOf(lease).gpus);
+    if (!this.admitted.delete(lease)) return;
+    this.room = [...this.admitted.keys()].reduce(
+      (room, each) => without(room, this.chargeOf(each)),
+      this.share,
+    );
+    this.fullUntilMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Remembers the members' capacities, so that it shows when a large host has left. */
+  observe(): void {
+    this.seen = largestOf([...this.seen, ...(this.capacities ?? [])]);
+  }
+
+  /**
+   * Call this when the master has no work. Stops the job if the items that are left fit only a host
+   * that has left, because the next run may have that host again.
+   */
+  hasItemsToFail(): boolean {
+    const { clock, ledger, warn, stop } = this.context;
+    const { pending, leased } = ledger.counts();
+    if (pending === 0 || leased > 0 || clock.now() - this.searchedAtMs < SEARCH_MS) return false;
+    this.searchedAtMs = clock.now();
+    const { capacities } = this;
+    let waiting = 0;
+    for (const item of this.pendingItems()) {
+      if (!this.exceeds(item, capacities)) return false;
+      if (!this.isTooLarge(item)) waiting += 1;
+    }
+    if (waiting < pending) return true;
+    warn?.(`stopping: the hosts that can hold the last ${plural(waiting, 'item')} have left`);
+    stop();
+    return false;
+  }
+
+  /** True if all pending items wait only for a larger host than any that this master has known. */
+  areAllTooLarge(): boolean {
+    let count = 0;
+    for (const item of this.pendingItems()) {
+      if (!this.isTooLarge(item)) return false;
+      count += 1;
+    }
+    return count >= this.context.ledger.counts().pending;
+  }
+
+  /** Skips the shards that their owners report as empty, because this master may not have read them. */
+  private *pendingItems(): Generator<ItemState> {
+    const { owners } = this.context.ledger;
+    for (const log of owners.inOrder) {
+      if (owners.hintOf(log)?.hasPending === false) continue;
+      for (const key of log.state.pending) yield log.state.items.get(key) as ItemState;
+    }
+  }
+
+  async failTooLarge(outcome: Pick<AttemptOutcome, 'fail'>): Promise<void> {
+    const leases = await this.context.ledger.claim(FAILED_AT_ONCE, 'too-large');
+    if (leases.length > 0) this.searchedAtMs = Number.NEGATIVE_INFINITY;
+    await Promise.all(
+      leases.map((lease) => outcome.fail(lease, this.whyTooLarge(lease), { final: true })),
+    );
+  }
+}

@@ -1,0 +1,77 @@
+/** Turns a lease into what a worker needs to run its command. */
+import { resolve } from 'node:path';
+import { attemptNumber } from '../ledger/rules/lease.ts';
+import type { Lease } from '../ledger/ledger.ts';
+import { contentOf } from '../ledger/rules/requests.ts';
+import type { Assignment } from '../../base/ports/workers.ts';
+import {
+  commandEnvironment,
+  commandExpander,
+  withAbsolutePaths,
+  type CommandValues,
+} from '../../base/template/expansion.ts';
+import { below } from '../../base/template/working-directory.ts';
+import type { Admission } from './admission.ts';
+import { enforcesMemory, limitsOf } from './attempt-limits.ts';
+import type { WorkContext } from './context.ts';
+
+/** `out` is the attempt's stage if it has one. */
+export type AssignmentBuilder = (
+  lease: Lease,
+  input: Pick<CommandValues, 'path' | 'shared'> & {
+    readonly prefix?: readonly string[];
+    readonly copy?: string;
+  },
+  out: string | null,
+) => Assignment | { readonly refusal: string };
+
+export const assignmentBuilder = (
+  { corpus, options, pool, versions, workload }: WorkContext,
+  admission: Admission | null,
+): AssignmentBuilder => {
+  const namesFile = versions?.port.namesFile ?? ((): boolean => false);
+  const expand = commandExpander(options, namesFile);
+  const { outputBytesMax: bytesMax, here = '.' } = options;
+  return (lease, { path, copy, prefix, shared }, out) => {
+    const scratch = pool.scratch?.() ?? null;
+    const values = {
+      path: copy ?? path,
+      ...(copy !== undefined && { original: path }),
+      out: workload.outOf(lease, out),
+      scratch,
+      shared,
+      id: contentOf(lease),
+      inherited: options.inherited,
+      ...lease,
+    };
+    const needs = options.needs?.of(lease.parameters ?? []);
+    const expansion = needs !== undefined && 'refusal' in needs ? needs : expand(values);
+    if ('refusal' in expansion) return expansion;
+    const directory = corpus.spool?.(lease.item, lease.token);
+    const { memoryBytes, timeoutMs } = limitsOf(lease, options);
+    const workdir = expansion.directory === undefined ? null : below(here, expansion.directory);
+    const environment = commandEnvironment(
+      workdir === null ? values : withAbsolutePaths(values, here, namesFile),
+      lease.token,
+    );
+    if (workdir !== null) environment['PWD'] = resolve(workdir);
+    environment['FLOCKSTEP_ATTEMPT'] = String(attemptNumber(lease));
+    return {
+      item: lease.item,
+      token: lease.token,
+      name: lease.name,
+      argv: prefix?.concat(expansion.argv) ?? expansion.argv,
+      ...(workdir !== null && { directory: workdir }),
+      environment,
+      timeoutMs,
+      ...(admission && { cpus: admission.needsOf(lease).cpus }),
+      ...(memoryBytes > 0 && { reservedBytes: memoryBytes }),
+      ...(memoryBytes > 0 && enforcesMemory(options) && { memoryBytes }),
+      ...(admission && {
+        gpus: admission.needsOf(lease).gpus,
+        devices: admission.devicesOf(lease),
+      }),
+      ...(directory === undefined ? {} : { spool: { directory, bytesMax } }),
+    };
+  };
+};

@@ -1,0 +1,159 @@
+/**
+ * Finds out what each command has run on, for its attempt's record: programs that differ from those
+ * of the round, the files that it names, and whether its input has changed meanwhile.
+ *
+ * Guarantee: the files are looked at after the command has ended. Quick commands share one look
+ * at the programs, for which their results wait, as they would for their transaction.
+ */
+import type { Lease } from '../ledger/ledger.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { InputPort, DependenciesPort } from '../../base/ports/inputs.ts';
+import {
+  ABSENT_PROGRAM,
+  SETUP_PROGRAM,
+  UNKNOWN_VERSION,
+  type AttemptVersions,
+} from '../../base/records/items/item.ts';
+import type { Program } from '../../base/records/record-kinds.ts';
+import type { Mark } from '../ledger/selection/verdicts.ts';
+import { valuesOf } from '../../base/records/items/values.ts';
+import { contentOf } from '../ledger/rules/requests.ts';
+
+export interface DependenciesContext {
+  readonly port: DependenciesPort;
+  /** The programs of the current round. */
+  readonly programs: () => readonly Program[];
+  /** Durably tells later runs that attempts of this job have versions, or may be in doubt. */
+  readonly mark: (kind: Mark) => Promise<void>;
+  /** Resolves when it is known which results are outdated, or when the signal is aborted. */
+  readonly beforeScan?: (signal: AbortSignal) => Promise<void>;
+}
+
+export interface RecorderContext {
+  readonly clock: Pick<Clock, 'now' | 'sleep'>;
+  readonly corpus: Pick<InputPort, 'hasChanged'>;
+  readonly warn?: (text: string) => void;
+}
+
+/** Call this when the command has ended. With `mayWait`, it may share a later look with others. */
+export type DependenciesAtEnd = (mayWait: boolean, hasFailed?: boolean) => Promise<AttemptVersions>;
+
+const LOOK_MS = 100;
+const INPUTS_NAMED_MAX = 3;
+
+export class DependencyRecorder {
+  private readonly context: RecorderContext;
+  private readonly versions: DependenciesContext;
+  private lookedAtMs = -Infinity;
+  /** The commands that have ended since the last look. */
+  private waiting: ((looked: Promise<void>) => void)[] = [];
+  private isLookDue = false;
+  private readonly marked: Partial<Record<Mark, Promise<void>>> = {};
+  private readonly reportedPrograms = new Set<string>();
+  /** The digests with which the first command ran after `--setup`. */
+  private afterSetup: readonly Program[] | undefined;
+  private changedInputs = 0;
+
+  constructor(context: RecorderContext, versions: DependenciesContext) {
+    this.context = context;
+    this.versions = versions;
+  }
+
+  /** Await this before the command starts. */
+  async begin(lease: Lease, opened: { readonly path: string }): Promise<DependenciesAtEnd> {
+    const { clock, corpus } = this.context;
+    const { port } = this.versions;
+    if (clock.now() - this.lookedAtMs >= LOOK_MS) this.look();
+    const programsRun = await port.beginCommand();
+    const named = await port.beginFiles({ ...lease, id: contentOf(lease), path: opened.path });
+    return async (mayWait, hasFailed = false) => {
+      named?.end();
+      const inputCheck = corpus.hasChanged?.(opened);
+      await this.nextLook(mayWait);
+      const paths = (await named?.paths(hasFailed)) ?? [];
+      // Without the key, the values of a failed item would all count as absent paths.
+      const hasPaths =
+        paths.length > 0 || (hasFailed && named !== null && valuesOf(lease.parameters).length > 0);
+      const programs = this.differing(await programsRun());
+      const hasChanged = (await inputCheck) === true;
+      if (hasChanged) this.reportInput(lease);
+      if (hasChanged || hasPaths || programs.length > 0) await this.mark('versions');
+      if (
+        paths.some(({ during, directory }) => during === 'changed' || directory?.unlisted === true)
+      )
+        await this.mark('doubts');
+      return {
+        ...(programs.length === 0 ? {} : { programs }),
+        ...(hasPaths ? { paths } : {}),
+        ...(hasChanged ? { inputChanged: true } : {}),
+      };
+    };
+  }
+
+  private mark(kind: Mark): Promise<void> {
+    return (this.marked[kind] ??= this.versions.mark(kind));
+  }
+
+  private look(): void {
+    this.lookedAtMs = this.context.clock.now();
+    const looked = this.versions.port.look();
+    for (const resume of this.waiting.splice(0)) resume(looked);
+  }
+
+  private nextLook(mayWait: boolean): Promise<void> {
+    const { clock } = this.context;
+    const looked = new Promise<void>((resolve) => this.waiting.push(resolve));
+    const waitMs = this.lookedAtMs + LOOK_MS - clock.now();
+    if (!mayWait || waitMs <= 0) this.look();
+    else if (!this.isLookDue) {
+      this.isLookDue = true;
+      void clock.sleep(waitMs).then(() => {
+        this.isLookDue = false;
+        if (this.waiting.length > 0) this.look();
+      });
+    }
+    return looked;
+  }
+
+  private differing(run: readonly Program[]): Program[] {
+    const recorded = this.versions.programs();
+    // The round is recorded before the setup, which may provide and rebuild programs.
+    const hasSetup = this.versions.port.setUp !== undefined;
+    if (hasSetup)
+      this.afterSetup ??= run.filter(
+        ({ name, sha256 }) => name !== SETUP_PROGRAM && sha256 !== UNKNOWN_VERSION,
+      );
+    const others = run.filter(({ name, sha256 }) => {
+      const digest = recorded.find((program) => program.name === name)?.sha256;
+      return digest === undefined ? hasSetup && sha256 !== ABSENT_PROGRAM : digest !== sha256;
+    });
+    for (const { name, sha256 } of others) {
+      const first = [...(this.afterSetup ?? []), ...recorded].find((each) => each.name === name);
+      if ((first?.sha256 ?? sha256) === sha256 || this.reportedPrograms.has(name)) continue;
+      this.reportedPrograms.add(name);
+      this.context.warn?.(
+        `${name} has changed since the run began, so the results are of different versions; ` +
+          'afterwards, --rerun changed runs the items again that did not run the latest',
+      );
+    }
+    return others;
+  }
+
+  private reportInput({ name, item }: Lease): void {
+    this.changedInputs += 1;
+    if (this.changedInputs > INPUTS_NAMED_MAX) return;
+    const more =
+      this.changedInputs === INPUTS_NAMED_MAX ? ' (further such inputs are not named)' : '';
+    this.context.warn?.(
+      `${name ?? item} changed while its command ran, so its result may be of either content; ` +
+        `the next run takes the new content${more}`,
+    );
+  }
+}
+
+/** The programs as they are now, without those that cannot be read. */
+export const presentPrograms = async (port: DependenciesPort): Promise<Program[]> => {
+  await port.look();
+  const programsRun = await port.beginCommand();
+  return (await programsRun()).filter(({ sha256 }) => sha256 !== UNKNOWN_VERSION);
+};

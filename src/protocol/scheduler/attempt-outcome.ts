@@ -1,0 +1,378 @@
+/**
+ * Decides the outcome of an attempt whose command has ended or could not start: succeeded, failed,
+ * or replaced by the current content of its input. Counts and reports the outcome. retry.ts
+ * decides whether a failed item is retried, and protocol/commit/commit.ts makes the outcome durable.
+ */
+import { hasSpool, type Attempt, type CommitPath } from '../commit/commit.ts';
+import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/records/errors.ts';
+import type { FailureCause, Interruption, MadePath } from '../../base/records/items/item.ts';
+import { isMapCall } from '../../base/records/items/map-call.ts';
+import { REPLACED } from '../ledger/rules/lease.ts';
+import type { NewItem } from '../ledger/rules/requests.ts';
+import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { DIRECTORY_NAMES_MAX } from '../../base/records/limits.ts';
+import { escapeRawBytes } from '../../base/strings/bytes.ts';
+import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
+import type { FoundInput, MissingContent } from '../../base/ports/inputs.ts';
+import type { Inventory, OutputFile } from '../../base/ports/results.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import type { CommandResult, Settlement } from '../../base/ports/workers.ts';
+import {
+  isSuspended,
+  STOPPED,
+  summarizeAttempt,
+  causeOf,
+  failureOf,
+  findingOf,
+  noResult,
+  lastOutputLine,
+  type WorkCounters,
+} from './attempt.ts';
+import { limitsOf } from './attempt-limits.ts';
+import { fullDiskLineOf } from './full-disk.ts';
+import { NO_RETRY, retryOf, type Retry } from './retry.ts';
+import { newItemOf } from './input-import.ts';
+import type { Lease, Moved } from '../ledger/ledger.ts';
+import type { Interruptions } from './interruptions.ts';
+import type { WorkStatus } from './work-status.ts';
+import type { WorkContext } from './context.ts';
+import type { Running } from './workload.ts';
+
+interface Parts {
+  readonly commit: CommitPath;
+  readonly status: WorkStatus;
+  readonly counters: WorkCounters;
+  /** Each attempt has an {out} directory. */
+  readonly needsOut: boolean;
+  readonly interruptions: Interruptions;
+  readonly isDraining: () => boolean;
+  readonly release: (leases: readonly Lease[]) => Promise<void>;
+}
+
+interface Failure {
+  readonly final: boolean;
+  readonly result?: CommandResult;
+  readonly cause?: FailureCause | null;
+  /** The files to store with the failure. Left out if {out} has not been listed yet. */
+  readonly files?: readonly OutputFile[];
+}
+
+const STAGE_LOST = `its directory in ${STAGE_DIRECTORY} was removed while the command ran`;
+
+const filesIn = (inventory: Inventory): readonly OutputFile[] =>
+  'refused' in inventory ? (inventory.kept ?? []) : inventory.files;
+
+const withDirectories = (result: CommandResult, { directories }: Inventory): CommandResult =>
+  directories === undefined ? result : { ...result, directories };
+
+export class AttemptOutcome {
+  private readonly context: WorkContext;
+  private readonly parts: Parts;
+  /** The items that have lost a stage on this master. */
+  private readonly lostStages = new Set<string>();
+  private hasWarnedOfUnlisted = false;
+
+  constructor(context: WorkContext, parts: Parts) {
+    this.context = context;
+    this.parts = parts;
+  }
+
+  private async add(items: readonly NewItem[]): Promise<number> {
+    return items.length === 0 ? 0 : (await this.context.ledger.add(items)).added;
+  }
+
+  /** Records that this host does not see the input, so that another host can try. */
+  async miss(lease: Lease, { missing: reason, isOfOthers }: MissingContent): Promise<void> {
+    const moved = await this.context.ledger.miss(lease, reason, isOfOthers);
+    if (moved.ok && moved.phase === 'failed') await this.publishUnattempted(lease, reason);
+    else if (!moved.ok) this.parts.counters.staleRefused += 1;
+  }
+
+  /**
+   * Adds the content that this host finds under the item's name as a new item. Other hosts may
+   * still see only the old content, so the old item is withdrawn only when no member sees it.
+   * Otherwise two hosts could withdraw both.
+   */
+  async replace(lease: Lease, changed: FoundInput): Promise<void> {
+    const { ledger, corpus } = this.context;
+    const { parameters, position } = lease;
+    const place = {
+      ...(parameters && { parameters }),
+      ...(position !== undefined && { position }),
+    };
+    const added = await this.add([newItemOf({ ...place, ...changed })]);
+    this.parts.counters.imported += added;
+    const moved = await ledger.miss(lease, REPLACED);
+    if (!moved.ok) this.parts.counters.staleRefused += 1;
+    else if (moved.phase === 'withdrawn') await corpus.supersede?.(lease.item, lease.token);
+  }
+
+  async finish(
+    lease: Lease,
+    result: CommandResult,
+    { findDamage, findMade }: Pick<Running, 'findDamage' | 'findMade'> = {},
+  ): Promise<void> {
+    const { corpus, options } = this.context;
+    if (result.released === true) return this.releaseAttempt(lease, result);
+    const damage = findDamage === undefined ? null : await withRetry(corpus, findDamage);
+    if (this.context.ledger.lost.wasCancelled(lease)) return this.dropCancelled(lease, result);
+    if (damage !== null) return this.fail(lease, damage, { final: true, result, files: [] });
+    const limits = limitsOf(lease, options);
+    let reason = failureOf(result, options, this.parts.isDraining(), limits);
+    if (reason === null && findMade !== undefined) {
+      const found = await findMade();
+      if ('failure' in found) reason = found.failure;
+      else if (found.made.length > 0) {
+        result = { ...result, versions: { ...result.versions, ...found } };
+        this.warnOfUnlisted(found.made);
+      }
+    }
+    if (reason !== STOPPED && NO_SPACE_ERRNOS.has(result.spoolErrno ?? ''))
+      return this.stopForSpace(
+        lease,
+        result,
+        `wrote output that found no room: ${result.spoolErrno}`,
+      );
+    if (reason !== null) {
+      if (reason !== STOPPED) {
+        await this.checkFreeSpace(lease, reason, result);
+        if (await this.isStageLost(lease)) return this.runAgain(lease, result);
+      }
+      const cause = reason === STOPPED ? null : causeOf(result, options);
+      await this.fail(lease, reason, { final: false, result, cause });
+      return;
+    }
+    this.context.ledger.claims.recordSuccess();
+    let files: OutputFile[] = [];
+    if (this.parts.needsOut) {
+      const inventory = await corpus.inventory(lease.item, lease.token);
+      // Checked after the listing, so that a removal during it is noticed too.
+      if (await this.isStageLost(lease)) return this.runAgain(lease, result);
+      result = withDirectories(result, inventory);
+      if ('refused' in inventory) {
+        const final = inventory.isOverLimit === true;
+        await this.fail(lease, inventory.refused, { final, result, files: filesIn(inventory) });
+        return;
+      }
+      files = inventory.files;
+    }
+    const needsRecord =
+      files.length > 0 || result.stdout.bytes > 0 || findingOf(result, options) !== null;
+    const attempt = this.attemptOf(lease, result, needsRecord);
+    if (isFaultInjected('report-before-commit')) {
+      await this.reportSettlement(lease, 'published');
+      // The client, another process, must read the report before the ledger commits.
+      await this.context.clock.sleep(500);
+    }
+    const outcome = await this.parts.commit.success(attempt, files);
+    if ('lost' in outcome) return this.releaseAttempt(lease, result);
+    if (!('changed' in outcome)) return this.account(lease, outcome);
+    // A stage without {out} holds only long output, which the command cannot have changed.
+    if (!this.parts.needsOut || (await this.isStageLost(lease)))
+      return this.runAgain(lease, result);
+    return this.fail(lease, outcome.changed, { final: false, result });
+  }
+
+  private warnOfUnlisted(made: readonly MadePath[]): void {
+    const large = made.find(({ directory }) => directory?.unlisted === true);
+    if (large === undefined || this.hasWarnedOfUnlisted) return;
+    this.hasWarnedOfUnlisted = true;
+    this.context.warn?.(
+      `${escapeRawBytes(large.name)} (--makes) has more than ${DIRECTORY_NAMES_MAX} names, so only ` +
+        'its removal is noticed; declare the files in it that matter too',
+    );
+  }
+
+  private async isStageLost({ item, token }: Lease): Promise<boolean> {
+    return (
+      this.parts.needsOut && (await this.context.corpus.isStageIntact?.(item, token)) === false
+    );
+  }
+
+  /**
+   * Ends an attempt whose stage was removed. Only an item's first such attempt on this master is not
+   * counted, because the command itself may be what removes the stage [P-76].
+   */
+  private runAgain(lease: Lease, result: CommandResult): Promise<void> {
+    const { ledger, warn } = this.context;
+    // The next holder of a revoked lease removes the earlier stage, which is no fault.
+    if (this.lostStages.has(lease.item) || ledger.wasRevoked(lease))
+      return this.fail(lease, STAGE_LOST, { final: false, result, files: [] });
+    this.lostStages.add(lease.item);
+    warn?.(`${lease.name ?? lease.item} runs again: ${STAGE_LOST}`);
+    return this.releaseAttempt(lease, result);
+  }
+
+  /** The ledger has failed the item already, and root has reported that. */
+  private async dropCancelled(lease: Lease, result: CommandResult): Promise<void> {
+    await this.reportSettlement(lease, 'failed');
+    if (this.hasStage(result)) await this.context.corpus.discard(lease.item, lease.token);
+  }
+
+  /** An attempt has a stage if it has an {out} directory or its command wrote long output. */
+  private hasStage(result?: CommandResult): boolean {
+    return this.parts.needsOut || hasSpool(result);
+  }
+
+  /** Throws E_NO_SPACE if the disk is full, or was when the command wrote to {out}. */
+  private async checkFreeSpace(lease: Lease, reason: string, result: CommandResult): Promise<void> {
+    const full = await this.context.corpus.lacksRoom();
+    if (full !== '') return this.stopForSpace(lease, result, `failed (${reason}) and ${full}`);
+    const line = this.parts.needsOut ? await fullDiskLineOf(result, this.context.corpus) : null;
+    if (line === null) return;
+    const advice = 'if no space helps this item, `flockstep cancel` it';
+    return this.stopForSpace(lease, result, `failed (${reason}): ${line}; ${advice}`);
+  }
+
+  /** Releases the item, because a full disk is not its fault. The ledger may need the room of its stage. */
+  private async stopForSpace(lease: Lease, result: CommandResult, what: string): Promise<never> {
+    if (this.hasStage(result))
+      await this.context.corpus.discard(lease.item, lease.token, { needsRoom: true });
+    await this.parts.release([lease]);
+    throw new FlockstepError('E_NO_SPACE', `the command on ${lease.name ?? lease.item} ${what}`);
+  }
+
+  /** Releases the item of an attempt that does not count, so that any master can run it again. */
+  private async releaseAttempt(
+    lease: Lease,
+    result?: CommandResult,
+    interrupted?: Interruption,
+  ): Promise<void> {
+    if (interrupted === undefined) await this.parts.release([lease]);
+    else await this.context.ledger.release(lease, interrupted);
+    await this.reportSettlement(lease, 'released');
+    if (this.hasStage(result)) await this.context.corpus.discard(lease.item, lease.token);
+  }
+
+  private interrupt(lease: Lease, failure: Failure): Promise<void> {
+    const { interruptions } = this.parts;
+    const { result } = failure;
+    const cause = interruptions.causeOf(lease, result?.interruptedBy !== undefined);
+    const reason =
+      cause === 'overrun' ? interruptions.whyLast(lease, result?.durationMs ?? 0) : null;
+    if (reason === null) return this.releaseAttempt(lease, result, cause);
+    return this.fail(lease, reason, { ...failure, final: true });
+  }
+
+  private async reportSettlement(lease: Lease, settlement: Settlement): Promise<void> {
+    const { pool, corpus, attempts } = this.context;
+    pool.settled?.(lease, settlement);
+    // With --print, the listener links the attempt's output in the output directory.
+    if (attempts !== undefined) await withRetry(corpus, () => attempts.settled(lease, settlement));
+  }
+
+  private attemptOf(
+    lease: Lease,
+    result: CommandResult,
+    needsRecord: boolean,
+    cause?: FailureCause | null,
+  ): Attempt {
+    const { host = '', options } = this.context;
+    const finding = findingOf(result, options);
+    const limits = limitsOf(lease, options);
+    const summary = summarizeAttempt(result, lease, { host, finding, cause, limits });
+    needsRecord ||= result.directories !== undefined || hasSpool(result);
+    return { lease, result, summary, hasStage: this.hasStage(result), needsRecord };
+  }
+
+  /** The placeholder attempt of an item for which no command has ended. */
+  private emptyAttempt(lease: Lease, needsRecord: boolean, worker = 1): Attempt {
+    const startedAt = Math.round(this.context.clock.wall());
+    const attempt = this.attemptOf(lease, { ...noResult(lease, worker), startedAt }, needsRecord);
+    return { ...attempt, hasStage: false };
+  }
+
+  /** Adds the items that the workload makes of a result's files. */
+  async adopt(parent: string, files: readonly OutputFile[]): Promise<void> {
+    const items = this.context.workload.itemsOf(parent, files);
+    if (items.length === 0 || isMapCall(parent)) return;
+    const added = await this.add(items);
+    this.parts.counters.adopted += added;
+  }
+
+  private async account(
+    lease: Lease,
+    moved: Pick<Moved, 'ok'> & { readonly refusal?: string },
+  ): Promise<void> {
+    const refusal = moved.refusal === 'duplicate' ? 'duplicate' : 'stale';
+    if (moved.ok) this.parts.counters.published += 1;
+    else if (refusal === 'duplicate') this.parts.counters.duplicatesRefused += 1;
+    else this.parts.counters.staleRefused += 1;
+    await this.reportSettlement(lease, moved.ok ? 'published' : refusal);
+  }
+
+  async fail(lease: Lease, reason: string, failure: Failure): Promise<void> {
+    const { needsOut } = this.parts;
+    const { result, files } = failure;
+    // A command that this master killed has not failed, so its item waits for the next run.
+    const isReleased = this.parts.isDraining() || isSuspended(failure.result);
+    if (isReleased && reason === STOPPED) return this.interrupt(lease, failure);
+    const hasUnlistedFiles = needsOut && result !== undefined && files === undefined;
+    if (!hasUnlistedFiles || lease.attempts < this.retryAfter(lease, failure).limit)
+      return this.recordFailure(lease, reason, failure);
+    const inventory = await this.context.corpus.inventory(lease.item, lease.token);
+    const limit = 'refused' in inventory && inventory.isOverLimit ? `; ${inventory.refused}` : '';
+    const left = { result: withDirectories(result, inventory), files: filesIn(inventory) };
+    return this.recordFailure(lease, reason + limit, { ...failure, ...left });
+  }
+
+  private retryAfter(lease: Lease, failure: Failure): Retry {
+    return failure.final ? NO_RETRY : retryOf(lease, failure, this.context.options);
+  }
+
+  /** Whether the item fails for good with this result, which `failureOf` has refused. */
+  isLastAttempt(lease: Lease, result: CommandResult): boolean {
+    const cause = causeOf(result, this.context.options);
+    return lease.attempts >= this.retryAfter(lease, { final: false, result, cause }).limit;
+  }
+
+  private async recordFailure(lease: Lease, reason: string, failure: Failure): Promise<void> {
+    const { final, result, cause, files = [] } = failure;
+    const attempt =
+      result === undefined
+        ? this.emptyAttempt(lease, false)
+        : this.attemptOf(
+            lease,
+            result,
+            result.stdout.bytes + result.stderr.bytes + files.length > 0,
+            cause,
+          );
+    const details =
+      result === undefined ? {} : { result: attempt.summary, said: lastOutputLine(result) };
+    const about = { final, ...this.retryAfter(lease, failure), ...details };
+    const counted = { ...about, reason: boundedText(reason) };
+    this.context.ledger.claims.recordFailure(lease.name ?? lease.item, counted, result?.isOfHost);
+    const moved = await this.parts.commit.failure(attempt, reason, about, files);
+    if ('lost' in moved) return this.releaseAttempt(lease, result);
+    if (moved.ok && moved.phase === 'failed') return this.reportFailed(lease, reason, result);
+    if (moved.ok) this.context.emit({ kind: 'attempt-failed', ...lease, reason, final: false });
+    else this.parts.counters.staleRefused += 1;
+    await this.reportSettlement(lease, moved.ok ? 'retried' : 'stale');
+  }
+
+  /** Fails an item for good, because its master died each time that it ran alone. */
+  async failAfterLosses(lease: Lease, losses: number, worker: number): Promise<void> {
+    const reason = `its master died ${losses} time${losses === 1 ? '' : 's'}`;
+    const attempt = this.emptyAttempt(lease, true, worker);
+    const moved = await this.parts.commit.failure(attempt, reason, { final: true });
+    if ('ok' in moved && moved.ok) await this.reportFailed(lease, reason);
+    else this.parts.counters.staleRefused += 1;
+  }
+
+  /** Publishes and reports a failure that the ledger decided without an attempt. */
+  async publishUnattempted(lease: Lease, reason: string): Promise<void> {
+    await this.parts.commit.publishFailure(this.emptyAttempt(lease, false), reason);
+    await this.reportFailed(lease, reason);
+  }
+
+  private async reportFailed(lease: Lease, reason: string, result?: CommandResult): Promise<void> {
+    this.parts.counters.failed += 1;
+    this.parts.status.noteFailure(
+      lease,
+      reason,
+      result === undefined ? '' : lastOutputLine(result),
+    );
+    this.context.emit({ kind: 'attempt-failed', ...lease, reason, final: true });
+    await this.reportSettlement(lease, 'failed');
+  }
+}

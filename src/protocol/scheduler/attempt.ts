@@ -1,0 +1,209 @@
+/** Classifies the result of one command, and converts it to the form that the ledger stores. */
+import type { CommandResult, StreamDigest } from '../../base/ports/workers.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { lastLineOfTail } from '../../base/records/output-cut.ts';
+import { lastLine, timeText } from '../../base/strings/error-text.ts';
+import type { AttemptResult, Lease } from '../ledger/ledger.ts';
+import type { FailureCause } from '../../base/records/items/item.ts';
+import { sizeText } from '../../base/strings/words.ts';
+import { enforcesMemory, type Limits } from './attempt-limits.ts';
+import type { TaskOptions } from './options.ts';
+
+/** Counts the events of this master only, each once. */
+export interface WorkCounters {
+  attempts: number;
+  published: number;
+  failed: number;
+  adopted: number;
+  imported: number;
+  refusedInputs: number;
+  /** The first refused inputs. */
+  readonly refused: { readonly name: string; readonly reason: string }[];
+  staleRefused: number;
+  duplicatesRefused: number;
+  busyMs: number;
+}
+
+export const noCounters = (): WorkCounters => ({
+  attempts: 0,
+  published: 0,
+  failed: 0,
+  adopted: 0,
+  imported: 0,
+  refusedInputs: 0,
+  refused: [],
+  staleRefused: 0,
+  duplicatesRefused: 0,
+  busyMs: 0,
+});
+
+/**
+ * The reason of an attempt that this master killed while stopping. It is not a failure of the item.
+ */
+export const STOPPED = 'ended because the job was stopped';
+
+/** Grid Engine sends USR1 to the commands before it suspends a job, which goes on afterwards. */
+export const isSuspended = (result?: CommandResult): boolean => result?.interruptedBy === 'SIGUSR1';
+
+/** The exit statuses of a shell whose program was ended by HUP, INT, KILL, USR2, TERM or XCPU. */
+const STATUSES_OF_STOPPED: ReadonlySet<number> = new Set([129, 130, 137, 140, 143, 152]);
+
+const OUT_OF_MEMORY =
+  'ended by signal SIGKILL: the memory of this host or job was used up ' +
+  '(--memory-per-item lets fewer commands run at once)';
+
+/** The signals with which a program crashes. */
+const CRASHES: ReadonlySet<string> = new Set([
+  'SIGABRT',
+  'SIGBUS',
+  'SIGFPE',
+  'SIGILL',
+  'SIGSEGV',
+  'SIGSYS',
+  'SIGTRAP',
+]);
+
+/** With --feedback the job searches for inputs, so a crash is a finding and not a failure. */
+export const findingOf = (
+  { signal, timedOut }: Pick<CommandResult, 'signal' | 'timedOut'>,
+  { feedback }: Pick<TaskOptions, 'feedback'>,
+): 'crash' | null => (feedback && !timedOut && CRASHES.has(signal ?? '') ? 'crash' : null);
+
+/**
+ * With --feedback, a search that is ended by its time limit has not failed, and its files count. An
+ * agent's item has no process, and so neither a status nor a signal: its lease has run out.
+ */
+const isEndedSearch = (
+  { timedOut, exitStatus, signal }: CommandResult,
+  { feedback }: Pick<TaskOptions, 'feedback'>,
+): boolean => feedback && timedOut && (exitStatus ?? signal) !== null;
+
+/** Returns why the attempt has failed, or null if it has succeeded. */
+export const failureOf = (
+  result: CommandResult,
+  options: Pick<TaskOptions, 'timeoutMs' | 'acceptExit' | 'feedback' | 'enforceMemory' | 'explore'>,
+  draining: boolean,
+  { timeoutMs, memoryBytes }: Limits = { timeoutMs: options.timeoutMs, memoryBytes: 0 },
+): string | null => {
+  const { acceptExit } = options;
+  if (result.failed !== undefined) return result.failed;
+  if (result.startError !== null) return `could not be started: ${result.startError}`;
+  const isOutOfTime = isEndedSearch(result, options);
+  if (result.timedOut && !isOutOfTime)
+    return `exceeded its time of ${timeText(timeoutMs)} (--timeout)`;
+  const { signal, exitStatus, interruptedBy, isStopped = false, lackedMemory = false } = result;
+  // Checked before the exit status, because a program may exit with any status on a signal, or
+  // crash in its handler.
+  if (isStopped) return STOPPED;
+  if (interruptedBy !== undefined)
+    return draining || isSuspended(result) ? STOPPED : `interrupted by signal ${interruptedBy}`;
+  if (isOutOfTime || findingOf(result, options) !== null) return null;
+  // The children of an executor count after its memory limit, as they do after its time limit.
+  if (result.exceededMemory === true)
+    return enforcesMemory(options)
+      ? `exceeded its memory of ${sizeText(memoryBytes)} (--memory-per-item)`
+      : null;
+  const status = exitStatus ?? -1;
+  const isAccepted = status === 0 || acceptExit === 'any' || acceptExit.includes(status);
+  const endedWithJob = draining && (signal !== null || STATUSES_OF_STOPPED.has(status));
+  if (signal === null && isAccepted && !endedWithJob) return null;
+  if (lackedMemory) return OUT_OF_MEMORY;
+  if (endedWithJob) return STOPPED;
+  return signal === null ? `exit status ${status}` : `ended by signal ${signal}`;
+};
+
+/** For a result that `failureOf` has refused. Null if the command is not to blame. */
+export const causeOf = (
+  result: CommandResult,
+  options: Pick<TaskOptions, 'feedback' | 'explore'>,
+): FailureCause | null => {
+  // An agent's program has failed the item, or the children of an executor could not be judged.
+  if (result.failed !== undefined) return options.explore === undefined ? 'exit' : null;
+  if (result.timedOut && !isEndedSearch(result, options)) return 'timeout';
+  const isInterrupted = result.isStopped === true || result.interruptedBy !== undefined;
+  if (result.startError !== null || isInterrupted) return null;
+  if (result.exceededMemory === true || result.lackedMemory === true) return 'memory';
+  return result.signal === null ? 'exit' : 'signal';
+};
+
+const EMPTY_STREAM: StreamDigest = {
+  bytes: 0,
+  sha256: contentDigest(new Uint8Array()),
+  truncated: false,
+};
+
+/** The placeholder result of an item for which no command has ended. */
+export const noResult = (
+  { item, token }: Pick<Lease, 'item' | 'token'>,
+  worker: number,
+): CommandResult => ({
+  worker,
+  item,
+  token,
+  exitStatus: null,
+  signal: null,
+  timedOut: false,
+  startError: null,
+  durationMs: 0,
+  stdout: EMPTY_STREAM,
+  stderr: EMPTY_STREAM,
+  stdoutBase64: '',
+  stderrBase64: '',
+});
+
+const lastLineOf = (result: CommandResult, stream: 'stdout' | 'stderr'): string =>
+  result[stream].truncated
+    ? lastLineOfTail(Buffer.from(result[`${stream}TailBase64`] ?? '', 'base64'))
+    : lastLine(Buffer.from(result[`${stream}Base64`] ?? '', 'base64').toString('utf8'));
+
+/** The last line of the command's standard error or, without one, of its standard output. */
+export const lastOutputLine = (result: CommandResult): string =>
+  lastLineOf(result, 'stderr') || lastLineOf(result, 'stdout');
+
+const HOST_CHARACTERS_MAX = 128;
+
+/** The summary of an attempt that the ledger stores. It can be read without any other record. */
+export const summarizeAttempt = (
+  result: CommandResult,
+  lease: Pick<
+    Lease,
+    'name' | 'attempts' | 'content' | 'parameters' | 'origin' | 'byName' | 'watchedNs'
+  >,
+  about: {
+    readonly host: string;
+    readonly finding: 'crash' | null;
+    readonly cause?: FailureCause | null | undefined;
+    readonly limits?: Limits | undefined;
+  },
+): AttemptResult => {
+  const host = about.host.slice(0, HOST_CHARACTERS_MAX);
+  const cause = about.cause ?? (result.exceededMemory === true ? 'memory' : null);
+  const { memoryBytes = 0, timeoutMs = 0 } = about.limits ?? {};
+  const resources = {
+    ...(memoryBytes > 0 && { memoryBytes }),
+    ...(timeoutMs > 0 && { timeoutMs }),
+  };
+  return {
+    exitStatus: result.exitStatus,
+    signal: result.signal,
+    durationMs: Math.round(result.durationMs),
+    stdout: { bytes: result.stdout.bytes, sha256: result.stdout.sha256 },
+    stderr: { bytes: result.stderr.bytes, sha256: result.stderr.sha256 },
+    worker: result.worker,
+    attempts: lease.attempts,
+    ...(result.timedOut ? { timedOut: true } : {}),
+    ...(result.leftoversKilled === true ? { leftoversKilled: true } : {}),
+    ...(cause === null ? {} : { cause }),
+    ...(memoryBytes + timeoutMs > 0 ? { resources } : {}),
+    ...(result.usage === undefined ? {} : { usage: result.usage }),
+    ...result.versions,
+    ...(lease.watchedNs === undefined ? {} : { watchedNs: lease.watchedNs }),
+    ...(result.startedAt === undefined ? {} : { startedAt: result.startedAt }),
+    ...(about.finding === null ? {} : { finding: about.finding }),
+    ...(host === '' ? {} : { host }),
+    ...(lease.name === null ? {} : { name: lease.name }),
+    ...(lease.origin === undefined || lease.byName === true ? {} : { origin: lease.origin }),
+    ...(lease.content === undefined ? {} : { content: lease.content }),
+    ...(lease.parameters === undefined ? {} : { parameters: lease.parameters }),
+  };
+};

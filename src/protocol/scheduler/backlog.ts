@@ -1,0 +1,86 @@
+/**
+ * The attempts whose commands have ended and whose outcomes are not yet stored. They hold no worker,
+ * so they pile up while no proof is valid [P-194].
+ *
+ * Guarantee: their memory is bounded, because a full backlog starts no command, and few of them are
+ * stored at once, so that their file calls cannot delay the heartbeat.
+ */
+import { FAILURES_MIN, QUICK_MS } from '../ledger/rules/host-health.ts';
+import type { CommandResult } from '../../base/ports/workers.ts';
+
+const STORING_MAX = 256;
+const BYTES_MAX = 64 * 1024 * 1024;
+/** An estimate of an attempt's memory beside its output: lease, result and promises. */
+const ATTEMPT_BYTES = 4 * 1024;
+/** An estimate of the memory for the measured children of an exploration's attempt. */
+const CHILDREN_BYTES = 256 * 1024;
+
+type Output = Pick<
+  CommandResult,
+  'stdoutBase64' | 'stderrBase64' | 'stdoutTailBase64' | 'stderrTailBase64'
+>;
+
+const bytesOf = (output: Output): number =>
+  [output.stdoutBase64, output.stderrBase64, output.stdoutTailBase64, output.stderrTailBase64]
+    .map((text) => text?.length ?? 0)
+    .reduce((sum, length) => sum + length, ATTEMPT_BYTES);
+
+export interface BacklogContext {
+  readonly hasValidProof: () => boolean;
+  /** True with `--max-failures`. */
+  readonly limitsFailures: boolean;
+}
+
+export class Backlog {
+  private readonly context: BacklogContext;
+  private bytes = 0;
+  private storing = 0;
+  private readonly queue: (() => void)[] = [];
+  /** The failures since the proof was last valid, which the ledger cannot count yet. */
+  private uncounted = { quickInARow: 0, hasFinal: false };
+
+  constructor(context: BacklogContext) {
+    this.context = context;
+  }
+
+  /** True if attempts wait for others to be stored, which must then not wait for a batch. */
+  get isQueuing(): boolean {
+    return this.queue.length > 0;
+  }
+
+  /**
+   * True if no command may start. Failures that wait may show a faulty host [P-137] or reach the
+   * job's limit, so they block too.
+   */
+  get blocksStarts(): boolean {
+    const { hasValidProof, limitsFailures } = this.context;
+    if (hasValidProof()) this.uncounted = { quickInARow: 0, hasFinal: false };
+    const { quickInARow, hasFinal } = this.uncounted;
+    return this.bytes >= BYTES_MAX || quickInARow >= FAILURES_MIN || (limitsFailures && hasFinal);
+  }
+
+  noteSuccess(): void {
+    this.uncounted.quickInARow = 0;
+  }
+
+  noteFailure(durationMs: number, isFinal: boolean): void {
+    if (durationMs < QUICK_MS) this.uncounted.quickInARow += 1;
+    if (isFinal) this.uncounted.hasFinal = true;
+  }
+
+  /** Runs `store` for an attempt, in the order of the calls. */
+  async add(output: Output, store: () => Promise<void>, hasChildren = false): Promise<void> {
+    const bytes = bytesOf(output) + (hasChildren ? CHILDREN_BYTES : 0);
+    this.bytes += bytes;
+    if (this.storing < STORING_MAX) this.storing += 1;
+    else await new Promise<void>((resolve) => this.queue.push(resolve));
+    try {
+      await store();
+    } finally {
+      this.bytes -= bytes;
+      const next = this.queue.shift();
+      if (next === undefined) this.storing -= 1;
+      else next();
+    }
+  }
+}

@@ -1,0 +1,59 @@
+/** Inputs that the program of an agent adds while the job runs. */
+import { PublishedNames } from '../ledger/selection/published-names.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { SerialQueue } from '../../base/ports/queues.ts';
+import type { Brought, BroughtInput } from '../../base/ports/workers.ts';
+import type { WorkContext } from './context.ts';
+import { isDraining } from './rules/gate.ts';
+import type { Work } from './work.ts';
+
+type Context = Pick<WorkContext, 'corpus' | 'ledger' | 'clock' | 'epoch'> & {
+  readonly directory: SharedDirectory;
+};
+
+/** As for a corrected file, the failure of a name's earlier content no longer counts. */
+const withdrawIfFailed = async (
+  { corpus, ledger }: Context,
+  item: string,
+  name: string,
+): Promise<void> => {
+  const state = ledger.inputs.stateOf(item);
+  if (state?.phase !== 'failed' || state.name !== name) return;
+  const outcome = await ledger.inputs.submit({ kind: 'withdraw', item, token: state.grants });
+  if (outcome.kind === 'moved') await corpus.supersede?.(item, state.grants + 1);
+};
+
+/** The returned function adds an input once per content. The item is durable when it resolves. */
+export const inputBringer = (
+  work: Work,
+  context: Context,
+): ((input: BroughtInput) => Promise<Brought>) => {
+  const { corpus, ledger, clock, directory, epoch } = context;
+  const names = new PublishedNames(directory, epoch);
+  const byName = new SerialQueue();
+  let loaded: Promise<void> | undefined;
+  const add = async ({ name, content }: BroughtInput): Promise<Brought> => {
+    const kept = await corpus.keep(content);
+    if ('refused' in kept) return { kind: 'refused', text: kept.refused };
+    const { id: item, bytes } = kept;
+    if (name !== null)
+      await (loaded ??= ledger.refresh().then(() => names.load(ledger.inputs.states)));
+    const atNs = names.nextTime(clock.wall());
+    const time = name === null ? {} : { watchedNs: String(atNs) };
+    const { added } = await ledger.add([
+      { item, name, bytes, parent: null, adopted: true, ...time },
+    ]);
+    work.counters.imported += added;
+    if (name !== null) {
+      const replaced = await names.record(name, { item, atNs }, added > 0);
+      if (replaced !== '') await withdrawIfFailed(context, replaced, name);
+    }
+    return { kind: added > 0 ? 'added' : 'known', item, bytes };
+  };
+  return async (input) => {
+    const inOrder = (): Promise<Brought> =>
+      input.name === null ? add(input) : byName.run(() => add(input), input.name);
+    const brought = work.runIf((gate) => !isDraining(gate), inOrder);
+    return brought ?? { kind: 'refused', text: 'the job is being stopped' };
+  };
+};

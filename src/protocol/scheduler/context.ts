@@ -1,0 +1,50 @@
+/** The dependencies of one master's work loop. */
+import type { Clock } from '../../base/ports/clock.ts';
+import type { CorpusPort } from '../../base/ports/corpus.ts';
+import type { AttemptListener, WorkerPool } from '../../base/ports/workers.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import type { TaskOptions } from './options.ts';
+import type { MembershipOptions } from '../members/options.ts';
+import type { MasterEvent } from '../members/events.ts';
+import type { DependenciesContext } from './attempt-dependencies.ts';
+import type { Workload } from './workload.ts';
+
+export interface WorkContext {
+  readonly options: TaskOptions & Pick<MembershipOptions, 'memberTtlMs'>;
+  readonly epoch: string;
+  /** The name of this host, for display. */
+  readonly host?: string;
+  readonly clock: Clock;
+  /** True if file calls go to a file server. */
+  readonly asksServer?: () => boolean;
+  readonly corpus: CorpusPort;
+  readonly pool: WorkerPool;
+  readonly ledger: Ledger;
+  readonly workload: Workload;
+  readonly attempts?: AttemptListener | undefined;
+  readonly versions?: DependenciesContext | undefined;
+  readonly emit: (event: MasterEvent) => void;
+  /** Stores that the selection lacks an input. */
+  readonly markRefused?: (text: string) => Promise<void>;
+  /**
+   * Waits for a valid proof of the lock, which is required to make a result visible. Rejects if there
+   * will be none again, because control, the proof or membership was lost.
+   */
+  readonly awaitValidProof: () => Promise<void>;
+  readonly hasValidProof: () => boolean;
+  /** Waits while work is paused, as when this master may have been evicted. Rejects likewise. */
+  readonly awaitMayStart: () => Promise<void>;
+  /** True when this master has missed its heartbeats for so long that it may have been evicted. */
+  readonly isSilent?: () => boolean;
+  /** True if the master's time limit has made it kill its commands. */
+  readonly isTimeUp?: () => boolean;
+  readonly warn?: (text: string) => void;
+  /** Set if the pool has not been started. Called once, when the job has an open item. */
+  readonly startWorkers?: (() => void) | undefined;
+  /** Asks all masters to finish their running commands and stop. */
+  readonly stop: () => void;
+  /** Wakes the master's main loop. */
+  readonly nudge: () => void;
+  /** Stops the master. Only the first error is reported. */
+  readonly fatal: (error: unknown) => void;
+}

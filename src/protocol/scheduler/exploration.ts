@@ -1,0 +1,126 @@
+/**
+ * The workload of an exploration. An attempt has its {out} on this host, and keeps its worker while
+ * its children are judged, so that the worker's next item can be one of these children.
+ */
+import { hasSpool } from '../commit/commit.ts';
+import type { Explorer } from '../explore/explorer.ts';
+import type { Lease } from '../ledger/ledger.ts';
+import type { CopiedInput } from '../../base/ports/children.ts';
+import type { HybridPort } from '../../base/ports/hybrid.ts';
+import { deferred, type Deferred } from '../../base/ports/queues.ts';
+import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
+import { findingOf } from './attempt.ts';
+import type { WorkContext } from './context.ts';
+import { mayStart, mayWrite } from './rules/gate.ts';
+import { FEEDBACK, type Running, type Workload, type WorkLoop } from './workload.ts';
+
+interface ExplorationContext extends Pick<WorkContext, 'options' | 'ledger' | 'hasValidProof'> {
+  readonly explorer: Explorer;
+  /** Null unless fuzzers may find new inputs at any time. */
+  readonly hybrid: HybridPort | null;
+}
+
+interface Pending {
+  readonly result: CommandResult;
+  readonly judged: Promise<CommandResult>;
+}
+
+export class Exploration implements Workload {
+  readonly stagesOut = false;
+  readonly claimsPerResult = true;
+  /** Only a result that an earlier run with --feedback has left unfinished has files. */
+  readonly itemsOf: Workload['itemsOf'];
+  private readonly context: ExplorationContext;
+  /** The attempts whose children are being judged, and which still have their workers. */
+  private readonly pending = new Map<Running, Pending>();
+  /** The items whose results the ledger does not have yet. */
+  private readonly unsubmitted = new Map<string, Deferred>();
+
+  constructor(context: ExplorationContext) {
+    this.context = context;
+    this.itemsOf = context.options.feedback ? FEEDBACK.itemsOf : () => [];
+    context.ledger.onMove = (lease) => this.noteSubmitted(lease);
+  }
+
+  get isIdle(): boolean {
+    return !this.context.explorer.hasDeferred && this.context.hybrid === null;
+  }
+
+  get holdsClaims(): boolean {
+    return this.context.explorer.holdsClaims;
+  }
+
+  outOf(lease: Lease): string {
+    return this.context.explorer.outOf(lease);
+  }
+
+  copyInput(lease: Lease, path: string): Promise<CopiedInput> {
+    return this.context.explorer.copyInput(lease, path);
+  }
+
+  equip(worker: number, assignment: Assignment): Assignment {
+    return this.context.explorer.equip(worker, assignment);
+  }
+
+  judge(loop: WorkLoop, running: Running, result: CommandResult): void {
+    const hasCrashed = findingOf(result, this.context.options) !== null;
+    const { acceptExit } = this.context.options;
+    const listedStatuses = acceptExit === 'any' ? [] : acceptExit;
+    const judged = this.context.explorer.judge({ ...running, result, hasCrashed, listedStatuses });
+    this.pending.set(running, { result, judged });
+    loop.track(
+      judged.then((ended) => {
+        if (this.pending.delete(running)) loop.endAttempt(running, ended);
+      }),
+    );
+  }
+
+  submit(lease: Lease, result: CommandResult, store: () => Promise<void>): Promise<void> {
+    // Long output is synced before its result is submitted, and the next claim need not wait for that.
+    if (hasSpool(result)) return store();
+    this.unsubmitted.set(lease.item, this.unsubmitted.get(lease.item) ?? deferred());
+    return store().finally(() => this.noteSubmitted(lease));
+  }
+
+  private noteSubmitted({ item }: Pick<Lease, 'item'>): void {
+    this.unsubmitted.get(item)?.resolve();
+    this.unsubmitted.delete(item);
+  }
+
+  /** A claim follows the result that freed its worker, so that both share a transaction. */
+  async beforeClaim(): Promise<void> {
+    if (!this.context.hasValidProof()) return;
+    await Promise.all([...this.unsubmitted.values()].map(({ promise }) => promise));
+  }
+
+  tick(loop: WorkLoop): void {
+    const { explorer } = this.context;
+    explorer.tick(loop.gate().holds.has('user'));
+    const adopted = mayWrite(loop.gate()) ? explorer.adoptIfDue() : null;
+    if (adopted !== null) loop.track(adopted);
+    const measured = explorer.measureSeedsIfDue(mayStart(loop.gate()));
+    if (measured !== null) loop.track(measured);
+    this.freeWorkersIfUnproved(loop);
+  }
+
+  /** Children and results are stored only under a valid proof, and workers must not wait for that. */
+  private freeWorkersIfUnproved(loop: WorkLoop): void {
+    if (this.pending.size + this.unsubmitted.size === 0 || this.context.hasValidProof()) return;
+    for (const item of this.unsubmitted.keys()) this.noteSubmitted({ item });
+    for (const [running, { result, judged }] of this.pending) {
+      if (result.released === true) continue;
+      this.pending.delete(running);
+      loop.endAttempt(running, result, judged);
+    }
+  }
+
+  drain(loop: WorkLoop): void {
+    const { explorer, hybrid } = this.context;
+    explorer.drain();
+    if (hybrid !== null) loop.track(hybrid.stop());
+  }
+
+  abort(): void {
+    this.context.explorer.drain(true);
+  }
+}

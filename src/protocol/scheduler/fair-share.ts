@@ -1,0 +1,67 @@
+/**
+ * Spreads few items evenly over the masters [P-195]: while fewer items are open than the job has
+ * workers, a master claims only its share and leaves the rest to the others.
+ *
+ * Not guaranteed: that the others take them. They may have fewer workers, or be silent or leaving,
+ * so the limit ends after a short wait.
+ */
+import type { Clock } from '../../base/ports/clock.ts';
+
+const WAIT_MS_MAX = 2_000;
+/** The wait may cost this fraction of a command's usual duration. */
+const WAIT_SHARE = 1 / 8;
+/** Another master could not claim an item within a shorter wait. */
+const WAIT_MS_MIN = 250;
+
+export interface FairShareContext {
+  readonly clock: Pick<Clock, 'now'>;
+  readonly workers: number;
+  /** The number of masters in the view. */
+  readonly masters: () => number;
+  /** The number of pending and leased items that this master knows of. */
+  readonly open: () => number;
+  /** The usual duration of a command; null until one has ended. */
+  readonly commandMs: () => number | null;
+}
+
+export class FairShare {
+  private readonly context: FairShareContext;
+  /** Since when this master has left items to the others, and its largest share since then. */
+  private wait: { readonly sinceMs: number; readonly share: number } | null = null;
+  private isLimiting = false;
+
+  constructor(context: FairShareContext) {
+    this.context = context;
+  }
+
+  /** True while a worker is idle because the items are left to other masters. */
+  get isWaiting(): boolean {
+    return this.isLimiting;
+  }
+
+  /** How many of the `wanted` leases a master that holds `held` may claim now. */
+  allow(wanted: number, held: number): number {
+    const { clock, workers, masters, open, commandMs } = this.context;
+    const waitMs = Math.min(WAIT_MS_MAX, (commandMs() ?? Infinity) * WAIT_SHARE);
+    const applies = masters() > 1 && waitMs >= WAIT_MS_MIN;
+    const share = applies ? Math.max(1, Math.ceil(open() / masters())) : Infinity;
+    this.isLimiting = false;
+    if (share >= workers) {
+      this.wait = null;
+      return wanted;
+    }
+    const now = clock.now();
+    if (this.wait !== null && now - this.wait.sinceMs >= waitMs) return wanted;
+    if (held < share) return Math.min(wanted, share - held);
+    // A share grows while the masters are still reporting their items.
+    if (this.wait === null || share > this.wait.share) this.wait = { sinceMs: now, share };
+    this.isLimiting = true;
+    return 0;
+  }
+
+  /** Call this when no item can be claimed, so that later items are shared again. */
+  reset(): void {
+    this.wait = null;
+    this.isLimiting = false;
+  }
+}

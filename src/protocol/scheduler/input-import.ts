@@ -1,0 +1,501 @@
+/**
+ * Imports a master's share of the inputs into the ledger: once, or for the life of the job if the
+ * input directory is watched.
+ *
+ * Hosts may list a directory differently, and files come and go during a scan. So each master first
+ * adds the names whose digest assigns them to it. When all have done so, each scans the inputs
+ * again. Usually the digest of this listing shows that it is the one whose shares were added.
+ * Otherwise the master reads all logs and adds the inputs that the selection lacks. Thus every
+ * input that any master sees becomes an item.
+ *
+ * A watched job ends by itself only if `watchIdleMs` is set. After that idle time its import counts
+ * as closed, until a new input arrives. An input that arrives while the masters vote on the end of
+ * the job waits for the outcome.
+ */
+import { boundedText } from '../../base/records/errors.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import { MASTERS_INLINE_MAX, REFUSED_INPUTS_LISTED } from '../../base/records/limits.ts';
+import { isFaultInjected } from '../../base/records/fault-points.ts';
+import type { CorpusPort } from '../../base/ports/corpus.ts';
+import type { EnteredJob, FoundInput, ScanEntry, ScanShare } from '../../base/ports/inputs.ts';
+import {
+  TextsDigest,
+  listingDigest,
+  rankOfRefusal,
+  type ListingReport,
+} from '../../base/records/items/input-share.ts';
+import { shardOf } from '../ledger/rules/ledger.ts';
+import type { NewItem } from '../ledger/rules/requests.ts';
+import type { WorkCounters } from './attempt.ts';
+import type { Ledger } from '../ledger/ledger.ts';
+import type { Selector } from '../ledger/selection/selector.ts';
+import { CorrectedInputs } from '../ledger/selection/corrected-inputs.ts';
+import type { TakenLease } from '../ledger/rules/lease.ts';
+import type { DependenciesContext } from './attempt-dependencies.ts';
+import { RewrittenInputs } from './rewritten-inputs.ts';
+import type { MasterEvent } from '../members/events.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import {
+  NEW_IMPORT,
+  awaitsOthers,
+  isOpen,
+  needsNames,
+  stepImport,
+  type ImportEvent,
+  type ImportState,
+  type Share,
+} from './rules/import.ts';
+import { countsOf } from '../ledger/rules/counts.ts';
+
+export interface ImportContext {
+  readonly corpus: CorpusPort;
+  readonly clock: Clock;
+  readonly ledger: Ledger;
+  readonly counters: WorkCounters;
+  /** If null, a watched job ends only when it is stopped. */
+  readonly watchIdleMs: number | null;
+  readonly emit: (event: MasterEvent) => void;
+  readonly markRefused?: (text: string) => Promise<void>;
+  readonly nudge: () => void;
+  readonly warn?: (text: string) => void;
+  readonly versions?: Pick<DependenciesContext, 'beforeScan'> | undefined;
+  /** True while the masters vote on the end of the job, which forbids new transactions. */
+  readonly isFrozen: () => boolean;
+}
+
+type Counts = Pick<ListingReport, 'found' | 'added'>;
+
+/**
+ * The number of inputs that one request adds to the ledger, so that an import takes few
+ * transactions.
+ */
+export const BATCH = 1024;
+const FROZEN_POLL_MS = 50;
+/** After its second scan, a master waits this long to count the inputs that other masters add. */
+const COUNT_MS = 500;
+/**
+ * Masters without a share take turns to read all logs, because a listing from root may make that
+ * unnecessary.
+ */
+const TURN_MS = 500;
+const TURNS_FOR_ROOT = 8;
+/**
+ * After this time, the files that a watched directory held at the start are stable and have been
+ * found.
+ */
+const WATCHED_MS = 2_000;
+
+export class InputImport {
+  /** The digest of `InputPort.sources`. */
+  readonly sources: string | undefined;
+  /** The digest and counts of the listing that this master has imported. */
+  private listing: ListingReport | undefined;
+  private hasScanned = false;
+  private added = 0;
+  private state: ImportState = NEW_IMPORT;
+  private readonly context: ImportContext;
+  private readonly ending = new AbortController();
+  /** The share to scan next. */
+  private wanted: Share | null = null;
+  private scanning: Promise<boolean> | null = null;
+  /** The number of masters among which the current scan is divided. */
+  private sharers = 1;
+  private batch: FoundInput[] = [];
+  private found = 0;
+  /** True for a name that another master added and that the second scan here has not counted. */
+  private isUncounted: (name: string) => boolean = () => false;
+  private readonly refused = new Set<string>();
+  private readonly corrected: CorrectedInputs;
+  private readonly rewritten: RewrittenInputs;
+  private firstPauseMs: number | null = null;
+  /** True once the initial content of a watched directory is known. */
+  hasWatched = false;
+  /** True if `end` came while a scan, also one that watches, could still have found inputs. */
+  wasCutShort = false;
+  /** The number of items, and since when none of them has been open. */
+  private quiet = { items: -1, sinceMs: 0 };
+
+  private readonly persist = async <T>(step: () => Promise<T>): Promise<T> =>
+    withRetry(this.context.corpus, step);
+
+  private readonly flushForScan: NonNullable<ScanShare['flush']> = (what) =>
+    what === 'all' ? this.flushAll() : this.flush();
+
+  constructor(context: ImportContext) {
+    this.context = context;
+    this.corrected = new CorrectedInputs(context.ledger.inputs);
+    this.rewritten = new RewrittenInputs(context);
+    const sources = context.corpus.sources?.() ?? null;
+    if (sources === null) return;
+    const digest = new TextsDigest();
+    digest.add(sources);
+    this.sources = digest.end();
+  }
+
+  private step(event: ImportEvent): void {
+    this.state = stepImport(this.state, event);
+  }
+
+  /** Call this after the ledger has been read, and before any input is scanned or opened. */
+  enterJob(): void {
+    const { corpus, ledger } = this.context;
+    const refresh = async (): Promise<void> => {
+      if (ledger.owners.masters > 1) await ledger.refresh();
+    };
+    corpus.enterJob?.(enteredJob(ledger.inputs, refresh));
+  }
+
+  /** The fields that this master publishes in its register. */
+  get report(): { readonly sources?: string; readonly listing?: ListingReport } {
+    const { sources, listing } = this;
+    return { ...(sources && { sources }), ...(listing && { listing }) };
+  }
+
+  /** True while more inputs may be added. */
+  get isOpen(): boolean {
+    return isOpen(this.state);
+  }
+
+  /**
+   * True if this master has scanned its share. `rescan` is due once the others have scanned theirs.
+   */
+  get awaitsOthers(): boolean {
+    return awaitsOthers(this.state);
+  }
+
+  /**
+   * True while the names that other masters add must be read for counting, because the listings
+   * differed.
+   */
+  get needsNames(): boolean {
+    return needsNames(this.state);
+  }
+
+  /** Stops scanning, because the job has ended or is stopping. */
+  end(): void {
+    this.wasCutShort ||= this.state.scans > 0 || this.awaitsOthers;
+    this.step({ kind: 'end' });
+    this.ending.abort();
+    this.reportCounts();
+  }
+
+  /** Scans all inputs again, to find names that were in no master's share. */
+  async rescan(): Promise<void> {
+    const share = this.state.scannedShare;
+    if (share === null) return;
+    this.step({ kind: 'second-scan-began' });
+    try {
+      const whole = await this.matchingListing(share);
+      if (whole !== null) this.reportCounts(whole);
+      else if (!this.ending.signal.aborted) await this.addMissing(share);
+    } finally {
+      this.step({ kind: 'scan-ended' });
+      this.context.nudge();
+    }
+  }
+
+  /**
+   * Returns root's listing if it equals the listing here, which shows that the ledger has all these
+   * names.
+   */
+  private async matchingListing({ rank, size }: Share): Promise<ListingReport | null> {
+    const { ledger, clock, corpus } = this.context;
+    const { signal } = this.ending;
+    const digest = listingDigest();
+    const nothing = { rank: 1, size: 1, only: () => false, persist: this.persist };
+    for await (const entry of corpus.scan({ ...nothing, signal, listed: digest.add }))
+      await this.take(entry);
+    const names = digest.end();
+    for (let turns = rank < size ? 0 : TURNS_FOR_ROOT + rank - size; ; turns--) {
+      const { listing } = ledger.owners;
+      if (listing?.names === names) return ledger.isFounder ? listing : { ...listing, added: 0 };
+      if (turns === 0 || signal.aborted) return null;
+      await clock.sleep(TURN_MS, signal);
+    }
+  }
+
+  private async addMissing(share: Share): Promise<void> {
+    const { ledger, clock, corpus } = this.context;
+    await ledger.recoverDeferred();
+    await ledger.catchUp(ledger.owners.knownPositions());
+    const isKnown = ledger.inputs.lookup('selection');
+    const unlisted = ledger.addedInputs.takeNames();
+    const taken = new Set<string>();
+    this.found = 0;
+    const only = (name: string, origin?: string): boolean => {
+      const identity = ledger.inputs.identityOf(name, origin);
+      unlisted.delete(identity);
+      if (isKnown(identity)) this.found += 1;
+      else if (!this.refused.has(name)) taken.add(identity);
+      return taken.has(identity);
+    };
+    const { signal } = this.ending;
+    const { persist } = this;
+    const known = { count: ledger.inputs.count, has: () => false };
+    const digest = listingDigest();
+    const all = { rank: 0, size: 1, signal, only, known, persist, listed: digest.add };
+    for await (const entry of corpus.scan({ ...all, flush: this.flushForScan, overlaps: true })) {
+      if (signal.aborted) return;
+      // The master whose share holds this name has already reported the refusal.
+      const isReported =
+        entry.kind === 'refused' && rankOfRefusal(entry, share.size) !== share.rank;
+      if (!isReported) await this.take(entry);
+    }
+    await this.flushAll();
+    this.found += unlisted.size;
+    this.isUncounted = (name) => !isKnown(name) && !taken.has(name);
+    this.step({ kind: 'counting-began' });
+    void clock.sleep(COUNT_MS, signal).then(() => {
+      const counts = this.counts();
+      if (!signal.aborted) this.listing = { names: digest.end(), shares: 1, ...counts };
+      this.reportCounts(counts);
+    });
+  }
+
+  /**
+   * Scans a share. If a scan is in progress, the new share takes effect at once for a watched
+   * input, and otherwise after that scan. Resolves to false if `end` interrupted the scan.
+   */
+  requestScan(share: Share): Promise<boolean> {
+    this.wanted = share;
+    this.scanning ??= this.run().then(
+      (isWhole) => {
+        this.scanning = null;
+        const { wanted } = this;
+        return wanted === null || !isWhole ? isWhole : this.requestScan(wanted);
+      },
+      (error: unknown) => {
+        this.scanning = null;
+        throw error;
+      },
+    );
+    return this.scanning;
+  }
+
+  private async run(): Promise<boolean> {
+    const { signal } = this.ending;
+    this.step({ kind: 'scan-began' });
+    const { ledger } = this.context;
+    if (this.wanted !== null && this.wanted.rank < this.wanted.size) await ledger.recoverDeferred();
+    try {
+      const beforeScan = this.context.versions?.beforeScan;
+      if (beforeScan !== undefined) await beforeScan(signal);
+      while (this.wanted !== null && !signal.aborted) {
+        const { rank, size } = this.wanted;
+        const digest = listingDigest();
+        const about = {
+          signal,
+          known: knownTo(ledger.inputs, ledger.addedInputs.before),
+          persist: this.persist,
+          listed: digest.add,
+          flush: this.flushForScan,
+          overlaps: size === 1 && ledger.owners.masters > 1,
+        };
+        await this.scanShare({ rank, size, ...about });
+        this.noteShare({ rank, size }, digest.end());
+        if (size > 1 && !isFaultInjected('no-second-scan'))
+          this.step({ kind: 'share-scanned', share: { rank, size } });
+      }
+      if (this.state.scannedShare === null) this.reportCounts();
+      return !signal.aborted;
+    } finally {
+      this.step({ kind: 'scan-ended' });
+      this.context.nudge();
+    }
+  }
+
+  private noteShare({ rank, size }: Share, names: string): void {
+    const { found, added, hasScanned } = this;
+    this.hasScanned = true;
+    if (hasScanned || rank >= size || this.ending.signal.aborted) return;
+    // A listing with refusals is not published, because another host may be able to read those
+    // inputs.
+    if (size === 1 || this.refused.size === 0) this.listing = { names, shares: size, found, added };
+  }
+
+  /** A watching scan rereads `rank` and `size`, so changing them switches it to another share. */
+  private async scanShare(
+    scan: Omit<ScanShare, 'rank' | 'size'> & {
+      rank: number;
+      size: number;
+      readonly signal: AbortSignal;
+    },
+  ): Promise<void> {
+    this.wanted = null;
+    this.sharers = scan.size;
+    for await (const entry of this.context.corpus.scan(scan)) {
+      if (scan.signal.aborted) return;
+      await this.take(entry);
+      if (entry.kind !== 'pause' || this.wanted === null) continue;
+      // The cast undoes the narrowing to null: `requestScan` may have assigned the field during the
+      // await.
+      const { rank, size } = this.wanted as Share;
+      this.wanted = null;
+      scan.rank = rank;
+      scan.size = size;
+    }
+    if (!scan.signal.aborted)
+      await this.flushAll(scan.size > 1 ? { rank: scan.rank, size: scan.size } : undefined);
+  }
+
+  private async take(entry: ScanEntry): Promise<void> {
+    const { counters, emit } = this.context;
+    if (entry.kind === 'pause') return this.pause();
+    await this.reopen();
+    if (entry.kind === 'input') {
+      if (entry.input.isRewritten === true) {
+        const item = newItemOf(entry.input);
+        if (!this.rewritten.admits(item)) return;
+        const again = await this.rewritten.note(item);
+        counters.imported += again;
+      }
+      this.found += 1;
+      this.batch.push(entry.input);
+      if (this.batch.length >= BATCH) await this.flush();
+      return;
+    }
+    if (this.refused.size === 0) await this.context.markRefused?.(`${entry.name}: ${entry.text}`);
+    this.refused.add(entry.name);
+    counters.refusedInputs += 1;
+    if (counters.refused.length < REFUSED_INPUTS_LISTED)
+      counters.refused.push({ name: boundedText(entry.name), reason: boundedText(entry.text) });
+    emit({ kind: 'refused-input', name: entry.name, text: entry.text });
+  }
+
+  private async flush(): Promise<void> {
+    const { ledger, counters, nudge } = this.context;
+    const items = this.batch.map(newItemOf);
+    this.batch = [];
+    if (items.length === 0) return;
+    for (const part of inWritingOrder(ledger.inputs.noteKept(items), ledger, this.sharers)) {
+      const { added, again } = await ledger.add(part, this.ending.signal);
+      counters.imported += added + again;
+      this.added += added;
+    }
+    await this.removeFailures(await this.corrected.withdrawFailed(items));
+    nudge();
+  }
+
+  /** Also selects the finished items, which costs least once all inputs of the share are found. */
+  private async flushAll(share?: Share): Promise<void> {
+    await this.flush();
+    await this.context.ledger.inputs.kept.write(share);
+    this.context.nudge();
+  }
+
+  private async removeFailures(withdrawn: readonly TakenLease[]): Promise<void> {
+    const { corpus } = this.context;
+    await Promise.all(
+      withdrawn.map(async ({ item, token }) => corpus.supersede?.(item, token + 1)),
+    );
+  }
+
+  /**
+   * What all masters found and added. For a watched input, what this master did since its last
+   * report.
+   */
+  private counts(): Counts {
+    const { addedInputs } = this.context.ledger;
+    const late = [...addedInputs.takeNames()].filter(this.isUncounted);
+    this.isUncounted = () => false;
+    return { found: this.found + late.length, added: addedInputs.takeCount() };
+  }
+
+  private reportCounts(known?: Counts): void {
+    const { report } = this.state;
+    this.step({ kind: 'reported' });
+    if (report === 'made') return;
+    const counted = this.counts();
+    const { found, added } = known ?? counted;
+    this.context.emit({ kind: 'imported', found, added });
+    this.found = 0;
+  }
+
+  private async pause(): Promise<void> {
+    const { ledger, clock, watchIdleMs } = this.context;
+    this.firstPauseMs ??= clock.now();
+    if (this.batch.length > 0) await this.flush();
+    await ledger.inputs.kept.write();
+    if (this.isOpen) await this.rewritten.follow();
+    // An idle import may be frozen at any moment, and then must not write.
+    if (this.isOpen) await this.removeFailures(await this.rewritten.withdrawFailed());
+    this.step({ kind: 'paused', hasFound: this.found > 0 });
+    this.reportCounts();
+    const { items, pending, leased, committing } = ledger.counts();
+    const now = clock.now();
+    this.hasWatched = now - this.firstPauseMs >= WATCHED_MS && !this.ending.signal.aborted;
+    if (items !== this.quiet.items || pending + leased + committing > 0)
+      this.quiet = { items, sinceMs: now };
+    const isIdle = watchIdleMs !== null && now - this.quiet.sinceMs >= watchIdleMs;
+    this.step({ kind: 'watch', watch: isIdle ? 'idle' : 'active' });
+    if (isIdle) this.context.nudge();
+  }
+
+  private async reopen(): Promise<void> {
+    const { isFrozen, clock } = this.context;
+    while (isFrozen() && !this.ending.signal.aborted) await clock.sleep(FROZEN_POLL_MS);
+    this.step({ kind: 'watch', watch: 'active' });
+  }
+}
+
+/**
+ * Splits a batch by shard, so that the masters of a large view write to different shards at each
+ * moment. A master that wrote to all at once would hold their locks while it reads all their logs,
+ * and no other master could claim an item meanwhile.
+ */
+const inWritingOrder = (
+  items: readonly NewItem[],
+  ledger: Ledger,
+  sharers: number,
+): (readonly NewItem[])[] => {
+  const { rank, masters } = ledger.owners;
+  if (masters <= MASTERS_INLINE_MAX) return [items];
+  const shards = ledger.states().length;
+  return Array.from({ length: sharers }, (_, turn) =>
+    items.filter(({ item }) => shardOf(item, shards) % sharers === (rank + turn) % sharers),
+  );
+};
+
+/**
+ * Describes the `count` items that earlier runs added. Their identities are loaded on first use.
+ */
+export const knownTo = (inputs: Selector, count: number): NonNullable<ScanShare['known']> => {
+  let isKnown: ((identity: string) => boolean) | undefined;
+  const has = (name: string, origin?: string): boolean =>
+    (isKnown ??= inputs.lookup('job'))(inputs.identityOf(name, origin));
+  return { count, has };
+};
+
+export const enteredJob = (inputs: Selector, refresh?: () => Promise<void>): EnteredJob => ({
+  selection: inputs.selection,
+  ...inputs.identity,
+  countSelected: async () => {
+    await refresh?.();
+    const { items, earlier = 0 } = countsOf(inputs.states);
+    return items - earlier;
+  },
+  files: {
+    versionsOf: (identity, now) => inputs.versionsOf(identity, now),
+    ...(refresh === undefined ? {} : { refresh }),
+  },
+});
+
+export const newItemOf = ({ id, name, bytes, ...found }: FoundInput): NewItem => ({
+  item: found.key ?? id,
+  name,
+  bytes,
+  parent: null,
+  adopted: false,
+  isNamed: name !== null && found.oncePerContent !== true,
+  ...(found.key === undefined ? {} : { content: id }),
+  ...(found.origin === undefined ? {} : { origin: found.origin }),
+  ...(found.stored === undefined ? {} : { stored: found.stored }),
+  ...(found.modifiedNs === undefined ? {} : { modifiedNs: found.modifiedNs }),
+  ...(found.inode === undefined ? {} : { inode: found.inode }),
+  ...(found.watchedNs === undefined ? {} : { watchedNs: found.watchedNs }),
+  ...(found.unhashed === undefined ? {} : { unhashed: found.unhashed }),
+  ...(found.isFinished === undefined ? {} : { isFinished: found.isFinished }),
+  ...(found.parameters === undefined ? {} : { parameters: found.parameters }),
+  ...(found.position === undefined ? {} : { position: found.position }),
+  ...(found.from === undefined ? {} : { from: found.from }),
+});

@@ -1,0 +1,185 @@
+/**
+ * Follows the calls of one map in the ledger, and reads their stored outcomes.
+ *
+ * Guarantee: a result is reported only if its record and its file have the digests that the ledger
+ * has decided for. A call whose result is lost runs once more.
+ */
+import type { Ledger } from '../ledger/ledger.ts';
+import type { NewItem } from '../ledger/rules/requests.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { MapOutcome } from '../../base/ports/map-calls.ts';
+import type { ResultPort, StoredResults } from '../../base/ports/results.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { ItemState } from '../../base/records/items/item.ts';
+import { THREW } from '../../base/records/items/map-call.ts';
+import { inlineBytesOf, parseInlineResult, type Result } from '../../base/records/result.ts';
+
+export interface FollowerContext {
+  readonly ledger: Ledger;
+  readonly clock: Clock;
+  /** Its policy retries the reads of `stored`. */
+  readonly corpus: ResultPort;
+  readonly stored: StoredResults;
+  /** How long a stored file may stay invisible. */
+  readonly patienceMs: number;
+  readonly isEarlierFailure: (state: ItemState) => boolean;
+  /** Makes calls pending that are absent, withdrawn or have failed in an earlier run. */
+  readonly add: (items: readonly NewItem[]) => Promise<void>;
+  /** Makes a finished call pending. */
+  readonly repeat: (item: NewItem) => Promise<void>;
+}
+
+interface OpenCall {
+  readonly index: number;
+  readonly item: NewItem;
+  /** The ending whose files this host has not found yet. */
+  unseen?: { readonly ending: string; readonly sinceMs: number; dueMs: number };
+  wasRepeated?: true;
+  /** What `readAhead` has found of the result with this token. */
+  ahead?: { readonly token: number; readonly outcome: MapOutcome | null };
+}
+
+/** A poll reads a log only if a member has reported a new transaction. */
+const POLL_MS_MIN = 5;
+const POLL_MS_MAX = 100;
+const UNSEEN_POLL_MS_MAX = 2_000;
+/** Calls start in order, so a poll stops after this many that have no outcome yet. */
+const WAITING_MAX = 512;
+/** These keep the outcomes of one poll within a line of the agent's protocol. */
+const OUTCOMES_MAX = 256;
+const CHARACTERS_MAX = 128 * 1024;
+const READS_AT_ONCE = 16;
+
+const textOf = (record: Result | null, stream: 'stdout' | 'stderr'): string =>
+  record === null ? '' : inlineBytesOf(record[stream]).toString();
+
+export class MapFollower {
+  private readonly context: FollowerContext;
+  private readonly open: Set<OpenCall>;
+
+  constructor(items: readonly NewItem[], context: FollowerContext) {
+    this.context = context;
+    this.open = new Set(items.map((item, index) => ({ index, item })));
+  }
+
+  async next(signal: AbortSignal): Promise<MapOutcome[]> {
+    const { ledger, clock } = this.context;
+    for (let pollMs = POLL_MS_MIN; !signal.aborted; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+      const unread = ledger.owners.behind(true);
+      if (unread !== null) await ledger.catchUp(unread);
+      const outcomes = await this.poll();
+      if (outcomes.length > 0) return outcomes;
+      await clock.sleep(pollMs, signal);
+    }
+    return [];
+  }
+
+  /** Reads the results of the next done calls several at a time. */
+  private async readAhead(): Promise<void> {
+    const { ledger, corpus } = this.context;
+    const reads: (() => Promise<void>)[] = [];
+    let count = 0;
+    for (const call of this.open) {
+      if (++count > OUTCOMES_MAX) break;
+      const state = call.ahead === undefined ? ledger.item(call.item.item) : null;
+      if (state?.phase !== 'done') continue;
+      reads.push(async () => {
+        const outcome = await withRetry(corpus, () => this.resultOf(call, state));
+        call.ahead = { token: state.grants, outcome };
+      });
+    }
+    while (reads.length > 0)
+      await Promise.all(reads.splice(0, READS_AT_ONCE).map((read) => read()));
+  }
+
+  private async poll(): Promise<MapOutcome[]> {
+    await this.readAhead();
+    const { ledger, isEarlierFailure, add } = this.context;
+    const outcomes: MapOutcome[] = [];
+    const absent: NewItem[] = [];
+    let waiting = 0;
+    let characters = 0;
+    for (const call of this.open) {
+      const state = ledger.item(call.item.item);
+      if (state === null || state.phase === 'withdrawn' || isEarlierFailure(state)) {
+        absent.push(call.item);
+        continue;
+      }
+      const isOpen = state.phase === 'pending' || state.phase === 'leased';
+      const outcome = isOpen ? null : await this.outcomeOf(call, state);
+      if (outcome === null) waiting += 1;
+      else {
+        this.open.delete(call);
+        outcomes.push(outcome);
+        characters += outcome.stdout.length + (outcome.failure?.stderr.length ?? 0);
+      }
+      if (waiting >= WAITING_MAX || outcomes.length >= OUTCOMES_MAX) break;
+      if (characters >= CHARACTERS_MAX) break;
+    }
+    if (absent.length > 0) await add(absent);
+    return outcomes;
+  }
+
+  /** Null while this host does not see the files, and if the call runs again. */
+  private async outcomeOf(call: OpenCall, state: ItemState): Promise<MapOutcome | null> {
+    const { clock, corpus, patienceMs } = this.context;
+    const { ahead } = call;
+    if (state.phase === 'done' && ahead?.token === state.grants && ahead.outcome !== null)
+      return ahead.outcome;
+    const nowMs = clock.now();
+    const ending = `${state.phase} ${state.grants}`;
+    if (call.unseen?.ending !== ending) call.unseen = { ending, sinceMs: nowMs, dueMs: nowMs };
+    if (nowMs < call.unseen.dueMs) return null;
+    const waitedMs = nowMs - call.unseen.sinceMs;
+    call.unseen.dueMs = nowMs + Math.min(waitedMs, UNSEEN_POLL_MS_MAX);
+    const isOverdue = waitedMs >= patienceMs;
+    if (state.phase === 'failed')
+      return withRetry(corpus, () => this.failureOf(call, state, isOverdue));
+    const outcome = await withRetry(corpus, () => this.resultOf(call, state));
+    // The publication of a committing item is still to come, by its owner or by a successor.
+    if (outcome === null && isOverdue && state.phase === 'done') await this.repeat(call, state);
+    return outcome;
+  }
+
+  private async resultOf(
+    { index, item: { item } }: OpenCall,
+    { sealed, record: digest }: ItemState,
+  ): Promise<MapOutcome | null> {
+    const { stored } = this.context;
+    const record =
+      sealed === undefined ? await stored.result(item, digest) : parseInlineResult(sealed);
+    if (record === null) return null;
+    const outcome = { index, stdout: textOf(record, 'stdout') };
+    const [file] = record.files;
+    if (file === undefined) return outcome;
+    const path = await stored.pathOf(file);
+    return path === null ? null : { ...outcome, file: { path, sha256: file.sha256 } };
+  }
+
+  private async failureOf(
+    { index, item: { item } }: OpenCall,
+    { reason, grants }: ItemState,
+    isOverdue: boolean,
+  ): Promise<MapOutcome | null> {
+    const hasRecord = reason.startsWith(THREW);
+    const record = hasRecord ? await this.context.stored.failure(item, grants) : null;
+    if (hasRecord && record === null && !isOverdue) return null;
+    const failure = { reason, stderr: textOf(record, 'stderr') };
+    return { index, stdout: textOf(record, 'stdout'), failure };
+  }
+
+  private async repeat(call: OpenCall, { grants }: ItemState): Promise<void> {
+    const { ledger, repeat } = this.context;
+    // Another member may have repeated the call while this one has looked for the files.
+    if (ledger.item(call.item.item)?.grants !== grants) return;
+    if (call.wasRepeated === true)
+      throw new FlockstepError(
+        'E_RECORD',
+        `${call.item.name}: its result is missing or damaged in the output directory, ` +
+          'although the call has run again; all members need the same output directory',
+      );
+    call.wasRepeated = true;
+    await repeat(call.item);
+  }
+}

@@ -1,0 +1,82 @@
+/** The options that say how a master runs items and judges their attempts, with their defaults. */
+import type { ExploreOptions } from '../../base/records/exploration/options.ts';
+import type { MaxFailures } from '../../base/records/failure-limit.ts';
+import type { FailureCause } from '../../base/records/items/item.ts';
+import type { ItemNeeds } from '../../base/records/items/needs.ts';
+import { STREAM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
+
+export interface TaskOptions {
+  readonly workers: number;
+  /** Command and arguments with {} {id} {out} placeholders. */
+  readonly command: readonly string[];
+  /** Stands for {} in `command`, as with `xargs -I`. Braces then have no meaning. */
+  readonly placeholder?: string;
+  /** The directory in which each command starts, with placeholders. It is made if absent. */
+  readonly workdir?: string;
+  /** With `workdir`: the working directory of the master, which need not be given. */
+  readonly here?: string;
+  /** The paths that each command writes, with placeholders. */
+  readonly makes?: readonly string[];
+  /** The job has one item, so a path of `makes` needs no placeholder to be its own. Only the command line sets it. */
+  readonly hasOneItem?: boolean;
+  /** What `{rel}` leaves out of an input's name. Only the command line sets it. */
+  readonly inputPrefixes?: readonly string[];
+  /** With these, `makes` is expanded for finished items. Only the command line sets them. */
+  readonly items?: 'files' | 'values' | 'results';
+  readonly input?: string;
+  /** The absolute path for each name of `--with`. Only the command line sets it. */
+  readonly shared?: Readonly<Record<string, string>>;
+  /** Environment variables that commands inherit, and that an item's values never override. */
+  readonly inherited?: ReadonlySet<string>;
+  /** Adopt files that a command leaves in {out} as items. */
+  readonly feedback: boolean;
+  /** Judges those files on this host, and adopts only some. Requires `feedback`. */
+  readonly explore?: ExploreOptions;
+  readonly timeoutMs: number;
+  /** The time limits that an item gets in turn, each after an attempt that ran out of time. */
+  readonly laterTimeoutsMs?: readonly number[];
+  /** The memory of a command. An item gets the next value after an attempt that ran out of it. */
+  readonly memoryPerItemBytes?: readonly number[];
+  /**
+   * What the running commands of this master may have of `memoryPerItemBytes` together. Default for
+   * several values: the memory that is available on the host. For one, only `workers` limits them.
+   */
+  readonly memoryCapacityBytes?: number;
+  /** Ends a command that takes more than its memory. By default it is named in a warning. */
+  readonly enforceMemory?: boolean;
+  /** Bytes kept of each output stream of one attempt. */
+  readonly outputBytesMax: number;
+  readonly maxAttempts: number;
+  /** The exit statuses and causes after which an item gets another attempt. Default: all. */
+  readonly retryOn?: readonly (number | FailureCause)[];
+  /** The waits before the second attempt, the third and so on. The last value repeats. */
+  readonly retryDelaysMs?: readonly number[];
+  /** Exit statuses that count as success besides 0. 'any' accepts every status, not signals. */
+  readonly acceptExit: readonly number[] | 'any';
+  /** Stops the job once this many items have failed permanently. By default there is no limit. */
+  readonly maxFailures?: MaxFailures;
+  /**
+   * Time limit of this master: it starts no item that might not finish in time, and the job stays
+   * resumable. `why` describes the limit to the user. By default the master runs until the job is
+   * done.
+   */
+  readonly maxTime?: { readonly ms: number; readonly why: string };
+  /** The time between TERM and KILL for a command. Default: 2 s. */
+  readonly killGraceMs?: number;
+  /** An item fails once `maxTime` has ended this many attempts that had all of it. 0: never. */
+  readonly maxInterruptions: number;
+  /** The resources and time limits of single items. */
+  readonly needs?: ItemNeeds;
+  /** With watched inputs, ends the job after it has been idle for this long [P-152]. */
+  readonly watchIdleMs?: number | null;
+}
+
+/** The default of `workers` depends on the host, and `command` has none. */
+export const TASK_DEFAULTS = {
+  feedback: false,
+  timeoutMs: 0,
+  outputBytesMax: STREAM_BYTES_MAX_DEFAULT,
+  maxAttempts: 3,
+  acceptExit: [0],
+  maxInterruptions: 3,
+} as const satisfies Omit<TaskOptions, 'workers' | 'command'>;

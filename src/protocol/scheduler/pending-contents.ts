@@ -1,0 +1,101 @@
+/**
+ * Opens the inputs of leases. Another master may have stored an input that this host does not see
+ * yet. Such a lease waits here, while the workers run other items.
+ *
+ * Guarantee: a lease waits for as long as its input may stay invisible, and stops at the first poll
+ * after it is no longer held. Not guaranteed: that the input appears by then, because a late file
+ * cannot be distinguished from a lost one.
+ */
+import type { Clock } from '../../base/ports/clock.ts';
+import type { InputPort, OpenedContent } from '../../base/ports/inputs.ts';
+import { openedItemOf } from '../ledger/rules/requests.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { textOfValues } from '../../base/records/items/values.ts';
+import type { Lease } from '../ledger/ledger.ts';
+
+const POLL_MS_MIN = 50;
+const POLL_MS_MAX = 1_000;
+/**
+ * With this many waiting leases the master stops claiming, because other hosts may see the inputs.
+ */
+const WAITING_MAX = 256;
+
+/** `over` means that the lease is no longer held, or that the master starts nothing more. */
+export type ContentVisibility = 'seen' | 'over' | { readonly lost: string };
+
+/** A live master may lag by the member TTL, and so may the files that it has stored. */
+export const contentTimeoutMs = (memberTtlMs: number): number =>
+  Math.max(VISIBILITY_TIMEOUT_MS, memberTtlMs);
+
+export class PendingContents {
+  private readonly corpus: InputPort;
+  private readonly clock: Clock;
+  private readonly timeoutMs: number;
+  private waiting = 0;
+  private readonly prefetched = new WeakMap<Lease, Promise<OpenedContent>>();
+
+  constructor(
+    { corpus, clock }: { readonly corpus: InputPort; readonly clock: Clock },
+    timeoutMs: number,
+  ) {
+    this.corpus = corpus;
+    this.clock = clock;
+    this.timeoutMs = timeoutMs;
+  }
+
+  get isFull(): boolean {
+    return this.waiting >= WAITING_MAX;
+  }
+
+  /** Opens inputs while other commands run, so that the next commands start without delay. */
+  prefetch(leases: readonly Lease[]): void {
+    for (const lease of leases) {
+      if (this.prefetched.has(lease)) continue;
+      const opened = this.openNow(lease);
+      // `open` reports the error when the lease is started.
+      opened.catch(() => undefined);
+      this.prefetched.set(lease, opened);
+    }
+  }
+
+  open(lease: Lease): Promise<OpenedContent> {
+    const opened = this.prefetched.get(lease);
+    this.prefetched.delete(lease);
+    if (opened === undefined || this.corpus.hasChanged === undefined)
+      return opened ?? this.openNow(lease);
+    // The lease may have waited behind a slow command.
+    return opened.then(async (found) =>
+      (await this.corpus.hasChanged?.(found)) ? this.openNow(lease) : found,
+    );
+  }
+
+  /** An item that consists of values has no file, so its text takes the place of the path. */
+  private async openNow(lease: Lease): Promise<OpenedContent> {
+    // The item of a step gets its path with its stage.
+    const text = lease.from === undefined ? textOfValues(lease.parameters) : '';
+    return text === null ? this.corpus.open(openedItemOf(lease)) : { path: text };
+  }
+
+  async await(lease: Lease, isOver: () => boolean): Promise<ContentVisibility> {
+    const { corpus, clock, timeoutMs } = this;
+    const sinceMs = clock.now();
+    this.waiting += 1;
+    try {
+      for (let pollMs = POLL_MS_MIN; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+        await clock.sleep(pollMs);
+        if (isOver()) return 'over';
+        const opened = await corpus.open(openedItemOf(lease));
+        if (!('unseen' in opened)) return 'seen';
+        const waitedMs = clock.now() - sinceMs;
+        if (waitedMs >= timeoutMs)
+          return {
+            lost: `${opened.unseen} does not exist, or does not show here in ${seconds(waitedMs)}`,
+          };
+      }
+    } finally {
+      this.waiting -= 1;
+    }
+  }
+}
+
+const seconds = (ms: number): string => `${Math.round(ms / 1000)} s`;

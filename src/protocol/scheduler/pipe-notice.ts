@@ -1,0 +1,32 @@
+/**
+ * Names the first done item whose script may have hidden a failure: a pipe has the exit status of
+ * its last program, so the only sign of an earlier one's failure is its message.
+ */
+import { scriptsIn } from '../../base/template/shell/invocation.ts';
+import { Scanner } from '../../base/template/shell/scanner.ts';
+import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
+import { lastOutputLine } from './attempt.ts';
+
+export const hasUncheckedPipe = (argv: readonly string[]): boolean =>
+  argv.some((word) => word.includes('|')) &&
+  !argv.some((word) => /pipefail|PIPESTATUS/i.test(word)) &&
+  scriptsIn(argv).some(({ index, shell }) => {
+    const scanner = new Scanner(argv[index] ?? '', shell);
+    scanner.scan();
+    return scanner.commands.some(({ isPiped }) => isPiped);
+  });
+
+/** Returns the function to call for each command that has succeeded. */
+export const pipeNotice = (
+  warn: ((text: string) => void) | undefined,
+): ((assignment: Assignment, result: CommandResult) => void) => {
+  let hasWarned = false;
+  return ({ name, item, argv }, result) => {
+    if (hasWarned || result.stderr.bytes === 0 || !hasUncheckedPipe(argv)) return;
+    hasWarned = true;
+    warn?.(
+      `${name ?? item} is done, but wrote to standard error (${lastOutputLine(result)}); ` +
+        'a pipe hides the failure of all but its last program, unless you write bash -o pipefail -c',
+    );
+  };
+};

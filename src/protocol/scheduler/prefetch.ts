@@ -1,0 +1,132 @@
+/**
+ * Decides how many leases a master claims before its workers need them: many while commands are
+ * quick, and none while they take far longer than a claim or few items are left, so that the last
+ * items go to whichever master is free.
+ */
+import type { Clock } from '../../base/ports/clock.ts';
+
+/** The interval between ledger transactions while leases are queued. Longer on a shared server. */
+const BATCH_MS = { local: 300, server: 2_000 };
+/** The queue covers two batch intervals or the duration of this many claims, whichever is longer. */
+const CLAIMS_COVERED = 4;
+/** A worker waits for its claim on a server only if that costs less than this part of a command. */
+const CLAIM_SHARE = 1 / 100;
+const LEASES_MAX = 256;
+/** Limits the queue at first, because a few results say little about the other commands. */
+const LEASES_PER_RESULT = 16;
+/** The queue is stuck if no lease has left it for this time and this many average commands. */
+const STUCK_MS = 500;
+const STUCK_COMMANDS = 2;
+const PAUSE_MS = 1_000;
+/**
+ * If commands are slow, the last items are not prefetched: this many for each worker. That covers
+ * the age of the count of pending items.
+ */
+const LAST_ROUNDS = 3;
+/** About the time that a released item needs to start on another master. */
+const HANDOVER_MS = 1_000;
+
+export interface PrefetchContext {
+  readonly clock: Pick<Clock, 'now'>;
+  readonly workers: number;
+  readonly asksServer: () => boolean;
+  readonly isDisabled: boolean;
+  /** The number of masters in the view. */
+  readonly masters: () => number;
+  /** The number of items that no master has claimed. */
+  readonly pending: () => number;
+}
+
+export class Prefetch {
+  private readonly context: PrefetchContext;
+  private results = 0;
+  /** The average duration of commands, with outliers clamped. It sizes the lease queue. */
+  private averageMs = 1_000;
+  /** The same without clamping, which tells commands of seconds from those of hours. */
+  private unclampedMs = 0;
+  private claimMs = 0;
+  private dequeuedAtMs = 0;
+  private pausedUntilMs = Number.NEGATIVE_INFINITY;
+
+  constructor(context: PrefetchContext) {
+    this.context = context;
+  }
+
+  noteResult(durationMs: number): void {
+    this.results += 1;
+    // One command of an hour must not outweigh the next hundred.
+    const countedMs = Math.min(durationMs, 2 * this.horizonMs);
+    const weight = Math.min(this.results, 16);
+    this.averageMs += (countedMs - this.averageMs) / weight;
+    this.unclampedMs += (durationMs - this.unclampedMs) / weight;
+  }
+
+  noteClaim(durationMs: number): void {
+    this.claimMs += (durationMs - this.claimMs) / 4;
+  }
+
+  noteDequeued(): void {
+    this.dequeuedAtMs = this.context.clock.now();
+  }
+
+  /** Stops prefetching for a moment, because another master has idle workers. */
+  pause(): void {
+    this.pausedUntilMs = this.context.clock.now() + PAUSE_MS;
+  }
+
+  /** Stops prefetching until the next command has ended. */
+  reset(): void {
+    this.results = 0;
+  }
+
+  /** True if the queued leases wait behind slow commands, while other masters could run them. */
+  get isStuck(): boolean {
+    const { clock, masters } = this.context;
+    return masters() > 1 && clock.now() - this.dequeuedAtMs >= this.stuckMs;
+  }
+
+  private get stuckMs(): number {
+    return Math.max(STUCK_MS, STUCK_COMMANDS * this.averageMs);
+  }
+
+  /** The usual duration of a command; null until one has ended. */
+  get commandMs(): number | null {
+    return this.results === 0 ? null : this.averageMs;
+  }
+
+  /** How many queued leases the workers here start sooner than an idle master could. */
+  get nearCount(): number {
+    return Math.floor((this.context.workers * HANDOVER_MS) / Math.max(this.averageMs, 1));
+  }
+
+  get batchMs(): number {
+    return BATCH_MS[this.context.asksServer() ? 'server' : 'local'];
+  }
+
+  private get horizonMs(): number {
+    return Math.max(2 * this.batchMs, CLAIMS_COVERED * this.claimMs);
+  }
+
+  /** The leases that the workers need within the horizon. */
+  private get neededCount(): number {
+    const { workers, asksServer } = this.context;
+    const rounds = this.horizonMs / Math.max(this.averageMs, 1);
+    if (rounds >= 1) return workers * Math.floor(rounds);
+    const isClaimCostly = asksServer() && this.claimMs > CLAIM_SHARE * this.unclampedMs;
+    // A lease behind a longer command would only be released again.
+    return isClaimCostly && this.unclampedMs < this.stuckMs ? Math.ceil(workers * rounds) : 0;
+  }
+
+  /** How many leases to hold in addition to those for free slots. */
+  leaseCount(): number {
+    const { clock, workers, masters, pending } = this.context;
+    if (this.context.isDisabled) return 0;
+    if (this.results === 0 || clock.now() < this.pausedUntilMs) return 0;
+    const wanted = Math.min(LEASES_MAX, LEASES_PER_RESULT * this.results, this.neededCount);
+    // Counting the pending items visits every shard, and this runs several times for each item.
+    if (wanted === 0 || masters() === 1) return wanted;
+    const lastCount = this.averageMs < HANDOVER_MS ? 0 : LAST_ROUNDS * workers * masters();
+    const spare = Math.max(0, pending() - lastCount);
+    return Math.min(wanted, Math.floor(spare / (2 * masters())));
+  }
+}

@@ -1,0 +1,58 @@
+/**
+ * Decides whether a failed attempt gets another one, when, and with which resources.
+ *
+ * Guarantee: a list reaches its last value whatever `maxAttempts` and `retryOn` say, because an
+ * attempt that leads to the next value counts against neither.
+ */
+import type { CommandResult } from '../../base/ports/workers.ts';
+import type { FailureCause, Lease } from '../../base/records/items/item.ts';
+import { stepOf } from '../../base/records/items/needs.ts';
+import { stepsOf, type LimitOptions } from './attempt-limits.ts';
+import type { TaskOptions } from './options.ts';
+
+export interface Retry {
+  /** The item has failed for good if it has had this many attempts. */
+  readonly limit: number;
+  /** 0 if the next attempt need not wait. */
+  readonly delayMs: number;
+  /** Present if the next attempt gets the next value of a list. */
+  readonly exhausted?: NonNullable<Lease['exhausted']>;
+}
+
+export interface Failed {
+  /** Null if the command is not to blame, so that `retryOn` does not apply. */
+  readonly cause?: FailureCause | null;
+  readonly result?: Pick<CommandResult, 'exitStatus' | 'exceededMemory'>;
+}
+
+type Options = LimitOptions & Pick<TaskOptions, 'maxAttempts' | 'retryOn' | 'retryDelaysMs'>;
+
+export const NO_RETRY: Retry = { limit: 1, delayMs: 0 };
+
+const isChosen = ({ cause = null, result }: Failed, { retryOn }: Options): boolean =>
+  retryOn === undefined ||
+  cause === null ||
+  retryOn.includes(cause) ||
+  (cause === 'exit' && retryOn.includes(result?.exitStatus ?? -1));
+
+export const retryOf = (
+  lease: Pick<Lease, 'attempts' | 'parameters' | 'exhausted'>,
+  failed: Failed,
+  options: Options,
+): Retry => {
+  const { attempts, exhausted = {} } = lease;
+  const { cause, result } = failed;
+  const delayMs = Math.ceil(stepOf(options.retryDelaysMs ?? [], attempts - 1));
+  if (cause === 'memory' || cause === 'timeout') {
+    const { length } = stepsOf(lease, options)[cause];
+    const next = (exhausted[cause] ?? 0) + 1;
+    if (next < length)
+      return { limit: attempts + 1, delayMs, exhausted: { ...exhausted, [cause]: next } };
+    // The kernel may have killed the command for the memory that another one took.
+    const isOwnLimit = cause === 'timeout' || result?.exceededMemory === true;
+    if (length > 1 && isOwnLimit) return NO_RETRY;
+  }
+  if (!isChosen(failed, options)) return NO_RETRY;
+  const limit = options.maxAttempts + (exhausted.memory ?? 0) + (exhausted.timeout ?? 0);
+  return attempts < limit ? { limit, delayMs } : { limit, delayMs: 0 };
+};

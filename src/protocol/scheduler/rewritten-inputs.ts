@@ -1,0 +1,153 @@
+/**
+ * Makes the last content of a watched file the one that counts. An earlier content that has failed,
+ * such as half an upload, is withdrawn, and one that comes back runs again.
+ *
+ * A command that writes to its own input would run for ever. Who has written a file is unknown, so
+ * only a few changes in a row run that came during or just after a command on that file.
+ */
+import type { Ledger } from '../ledger/ledger.ts';
+import type { TakenLease } from '../ledger/rules/lease.ts';
+import type { NewItem } from '../ledger/rules/requests.ts';
+import { isSelected } from '../ledger/rules/selection.ts';
+import { CorrectedInputs } from '../ledger/selection/corrected-inputs.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+
+const CHANGES_IN_A_ROW_MAX = 3;
+/** Covers the two polls that find a change, and the shortest attribute cache of NFS. */
+const JUST_AFTER_MS = 6_000;
+const FILES_NAMED_MAX = 3;
+
+interface Context {
+  readonly ledger: Ledger;
+  readonly clock: Pick<Clock, 'now' | 'wall'>;
+  readonly warn?: (text: string) => void;
+}
+
+/** The changes of one file that its commands may have made. */
+interface Series {
+  changes: number;
+  /** The keys of its contents that have not been seen to end. */
+  readonly open: Set<string>;
+  /** When one of them was last seen to run or to have ended. */
+  ranAtMs: number;
+  ranAtWallMs: number;
+}
+
+export class RewrittenInputs {
+  private readonly context: Context;
+  private readonly ledger: Ledger;
+  private readonly series = new Map<string | null, Series>();
+  /** The entries of `series` that have open contents. */
+  private readonly followed = new Set<Series>();
+  private readonly named = new Set<string | null>();
+  /** The last content of each file that has changed, by the file's name. */
+  private readonly latest = new Map<string | null, NewItem>();
+  /** The number of failed items when they were last compared with `latest`. */
+  private failed = 0;
+
+  constructor(context: Context) {
+    this.context = context;
+    this.ledger = context.ledger;
+  }
+
+  /** Other masters follow some of the shards. */
+  private async refresh(): Promise<void> {
+    if (this.ledger.owners.masters > 1) await this.ledger.refresh();
+  }
+
+  /** Call this after each poll. */
+  async follow(): Promise<void> {
+    if (this.followed.size === 0) return;
+    await this.refresh();
+    for (const series of this.followed) this.update(series);
+  }
+
+  private update(series: Series): void {
+    const { clock } = this.context;
+    for (const key of series.open) {
+      const phase = this.ledger.inputs.stateOf(key)?.phase ?? 'pending';
+      if (phase === 'pending') continue;
+      series.ranAtMs = clock.now();
+      series.ranAtWallMs = clock.wall();
+      if (phase !== 'leased') series.open.delete(key);
+    }
+    if (series.open.size === 0) this.followed.delete(series);
+  }
+
+  /** False, with a warning, if this content must not run. Call this before `note`. */
+  admits(item: NewItem): boolean {
+    const { inputs } = this.ledger;
+    const { name, watchedNs } = item;
+    const key = inputs.keyOf(item);
+    const before = this.latest.get(name);
+    if (before !== undefined && inputs.keyOf(before) === key) return true;
+    const series = this.series.get(name) ?? {
+      ...{ changes: 0, open: new Set<string>() },
+      ...{ ranAtMs: -Infinity, ranAtWallMs: -Infinity },
+    };
+    this.update(series);
+    // Among many files a change is found late, and then only its own time tells.
+    const mayBeOwn =
+      this.context.clock.now() - series.ranAtMs < JUST_AFTER_MS ||
+      Number(watchedNs) / 1e6 <= series.ranAtWallMs;
+    if (mayBeOwn) series.changes += 1;
+    else if (series.open.size === 0) series.changes = 1;
+    if (series.changes > CHANGES_IN_A_ROW_MAX) {
+      // With no command left, a further change comes from another writer.
+      if (series.open.size === 0) this.series.delete(name);
+      this.warnOf(item);
+      return false;
+    }
+    series.open.add(key);
+    this.series.set(name, series);
+    this.followed.add(series);
+    return true;
+  }
+
+  private warnOf({ name, item }: NewItem): void {
+    if (this.named.has(name) || this.named.size === FILES_NAMED_MAX) return;
+    this.named.add(name);
+    const more = this.named.size === FILES_NAMED_MAX ? ' (further such inputs are not named)' : '';
+    this.context.warn?.(
+      `${name ?? item} changes whenever its command runs, so its latest content does not run; ` +
+        `under --watch, a command should not write to its input${more}`,
+    );
+  }
+
+  /** Call this before the item is added. Resolves to the number of items that run again. */
+  async note(item: NewItem): Promise<number> {
+    const { inputs } = this.ledger;
+    const before = this.latest.get(item.name);
+    this.latest.set(item.name, item);
+    this.failed = 0;
+    await this.refresh();
+    const key = inputs.keyOf(item);
+    const known = inputs.stateOf(key);
+    if (known === undefined) return 0;
+    // At a file's first change, only the content that was found first is selected.
+    const isUnchanged =
+      before === undefined ? isSelected(known, inputs.selection) : inputs.keyOf(before) === key;
+    return isUnchanged ? 0 : (await inputs.repeat(item)).again;
+  }
+
+  /** An earlier content is withdrawn only when an attempt has found it replaced, or failed for good. */
+  private endWaitsOfEarlier(): void {
+    const { claims, inputs } = this.ledger;
+    claims.waits.endWhere(inputs.states, (key, { name }) => {
+      const latest = this.latest.get(name);
+      return latest !== undefined && inputs.keyOf(latest) !== key;
+    });
+  }
+
+  /** Call this now and then, because an earlier content may fail after the last one was found. */
+  async withdrawFailed(): Promise<TakenLease[]> {
+    if (this.latest.size > 0) this.endWaitsOfEarlier();
+    const { failed } = this.ledger.counts();
+    if (this.latest.size === 0 || failed === this.failed) return [];
+    await this.refresh();
+    const corrected = new CorrectedInputs(this.ledger.inputs);
+    const withdrawn = await corrected.withdrawFailed([...this.latest.values()]);
+    this.failed = failed - withdrawn.length;
+    return withdrawn;
+  }
+}

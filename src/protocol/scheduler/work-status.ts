@@ -1,0 +1,101 @@
+/**
+ * The status of one master's work for display. The master publishes it in its register, and root
+ * includes it in the overview. Names and output are truncated, so that a heartbeat stays short.
+ */
+import type { StatusReport } from '../ledger/rules/shard-owners.ts';
+import { shortened } from '../../base/strings/error-text.ts';
+import type { Lease } from '../ledger/ledger.ts';
+import type { Peers } from '../members/peers.ts';
+import type { WorkContext } from './context.ts';
+
+const ITEM_CHARACTERS = 12;
+const NAME_BYTES_MAX = 48;
+const REASON_BYTES_MAX = 40;
+const SAID_BYTES_MAX = 80;
+const HOST_BYTES_MAX = 48;
+const FAILURES_MAX = 2;
+/** A worker counts as busy for this long between two commands. */
+const BETWEEN_MS = 1_000;
+
+type Item = Pick<Lease, 'item' | 'name'>;
+type Failure = StatusReport['failures'][number];
+
+/** The id prefix that `logs` accepts, and the name for display. */
+const labelOf = ({ item, name }: Item): { readonly item: string; readonly name: string } => ({
+  item: item.slice(0, ITEM_CHARACTERS),
+  name: shortened(name ?? '', NAME_BYTES_MAX, 'end'),
+});
+
+export const displayHost = (host: string): string => shortened(host, HOST_BYTES_MAX, 'beginning');
+
+export const displayFailure = (
+  item: Item,
+  { reason, said }: { readonly reason: string; readonly said: string },
+): Omit<Failure, 'number'> => ({
+  ...labelOf(item),
+  reason: shortened(reason, REASON_BYTES_MAX, 'beginning'),
+  said: shortened(said, SAID_BYTES_MAX, 'beginning'),
+});
+
+/**
+ * Adds the busy workers of the peers to root's `busy`. Returns null if a peer does not report them.
+ */
+export const busyOfAll = (busy: number, peers: Pick<Peers, 'ranks' | 'frame'>): number | null => {
+  const others = peers.ranks.map((rank) => peers.frame(rank)?.work?.shown?.busy ?? null);
+  return others.reduce((sum, each) => (sum === null || each === null ? null : sum + each), busy);
+};
+
+export class WorkStatus {
+  private readonly clock: WorkContext['clock'];
+  private readonly workers: number;
+  /** The start time of each assigned item, the oldest first. */
+  private readonly running = new Map<Item, number>();
+  /** When the last command of each worker ended. */
+  private readonly endedAtMs = new Map<number, number>();
+  private failures: readonly Failure[] = [];
+  private failed = 0;
+
+  constructor({ clock, pool }: Pick<WorkContext, 'clock' | 'pool'>) {
+    this.clock = clock;
+    this.workers = pool.size;
+  }
+
+  /**
+   * Counts the workers that run a command or are about to get the next. A master mostly publishes
+   * its status just after a command has ended, so with quick items it would otherwise always appear
+   * idle. `held` is the number of this master's leases.
+   */
+  busy(held: number): number {
+    const sinceMs = this.clock.now() - BETWEEN_MS;
+    const next = [...this.endedAtMs.values()].filter((endedMs) => endedMs > sinceMs).length;
+    const { size } = this.running;
+    return Math.min(size + next, Math.max(size, held), this.workers);
+  }
+
+  began(worker: number, item: Item): void {
+    this.endedAtMs.delete(worker);
+    this.running.set(item, this.clock.now());
+  }
+
+  ended(worker: number, item: Item): void {
+    this.running.delete(item);
+    this.endedAtMs.set(worker, this.clock.now());
+  }
+
+  noteFailure(item: Item, reason: string, said: string): void {
+    this.failed += 1;
+    const failure = { number: this.failed, ...displayFailure(item, { reason, said }) };
+    this.failures = [...this.failures, failure].slice(-FAILURES_MAX);
+  }
+
+  /** `held` is the number of this master's leases. */
+  report(held: number): StatusReport {
+    const { workers } = this;
+    const [first] = this.running;
+    const report = { workers, busy: this.busy(held), held, failures: [...this.failures] };
+    if (first === undefined) return report;
+    const [item, beganMs] = first;
+    const ranMs = Math.round(this.clock.now() - beganMs);
+    return { ...report, slowest: { ...labelOf(item), ranMs } };
+  }
+}

@@ -1,0 +1,689 @@
+/**
+ * The work loop of one master: claims leases, assigns them to workers, and passes each result to
+ * attempt-outcome.ts. protocol/commit/commit.ts lists the steps after that, and what a crash after each
+ * leaves. What differs between kinds of jobs is in workload.ts, and between pools in slots.ts.
+ */
+import { CommitPath } from '../commit/commit.ts';
+import { invariant } from '../../base/records/assert.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { lossesAlone } from '../ledger/rules/lease.ts';
+import type { CommandResult, StartTurns } from '../../base/ports/workers.ts';
+import { assignmentBuilder, type AssignmentBuilder } from './assignment.ts';
+import { failureOf, noCounters, type WorkCounters } from './attempt.ts';
+import { admittedNeeds } from './attempt-limits.ts';
+import { DependencyRecorder } from './attempt-dependencies.ts';
+import { Backlog } from './backlog.ts';
+import { FairShare } from './fair-share.ts';
+import { Admission } from './admission.ts';
+import { Interruptions } from './interruptions.ts';
+import { LeaseQueue } from './lease-queue.ts';
+import { pipeNotice } from './pipe-notice.ts';
+import { Prefetch } from './prefetch.ts';
+import { AttemptOutcome } from './attempt-outcome.ts';
+import { InputImport } from './input-import.ts';
+import type { Lease } from '../ledger/ledger.ts';
+import type { ClaimFilter } from '../ledger/claims.ts';
+import { FailureBackoff } from './failure-backoff.ts';
+import { WorkStatus } from './work-status.ts';
+import { TooManyFailures } from './too-many-failures.ts';
+import { PendingContents, contentTimeoutMs } from './pending-contents.ts';
+import type { WorkContext } from './context.ts';
+import { Slots } from './slots.ts';
+import type { Running, WorkLoop } from './workload.ts';
+import {
+  CLOSED_GATE,
+  isClaiming,
+  isDraining,
+  mayClaim,
+  mayStart,
+  mayTakeWork,
+  mayWrite,
+  stepGate,
+  type Gate,
+  type GateEvent,
+  type Hold,
+} from './rules/gate.ts';
+import { merged } from '../../base/records/merged.ts';
+import { contentOf } from '../ledger/rules/requests.ts';
+import type { PreparedPaths, StartingAttempt } from '../../base/ports/inputs.ts';
+
+/**
+ * The batching delay while all workers are busy, so that commands that end together share a
+ * transaction.
+ */
+const BATCH_DELAY_MS = 80;
+/** How soon a lease that waits for its turn notices a stop, a pause or its cancellation. */
+const TURN_POLL_MS = 250;
+
+const leaseKey = ({ item, token }: Pick<Lease, 'item' | 'token'>): string => `${item} ${token}`;
+
+export class Work {
+  readonly counters: WorkCounters = noCounters();
+  private readonly context: WorkContext;
+  private readonly loop: WorkLoop = {
+    gate: () => this.gate,
+    track: (task) => this.track(task),
+    endAttempt: (running, result, judged) => this.endAttempt(running, result, judged),
+  };
+  private readonly assignmentOf: AssignmentBuilder;
+  private readonly warnOfPipe: ReturnType<typeof pipeNotice>;
+  readonly slots: Slots;
+  private readonly running = new Map<string, Running>();
+  private readonly queue: LeaseQueue;
+  readonly imports: InputImport;
+  private readonly contents: PendingContents;
+  private readonly outcome: AttemptOutcome;
+  private readonly commit: CommitPath;
+  private readonly prefetch: Prefetch;
+  private readonly backlog: Backlog;
+  readonly fairShare: FairShare;
+  readonly status: WorkStatus;
+  /** Null unless items have their own needs for resources. */
+  readonly admission: Admission | null;
+  private readonly interruptions: Interruptions;
+  private readonly versions: DependencyRecorder | undefined;
+  private gate: Gate = CLOSED_GATE;
+  /** The number of leases between the queue and their command. */
+  private starting = 0;
+  /** Starts, commits and releases that are in progress. */
+  private readonly tasks = new Set<Promise<void>>();
+  private isAdvanceDue = false;
+  private awaitsDemand: boolean;
+  private readonly backoff = new FailureBackoff();
+  /** Also checked after a stop, so that all masters report the cause that one of them detected. */
+  readonly failures: TooManyFailures;
+
+  constructor(context: WorkContext) {
+    this.context = context;
+    this.awaitsDemand = context.startWorkers !== undefined;
+    const { counters } = this;
+    const watchIdleMs = context.options.watchIdleMs ?? null;
+    const isFrozen = (): boolean => this.isHeldBy('probe');
+    this.imports = new InputImport({ ...context, counters, watchIdleMs, isFrozen });
+    this.contents = new PendingContents(context, contentTimeoutMs(context.options.memberTtlMs));
+    this.failures = new TooManyFailures(context.ledger, context.options.maxFailures);
+    this.queue = new LeaseQueue(context);
+    this.commit = new CommitPath({
+      ...context,
+      adopt: (item, files) => this.outcome.adopt(item, files),
+    });
+    this.status = new WorkStatus(context);
+    const needs = admittedNeeds(context.options);
+    this.admission = needs === null ? null : new Admission(context, needs);
+    context.ledger.claims.limits = this.admission;
+    this.assignmentOf = assignmentBuilder(context, this.admission);
+    this.warnOfPipe = pipeNotice(context.warn);
+    this.interruptions = new Interruptions(context);
+    this.versions = context.versions && new DependencyRecorder(context, context.versions);
+    const masters = (): number => context.ledger.owners.masters;
+    // With needs, a free worker may lack the resources for an item that was chosen earlier.
+    const mayTakeAhead = this.admission === null && !context.workload.claimsPerResult;
+    this.slots = new Slots({ pool: context.pool, mayTakeAhead, masters });
+    context.ledger.claims.wants = this.slots.wants;
+    this.prefetch = new Prefetch({
+      clock: context.clock,
+      workers: context.pool.size,
+      asksServer: context.asksServer ?? (() => false),
+      isDisabled: !mayTakeAhead,
+      masters,
+      pending: () => context.ledger.counts().pending,
+    });
+    this.backlog = new Backlog({
+      hasValidProof: context.hasValidProof,
+      limitsFailures: context.options.maxFailures !== undefined,
+    });
+    this.fairShare = new FairShare({
+      clock: context.clock,
+      workers: context.pool.size,
+      // Workers that ask for their items may never take the share of another master.
+      masters: () => (this.slots.areOnRequest ? 1 : masters()),
+      open: () => context.ledger.owners.openCount(),
+      commandMs: () => this.prefetch.commandMs,
+    });
+    this.outcome = new AttemptOutcome(context, {
+      counters,
+      commit: this.commit,
+      status: this.status,
+      needsOut: context.workload.stagesOut,
+      interruptions: this.interruptions,
+      isDraining: () => this.draining,
+      release: (leases) => this.queue.release(leases),
+    });
+  }
+
+  private step(event: GateEvent): void {
+    this.gate = stepGate(this.gate, event);
+  }
+
+  private get draining(): boolean {
+    return isDraining(this.gate);
+  }
+
+  private get claiming(): boolean {
+    return isClaiming(this.gate);
+  }
+
+  isHeldBy(hold: Hold): boolean {
+    return this.gate.holds.has(hold);
+  }
+
+  /** Places or lifts one of the holds of rules/gate.ts. */
+  setHold(hold: Hold, isPlaced: boolean): void {
+    if (isPlaced === this.isHeldBy(hold)) return;
+    this.step({ kind: isPlaced ? 'hold' : 'lift', hold });
+    this.tick();
+  }
+
+  /**
+   * The number of items that this master holds: queued, running, being committed or awaiting a
+   * sync.
+   */
+  get active(): number {
+    return this.inProgressCount + this.commit.unfinished;
+  }
+
+  private get inProgressCount(): number {
+    return this.queue.length + this.running.size + this.tasks.size;
+  }
+
+  /** True if this master has no work, and no item is open in the shards that it owns. */
+  get idle(): boolean {
+    if (this.isHeldBy('view') || this.isHeldBy('requests') || !this.settled) return false;
+    const { ledger, workload } = this.context;
+    return !this.slots.expectsInputs && ledger.isIdle && workload.isIdle && ledger.owners.isQuiet;
+  }
+
+  /** True if no operation of this master is in progress. A drain waits for this. */
+  get settled(): boolean {
+    return this.active === 0 && !this.imports.isOpen && !this.claiming;
+  }
+
+  /**
+   * The items of the leases held here that the ledger, as read so far, has granted again without a
+   * revocation.
+   */
+  lostLeases(): string[] {
+    const held = [...this.queue.leases, ...[...this.running.values()].map(({ lease }) => lease)];
+    return held
+      .filter((lease) => !this.context.ledger.wasRevoked(lease))
+      .filter(({ item, token }) => this.context.ledger.item(item)?.grants !== token)
+      .map(({ item }) => item);
+  }
+
+  /**
+   * True if no worker waits for the ledger, because each has a command or finds one in the queue.
+   */
+  private get isBusy(): boolean {
+    return !this.draining && (this.queue.length > 0 || this.areAllWorkersBusy);
+  }
+
+  /** A claim for one result lets that result reach the ledger first, to share its transaction. */
+  private get mayDelayRequests(): boolean {
+    const isResultDue = this.context.workload.claimsPerResult && this.claiming;
+    return (this.isBusy || isResultDue) && !this.backlog.isQueuing;
+  }
+
+  /**
+   * How long a ledger request may wait for others to share its transaction. Longer while more
+   * results are due.
+   */
+  get batchDelayMs(): number {
+    if (!this.mayDelayRequests) return 0;
+    return this.hasSteadyQueue ? this.prefetch.batchMs : BATCH_DELAY_MS;
+  }
+
+  private get hasSteadyQueue(): boolean {
+    return !this.draining && this.queue.length > 0 && !this.context.ledger.owners.hasIdleWorkers;
+  }
+
+  private get areAllWorkersBusy(): boolean {
+    return this.running.size >= this.context.pool.size;
+  }
+
+  get hasFreeWorker(): boolean {
+    return !this.draining && this.slots.freeCount > 0;
+  }
+
+  /** The number of workers that have no lease while no item can be claimed. */
+  get idleWorkerCount(): number {
+    const isBusy = !mayTakeWork(this.gate) || this.claiming;
+    if (isBusy || this.slots.freeCount === 0 || this.context.ledger.claims.has('any')) return 0;
+    return Math.min(this.slots.freeCount, this.context.pool.size);
+  }
+
+  /** The number of leases in the queue, which no worker has taken yet. */
+  get queuedCount(): number {
+    return this.queue.length;
+  }
+
+  /**
+   * Releases the last `count` queued leases and pauses prefetching, because another master has idle
+   * workers.
+   */
+  async releaseQueued(count: number): Promise<void> {
+    if (!mayTakeWork(this.gate)) return;
+    this.prefetch.pause();
+    await this.queue.releaseLast(count);
+  }
+
+  setFrozen(frozen: boolean): void {
+    invariant(!frozen || this.settled, 'a master freezes only when it has nothing in progress');
+    this.step({ kind: frozen ? 'hold' : 'lift', hold: 'probe' });
+    if (frozen) void this.context.ledger.freeze();
+    else this.context.ledger.thaw();
+  }
+
+  /** True while a worker has an assignment behind its command, which it may start by itself. */
+  get hasAssignmentsAhead(): boolean {
+    const workers = new Set([...this.running.values()].map(({ worker }) => worker));
+    return this.running.size > workers.size;
+  }
+
+  /**
+   * Runs a user's change of the ledger as work in progress, so that the job does not end meanwhile.
+   * Returns null while this master may write no transaction.
+   */
+  perform<T>(change: (outcome: AttemptOutcome) => Promise<T>): Promise<T> | null {
+    if (!mayWrite(this.gate)) return null;
+    const changing = change(this.outcome);
+    this.track(changing.then(() => this.context.nudge()));
+    return changing;
+  }
+
+  /**
+   * Runs `task` as work in progress, which a drain and the end of the job wait for. Returns null
+   * unless the gate `allows` it.
+   */
+  runIf<T>(allows: (gate: Gate) => boolean, task: () => Promise<T>): Promise<T> | null {
+    if (!allows(this.gate)) return null;
+    const running = task();
+    this.track(running.then(() => undefined));
+    return running;
+  }
+
+  /** Finishes the publications that a dropped master had committed in the ledger. */
+  async replayCommitting(): Promise<void> {
+    const patienceMs = contentTimeoutMs(this.context.options.memberTtlMs);
+    await this.commit.replay(patienceMs, () => void (this.counters.published += 1));
+  }
+
+  workerReady(worker: number): void {
+    this.slots.noteReady(worker);
+    this.advance();
+  }
+
+  /**
+   * Wakes the main loop only if it may have to act, which it need not for each item while leases
+   * are queued.
+   */
+  private advance(): void {
+    this.tick();
+    const isRoutine = this.queue.length > 0 || this.isSteadyWithoutQueue;
+    if (!isRoutine || this.failures.isNear) this.context.nudge();
+  }
+
+  /** Results arrive and tasks end in batches, and one `advance` serves a whole batch. */
+  private advanceSoon(): void {
+    if (this.isAdvanceDue) return;
+    this.isAdvanceDue = true;
+    Promise.resolve()
+      .then(() => {
+        this.isAdvanceDue = false;
+        this.advance();
+      })
+      .catch((error: unknown) => this.context.fatal(error));
+  }
+
+  /** With one claim for each result: each worker has a command or is about to get one. */
+  private get isSteadyWithoutQueue(): boolean {
+    const { workload, ledger } = this.context;
+    if (!workload.claimsPerResult || this.draining || ledger.owners.hasIdleWorkers) return false;
+    return this.claiming || this.running.size + this.starting >= this.context.pool.size;
+  }
+
+  /** Assigns queued leases to free slots, and claims more before the workers run out. */
+  tick(): void {
+    if (this.isHeldBy('view')) return;
+    if (this.awaitsDemand) this.startWorkersIfNeeded();
+    this.flushResults();
+    this.context.workload.tick(this.loop);
+    if (this.isHeldBy('user') && this.queue.length > 0) this.track(this.queue.releaseAll());
+    if (!this.draining && this.failures.check() !== null) this.context.stop();
+    const limit = this.draining ? 0 : this.claimLimit();
+    if (this.slots.freeCount > 0) this.interruptions.noteReady();
+    this.admission?.observe();
+    const startsMore = mayStart(this.gate) && !this.backlog.blocksStarts;
+    if (startsMore) this.fillSlots();
+    if (!this.mayDelayRequests) this.context.ledger.batch.flush();
+    this.releaseSurplus();
+    if (startsMore && mayClaim(this.gate, this.inProgressCount)) this.claimMore(limit);
+  }
+
+  /** A leased item counts too, because another master may pass it on to idle workers. */
+  private startWorkersIfNeeded(): void {
+    if (this.draining || this.context.ledger.owners.openCount() === 0) return;
+    this.awaitsDemand = false;
+    this.context.startWorkers?.();
+  }
+
+  private fillSlots(): void {
+    while (this.slots.freeCount > 0) {
+      const lease = this.queue.take();
+      if (lease === undefined) return;
+      this.prefetch.noteDequeued();
+      if (this.context.ledger.wasRevoked(lease)) continue;
+      const worker = this.slots.take();
+      this.starting += 1;
+      this.track(this.startIfAdmitted(worker, lease).finally(() => (this.starting -= 1)));
+    }
+  }
+
+  /** Releases queued leases that other masters would start sooner [P-135]. */
+  private releaseSurplus(): void {
+    const { prefetch, queue } = this;
+    const { ledger } = this.context;
+    if (queue.length === 0 || !this.areAllWorkersBusy) return;
+    if (prefetch.isStuck) {
+      prefetch.reset();
+      this.track(this.queue.releaseAll());
+    } else if (queue.length > prefetch.nearCount && ledger.owners.hasIdleWorkers) {
+      // Workers that are idle although items are pending would not take these either.
+      if (ledger.counts().pending === 0)
+        this.track(this.releaseQueued(queue.length - prefetch.nearCount));
+    }
+  }
+
+  private claimMore(limit: number): void {
+    if (this.admission?.isFull === true || this.contents.isFull) return;
+    if (this.context.workload.holdsClaims) return;
+    const ahead = this.slots.takesLeasesAhead ? this.prefetch.leaseCount() : 0;
+    const free = this.slots.claimableCount(this.starting);
+    const wanted = Math.min(limit, free + ahead - this.queue.length);
+    // Busy workers let the queue drain to half, so that each claim takes many leases.
+    if (wanted <= 0 || (this.isBusy && wanted < ahead / 2)) return;
+    const filter = this.claimFilter(limit);
+    if (filter === null) {
+      if (limit === 1) this.backoff.pause(this.context.clock.now());
+      return this.fairShare.reset();
+    }
+    const held = this.queue.length + this.starting + this.running.size;
+    const count = filter === 'any' ? this.fairShare.allow(wanted, held) : wanted;
+    if (count === 0) return;
+    if (filter === 'trial') this.backoff.pause(this.context.clock.now());
+    this.step({ kind: 'claim-began', leases: filter === 'alone' ? 'alone' : 'shared' });
+    this.claim(filter === 'alone' ? 1 : count, filter).then(
+      () => {
+        this.step({ kind: 'claim-ended' });
+        this.tick();
+        if (!this.isSteadyWithoutQueue) this.context.nudge();
+      },
+      (error: unknown) => {
+        this.step({ kind: 'claim-ended' });
+        this.context.fatal(error);
+      },
+    );
+  }
+
+  /** Syncs the published results when that is due, or when there is no other work. */
+  private flushResults(): void {
+    const { commit, context } = this;
+    const isOnlyFlushLeft = commit.unfinished > 0 && this.inProgressCount === 0 && !this.claiming;
+    const hasWork = (): boolean => mayStart(this.gate) && context.ledger.claims.has('any');
+    if (commit.isFlushDue || (isOnlyFlushLeft && !hasWork())) this.track(commit.flush());
+  }
+
+  /**
+   * The most leases that the failure backoff allows to claim now. Entering the backoff releases the
+   * queue.
+   */
+  private claimLimit(): number {
+    const { ledger, clock, host = '', emit } = this.context;
+    const { trouble } = ledger.claims;
+    const about = {
+      nowMs: clock.now(),
+      isPending: trouble !== null && ledger.counts().pending > 0,
+    };
+    // A master whose commands are long claims rarely, but holds its items meanwhile.
+    const othersHold = trouble !== null && ledger.counts().leased > this.active;
+    const state = this.backoff.update(
+      othersHold ? { ...trouble, othersWork: true } : trouble,
+      about,
+    );
+    if (state === 'works') return Infinity;
+    if (state === 'begins') {
+      const { failures = 0, last = null } = trouble ?? {};
+      emit({ kind: 'resting', host, failures, reason: last?.reason ?? '', said: last?.said ?? '' });
+      this.track(this.queue.releaseAll());
+    }
+    return state === 'tries' ? 1 : 0;
+  }
+
+  /**
+   * Chooses the kind of items to claim. One that must run alone comes last, and only if no lease is
+   * held.
+   */
+  private claimFilter(limit: number): ClaimFilter | null {
+    const { claims } = this.context.ledger;
+    const filter = limit === Infinity ? 'any' : 'trial';
+    if (claims.has(filter)) return filter;
+    if (filter !== 'any' || this.inProgressCount > 0) return null;
+    if (claims.has('alone')) return 'alone';
+    return !this.imports.isOpen && this.admission?.hasItemsToFail() === true ? 'too-large' : null;
+  }
+
+  private async claim(count: number, filter: ClaimFilter): Promise<void> {
+    const { ledger, clock } = this.context;
+    if (filter === 'too-large') return this.admission?.failTooLarge(this.outcome);
+    const earlier = this.context.workload.beforeClaim();
+    if (earlier !== null) await earlier;
+    const beganMs = clock.now();
+    const leases = await ledger.claim(count, filter, count > this.context.pool.size);
+    this.prefetch.noteClaim(clock.now() - beganMs);
+    this.queue.add(leases);
+    invariant(
+      filter !== 'alone' || this.queue.length + this.running.size <= 1,
+      'an item that runs alone is the only lease',
+    );
+    invariant(
+      filter !== 'trial' ||
+        leases.every(({ attempts }) => attempts < this.context.options.maxAttempts),
+      'a master in backoff never takes the last attempt of an item',
+    );
+    if (this.draining) await this.queue.releaseAll();
+  }
+
+  private track(work: Promise<void>): void {
+    const end = (): void => {
+      this.tasks.delete(ended);
+      this.advanceSoon();
+    };
+    const ended = work.then(end, (error: unknown) => {
+      this.context.fatal(error);
+      end();
+    });
+    this.tasks.add(ended);
+  }
+
+  /**
+   * Starts nothing more. When this resolves, each result in progress is visible or never will be.
+   */
+  async stopped(): Promise<void> {
+    this.step({ kind: 'drain' });
+    this.imports.end();
+    this.context.workload.abort();
+    this.context.workload.drain(this.loop);
+    while (this.tasks.size > 0) await Promise.all(this.tasks);
+  }
+
+  private startIfAdmitted(worker: number, lease: Lease): Promise<void> {
+    const { admission } = this;
+    if (admission === null) return this.start(worker, lease);
+    if (!admission.admit(lease)) return this.cancelStart(worker, lease, false);
+    return this.start(worker, lease).finally(() => {
+      if (!this.running.has(leaseKey(lease))) admission.dismiss(lease);
+    });
+  }
+
+  private async start(worker: number, lease: Lease): Promise<void> {
+    const { corpus, options, pool, workload } = this.context;
+    const losses = lossesAlone(lease) ?? 0;
+    if (losses >= options.maxAttempts) {
+      this.slots.giveBack(worker);
+      return this.outcome.failAfterLosses(lease, losses, worker);
+    }
+    const opened = await this.contents.open(lease);
+    if (!('path' in opened)) {
+      this.slots.giveBack(worker);
+      if (!('unseen' in opened)) this.backlog.noteFailure(0, false);
+      if ('missing' in opened) return this.outcome.miss(lease, opened);
+      if ('changed' in opened) return this.outcome.replace(lease, opened.changed);
+      this.tick();
+      return this.awaitContent(lease);
+    }
+    const out = workload.stagesOut ? await corpus.stage(lease.item, lease.token) : null;
+    const isOver = (): boolean => this.draining || this.context.ledger.wasRevoked(lease);
+    const laidOut = (lease.from ?? options.shared) && (await corpus.layOut?.(lease, isOver));
+    const copied = workload.copyInput && (await workload.copyInput(lease, opened.path));
+    const found = { ...opened, ...laidOut, ...copied };
+    const input = {
+      ...found,
+      ...('refusal' in found ? {} : await this.prepareDeclared(lease, found, out)),
+    };
+    this.contents.prefetch(this.queue.leases.slice(0, pool.size));
+    // The file calls above may have hung for longer than the lease lives.
+    // So may those of `begin`, or another item's between that check and this function's next step.
+    let versionsAtEnd: Running['versionsAtEnd'];
+    const { turns } = this.slots;
+    const isWanted = (): boolean => mayStart(this.gate) && !this.context.ledger.wasRevoked(lease);
+    do {
+      if (turns !== undefined) await this.awaitTurn(turns, isOver);
+      await this.context.awaitMayStart();
+      versionsAtEnd = await this.versions?.begin(lease, opened);
+      await this.context.awaitMayStart();
+    } while (this.context.isSilent?.() === true || (isWanted() && turns?.take(lease) === false));
+    if (!isWanted()) return this.cancelStart(worker, lease, out !== null);
+    const assignment = 'refusal' in input ? input : this.assignmentOf(lease, input, out);
+    if ('refusal' in assignment) {
+      turns?.end(lease);
+      this.slots.giveBack(worker);
+      this.backlog.noteFailure(0, true);
+      if (out !== null) await corpus.discard(lease.item, lease.token);
+      return this.outcome.fail(lease, assignment.refusal, { final: true });
+    }
+    const key = leaseKey(lease);
+    invariant(!this.running.has(key), 'a lease is assigned once');
+    const findDamage = laidOut && 'findDamage' in laidOut ? laidOut.findDamage : undefined;
+    const findMade = 'findMade' in input ? input.findMade : undefined;
+    this.running.set(key, { worker, lease, assignment, versionsAtEnd, findDamage, findMade });
+    this.status.began(worker, lease);
+    this.interruptions.noteStart(lease);
+    pool.assign(worker, workload.equip(worker, assignment));
+    this.slots.noteAssigned(worker);
+  }
+
+  private async prepareDeclared(
+    lease: Lease,
+    { path, shared }: Pick<StartingAttempt, 'path' | 'shared'>,
+    out: string | null,
+  ): Promise<PreparedPaths | undefined> {
+    const { corpus, options } = this.context;
+    if (options.makes === undefined) return undefined;
+    return corpus.prepareDeclared?.({ ...lease, id: contentOf(lease), path, shared, out });
+  }
+
+  private async awaitTurn(turns: StartTurns, isOver: () => boolean): Promise<void> {
+    for (
+      let ms = turns.waitMs();
+      ms > 0 && !isOver() && !this.isHeldBy('user');
+      ms = turns.waitMs()
+    )
+      await this.context.clock.sleep(Math.min(ms, TURN_POLL_MS));
+  }
+
+  /** Waits for an input that is not yet visible on this host, without occupying a worker. */
+  private async awaitContent(lease: Lease): Promise<void> {
+    const { ledger } = this.context;
+    const isOver = (): boolean => this.draining || ledger.wasRevoked(lease);
+    const visibility = await this.contents.await(lease, isOver);
+    if (typeof visibility === 'object')
+      return this.outcome.fail(lease, visibility.lost, { final: true });
+    if (visibility === 'seen' && !isOver()) this.queue.addFirst(lease);
+    else if (!ledger.wasRevoked(lease)) await this.queue.release([lease]);
+  }
+
+  private async cancelStart(worker: number, lease: Lease, staged: boolean): Promise<void> {
+    this.slots.giveBack(worker);
+    if (!this.context.ledger.wasRevoked(lease)) await this.queue.release([lease]);
+    if (staged) await this.context.corpus.discard(lease.item, lease.token);
+  }
+
+  /** A result for a lease that its worker does not hold shows a faulty pool, and is fatal. */
+  workerResult(result: CommandResult): void {
+    const key = leaseKey(result);
+    const running = this.running.get(key);
+    if (running?.worker !== result.worker) {
+      this.context.fatal(
+        new FlockstepError(
+          'E_CONTROL',
+          `worker ${result.worker} returned a result for a lease that it does not hold`,
+        ),
+      );
+      return;
+    }
+    this.context.workload.judge(this.loop, running, result);
+  }
+
+  private endAttempt(
+    { worker, lease, assignment, versionsAtEnd, findDamage, findMade }: Running,
+    result: CommandResult,
+    judged?: Promise<CommandResult>,
+  ): void {
+    const hasRun = result.released !== true;
+    this.running.delete(leaseKey(lease));
+    this.status.ended(worker, lease);
+    this.admission?.dismiss(lease);
+    const keepsLease = !hasRun && !this.draining && this.slots.keepsReturned;
+    if (hasRun) {
+      this.counters.attempts += 1;
+      this.counters.busyMs += Math.round(result.durationMs);
+      this.prefetch.noteResult(result.durationMs);
+      if (failureOf(result, this.context.options, this.draining) === null) {
+        this.backlog.noteSuccess();
+        this.warnOfPipe(assignment, result);
+      } else this.backlog.noteFailure(result.durationMs, this.outcome.isLastAttempt(lease, result));
+    }
+    const mayWait = this.hasSteadyQueue && result.exitStatus === 0;
+    const looked = hasRun ? versionsAtEnd?.(mayWait, result.exitStatus !== 0) : undefined;
+    // `finish` reports the error, possibly after a wait in the backlog.
+    looked?.catch(() => undefined);
+    const finish = async (): Promise<void> => {
+      const ended = judged === undefined ? result : await judged;
+      this.context.attempts?.commandEnded(assignment, ended);
+      await this.context.workload.submit(lease, ended, async () => {
+        const whole = looked === undefined ? ended : merged(ended, { versions: await looked });
+        await this.outcome.finish(lease, whole, { findDamage, findMade });
+      });
+    };
+    if (keepsLease) this.queue.addReturned(lease);
+    // A returned assignment needs no proof, so it must not wait behind results.
+    else this.track(hasRun ? this.backlog.add(result, finish, judged !== undefined) : finish());
+    if (this.slots.noteResult(worker, hasRun ? result.durationMs : null)) this.advanceSoon();
+  }
+
+  /** Starts no more commands, and releases the queued leases. */
+  drain(): void {
+    if (this.draining) return;
+    this.step({ kind: 'drain' });
+    this.context.pool.releaseQueued?.();
+    this.imports.end();
+    this.context.workload.drain(this.loop);
+    this.track(this.queue.releaseAll());
+  }
+
+  /** Also kills the running commands, whose leases are then released. */
+  stopNow(): void {
+    this.drain();
+    this.context.workload.abort();
+    this.context.pool.killAll();
+  }
+}

@@ -1,0 +1,117 @@
+/** `add`: brings a list of items into the selection, and runs failed items again [P-246]. */
+import type { ControlAdded } from '../../base/records/generated/control-added.ts';
+import type { NewItem } from '../ledger/rules/requests.ts';
+import { FLAG } from '../ledger/rules/pack.ts';
+import { hasResult, isSelected } from '../ledger/rules/selection.ts';
+import { CorrectedInputs } from '../ledger/selection/corrected-inputs.ts';
+import type { Selector } from '../ledger/selection/selector.ts';
+import { belongsTo, readList } from './additions.ts';
+import { unselectedIn, type AppliedSet } from './rules/kept.ts';
+import type { RequestOf } from './rules/state.ts';
+import { fenceShardsOf, type SteeredLedger } from './target.ts';
+
+type Kind = keyof ControlAdded;
+
+const NOTHING: ControlAdded = { added: 0, open: 0, done: 0, failed: 0 };
+
+const kindOf = (selector: Selector, item: NewItem): Kind => {
+  const state = selector.stateOf(selector.keyOf(item));
+  if (state === undefined || state.phase === 'withdrawn') return 'added';
+  if (hasResult(state)) return 'done';
+  if (state.phase === 'failed') return 'failed';
+  return isSelected(state, selector.selection) ? 'open' : 'added';
+};
+
+const counted = (kinds: readonly Kind[]): ControlAdded => {
+  const counts = { ...NOTHING };
+  for (const kind of kinds) counts[kind] += 1;
+  return counts;
+};
+
+/** The failed items of a selection, also if the next run has set them aside for now. */
+const failedIn = (selector: Selector, selection: number): string[] =>
+  selector.states.flatMap(({ items: { packed } }) =>
+    Array.from(
+      packed.where(FLAG.failed, (pack, row) => pack.selection(row) >= selection),
+      (entry) => packed.key(entry),
+    ),
+  );
+
+/**
+ * What an `add` would do to the ledger as it is now. `items` is null for a retry of all failed
+ * items, and `selector` if the job has no ledger yet.
+ */
+export const predictAdd = (
+  selector: Selector | null,
+  items: readonly NewItem[] | null,
+  retryFailed: boolean,
+): ControlAdded => {
+  if (selector === null) return { ...NOTHING, added: items?.length ?? 0 };
+  if (items === null) return { ...NOTHING, added: failedIn(selector, selector.selection).length };
+  const kinds = items.map((item) => kindOf(selector, item));
+  return counted(kinds.map((kind) => (retryFailed && kind === 'failed' ? 'added' : kind)));
+};
+
+/** Resolves to the number of items that are pending again. */
+const retry = async (selector: Selector, items: readonly string[]): Promise<number> => {
+  const outcomes = await Promise.all(items.map((item) => selector.submit({ kind: 'retry', item })));
+  return outcomes.filter(({ kind }) => kind === 'moved').length;
+};
+
+export const selectKept = (selector: Selector, kept: AppliedSet): Promise<void> => {
+  for (const item of unselectedIn(selector.states, kept)) selector.kept.note(item);
+  return selector.kept.write();
+};
+
+/** Null if a run with other input options has set the items aside, or another writer was first. */
+export const applyAdd = async (
+  { ports, run, selector, results, selectsDone }: SteeredLedger,
+  { addition, retryFailed, selections }: RequestOf<'add'>,
+  position: number,
+): Promise<ControlAdded | null> => {
+  if (!(await belongsTo(ports.directory, run))(selections)) return null;
+  const { items, kept } = await readList(ports, run.epoch, addition);
+  // Calls have no descendants. But those for queued batch jobs belong only to the selection that these begin.
+  if (kept !== undefined && (selectsDone || selections.length === 1)) {
+    await selector.markApplied(position - 1, selector.states.keys());
+    await selectKept(selector, kept);
+  }
+  await fenceShardsOf(
+    selector,
+    position,
+    items.map(({ item }) => item),
+  );
+  // Only the shard of a content shows whether the item needs a twin key, which has another shard.
+  const twins = items
+    .map((item) => selector.keyOf(item))
+    .filter((key, at) => key !== items[at]?.item);
+  await fenceShardsOf(selector, position, twins);
+  const before = items.map((item) => kindOf(selector, item));
+  const named = items.filter((_, at) => selectsDone || before[at] !== 'done');
+  await selector.add(named);
+  if (selector.applied >= position) return null;
+  const older = await new CorrectedInputs(selector).withdrawFailed(named);
+  for (const { item, token } of older) await results.supersede?.(item, token + 1);
+  const failed = items.filter((_, at) => retryFailed && before[at] === 'failed');
+  await retry(
+    selector,
+    failed.map((item) => selector.keyOf(item)),
+  );
+  const isReopened = (item: NewItem, kind: Kind): boolean =>
+    (kind === 'failed' && retryFailed) || (kind !== 'open' && kindOf(selector, item) !== kind);
+  return counted(
+    items.map((item, at) => {
+      const kind = before[at] ?? 'added';
+      return isReopened(item, kind) ? 'added' : kind;
+    }),
+  );
+};
+
+export const applyRetry = async (
+  { selector }: SteeredLedger,
+  { selection }: RequestOf<'retry'>,
+  position: number,
+): Promise<ControlAdded> => {
+  await selector.markApplied(position - 1, selector.states.keys());
+  return { ...NOTHING, added: await retry(selector, failedIn(selector, selection)) };
+};

@@ -1,0 +1,138 @@
+/**
+ * The lists of items that users have added to a job [P-246]. A list has no effect until a stored
+ * request names it. Its items then belong to every selection with the same input options, so that
+ * the command line which began a job resumes all of it.
+ */
+import { capabilityMark, marksOfValues } from '../../base/records/capabilities.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
+import { acceptedAdditions } from '../../base/records/legacy/steering.ts';
+import { layout } from '../../base/records/layout.ts';
+import { ADDITION_BYTES_MAX } from '../../base/records/limits.ts';
+import { ADDITION, TRANSACTION, type Addition } from '../../base/records/record-kinds.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type { Random } from '../../base/ports/random.ts';
+import { damagedRecord, readRecord } from '../../base/ports/record-reader.ts';
+import type { NewItem } from '../ledger/rules/requests.ts';
+import type { AppliedSet, KeptSet } from './rules/kept.ts';
+import { itemRequests, type LogEnd } from './log.ts';
+import { inputOptionsOf, listInJob } from '../ledger/selection/selections.ts';
+
+type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };
+
+const BOUND = { maxBytes: ADDITION_BYTES_MAX };
+
+export interface AddedList {
+  readonly items: NewItem[];
+  /** Done items, which are only selected. */
+  readonly kept: AppliedSet | undefined;
+}
+
+/** Resolves to the digest that names the list. */
+export const storeAddition = async (
+  { directory, random }: { readonly directory: SharedDirectory; readonly random: Random },
+  epoch: string,
+  items: readonly NewItem[],
+  kept?: KeptSet,
+): Promise<string> => {
+  const tooMany = new FlockstepError(
+    'E_USAGE',
+    `${items.length} inputs are too many to add at once`,
+  );
+  if (items.reduce((sum, item) => sum + JSON.stringify(item).length, 0) > BOUND.maxBytes)
+    throw tooMany;
+  const more = kept && { requires: ['kept-items'], kept };
+  const bytes = sealRecord({
+    schema: ADDITION.schema,
+    epoch,
+    nonce: random.hex(16),
+    items,
+    ...more,
+  });
+  if (bytes.length > BOUND.maxBytes) throw tooMany;
+  const digest = sealedDigest(bytes);
+  if (kept !== undefined) await directory.makeDirectory(capabilityMark('kept-items'));
+  for (const mark of marksOfValues(items)) await directory.makeDirectory(mark);
+  await directory.makeDirectory(layout.additions(epoch));
+  await directory.createOnce(layout.addition(epoch, digest), bytes, BOUND);
+  return digest;
+};
+
+/** Whether each item would make a valid operation, so that a bad list cannot stop the ledger. */
+const fitsLedger = ({ epoch, nonce, items, digest }: Addition): boolean => {
+  const head = {
+    schema: TRANSACTION.schema,
+    epoch,
+    shard: 0,
+    number: 1,
+    previous: '',
+    view: 1,
+    incarnation: nonce,
+    nonce,
+    digest,
+  };
+  return items.every((item) => {
+    const { isNamed: _isNamed, isFinished: _isFinished, ...input } = item as Partial<NewItem>;
+    const operations = [{ ...input, kind: 'add' }];
+    return TRANSACTION.is({ operations, ...head });
+  });
+};
+
+/** Throws E_RECORD. */
+export const readList = async (ports: Ports, epoch: string, digest: string): Promise<AddedList> => {
+  const path = layout.addition(epoch, digest);
+  const record = await readRecord(ports, path, ADDITION, BOUND);
+  if (record.digest !== digest || record.epoch !== epoch)
+    throw damagedRecord(ports.directory, path, 'it is another list than its name says');
+  if (!fitsLedger(record))
+    throw damagedRecord(ports.directory, path, `malformed: ${TRANSACTION.why()}`);
+  return { items: record.items as unknown as NewItem[], kept: record.kept };
+};
+
+/** The items that a list has with their values. Throws E_RECORD. */
+export const readAddition = async (
+  ports: Ports,
+  epoch: string,
+  digest: string,
+): Promise<NewItem[]> => (await readList(ports, epoch, digest)).items;
+
+export interface AdditionsRun {
+  readonly epoch: string;
+  readonly selection: number;
+  /** Stands for the input options of a selection that has not begun. */
+  readonly inputOptions?: string | undefined;
+}
+
+/** Resolves to a test of whether items that were added to `selections` belong to the run. */
+export const belongsTo = async (
+  directory: SharedDirectory,
+  { epoch, selection, inputOptions }: AdditionsRun,
+): Promise<(selections: readonly number[]) => boolean> => {
+  const optionsOf = await inputOptionsOf(directory, epoch);
+  const own = optionsOf(selection) ?? inputOptions;
+  return (selections) => selections.some((each) => (optionsOf(each) ?? own) === own);
+};
+
+/** Yields the lists that belong to a run, of the requests up to the position `until`. */
+export async function* additionsOf(
+  ports: Ports,
+  run: AdditionsRun,
+  { end, until }: { readonly end: LogEnd; readonly until: number },
+): AsyncIterable<AddedList> {
+  const { directory } = ports;
+  const { epoch } = run;
+  const names = await listInJob(directory, epoch, layout.additions(epoch));
+  const additions = acceptedAdditions(names ?? []);
+  for (const { request, position } of await itemRequests(ports, end, 0))
+    if (request.kind === 'add' && position <= until) additions.push(request);
+  if (additions.length === 0) return;
+  const belongs = await belongsTo(directory, run);
+  for (const { addition, selections } of additions) {
+    if (!belongs(selections)) continue;
+    const { items, kept } = await readList(ports, epoch, addition);
+    const storedIn = Math.min(...selections);
+    const isForeign = (selection: number): boolean => selection > storedIn && !belongs([selection]);
+    yield { items, kept: kept && { ...kept, isForeign } };
+  }
+}

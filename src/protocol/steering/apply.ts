@@ -1,0 +1,47 @@
+/**
+ * Applies the stored requests on items to a ledger, in the order of the log. Root, a command that
+ * finds no master, and a dry run all use this function [P-247].
+ *
+ * Guarantee: a request changes each of its items at most once, however many writers apply it, and
+ * wherever they die or stall. A request that was applied in part is completed before the next one.
+ */
+import { invariant } from '../../base/records/assert.ts';
+import type { ControlApplied } from '../../base/records/generated/control-applied.ts';
+import type { StoredRequest } from '../../base/records/record-kinds.ts';
+import { applyAdd, applyRetry } from './add.ts';
+import { applyCancel } from './cancel.ts';
+import { itemRequests, type LogEnd } from './log.ts';
+import type { SteeredLedger } from './target.ts';
+
+/** What a request has done. It is empty if another writer has applied the request. */
+export type Effect = Pick<ControlApplied, 'outcomes' | 'counts'>;
+
+const applyOne = async (
+  given: SteeredLedger,
+  { request, position }: StoredRequest,
+): Promise<Effect> => {
+  const target = { ...given, selector: given.selector.forRequest(position) };
+  if (request.kind === 'cancel') return { outcomes: await applyCancel(target, request, position) };
+  if (request.kind === 'retry') return { counts: await applyRetry(target, request, position) };
+  invariant(request.kind === 'add', 'the request is one on items');
+  const counts = await applyAdd(target, request, position);
+  return counts === null ? {} : { counts };
+};
+
+/** Resolves to the effects by position. */
+export const applyRequests = async (
+  target: SteeredLedger,
+  end: LogEnd,
+): Promise<Map<number, Effect>> => {
+  const { ports, selector } = target;
+  const effects = new Map<number, Effect>();
+  for (const record of await itemRequests(ports, end, selector.applied)) {
+    const { position } = record;
+    // Shard 0 has the mark of a complete request, which a stale listing may hide.
+    await selector.markApplied(position - 1, [0]);
+    if (selector.applied >= position) continue;
+    effects.set(position, await applyOne(target, record));
+    await selector.markApplied(position, [0]);
+  }
+  return effects;
+};

@@ -1,0 +1,249 @@
+/**
+ * What a command does after it has stored its request: it wakes root and waits for the effect, or
+ * applies the request itself if no master lives. Nothing here decides whether the request takes
+ * effect, so nothing here throws: a failure only leaves the request unconfirmed.
+ */
+import type { ClusterKey } from '../../base/records/cluster-key.ts';
+import { isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import { isControlApplied } from '../../base/records/generated/control-applied.ts';
+import { layout } from '../../base/records/layout.ts';
+import {
+  VIEW,
+  type Frame,
+  type StoredRequest,
+  type View,
+} from '../../base/records/record-kinds.ts';
+import { readRecord } from '../../base/ports/record-reader.ts';
+import { bellPath, ring } from '../members/bell.ts';
+import { nextPollMs } from '../members/rules/pace.ts';
+import { isRetirement, latestViewNumber, rankIn } from '../members/rules/view.ts';
+import type { LedgerPorts } from '../ledger/types.ts';
+import { callRoot } from '../rpc/index.ts';
+import { applyRequests, type Effect } from './apply.ts';
+import { cancelOutcomeOf, type CancelOutcome } from './cancel.ts';
+import { MemberWatch, type WatchPorts } from './member-watch.ts';
+import { isOnItems } from './rules/state.ts';
+import { storedSelector, storedTarget, type StoredLogs, type SteeredLedger } from './target.ts';
+
+export const REQUEST_PROCEDURE = 'flockstep.request';
+
+const POLL = { leastMs: 25, mostMs: 1_000 };
+const RING_MS = 1_000;
+const RETRY_MS = 250;
+
+/** The masters have ended without the request, even if one was seen alive. */
+const ON_STORED = { isLive: false };
+const RETIRED = { trouble: 'the job was retired meanwhile' };
+
+export interface ConfirmOptions {
+  readonly key: ClusterKey;
+  /** Ends the wait. Its reason says why, as in "within 2 s". */
+  readonly signal: AbortSignal;
+  /** The output directory of the job. Only requests on items need it. */
+  readonly results?: SteeredLedger['results'];
+  readonly stored?: StoredLogs | undefined;
+}
+
+export interface Confirmation extends Effect {
+  /** A master was alive. */
+  readonly isLive: boolean;
+  /** A master has been silent for its TTL without ending. */
+  readonly isSilent?: boolean;
+  /** Why the request is not confirmed, or '' if it is. */
+  readonly trouble: string;
+  /** The number of masters that have not confirmed a stop, pause or resume. */
+  readonly unconfirmed: number;
+  /** True if every master has ended after a stop. */
+  readonly hasEnded?: boolean;
+}
+
+const TOO_LATE: ReadonlySet<CancelOutcome> = new Set(['done', 'failed', 'withdrawn']);
+
+/**
+ * The exit status of a command that has stored its request: 1 if the request is not confirmed, or is
+ * done in part. `isPartial` says that the command itself has left out a part.
+ */
+export const exitStatusOf = ({ trouble, outcomes = [] }: Confirmation, isPartial = false): 0 | 1 =>
+  trouble !== '' || isPartial || outcomes.some((outcome) => TOO_LATE.has(outcome)) ? 1 : 0;
+
+/** A later run removes the registers of the masters before it, so their end may never be read. */
+const withoutDropped = (view: View, latest: View | null): View => {
+  if (latest === null || latest.view <= view.view) return view;
+  const isKept = ({ incarnation }: View['members'][number]): boolean =>
+    rankIn(latest, incarnation) !== null;
+  return { ...view, members: view.members.filter(isKept) };
+};
+
+class Confirmer {
+  private readonly ports: LedgerPorts & WatchPorts;
+  private readonly record: StoredRequest;
+  private readonly options: ConfirmOptions;
+  private readonly watch: MemberWatch;
+  private readonly sinceMs: number;
+  private view: View | null = null;
+  private unconfirmed = 0;
+  private hasAnswer = false;
+
+  constructor(ports: LedgerPorts & WatchPorts, record: StoredRequest, options: ConfirmOptions) {
+    this.ports = ports;
+    this.record = record;
+    this.options = options;
+    this.watch = new MemberWatch(ports);
+    this.sinceMs = ports.clock.now();
+  }
+
+  async run(): Promise<Confirmation> {
+    let found: Partial<Confirmation>;
+    try {
+      const awaited = isOnItems(this.record.request) ? this.awaitApplied() : this.awaitObeyed();
+      found = (await awaited) ?? {
+        trouble: `the masters did not answer ${String(this.options.signal.reason)}`,
+      };
+    } catch (error) {
+      found = { trouble: messageOf(error) };
+    }
+    const isLive = this.hasAnswer || this.watch.hasSeenLife;
+    return {
+      isLive,
+      isSilent: this.watch.hasSilentMember,
+      trouble: '',
+      unconfirmed: this.unconfirmed,
+      ...found,
+    };
+  }
+
+  private pause(signal = this.options.signal): Promise<void> {
+    const { clock } = this.ports;
+    return clock.sleep(nextPollMs(clock.now() - this.sinceMs, POLL), signal);
+  }
+
+  /**
+   * The latest view, which may be a retirement. The record names the last one that was opened before
+   * it, which a stale listing may hide.
+   */
+  private async latestView(): Promise<View | null> {
+    const listed = latestViewNumber(this.ports.directory.listFresh(layout.views) ?? []);
+    const number = Math.max(listed, this.record.state.view);
+    if (number > (this.view?.view ?? 0))
+      this.view = await readRecord(this.ports, layout.view(number), VIEW);
+    return this.view;
+  }
+
+  /** Masters of later views read the request when their view opens, so they are not awaited. */
+  private async awaitObeyed(): Promise<Partial<Confirmation> | null> {
+    const { directory, clock, random } = this.ports;
+    const { position, request } = this.record;
+    const { signal } = this.options;
+    let view = await this.latestView();
+    if (view === null) return { hasEnded: true };
+    const isOtherJob = view.epoch !== this.record.state.epoch && !isRetirement(view);
+    if (isOtherJob && request.kind !== 'stop') return RETIRED;
+    const { run } = view;
+    const hasObeyed = ({ steering }: Frame): boolean => (steering?.obeyed ?? 0) >= position;
+    const awaitsEnd = request.kind === 'stop' && request.now;
+    const bell = random.hex(16);
+    let rungAtMs = Number.NEGATIVE_INFINITY;
+    for (;;) {
+      this.unconfirmed = this.watch.countAwaited(view, hasObeyed);
+      this.hasAnswer ||= this.unconfirmed === 0 && !this.watch.isOver(view);
+      const isDone = awaitsEnd ? this.watch.isOver(view) : this.unconfirmed === 0;
+      if (isDone || signal.aborted) break;
+      if (clock.now() - rungAtMs >= RING_MS) {
+        rungAtMs = clock.now();
+        // Without the bell, root finds the request with its next periodic listing.
+        await ring(directory, run, bell).catch(() => undefined);
+      }
+      await this.pause();
+      view = withoutDropped(view, await this.latestView());
+    }
+    // A leftover bell must not hide the outcome. Root or `gc` removes it.
+    if (rungAtMs >= this.sinceMs)
+      await directory.remove(bellPath(run, bell)).catch(() => undefined);
+    return this.unconfirmed === 0 ? { hasEnded: this.watch.isOver(view) } : null;
+  }
+
+  private async awaitApplied(): Promise<Partial<Confirmation> | null> {
+    const { signal } = this.options;
+    do {
+      const view = await this.latestView();
+      const isOwn = view?.epoch === this.record.state.epoch;
+      // A queued job has no view yet, or only the retirement of the job before it.
+      if (view === null || (isRetirement(view) && !isOwn)) return ON_STORED;
+      if (isRetirement(view) || !isOwn) return RETIRED;
+      const effect = this.watch.isOver(view) ? await this.applyStored(view) : await this.ask(view);
+      if (effect !== null) return effect;
+      await this.ports.clock.sleep(RETRY_MS, signal);
+    } while (!signal.aborted);
+    return null;
+  }
+
+  /** Null if a run has begun meanwhile. Without a ledger to write to, the next run applies it. */
+  private async applyStored(view: View): Promise<Partial<Confirmation> | null> {
+    const { ports, record } = this;
+    if (ports.directory.listFresh(layout.state(view.epoch))?.includes('job.json') !== true)
+      return ON_STORED;
+    const target = await storedTarget(ports, view, this.options.results ?? {}, this.options.stored);
+    if (target === null) return ON_STORED;
+    try {
+      const effect = (await applyRequests(target, record)).get(record.position);
+      if (effect !== undefined) return { ...effect, ...ON_STORED };
+      return await this.readEffect(
+        view,
+        target.selector.states.map(({ number }) => number),
+      );
+    } catch (error) {
+      if (isFlockstepError(error) && error.code === 'E_EVICTED') return null;
+      throw error;
+    }
+  }
+
+  /** Null unless root has applied the request. Gives up as soon as no master is left to answer. */
+  private async ask(first: View): Promise<Effect | null> {
+    const over = new AbortController();
+    let view = first;
+    const watchMembers = async (): Promise<void> => {
+      while (!over.signal.aborted && !this.watch.isOver(view)) {
+        await this.pause(over.signal);
+        view = (await this.latestView()) ?? view;
+      }
+      over.abort();
+    };
+    // If the masters cannot be watched, the caller's signal still ends the call.
+    const watching = watchMembers().catch(() => undefined);
+    const answer = await callRoot(this.ports, {
+      epoch: view.epoch,
+      run: () => view.run,
+      key: this.options.key,
+      procedure: REQUEST_PROCEDURE,
+      args: { position: this.record.position },
+      signal: AbortSignal.any([this.options.signal, over.signal]),
+    }).finally(() => over.abort());
+    await watching;
+    if (answer.kind !== 'replied' || !answer.ok || !isControlApplied(answer.result)) return null;
+    this.hasAnswer = true;
+    const { status, positions, ...effect } = answer.result;
+    if (status === 'busy') return null;
+    return effect.outcomes === undefined && effect.counts === undefined
+      ? this.readEffect(view, positions)
+      : effect;
+  }
+
+  /** The effect of a request that another writer has applied. The ledger keeps that of a cancel. */
+  private async readEffect(view: View, positions: readonly number[]): Promise<Effect> {
+    const { request, position } = this.record;
+    if (request.kind !== 'cancel') return {};
+    const selector = await storedSelector(this.ports, view, {
+      positions,
+      stored: this.options.stored,
+    });
+    return {
+      outcomes: request.items.map((item) => cancelOutcomeOf(selector.stateOf(item), position)),
+    };
+  }
+}
+
+export const confirmRequest = (
+  ports: LedgerPorts & WatchPorts,
+  record: StoredRequest,
+  options: ConfirmOptions,
+): Promise<Confirmation> => new Confirmer(ports, record, options).run();

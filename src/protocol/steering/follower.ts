@@ -1,0 +1,119 @@
+/**
+ * One master's reading of the log of requests, from its start to its end, across views and
+ * incarnations. A stop that binds the master aborts its signals, as a signal to `run` does.
+ */
+import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import { REQUEST_RECORD_BYTES_MAX } from '../../base/records/limits.ts';
+import { STORED_REQUEST } from '../../base/records/record-kinds.ts';
+import type { Log } from '../../base/ports/log.ts';
+import { SerialQueue } from '../../base/ports/queues.ts';
+import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import { STOPPED_EARLY } from '../members/events.ts';
+import { EMPTY_LOG, listedPosition, readAt, type LogEnd, type LogPorts } from './log.ts';
+import { stopFor, type Stop } from './rules/state.ts';
+
+const WAITING_LISTING_MS = 2_000;
+
+export class RequestFollower {
+  /** The last entry that was read. */
+  end: LogEnd = EMPTY_LOG;
+  private readonly submission: string | undefined;
+  listedAtMs = Number.NEGATIVE_INFINITY;
+  private beganAt: number | null = null;
+  private damagedAt: number | null = null;
+  private memberSince: number | null = null;
+  private readonly leaving = new AbortController();
+  private readonly draining = new AbortController();
+  private readonly killing = new AbortController();
+  readonly leave: AbortSignal = this.leaving.signal;
+  readonly drain: AbortSignal = this.draining.signal;
+  readonly now: AbortSignal = this.killing.signal;
+  private readonly reads = new SerialQueue();
+
+  /** `submission` is the digest of the submission that has started this master, if any. */
+  constructor(submission?: string) {
+    this.submission = submission;
+  }
+
+  get stop(): Stop | null {
+    const { beganAt: position, memberSince, submission } = this;
+    return position === null
+      ? null
+      : stopFor(this.end.state, { position, memberSince, submission });
+  }
+
+  /** Called for each incarnation. The first call fixes the position behind which stops bind. */
+  async begin(ports: LogPorts): Promise<void> {
+    await ports.directory.makeDirectory(layout.requests);
+    const position = await listedPosition(ports.directory);
+    this.beganAt ??= position;
+    this.memberSince = null;
+    await this.readUntil(ports, position);
+  }
+
+  /** `position` is the end of the log when root opened a view that names this master. */
+  async enterView(ports: LogPorts, position: number): Promise<void> {
+    await this.readUntil(ports, position);
+    this.memberSince ??= position;
+    this.signal();
+  }
+
+  /**
+   * Reads as far as a fresh listing shows. Where links are refused, a killed command can leave the
+   * last entry incomplete. That is no request, and must not end the job.
+   */
+  async refresh(ports: LogPorts & { readonly log: Log }): Promise<void> {
+    this.listedAtMs = ports.clock.now();
+    const position = await listedPosition(ports.directory);
+    const isStillDamaged = (): boolean =>
+      !readRecordOnce(
+        ports.directory,
+        layout.request(position),
+        STORED_REQUEST,
+        REQUEST_RECORD_BYTES_MAX,
+      ).ok;
+    if (position === this.damagedAt && (await withRetry(ports.directory, isStillDamaged))) return;
+    try {
+      await this.readUntil(ports, position);
+    } catch (error) {
+      if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
+      this.damagedAt = position;
+      ports.log.warn({ error: error.message }, 'the job takes no further request');
+      await this.readUntil(ports, position - 1);
+    }
+  }
+
+  /** For a master that waits to become a member. */
+  async refreshIfDue(ports: LogPorts & { readonly log: Log }): Promise<void> {
+    if (ports.clock.now() - this.listedAtMs >= WAITING_LISTING_MS) await this.refresh(ports);
+  }
+
+  /** Keeps a master that is bound by a stop from founding a view, which would begin another run. */
+  async checkNotStopped(ports: LogPorts & { readonly log: Log }): Promise<void> {
+    await this.refresh(ports);
+    if (this.stop !== null) throw new FlockstepError('E_INTERRUPTED', STOPPED_EARLY);
+  }
+
+  /** Reads up to a position that is known to exist. */
+  readUntil(ports: LogPorts, position: number): Promise<void> {
+    return this.reads.run(async () => {
+      if (position > this.end.position) this.take(await readAt(ports, position));
+    });
+  }
+
+  /** Takes an entry that this master has read or written. */
+  take({ position, state }: LogEnd): void {
+    if (position <= this.end.position) return;
+    this.end = { position, state };
+    this.signal();
+  }
+
+  private signal(): void {
+    const { stop } = this;
+    if (stop === 'leave') this.leaving.abort();
+    if (stop === 'drain' || stop === 'now') this.draining.abort();
+    if (stop === 'now') this.killing.abort();
+  }
+}

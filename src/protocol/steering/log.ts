@@ -1,0 +1,226 @@
+/**
+ * The log of requests: numbered create-once records, without gaps [P-244]. Creating a record is the
+ * commit point of its request. A writer that loses a number reads the winner and decides again.
+ *
+ * Each record holds the state after it, so a reader needs only the last one.
+ */
+import {
+  FlockstepError,
+  isFlockstepError,
+  messageOf,
+  NO_SPACE_ERRNOS,
+  storeErrnoOf,
+} from '../../base/records/errors.ts';
+import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
+import { layout } from '../../base/records/layout.ts';
+import { hasPauseMark } from '../../base/records/legacy/steering.ts';
+import { REQUEST_RECORD_BYTES_MAX } from '../../base/records/limits.ts';
+import { STORED_REQUEST, type StoredRequest } from '../../base/records/record-kinds.ts';
+import { highestNumber } from '../../base/records/segment.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type { Random } from '../../base/ports/random.ts';
+import { damagedRecord, readRecord } from '../../base/ports/record-reader.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import { latestView } from '../members/stored-view.ts';
+import {
+  nextState,
+  NO_REQUESTS,
+  stateOfNewJob,
+  type RequestState,
+  type SteeringRequest,
+} from './rules/state.ts';
+
+export interface LogPorts {
+  readonly directory: SharedDirectory;
+  readonly clock: Clock;
+}
+
+export type WritingPorts = LogPorts & { readonly random: Random };
+
+export type LogEnd = Pick<StoredRequest, 'position' | 'state'>;
+
+export const EMPTY_LOG: LogEnd = { position: 0, state: NO_REQUESTS };
+
+export const REQUEST_NAME = /^[1-9][0-9]{0,14}\.json$/;
+
+const BOUND = { maxBytes: REQUEST_RECORD_BYTES_MAX };
+
+/** A call that fails with one of these has certainly not created its name. */
+const REFUSALS: ReadonlySet<string> = new Set([...NO_SPACE_ERRNOS, 'EACCES', 'EROFS']);
+
+/** Reads a record that is known to exist. Throws E_RECORD. */
+export const readRequest = async (ports: LogPorts, position: number): Promise<StoredRequest> => {
+  const path = layout.request(position);
+  const record = await readRecord(ports, path, STORED_REQUEST, BOUND);
+  if (record.position === position) return record;
+  throw damagedRecord(ports.directory, path, `it says position ${record.position}`);
+};
+
+/**
+ * Null if the entry stays away for longer than a file may be late. A user has then moved a damaged
+ * one away, as its message advises.
+ */
+const readUnlessMoved = async (
+  ports: LogPorts,
+  position: number,
+): Promise<StoredRequest | null> => {
+  try {
+    return await readRequest(ports, position);
+  } catch (error) {
+    if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
+    if ((await listNames(ports.directory)).includes(`${position}.json`)) throw error;
+    return null;
+  }
+};
+
+export const readAt = async (ports: LogPorts, position: number): Promise<LogEnd> => {
+  if (position === 0) return EMPTY_LOG;
+  const record = await readUnlessMoved(ports, position);
+  if (record !== null) return record;
+  const earlier = (await listNames(ports.directory)).filter(
+    (name) => Number.parseInt(name, 10) < position,
+  );
+  return { position, state: (await readAt(ports, highestNumber(earlier, REQUEST_NAME))).state };
+};
+
+const listNames = async (directory: SharedDirectory): Promise<string[]> =>
+  (await withRetry(directory, () => directory.listFresh(layout.requests))) ?? [];
+
+/** The last position that a fresh listing shows, which may be stale. */
+export const listedPosition = async (directory: SharedDirectory): Promise<number> =>
+  highestNumber(await listNames(directory), REQUEST_NAME);
+
+const inJob = async ({ directory }: LogPorts, end: LogEnd, epoch: string): Promise<LogEnd> => {
+  if (end.state.epoch === epoch) return end;
+  const names = await withRetry(directory, () => directory.listFresh(layout.state(epoch)));
+  const paused = hasPauseMark(names ?? []);
+  return { position: end.position, state: stateOfNewJob(end.state, { epoch, paused }) };
+};
+
+/** The end of the log as a fresh listing shows it, with the state of this job. */
+export const readLogEnd = async (ports: LogPorts, epoch: string): Promise<LogEnd> =>
+  inJob(ports, await readAt(ports, await listedPosition(ports.directory)), epoch);
+
+const lastOnItemsAt = async (ports: LogPorts, position: number, epoch: string): Promise<number> => {
+  const { state } = await readAt(ports, position);
+  return state.epoch === epoch ? state.lastOnItems : 0;
+};
+
+/** The requests on items of the job of `end` that lie behind `after`, in order. */
+export const itemRequests = async (
+  ports: LogPorts,
+  end: LogEnd,
+  after: number,
+): Promise<StoredRequest[]> => {
+  const records: StoredRequest[] = [];
+  for (let position = end.state.lastOnItems; position > after;) {
+    const record = await readUnlessMoved(ports, position);
+    if (record !== null) records.push(record);
+    position =
+      record?.previousOnItems ?? (await lastOnItemsAt(ports, position - 1, end.state.epoch));
+  }
+  return records.toReversed();
+};
+
+export interface Entry {
+  readonly request: SteeringRequest;
+  /** What the writer knows in addition. */
+  readonly facts?: Partial<RequestState>;
+}
+
+export interface Appended {
+  readonly record: StoredRequest;
+  /** The state before the record. */
+  readonly before: RequestState;
+}
+
+/** A slow writer of a retired job must not replace the state of the job that has followed it. */
+const checkStillThere = async (ports: LogPorts, epoch: string): Promise<void> => {
+  if (((await latestView(ports))?.epoch ?? epoch) === epoch) return;
+  const text = 'another job has begun in this directory, so the request had no effect';
+  throw new FlockstepError('E_UNANSWERED', text);
+};
+
+/** Also true if the file cannot be read. */
+const mayBeOwn = (directory: SharedDirectory, path: string, bytes: Uint8Array): boolean => {
+  try {
+    const found = directory.readFresh(path, BOUND.maxBytes);
+    return found !== null && Buffer.compare(found, bytes) === 0;
+  } catch {
+    return true;
+  }
+};
+
+/** Resolves to false if another record has the number. */
+const create = async (
+  directory: SharedDirectory,
+  path: string,
+  bytes: Uint8Array,
+  isForUser: boolean,
+): Promise<boolean> => {
+  try {
+    return (
+      (await directory.createOnce(path, bytes, { ...BOUND, staysIfWhole: true })).outcome ===
+      'created'
+    );
+  } catch (error) {
+    // The sync of the name can fail with a refusal too, after the name was created.
+    if (!isForUser || (REFUSALS.has(storeErrnoOf(error)) && !mayBeOwn(directory, path, bytes)))
+      throw error;
+    const text = `it is unknown whether the request was stored: ${messageOf(error)}`;
+    throw new FlockstepError('E_OUTCOME_UNKNOWN', text, { cause: error });
+  }
+};
+
+export interface Appending {
+  /** Null if no job is known, as for a stop of masters that have not met yet. */
+  readonly epoch: string | null;
+  /** Gets the state at the end of the log. It may be called again, and may throw to give up. */
+  readonly entry: (state: RequestState) => Entry;
+  /** A failure that may have stored the record becomes E_OUTCOME_UNKNOWN. No other error does. */
+  readonly isForUser?: boolean;
+  /**
+   * The last position that the ledger has applied. If its entry was moved away, the gap is filled,
+   * because the ledger would refuse a request that took the position again.
+   */
+  readonly applied?: number | undefined;
+}
+
+export const appendRequest = async (
+  ports: WritingPorts,
+  { epoch, entry, isForUser = false, applied = 0 }: Appending,
+): Promise<Appended> => {
+  const { directory, clock, random } = ports;
+  await directory.makeDirectory(layout.requests);
+  for (let known = 0; ;) {
+    const end = await readAt(ports, Math.max(known, await listedPosition(directory)));
+    const isOtherJob = epoch !== null && end.state.epoch !== '' && end.state.epoch !== epoch;
+    if (isOtherJob) await checkStillThere(ports, epoch);
+    const { state: before } = epoch === null ? end : await inJob(ports, end, epoch);
+    const position = end.position + 1;
+    const isFiller = position <= applied;
+    const { request, facts }: Entry = isFiller ? { request: { kind: 'open' } } : entry(before);
+    const body = {
+      schema: 'flockstep-request-v1' as const,
+      position,
+      previousOnItems: before.lastOnItems,
+      nonce: random.hex(16),
+      at: Math.max(0, Math.round(clock.wall())),
+      request,
+      state: { ...nextState(before, request, position), ...facts },
+    };
+    const bytes = sealRecord(body);
+    const record = { ...body, digest: sealedDigest(bytes) };
+    if (bytes.length > BOUND.maxBytes || !STORED_REQUEST.is(record))
+      throw new FlockstepError('E_USAGE', 'the request is too large to be stored');
+    const isCreated = await create(
+      directory,
+      layout.request(position),
+      bytes,
+      isForUser && !isFiller,
+    );
+    if (isCreated && !isFiller) return { record, before };
+    known = position;
+  }
+};

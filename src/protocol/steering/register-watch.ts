@@ -1,0 +1,164 @@
+/**
+ * Decides from outside a job whether a master lives, by watching its register.
+ *
+ * Silence is timed on this host's monotonic clock. The time before the watch counts only where one
+ * clock sets all file times: it is then the age of the register's last write by that clock.
+ *
+ * Guarantee: the content of a file that a dead master left never counts as a sign of life.
+ */
+import { isLost } from '../members/pace.ts';
+import { PeerRegister, pollQuietly, REGISTER_BYTES_MAX } from '../members/peers.ts';
+import { BEAT_MS_MAX, paceFor } from '../members/rules/pace.ts';
+import { hasEnded } from '../members/rules/register.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { VISIBILITY_DEADLINE_MS } from '../../base/records/limits.ts';
+import type { View } from '../../base/records/record-kinds.ts';
+
+/** The pauses between polls double, so that a user waits little and a long watch costs few requests. */
+const POLL_MS = { first: 25, max: 250 };
+/** The longest measured delay before a write is visible on another host (CephFS). */
+const VISIBILITY_MS = 5_000;
+/** On an overloaded machine, a live master may write nothing for this long. */
+export const BUSY_MS = 8_000;
+/** A debugger stops a process too, but only for a moment. */
+const STOPPED_MS = 200;
+/** The age of a younger write is not worth a measurement of the clock, which writes a file. */
+const RECENT_MS = 2_000;
+
+type Member = View['members'][number];
+
+export interface LivenessPorts {
+  readonly directory: SharedDirectory;
+  readonly clock: Clock;
+  /** Whether the member's process is known to be gone. */
+  readonly isMissing?: (member: Member) => boolean;
+  readonly isStopped?: (member: Member) => boolean;
+  /** How far this host's clock is ahead of the one that sets file times; null if unknown. */
+  readonly clockLeadMs?: () => number | null;
+}
+
+/**
+ * - `unknown`: the watch has been too short.
+ * - `alive`: the register has changed during the watch.
+ * - `silent`: a live master would have written by now. It may yet go on, so only displays act on this.
+ * - `lost`: it has been silent for its member TTL. If it goes on all the same, it needs a new view, and
+ *   reads the log of requests before its next command [P-174, P-244].
+ * - `ended`: the register says that the master has left or failed.
+ */
+export type Liveness = 'unknown' | 'alive' | 'silent' | 'lost' | 'ended';
+
+interface WatchOptions {
+  readonly beatMs: number;
+  /** A display spares itself the read of the master's TTL, and so never sees `lost`. */
+  readonly ttlMs?: number;
+  /** False if a listing lacks the register, whose name a client would then cache as missing. */
+  readonly isListed?: boolean;
+}
+
+export class RegisterWatch {
+  readonly member: Member;
+  readonly register: PeerRegister;
+  /** The result of the last poll. */
+  liveness: Liveness = 'unknown';
+  /** True if the process is on this host, and was stopped at every poll. */
+  isStopped = true;
+  private readonly ports: LivenessPorts;
+  private readonly ttlMs: number | undefined;
+  private readonly isLocal: boolean;
+  private readonly silentAfterMs: number;
+  private readonly sinceMs: number;
+  /** The age of the last write when the watch began; null if the file's time cannot be trusted. */
+  private readonly ageMs: number | null;
+
+  constructor(
+    ports: LivenessPorts,
+    member: Member,
+    { beatMs, ttlMs, isListed = true }: WatchOptions,
+  ) {
+    this.ports = ports;
+    this.member = member;
+    this.ttlMs = ttlMs;
+    this.register = new PeerRegister(ports.directory, ports.clock, member.incarnation);
+    this.sinceMs = ports.clock.now();
+    this.isLocal = ports.directory.keepsOwnTime?.() === true;
+    const isGone = this.isLocal && this.isMissing;
+    this.silentAfterMs = isGone ? BEAT_MS_MAX : (this.isLocal ? BUSY_MS : VISIBILITY_MS) + beatMs;
+    pollQuietly(this.register);
+    // The age is read after the first frame, so that it misses no write which the watch misses too.
+    this.ageMs = isListed ? this.readAgeMs() : null;
+    this.judge(this.sinceMs);
+  }
+
+  get isMissing(): boolean {
+    return this.ports.isMissing?.(this.member) === true;
+  }
+
+  /** The time since the last write of a register that has not changed; null if it is unknown. */
+  get silentMs(): number | null {
+    return this.ageMs === null ? null : this.ageMs + this.ports.clock.now() - this.sinceMs;
+  }
+
+  poll(): this {
+    // The time is taken before the read, so that a stall of this process is no silence of the master.
+    const now = this.ports.clock.now();
+    pollQuietly(this.register);
+    this.judge(now);
+    return this;
+  }
+
+  private judge(now: number): void {
+    this.isStopped &&= this.ports.isStopped?.(this.member) === true;
+    if (hasEnded(this.register.frame)) this.liveness = 'ended';
+    else if (this.isLost(now)) this.liveness = 'lost';
+    else if (this.register.hasMoved) this.liveness = 'alive';
+    else this.liveness = this.isSilent(now) ? 'silent' : 'unknown';
+  }
+
+  private isSilent(now: number): boolean {
+    const watchedMs = now - this.sinceMs;
+    if (this.isStopped && watchedMs >= STOPPED_MS) return true;
+    // An NFS client with a delegation of file times sets them by its own clock.
+    return watchedMs + (this.isLocal ? (this.ageMs ?? 0) : 0) >= this.silentAfterMs;
+  }
+
+  private isLost(now: number): boolean {
+    const { register, ttlMs } = this;
+    if (ttlMs === undefined) return false;
+    const watchedMs = register.silentForMs(now);
+    // A live master shows itself within this time, even if file times are wrong.
+    const isWatched = watchedMs > paceFor(ttlMs, false).beatMs + VISIBILITY_DEADLINE_MS;
+    const earlierMs = isWatched && !register.hasMoved ? (this.ageMs ?? 0) : 0;
+    return isLost(watchedMs + earlierMs, ttlMs, () => this.isMissing);
+  }
+
+  private readAgeMs(): number | null {
+    const { directory, clockLeadMs } = this.ports;
+    const hasOneClock = directory.hasOneClock?.() === true;
+    if (!this.isLocal && (!hasOneClock || hasEnded(this.register.frame))) return null;
+    const reading = directory.examine(this.register.file.path, REGISTER_BYTES_MAX);
+    const ageMs = reading.kind === 'bytes' ? (reading.ageMs ?? null) : null;
+    if (ageMs === null) return null;
+    if (hasEnded(this.register.frame) || Math.abs(ageMs) < RECENT_MS)
+      return this.isLocal ? Math.max(0, ageMs) : null;
+    const leadMs = clockLeadMs?.() ?? (this.isLocal ? 0 : null);
+    return leadMs === null ? null : Math.max(0, ageMs - leadMs);
+  }
+}
+
+/** Calls `poll` after each pause, until `isEnough` or for `limitMs`. */
+export const watchUntil = async (
+  clock: Clock,
+  poll: () => void,
+  isEnough: (waitedMs: number) => boolean,
+  limitMs = Infinity,
+): Promise<void> => {
+  const sinceMs = clock.now();
+  let waitedMs = 0;
+  while (waitedMs < limitMs && !isEnough(waitedMs)) {
+    const pauseMs = Math.min(POLL_MS.max, Math.max(POLL_MS.first, waitedMs));
+    await clock.sleep(Math.min(pauseMs, Math.ceil(limitMs - waitedMs)));
+    waitedMs = clock.now() - sinceMs;
+    poll();
+  }
+};

@@ -1,0 +1,100 @@
+/** What the entries of the log of requests amount to, and which masters a stop binds. */
+import type { StoredRequest } from '../../../base/records/record-kinds.ts';
+
+export type SteeringRequest = StoredRequest['request'];
+export type RequestOf<K extends SteeringRequest['kind']> = Extract<SteeringRequest, { kind: K }>;
+export type RequestState = StoredRequest['state'];
+
+export const NO_REQUESTS: RequestState = {
+  epoch: '',
+  creator: '',
+  view: 0,
+  selection: 0,
+  paused: false,
+  lastOnItems: 0,
+  needs: [],
+  lastStop: 0,
+  lastStopNow: 0,
+  stoppedSubmission: '',
+};
+
+/** These requests change the ledger. The others change only the state. */
+export const isOnItems = ({ kind }: SteeringRequest): boolean =>
+  kind === 'cancel' || kind === 'add' || kind === 'retry';
+
+/** The state before the first entry of a job. Stops and a removal are kept, because they bind masters of any job. */
+export const stateOfNewJob = (
+  { lastStop, lastStopNow, stoppedSubmission, removal }: RequestState,
+  job: Pick<RequestState, 'epoch' | 'paused'>,
+): RequestState => ({
+  ...NO_REQUESTS,
+  ...job,
+  lastStop,
+  lastStopNow,
+  stoppedSubmission,
+  ...(removal === undefined ? {} : { removal }),
+});
+
+export const nextState = (
+  state: RequestState,
+  request: SteeringRequest,
+  position: number,
+): RequestState => {
+  switch (request.kind) {
+    case 'stop': {
+      const lastStopNow = request.now ? position : state.lastStopNow;
+      return { ...state, paused: false, lastStop: position, lastStopNow };
+    }
+    case 'pause':
+    case 'resume':
+      return { ...state, paused: request.kind === 'pause' };
+    case 'cancel':
+      return { ...state, lastOnItems: position, ...(request.held && { hasHeldCancels: true }) };
+    case 'add':
+    case 'retry':
+      return { ...state, lastOnItems: position };
+    case 'retire':
+      return { ...state, retired: true };
+    case 'open': {
+      const { retired: _, ...kept } = state;
+      return kept;
+    }
+  }
+};
+
+export type OpenedView = Pick<RequestState, 'creator' | 'view' | 'selection' | 'needs'>;
+
+/** The state once root has opened a view. Null if a later view has been opened. */
+export const stateOfView = (
+  { retired: _, ...state }: RequestState,
+  opened: OpenedView,
+): RequestState | null => {
+  if (state.creator !== '' && state.creator !== opened.creator)
+    return { ...stateOfNewJob(state, { epoch: state.epoch, paused: false }), ...opened };
+  return state.view > opened.view ? null : { ...state, ...opened };
+};
+
+export interface Beginning {
+  /** The end of the log when the master began. */
+  readonly position: number;
+  /** The end of the log when its first view opened; null until then. */
+  readonly memberSince: number | null;
+  /** The digest of the submission whose batch job has started the master. */
+  readonly submission?: string | undefined;
+}
+
+export type Stop = 'leave' | 'drain' | 'now';
+
+/**
+ * A stop binds a master if it was stored after the master, or its submission, began [P-249]. One that
+ * was stored before the master became a member makes it leave alone, because the other members may
+ * belong to a later run.
+ */
+export const stopFor = (
+  { lastStop, lastStopNow, stoppedSubmission }: RequestState,
+  { position, memberSince, submission }: Beginning,
+): Stop | null => {
+  if (memberSince !== null && lastStop > memberSince)
+    return lastStopNow > memberSince ? 'now' : 'drain';
+  return lastStop > position || stoppedSubmission === submission ? 'leave' : null;
+};

@@ -1,0 +1,130 @@
+/**
+ * Stores the requests of users, from a command or from a procedure of root.
+ *
+ * Guarantee: a function that resolves has stored its request once. One that rejects with
+ * E_OUTCOME_UNKNOWN may have stored it, and one that rejects otherwise has not.
+ */
+import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { NewItem } from '../ledger/rules/requests.ts';
+import { lastListedSelection, lastSelection } from '../ledger/selection/selections.ts';
+import { storeAddition } from './additions.ts';
+import {
+  appendRequest,
+  type Appended,
+  type Appending,
+  type Entry,
+  type WritingPorts,
+} from './log.ts';
+import type { KeptSet } from './rules/kept.ts';
+import type { RequestState } from './rules/state.ts';
+
+const store = (
+  ports: WritingPorts,
+  epoch: string | null,
+  entry: Appending['entry'],
+  applied?: number,
+): Promise<Appended> => {
+  const unlessRetired = (state: RequestState): Entry => {
+    const wanted = entry(state);
+    if (state.retired !== true || wanted.request.kind === 'stop') return wanted;
+    throw new FlockstepError(
+      'E_UNANSWERED',
+      'gc has begun to retire the job, so the request had no effect',
+    );
+  };
+  return appendRequest(ports, { epoch, entry: unlessRetired, applied, isForUser: true });
+};
+
+/** `submission` is the digest of the open submission, whose batch jobs the stop binds too. */
+export const storeStop = (
+  ports: WritingPorts,
+  epoch: string | null,
+  { now, submission }: { readonly now: boolean; readonly submission?: string | undefined },
+): Promise<Appended> =>
+  store(ports, epoch, () => ({
+    request: { kind: 'stop', now },
+    facts: submission === undefined ? {} : { stoppedSubmission: submission },
+  }));
+
+export const storePause = (
+  ports: WritingPorts,
+  epoch: string,
+  paused: boolean,
+): Promise<Appended> =>
+  store(ports, epoch, () => ({ request: paused ? { kind: 'pause' } : { kind: 'resume' } }));
+
+/** For `applied`, here and below, see `Appending`. */
+export const storeCancel = (
+  ports: WritingPorts,
+  epoch: string,
+  items: readonly string[],
+  applied?: number,
+): Promise<Appended> =>
+  store(ports, epoch, () => ({ request: { kind: 'cancel', items: [...items] } }), applied);
+
+/** Like `storeCancel`, and also cancels the items with these names when a master lists them. */
+export const storeHeldCancel = async (
+  ports: WritingPorts,
+  epoch: string,
+  { items, names }: { readonly items: string[]; readonly names: string[] },
+  applied?: number,
+): Promise<Appended> => {
+  const { selection } = await lastSelection(ports.directory, epoch);
+  const request = { kind: 'cancel' as const, items, held: { names, selection } };
+  return store(ports, epoch, () => ({ request }), applied);
+};
+
+/** A run that has not listed its inputs yet has set failed items aside that it may still name. */
+export const storeRetry = async (
+  ports: WritingPorts,
+  epoch: string,
+  applied?: number,
+): Promise<Appended> => {
+  const selection = await lastListedSelection(ports.directory, epoch);
+  return store(ports, epoch, () => ({ request: { kind: 'retry', selection } }), applied);
+};
+
+export interface AddOptions {
+  readonly retryFailed: boolean;
+  /** The selection that queued batch jobs will begin, perhaps with other input options. */
+  readonly nextSelection?: number | undefined;
+  readonly applied?: number | undefined;
+}
+
+/** Adds the items of a list that is stored already. */
+export const storeAddOfList = async (
+  ports: WritingPorts,
+  epoch: string,
+  addition: string,
+  { retryFailed, nextSelection, applied }: AddOptions,
+): Promise<Appended> => {
+  const last = await lastSelection(ports.directory, epoch);
+  const next = nextSelection === undefined ? [] : [nextSelection];
+  return store(
+    ports,
+    epoch,
+    ({ selection }) => {
+      const selections = [Math.max(selection, last.selection), ...next];
+      return { request: { kind: 'add', addition, retryFailed, selections } };
+    },
+    applied,
+  );
+};
+
+export const storeAdd = async (
+  ports: WritingPorts,
+  epoch: string,
+  items: readonly NewItem[],
+  options: AddOptions & { readonly kept?: KeptSet },
+): Promise<Appended> => {
+  const addition = await storeAddition(ports, epoch, items, options.kept);
+  try {
+    return await storeAddOfList(ports, epoch, addition, options);
+  } catch (error) {
+    // A list that no request names has no effect, so it may stay if it cannot be removed.
+    if (isFlockstepError(error) && error.code !== 'E_OUTCOME_UNKNOWN')
+      await ports.directory.remove(layout.addition(epoch, addition)).catch(() => undefined);
+    throw error;
+  }
+};

@@ -1,0 +1,241 @@
+/**
+ * Implements base/ports/corpus.ts in a simulated world. Inputs are below `input/` and results below
+ * `output/` of the simulated file system, so they are subject to its visibility delays. Results
+ * take the real commit path (protocol/commit/result-store.ts).
+ */
+import { ResultStore } from '../../protocol/commit/result-store.ts';
+import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import type { CorpusPort } from '../../base/ports/corpus.ts';
+import type {
+  FoundInput,
+  OpenedContent,
+  OpenedItem,
+  ScanEntry,
+  ScanShare,
+} from '../../base/ports/inputs.ts';
+import { retryOutcome } from '../../base/ports/retry-policy.ts';
+import { momentaryErrnoIn } from '../../base/records/file-failure.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { rankOfOrigin } from '../../base/records/items/input-share.ts';
+import { layout } from '../../base/records/layout.ts';
+import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../../base/records/limits.ts';
+import type { ProcessContext } from './context.ts';
+import { SimulatedDirectory } from './directory.ts';
+import { joinPath } from './files.ts';
+import { readListed, SimulatedOutputFiles } from './output-files.ts';
+
+/** The input directory in `world.files`. */
+export const INPUT_ROOT = 'input';
+/** The output directory in `world.files`. */
+export const OUTPUT_ROOT = 'output';
+
+/** The source of the inputs: the files below `input/`, or a list that rank 0 stores. */
+export type SimulatedInputs =
+  | { readonly kind: 'directory' }
+  | { readonly kind: 'list'; readonly files: Readonly<Record<string, Uint8Array | string>> };
+
+export interface CorpusBudgets {
+  readonly itemBytesMax: number;
+  readonly outputFilesMax: number;
+  readonly outputBytesMax: number;
+}
+
+/**
+ * How long `open` waits for content that another host has just stored. After that, its caller
+ * retries.
+ */
+const VISIBILITY_WAIT_MS = 100;
+const POLL_MS = 20;
+
+const fanOut = (id: string): string => `${id.slice(0, 2)}/${id}`;
+
+/**
+ * The inputs and results of a simulated master.
+ *
+ * @internal `SimulatedWorld` builds it for each master; a test uses `master.ports`.
+ */
+export class SimulatedCorpus extends ResultStore implements CorpusPort {
+  private readonly context: ProcessContext;
+  private readonly epoch: string;
+  private readonly inputs: SimulatedInputs;
+  private readonly shared: SimulatedDirectory;
+  private readonly input: SimulatedDirectory;
+  private readonly output: SimulatedDirectory;
+  private readonly budgets: Pick<CorpusBudgets, 'itemBytesMax'>;
+
+  constructor(
+    context: ProcessContext,
+    options: {
+      epoch: string;
+      inputs: SimulatedInputs;
+      shared: SimulatedDirectory;
+      budgets?: Partial<CorpusBudgets>;
+      /** `files` (default) writes one file per result; `table` appends results to a few files. */
+      results?: 'files' | 'table';
+    },
+  ) {
+    super(new SimulatedOutputFiles(context, OUTPUT_ROOT), {
+      epoch: options.epoch,
+      results: options.results ?? 'files',
+      budgets: {
+        outputFilesMax: options.budgets?.outputFilesMax ?? OUTPUT_FILES_MAX_DEFAULT,
+        outputBytesMax: options.budgets?.outputBytesMax ?? Number.MAX_SAFE_INTEGER,
+        outputFileBytesMax: Number.MAX_SAFE_INTEGER,
+      },
+    });
+    this.context = context;
+    this.epoch = options.epoch;
+    this.inputs = options.inputs;
+    this.shared = options.shared;
+    const quiet = { registerWritten: () => undefined };
+    this.input = new SimulatedDirectory(context, { root: INPUT_ROOT, ...quiet });
+    this.output = new SimulatedDirectory(context, { root: OUTPUT_ROOT, ...quiet });
+    this.budgets = { itemBytesMax: options.budgets?.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT };
+  }
+
+  async *scan(share: ScanShare): AsyncIterable<ScanEntry> {
+    const { only, rank, size } = share;
+    if (this.inputs.kind === 'list') {
+      if (rank !== 0 || only !== undefined) return;
+      for (const [name, content] of Object.entries(this.inputs.files))
+        yield await this.storeInput(name, Buffer.from(content));
+      return;
+    }
+    const { persist = <T>(step: () => Promise<T>): Promise<T> => step() } = share;
+    // Imitates host/inputs/files/outages.ts.
+    const outlast = (read: () => Promise<ScanEntry | null>): Promise<ScanEntry | null> =>
+      retryOutcome(persist, read, (found) =>
+        found?.kind === 'refused' ? momentaryErrnoIn(found.text) : '',
+      );
+    const names = await persist(async () => [...this.walk(this.input, '')]);
+    for (const name of names) {
+      share.listed?.(name);
+      if (only !== undefined ? !only(name) : rankOfOrigin(name, size) !== rank) continue;
+      await this.context.pass(`scan ${name}`);
+      const entry = await outlast(async () => {
+        let found = this.scanFile(name);
+        // Imitates retryInputRead in host/fs/content.ts.
+        for (let again = 0; again < 3 && found?.kind === 'refused'; again += 1)
+          found = this.scanFile(name);
+        return found;
+      });
+      if (entry?.kind === 'refused' && only !== undefined) yield { ...entry, origin: name };
+      else if (entry !== null) yield entry;
+      else share.listed?.(name);
+    }
+  }
+
+  sources(): string | null {
+    return this.inputs.kind === 'directory' ? INPUT_ROOT : null;
+  }
+
+  async open(item: OpenedItem): Promise<OpenedContent> {
+    await this.context.pass(`open ${item.id.slice(0, 8)}`);
+    const isInput = !item.adopted && item.name !== null && this.inputs.kind === 'directory';
+    const [directory, path] = item.adopted
+      ? ([this.output, `files/${fanOut(item.id)}`] as const)
+      : isInput
+        ? ([this.input, item.name as string] as const)
+        : ([this.shared, layout.input(this.epoch, item.id)] as const);
+    // As in host/inputs/files/file-inputs.ts, read first, to avoid listing a large directory for each
+    // input.
+    const seen = isInput ? directory.readFresh(path, Number.MAX_SAFE_INTEGER) : null;
+    const bytes =
+      seen ?? (await this.readWhenVisible(directory, path, isInput ? 0 : VISIBILITY_WAIT_MS));
+    if (bytes === null)
+      return isInput ? { missing: `${path} is not there` } : { unseen: `content ${item.id}` };
+    const id = contentDigest(bytes);
+    if (id !== item.id) return { changed: { name: item.name, id, bytes: bytes.length } };
+    return { path: directory.hostPath(path) };
+  }
+
+  async keep(
+    content: { readonly path: string } | { readonly bytes: Uint8Array },
+  ): Promise<{ id: string; bytes: number } | { refused: string }> {
+    await this.context.pass('keep a content');
+    if (!('bytes' in content)) return { refused: 'has no path in a simulated world' };
+    const { bytes } = content;
+    if (bytes.length > this.budgets.itemBytesMax) return { refused: `has ${bytes.length} bytes` };
+    const id = contentDigest(bytes);
+    await this.store(this.output, `files/${fanOut(id)}`, bytes);
+    return { id, bytes: bytes.length };
+  }
+
+  async lacksRoom(): Promise<string> {
+    return '';
+  }
+
+  /** Returns null if the file was removed after it was listed. */
+  private scanFile(name: string): ScanEntry | null {
+    try {
+      const bytes = this.input.readFresh(name, Number.MAX_SAFE_INTEGER);
+      if (bytes === null) return null;
+      if (bytes.length > this.budgets.itemBytesMax) return refused(name, 'too-large', bytes.length);
+      const input: FoundInput = { name, id: contentDigest(bytes), bytes: bytes.length };
+      return { kind: 'input', input };
+    } catch (error) {
+      return refused(name, 'unreadable', messageOf(error));
+    }
+  }
+
+  private async storeInput(name: string, bytes: Uint8Array): Promise<ScanEntry> {
+    if (bytes.length > this.budgets.itemBytesMax) return refused(name, 'too-large', bytes.length);
+    const id = contentDigest(bytes);
+    await this.store(this.shared, layout.input(this.epoch, id), bytes);
+    return { kind: 'input', input: { name, id, bytes: bytes.length } };
+  }
+
+  /** Stores a content-addressed file. An existing file with other bytes is therefore damaged. */
+  private async store(
+    directory: SimulatedDirectory,
+    path: string,
+    bytes: Uint8Array,
+  ): Promise<void> {
+    await directory.makeDirectory(parentOf(path));
+    const maxBytes = Number.MAX_SAFE_INTEGER;
+    const stored = await directory.createOnce(path, bytes, { maxBytes });
+    if (stored.outcome === 'exists')
+      throw new FlockstepError(
+        'E_RECORD',
+        `${path} is damaged: its content is not what its name says`,
+      );
+  }
+
+  private async readWhenVisible(
+    directory: SimulatedDirectory,
+    path: string,
+    timeoutMs: number,
+  ): Promise<Uint8Array | null> {
+    for (let waitedMs = 0; ; waitedMs += POLL_MS) {
+      const bytes = readListed(directory, path);
+      if (bytes !== null || waitedMs >= timeoutMs) return bytes;
+      await this.context.scheduler.delay(this.context.owner, POLL_MS, `await ${path}`);
+    }
+  }
+
+  /** Lists the regular files below `path`, sorted. */
+  private walk(directory: SimulatedDirectory, path: string): string[] {
+    const found: string[] = [];
+    const names = (directory.listFresh(path) ?? []).filter((name) => !name.startsWith('.'));
+    const folders = directory.directoriesAmong(path, names);
+    for (const name of names) {
+      const child = joinPath(path, name);
+      if (folders.has(name)) found.push(...this.walk(directory, child));
+      else found.push(child);
+    }
+    return found.sort();
+  }
+}
+
+const parentOf = (path: string): string => path.split('/').slice(0, -1).join('/');
+
+const refused = (
+  name: string,
+  reason: 'unreadable' | 'too-large',
+  what: string | number,
+): ScanEntry => ({
+  kind: 'refused',
+  name,
+  reason,
+  text: typeof what === 'number' ? `has ${what} bytes` : what,
+});

@@ -1,0 +1,278 @@
+/**
+ * The event loop of virtual time. Every asynchronous wait in a simulated world goes through it.
+ *
+ * After each event, the JavaScript queues (microtasks, ticks, immediates) drain completely. Then
+ * the clock jumps to the next event. Simultaneous events run in a seeded order, so the order of
+ * events depends only on the seed and the code under test. Waiting takes no real time.
+ *
+ * A world with no events left is reported as a deadlock, and one whose time stops advancing as a
+ * livelock. The scheduler cannot see real timers, real I/O or dynamic imports, so code must not
+ * wait for them. A deadlock report lists such resources as suspects.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import { EventHeap, type HeapEntry } from './event-heap.ts';
+import type { SeededRandom } from './random.ts';
+import type { Trace } from './trace.ts';
+
+/**
+ * A livelock is reported after this many events at one instant, or clock reads within one event.
+ */
+const STUCK_EVENTS_MAX = 200_000;
+
+/**
+ * A simulated process, or the driver. It can be paused, blocked and killed.
+ *
+ * @internal Only the `Scheduler` takes it.
+ */
+export interface Owner {
+  readonly name: string;
+  readonly alive: boolean;
+  /** The virtual time until which the owner is paused or blocked in a synchronous call. */
+  readonly stoppedUntilMs: number;
+}
+
+interface MutableOwner {
+  readonly name: string;
+  alive: boolean;
+  stoppedUntilMs: number;
+}
+
+/**
+ * A scheduled event that can be cancelled.
+ *
+ * @internal Only the `Scheduler` makes it.
+ */
+export interface Timer {
+  cancel(): void;
+}
+
+interface Event extends HeapEntry {
+  readonly owner: MutableOwner;
+  readonly label: string;
+  action: (() => void) | null;
+}
+
+/**
+ * How many events a world has run, and in how much virtual time.
+ *
+ * @internal Only the `Scheduler` makes it.
+ */
+export interface RunStatistics {
+  readonly events: number;
+  readonly virtualMs: number;
+}
+
+/**
+ * The event loop of a world's virtual time.
+ *
+ * @internal `simulate` drives it; a test uses `world.now`, `world.sleep` and `world.until`.
+ */
+export class Scheduler {
+  /** The owner of the test's own code. It is never paused. */
+  readonly driver: Owner;
+  private readonly random: SeededRandom;
+  private readonly trace: Trace;
+  private readonly heap = new EventHeap<Event>();
+  private readonly owners = new Set<MutableOwner>();
+  private time = 0;
+  private order = 0;
+  private eventCount = 0;
+  private eventsOfInstant = 0;
+  private readsOfEvent = 0;
+  private running = false;
+  private scriptEndMs = 0;
+
+  constructor(random: SeededRandom, trace: Trace) {
+    this.random = random;
+    this.trace = trace;
+    this.driver = this.createOwner('driver');
+  }
+
+  /** Virtual milliseconds since the world began. */
+  get now(): number {
+    return this.time;
+  }
+
+  get statistics(): RunStatistics {
+    return { events: this.eventCount, virtualMs: this.time };
+  }
+
+  /** When the last sleep of the driver and the last pause end. */
+  get scriptedUntilMs(): number {
+    return this.scriptEndMs;
+  }
+
+  createOwner(name: string): Owner {
+    const owner: MutableOwner = { name, alive: true, stoppedUntilMs: 0 };
+    this.owners.add(owner);
+    return owner;
+  }
+
+  /**
+   * The current time for this owner. Synchronous calls move it ahead of `now` within the current
+   * event. Reads are counted, because a loop that only polls the clock would never end in virtual
+   * time.
+   */
+  timeOf(owner: Owner): number {
+    this.readsOfEvent += 1;
+    if (this.readsOfEvent > STUCK_EVENTS_MAX)
+      throw this.stuck(`${owner.name} looked at the clock ${STUCK_EVENTS_MAX} times in one event`);
+    return Math.max(this.time, owner.stoppedUntilMs);
+  }
+
+  /** Runs `action` after `delayMs` of virtual time, unless the owner dies first. */
+  schedule(owner: Owner, delayMs: number, label: string, action: () => void): Timer {
+    const mutable = this.mutable(owner);
+    const dueMs = Math.max(this.time, owner.stoppedUntilMs) + Math.max(0, delayMs);
+    const event: Event = {
+      dueMs,
+      originMs: dueMs,
+      tie: this.random.word(),
+      order: this.order++,
+      owner: mutable,
+      label,
+      action,
+    };
+    if (owner === this.driver) this.scriptEndMs = Math.max(this.scriptEndMs, dueMs);
+    if (mutable.alive) this.heap.push(event);
+    return {
+      cancel: () => {
+        event.action = null;
+      },
+    };
+  }
+
+  /** Resolves after `delayMs`, or never if the owner dies first. */
+  delay(owner: Owner, delayMs: number, label: string): Promise<void> {
+    return new Promise((resolve) => {
+      this.schedule(owner, delayMs, label, resolve);
+    });
+  }
+
+  /**
+   * Like SIGSTOP now and SIGCONT after `durationMs`. Events that fall due meanwhile run afterwards,
+   * in order.
+   */
+  pause(owner: Owner, durationMs: number): void {
+    const mutable = this.mutable(owner);
+    mutable.stoppedUntilMs = Math.max(mutable.stoppedUntilMs, this.time + durationMs);
+    this.scriptEndMs = Math.max(this.scriptEndMs, mutable.stoppedUntilMs);
+    this.trace.add(this.time, owner.name, `paused ${durationMs}`);
+  }
+
+  /** Blocks the owner for `durationMs`, as a synchronous call does. */
+  occupy(owner: Owner, durationMs: number): void {
+    const mutable = this.mutable(owner);
+    mutable.stoppedUntilMs = Math.max(mutable.stoppedUntilMs, this.time) + durationMs;
+  }
+
+  /** Like SIGKILL: none of the owner's events run again, so its pending waits never resolve. */
+  kill(owner: Owner): void {
+    const mutable = this.mutable(owner);
+    mutable.alive = false;
+    this.trace.add(this.time, owner.name, 'killed');
+  }
+
+  /** Runs the world until `body` settles, and returns its outcome. */
+  run<T>(body: () => Promise<T>): Promise<T> {
+    if (this.running) throw new FlockstepError('E_INVARIANT', 'this world runs already');
+    this.running = true;
+    return new Promise<T>((resolve, reject) => {
+      let settled: (() => void) | null = null;
+      body().then(
+        (value) => {
+          settled = () => resolve(value);
+        },
+        (error: unknown) => {
+          settled = () => reject(error as Error);
+        },
+      );
+      const finish = (end: () => void): void => {
+        this.running = false;
+        end();
+      };
+      let rounds = 0;
+      // One turn runs per immediate, because Node drains all ticks and microtasks between
+      // immediates.
+      const turn = (): void => {
+        pendingTurns -= 1;
+        if (settled !== null) return finish(settled);
+        try {
+          rounds = immediatesPending() ? rounds + 1 : 0;
+          if (rounds > STUCK_EVENTS_MAX) throw this.stuck('setImmediate is called again and again');
+          if (rounds === 0) this.runNextEvent();
+        } catch (error) {
+          return finish(() => reject(error as Error));
+        }
+        pendingTurns += 1;
+        setImmediate(turn);
+      };
+      pendingTurns += 1;
+      setImmediate(turn);
+    });
+  }
+
+  private runNextEvent(): void {
+    for (;;) {
+      const event = this.heap.pop();
+      if (event === undefined) throw this.deadlock();
+      if (event.action === null || !event.owner.alive) continue;
+      if (event.owner.stoppedUntilMs > event.dueMs) {
+        event.dueMs = event.owner.stoppedUntilMs;
+        this.heap.push(event);
+        continue;
+      }
+      this.fire(event);
+      return;
+    }
+  }
+
+  private fire(event: Event): void {
+    this.eventsOfInstant = event.dueMs > this.time ? 0 : this.eventsOfInstant + 1;
+    if (this.eventsOfInstant > STUCK_EVENTS_MAX)
+      throw this.stuck(`${STUCK_EVENTS_MAX} events in one instant, the last one ${event.label}`);
+    this.time = Math.max(this.time, event.dueMs);
+    this.readsOfEvent = 0;
+    this.eventCount += 1;
+    this.trace.add(this.time, event.owner.name, event.label);
+    const action = event.action;
+    event.action = null;
+    action?.();
+  }
+
+  private mutable(owner: Owner): MutableOwner {
+    if (!this.owners.has(owner as MutableOwner))
+      throw new FlockstepError('E_INVARIANT', `${owner.name} belongs to another world`);
+    return owner as MutableOwner;
+  }
+
+  private stuck(what: string): FlockstepError {
+    return new FlockstepError(
+      'E_INVARIANT',
+      `livelock at ${this.time} ms of virtual time: ${what}`,
+    );
+  }
+
+  private deadlock(): FlockstepError {
+    const dead = [...this.owners].filter((owner) => !owner.alive).map((owner) => owner.name);
+    const real = process.getActiveResourcesInfo();
+    return new FlockstepError(
+      'E_INVARIANT',
+      `deadlock at ${this.time} ms of virtual time: nothing is runnable and no timer is set` +
+        `${dead.length > 0 ? `; killed: ${dead.join(', ')}` : ''}` +
+        `${real.length > 0 ? `; real resources, invisible to the simulation: ${real.join(', ')}` : ''}`,
+    );
+  }
+}
+
+/**
+ * Immediates that the schedulers of all running worlds have queued, as opposed to the code under
+ * test.
+ */
+let pendingTurns = 0;
+
+const immediatesPending = (): boolean => {
+  let count = 0;
+  for (const resource of process.getActiveResourcesInfo()) if (resource === 'Immediate') count += 1;
+  return count > pendingTurns;
+};

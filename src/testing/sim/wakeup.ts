@@ -1,0 +1,88 @@
+/**
+ * Implements the wake-up port for one simulated process. A wait ends when another process on the
+ * same client writes a register, as with directory notifications on one host. Otherwise it ends
+ * after a backoff that grows with `attempt`.
+ *
+ * Every wait takes some virtual time, so that time advances for a caller that spins.
+ */
+import type { Wakeup } from '../../base/ports/wakeup.ts';
+import type { SimulatedClock } from './clock.ts';
+import type { ProcessContext } from './context.ts';
+
+const SPIN_MS = 0.05;
+const BACKOFF_MS_MAX = 20;
+
+const backoffMs = (attempt: number): number =>
+  attempt <= 0 ? SPIN_MS : Math.min(BACKOFF_MS_MAX, SPIN_MS * 2 ** Math.min(attempt, 16));
+
+/**
+ * Ends the waits of one simulated process when a register may have changed.
+ *
+ * @internal `SimulatedWorld` builds it for each master; a test uses `master.ports`.
+ */
+export class SimulatedWakeup implements Wakeup {
+  private readonly context: ProcessContext;
+  private readonly clock: SimulatedClock;
+  private readonly waiting = new Set<() => void>();
+  /** Set by a nudge that arrives outside a wait. It ends the next wait. */
+  private nudged = false;
+  private closed = false;
+
+  constructor(context: ProcessContext, clock: SimulatedClock) {
+    this.context = context;
+    this.clock = clock;
+  }
+
+  wait(untilMs: number, attempt: number): Promise<void> {
+    const leftMs = this.clock.virtualUntil(untilMs);
+    const isNudged = this.nudged;
+    this.nudged = false;
+    const delayMs = isNudged || this.closed ? SPIN_MS : backoffMs(attempt);
+    return this.sleep(Math.min(leftMs, delayMs));
+  }
+
+  idle(untilMs: number): Promise<void> {
+    const leftMs = Math.max(this.clock.virtualUntil(untilMs), SPIN_MS);
+    const isNudged = this.nudged;
+    this.nudged = false;
+    return this.sleep(isNudged || this.closed ? SPIN_MS : leftMs);
+  }
+
+  /** Wakes this process. A nudge is never lost, because it stays within the process. */
+  nudge(): void {
+    if (this.waiting.size === 0) this.nudged = true;
+    for (const wake of this.waiting) wake();
+  }
+
+  /**
+   * Notifies this process of a register write on its host. The plan may delay or drop the
+   * notification.
+   */
+  notify(): void {
+    if (this.closed) return;
+    const { scheduler, owner, random, faults } = this.context;
+    const { delayMs, lost } = faults.plan.nudges;
+    if (random.chance(lost)) {
+      faults.note('nudge lost', this.context.name);
+      return;
+    }
+    scheduler.schedule(owner, random.between(delayMs), 'notified', () => this.nudge());
+  }
+
+  private sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        this.waiting.delete(wake);
+        timer.cancel();
+        resolve();
+      };
+      const timer = this.context.scheduler.schedule(this.context.owner, delayMs, 'woke', wake);
+      this.waiting.add(wake);
+    });
+  }
+
+  close(): void {
+    this.closed = true;
+    for (const wake of this.waiting) wake();
+  }
+}
