@@ -687,6 +687,20 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /asked to stop/,
   },
   {
+    name: 'boundaries-explore-imports-the-file-system',
+    file: 'protocol/explore/explorer.ts',
+    text: "import type { Lease } from '../ledger/ledger.ts';",
+    replacement: "import 'node:fs';\nimport type { Lease } from '../ledger/ledger.ts';",
+    tests: ['tidy/boundaries'],
+  },
+  {
+    name: 'boundaries-ledger-reads-the-real-clock',
+    file: 'protocol/ledger/ledger.ts',
+    text: 'this.#ports.clock.now() - freshMs',
+    replacement: 'Date.now() - freshMs',
+    tests: ['tidy/boundaries'],
+  },
+  {
     name: 'explore-counts-an-unstarted-executor',
     file: 'protocol/explore/explorer.ts',
     text: '!hasChildren && isUnstarted(',

@@ -133,6 +133,14 @@ test('every folder of src has its place in the order', () => {
   );
 });
 
+test('the picture in architecture.md shows this order', () => {
+  const rows = [...read('docs/internals/architecture.md').matchAll(/^│ (\w+) +│ ([\w ]+?) +│$/gm)];
+  assert.deepEqual(
+    rows.reverse().map(([, group, folders]) => [group, folders!.replaceAll(/ +/g, ' ')]),
+    Object.entries(GROUPS).filter(([, folders]) => folders !== ''),
+  );
+});
+
 test('a folder imports only earlier folders, and portable code no module of the host', () => {
   assert.ok(sources.length > 100, 'the sources are found');
   assert.deepEqual(
