@@ -1,6 +1,7 @@
 /** Words and environment to settings: what is accepted, what is refused, and with which one line. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Environment } from '../../src/base/records/environment.ts';
 import { isFlockstepError, ERRORS } from '../../src/base/records/errors.ts';
 import { EXIT_STATUSES, mostSevere } from '../../src/frontends/terminal/exit-statuses.ts';
 import {
@@ -10,7 +11,6 @@ import {
   environmentName,
 } from '../../src/library/options/flags.ts';
 import { parse, type Parsed } from '../../src/library/options/parse.ts';
-import type { Environment } from '../../src/jobs/site/environment.ts';
 import { COMMANDS } from '../../src/library/options/table.ts';
 import { placementOf } from '../../src/jobs/site/launcher.ts';
 import { masterArguments, settingsOf, type Settings } from '../../src/library/options/settings.ts';

@@ -1,8 +1,8 @@
 /** A typed option that cannot act gets a warning, and one that can gets none. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Environment } from '../../src/base/records/environment.ts';
 import { parse } from '../../src/library/options/parse.ts';
-import type { Environment } from '../../src/jobs/site/environment.ts';
 import { unusedOptions } from '../../src/library/options/unused.ts';
 
 const warningsOf = (line: string, environment: Environment = {}): string[] => {

@@ -264,6 +264,46 @@ export const boundedText = (text: string): string =>
     .slice(0, 512);
 
 /**
+ * The keys of `FlockstepError.details` on which code decides. Declare a new one here, read it as
+ * `details.key`, which compiles only for a declared key, and write it with `satisfies DeclaredDetails`.
+ */
+export interface DeclaredDetails {
+  /** The file that the error is about. */
+  readonly path?: string;
+  /** The file operation that failed, as it was given to `storeError`. */
+  readonly operation?: string;
+  /** The errno of the system call that failed, such as `ENOENT`. */
+  readonly errno?: string | undefined;
+  /** For E_EXCHANGE a `FailureReason`. For E_RECORD, why the record was refused. */
+  readonly reason?: string;
+  /** The errno of the failed sync that has lost an attempt's output. */
+  readonly syncErrno?: string;
+  /** The item's command has caused the error, so the attempt fails and the master goes on. */
+  readonly isOfCommand?: boolean;
+  /** What has become of a job while it was being followed. */
+  readonly job?: 'removed' | 'replaced';
+  /** For E_EVICTED, the later view that this master has seen. */
+  readonly view?: number;
+  /** The generation of the lock proof that has failed, in decimal digits. */
+  readonly failedGeneration?: string;
+  /** A file of the lock proof was read before its writer had finished it. */
+  readonly tooEarly?: boolean;
+  /** For E_BATCH: it is certain that the request has queued nothing. */
+  readonly isRefusal?: boolean;
+  /** For E_BATCH, the lines that the batch system's program has printed. */
+  readonly lines?: readonly string[];
+  /** For E_BATCH, the end of that program's standard error. */
+  readonly stderr?: string;
+  /** For E_BATCH, that program's exit status. */
+  readonly status?: number | null;
+  /** For E_BATCH, the signal that ended that program, unless flockstep sent it. */
+  readonly signal?: string | null;
+}
+
+/** Facts about an error. Keys that are not declared only inform a reader. */
+export type ErrorDetails = DeclaredDetails & Readonly<Record<string, unknown>>;
+
+/**
  * The error that the library throws. Its `code` says what went wrong, and `exitCode` is the status
  * with which a command would end. Test for it with `isFlockstepError`, and match on `code`, not on
  * the message.
@@ -281,10 +321,11 @@ export const boundedText = (text: string): string =>
 export class FlockstepError extends Error {
   readonly code: ErrorCode;
   readonly exitCode: number;
-  readonly details: Readonly<Record<string, unknown>>;
+  readonly details: ErrorDetails;
   constructor(
     code: ErrorCode,
     message: string,
+    // Not `ErrorDetails`, because a user's program may give any key any value.
     options: { details?: Record<string, unknown>; cause?: unknown } = {},
   ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
@@ -296,7 +337,6 @@ export class FlockstepError extends Error {
   }
 }
 
-/** True also for errors of another loaded copy of the package. */
 export function refuseUsage(message: string): never {
   throw new FlockstepError('E_USAGE', message);
 }
@@ -327,11 +367,22 @@ export const errnoOf = (error: unknown): string | undefined => {
     : error.code;
 };
 
-/** The errno with which `storeError` made this error, or ''. */
-export const storeErrnoOf = (error: unknown): string => {
-  const errno = isFlockstepError(error) ? error.details['errno'] : undefined;
-  return typeof errno === 'string' ? errno : '';
+const ENGINE_ERRORS = new Set(['TypeError', 'ReferenceError', 'RangeError']);
+
+/**
+ * Whether `error` is a failed assertion or an error of the JavaScript engine. Node gives its own errors
+ * a code. Most of those that are TypeErrors come from data, such as a NUL in a path or bytes that are no
+ * UTF-8, so only a wrong type of argument counts among them.
+ */
+export const isProgrammingError = (error: unknown): boolean => {
+  const code = errnoOf(error);
+  if (code !== undefined) return code === 'E_INVARIANT' || code === 'ERR_INVALID_ARG_TYPE';
+  return error instanceof Error && ENGINE_ERRORS.has(error.name);
 };
+
+/** The errno with which `storeError` made this error, or ''. */
+export const storeErrnoOf = (error: unknown): string =>
+  (isFlockstepError(error) ? error.details.errno : undefined) ?? '';
 
 /** A bounded one-line message for any thrown value. */
 export const messageOf = (error: unknown): string =>
@@ -354,9 +405,16 @@ const systemText = (errno: string, error: unknown): string => {
   return unnamed ?? /^[A-Z0-9]+: (.+?), [a-z]+\b/.exec(message)?.[1] ?? message;
 };
 
-/** Wraps a failed file operation in an error that names the operation, the path and the errno. */
+/**
+ * Wraps a failed file operation in an error that names the operation, the path and the errno. A
+ * programming error becomes E_INVARIANT, so that nobody retries it or blames the file system.
+ */
 export const storeError = (operation: string, path: string, error: unknown): FlockstepError => {
   if (isFlockstepError(error)) return error;
+  if (isProgrammingError(error)) {
+    const text = boundedText(`${operation} ${path}: unexpected: ${messageOf(error)}`);
+    return new FlockstepError('E_INVARIANT', text, { cause: error });
+  }
   const errno = errnoOf(error) ?? 'unknown';
   return new FlockstepError(
     NO_SPACE_ERRNOS.has(errno) ? 'E_NO_SPACE' : 'E_STORE',

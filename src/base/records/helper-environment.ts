@@ -1,9 +1,9 @@
+import type { Environment } from './environment.ts';
+
 /**
  * The environment of a master's helper processes. It omits extra certificates, which take Node
  * longer to load than to start. The helpers open no connections.
  */
-type Environment = Readonly<Record<string, string | undefined>>;
-
 export const helperEnvironment = ({
   NODE_EXTRA_CA_CERTS,
   ...given

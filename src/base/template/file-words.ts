@@ -1,5 +1,6 @@
 /** Finds the words and values of an item's command that may be paths. */
 import { resolve } from 'node:path';
+import type { Environment } from '../records/environment.ts';
 import { textOfValues, valuesOf, variablesOf } from '../records/items/values.ts';
 import { HOST_PATH_BYTES_MAX } from '../records/limits.ts';
 import { isAtOrBelow, tidy } from '../strings/paths.ts';
@@ -11,7 +12,6 @@ import {
   ASSIGNMENT,
   inDirectory,
   scriptCommands,
-  type Environment,
   type ScriptCommand,
 } from './shell/script-commands.ts';
 import { EXPANDED } from './shell/syntax.ts';

@@ -1,4 +1,5 @@
 /** Helpers for all output: colour, line wrapping, and JSON that is safe to print on a terminal. */
+import type { Environment } from '../../base/records/environment.ts';
 
 const CODES = { red: 31, green: 32, yellow: 33, bold: 1, inverse: 7 } as const;
 
@@ -28,10 +29,7 @@ export const wrap = (text: string, width: number): string[] => {
 };
 
 /** Follows the conventions of NO_COLOR and FORCE_COLOR. By default only a terminal gets colour. */
-export const wantsColour = (
-  environment: Readonly<Record<string, string | undefined>>,
-  isTTY: boolean,
-): boolean => {
+export const wantsColour = (environment: Environment, isTTY: boolean): boolean => {
   if ((environment['NO_COLOR'] ?? '') !== '') return false;
   const force = environment['FORCE_COLOR'];
   if (force !== undefined) return force !== '0' && force !== 'false';

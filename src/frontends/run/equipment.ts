@@ -2,6 +2,7 @@
  * Applies the resource flags: how many commands run at once on this host, with which devices, and
  * when this master has to stop.
  */
+import type { Environment } from '../../base/records/environment.ts';
 import { FlockstepError } from '../../base/records/errors.ts';
 import type { MasterOptions } from '../../protocol/master/options.ts';
 import { commandsOn, isFraction } from '../../base/records/items/device-shares.ts';
@@ -15,7 +16,6 @@ import { memoryOptionsOf } from '../../library/options/limit-options.ts';
 import { jobEndHere } from '../../jobs/site/job-end.ts';
 import type { Launched } from '../../jobs/site/launcher.ts';
 import { memoryHere } from '../../jobs/site/memory.ts';
-import type { Environment } from '../../jobs/site/environment.ts';
 import { tasksHere } from '../../jobs/site/processors.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { isResident } from '../../base/template/resident.ts';

@@ -54,7 +54,7 @@ export const withAcceptedMemory = async (
       cause ??= 'it exceeds a limit';
       choices = others;
     } catch (error) {
-      const isRefusal = isBatchError(error) && error.details['isRefusal'] === true;
+      const isRefusal = isBatchError(error) && error.details.isRefusal === true;
       if (!isRefusal || isJobLimit(error.message) || others.length === 0) throw error;
       cause ??= error.message;
       // A refusal that does not mention memory probably has another cause, which one more request shows.

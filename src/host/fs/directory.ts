@@ -164,12 +164,10 @@ export class RealDirectory implements SharedDirectory {
     try {
       return await createOnceAt(request);
     } catch (error) {
-      if (!isFlockstepError(error) || error.details['errno'] !== 'ENOENT') throw error;
+      if (!isFlockstepError(error) || error.details.errno !== 'ENOENT') throw error;
       // The temporary directory may have been removed. If another process has already recreated it,
       // only the path in the error shows that it was the missing one.
-      const isTemporary = String(error.details['path']).startsWith(
-        `${request.temporaryDirectory}/`,
-      );
+      const isTemporary = String(error.details.path).startsWith(`${request.temporaryDirectory}/`);
       if (!isTemporary && isDirectoryAt(request.temporaryDirectory)) throw error;
       await makeDirectoryDurable(request.temporaryDirectory);
       return createOnceAt(request);

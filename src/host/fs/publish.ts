@@ -207,7 +207,7 @@ const publishByCreation = async (request: CreateOnceRequest): Promise<CreateOnce
       durable: request.durable ?? true,
     });
   } catch (error) {
-    const taken = isFlockstepError(error) && error.details['errno'] === 'EEXIST';
+    const taken = isFlockstepError(error) && error.details.errno === 'EEXIST';
     if (!taken) throw error;
     return verify(request, error.cause, false);
   }

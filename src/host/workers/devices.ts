@@ -6,8 +6,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-
-type Environment = Readonly<Record<string, string | undefined>>;
+import type { Environment } from '../../base/records/environment.ts';
 
 /** Each variable lists devices. The first one that names any determines the set. */
 const VARIABLES = [

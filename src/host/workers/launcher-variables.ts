@@ -4,7 +4,7 @@
  *
  * The variables are named one by one, because the user's settings have the same prefixes.
  */
-type Environment = Readonly<Record<string, string | undefined>>;
+import type { Environment } from '../../base/records/environment.ts';
 
 const anyOf = (...patterns: readonly string[]): RegExp => new RegExp(`^(${patterns.join('|')})$`);
 

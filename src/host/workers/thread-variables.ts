@@ -1,6 +1,5 @@
 /** The variables that tell a command's libraries how many processors it has. */
-
-type Environment = Readonly<Record<string, string | undefined>>;
+import type { Environment } from '../../base/records/environment.ts';
 
 const OPENMP = 'OMP_NUM_THREADS';
 

@@ -65,7 +65,7 @@ class Replacement {
         return await this.attempt();
       } catch (error) {
         if (!isBatchError(error)) throw error;
-        if (this.hasSubmitted || error.details['isRefusal'] === true) this.rounds += 1;
+        if (this.hasSubmitted || error.details.isRefusal === true) this.rounds += 1;
         // If the allocation ends first, root or the next `resume` submits the successor.
         if (ticket !== null) await tickets.mark(ticket, 'due').catch(() => undefined);
         if (this.rounds >= (await this.roundsAfter(error.message)) || clock.now() > untilMs) {

@@ -7,8 +7,6 @@ import { printable } from '../../base/strings/words.ts';
 
 const STDERR_CHARACTERS_MAX = 2_000;
 
-export type Environment = Readonly<Record<string, string | undefined>>;
-
 export interface ProgramOptions {
   readonly environment: NodeJS.ProcessEnv;
   /** The working directory. Left out: that of this process. */

@@ -261,7 +261,7 @@ class Reconciler implements Progress {
       return true;
     } catch (error) {
       if (!isBatchError(error)) throw error;
-      if (error.details['isRefusal'] === true) {
+      if (error.details.isRefusal === true) {
         this.refusal = error;
         await this.submission.noteRefusal?.(number, error.message);
         await tickets.makeVoid(number, earlier?.returns ?? null);

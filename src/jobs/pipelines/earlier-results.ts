@@ -128,7 +128,7 @@ export class EarlierResults {
     try {
       await this.pollJob(signal);
     } catch (error) {
-      const gone = isFlockstepError(error) ? error.details['job'] : undefined;
+      const gone = isFlockstepError(error) ? error.details.job : undefined;
       if (gone === 'replaced') throw goneError(name, 'was replaced by another job');
       throw gone === 'removed' || !isCoordination(directory.root) ? goneError(name) : error;
     }

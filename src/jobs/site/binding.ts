@@ -5,11 +5,11 @@
  */
 import { spawnSync } from 'node:child_process';
 import { availableParallelism } from 'node:os';
+import type { Environment } from '../../base/records/environment.ts';
 import { affinityOf } from '../../host/process/affinity.ts';
 import { locateProgram } from '../../host/process/locate-program.ts';
 import { variablesOf } from '../../host/process/process-group.ts';
 import { processState } from '../../host/process/process-table.ts';
-import type { Environment } from './environment.ts';
 import { LAUNCHERS, type Launched } from './launcher.ts';
 
 const CHOICE = /^OMPI_MCA_(hwloc_base_(bind|cpu_|slot_)|orte_rankfile|rmaps_(?!.*oversubscribe))/;

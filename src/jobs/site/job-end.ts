@@ -3,10 +3,10 @@
  * than 23.02, and Grid Engine and PBS always. A later change (`scontrol update TimeLimit`) goes unnoticed.
  */
 import { readFileSync } from 'node:fs';
+import type { Environment } from '../../base/records/environment.ts';
 import { gridEngineTimeLeftMs } from '../batch/systems/grid-engine-own-job.ts';
 import { slurmTimeLeftMs } from '../batch/systems/slurm-own-job.ts';
 import { pbsTimeLeftMs } from '../batch/systems/pbs-own-job.ts';
-import type { Environment } from './environment.ts';
 import { variablesOf } from '../../host/process/process-group.ts';
 import { processState, TICK_MS } from '../../host/process/process-table.ts';
 

@@ -7,9 +7,9 @@
  * rendezvous.
  */
 import { createHash } from 'node:crypto';
+import type { Environment } from '../../base/records/environment.ts';
 import { MASTERS_MAX } from '../../base/records/limits.ts';
 import { isRunId } from '../../base/records/ids.ts';
-import type { Environment } from './environment.ts';
 
 interface Launcher {
   readonly name: string;

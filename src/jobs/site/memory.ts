@@ -2,10 +2,10 @@
  * The memory that commands may use: what is available on the host, limited by the batch job and the
  * control group.
  */
+import type { Environment } from '../../base/records/environment.ts';
 import { condorSlot } from './condor-slot.ts';
 import { memoryLimit } from './control-group.ts';
 import { textOrEmpty } from '../../host/process/small-file.ts';
-import type { Environment } from './environment.ts';
 
 const MEGABYTE = 2 ** 20;
 

@@ -3,12 +3,12 @@
  * allocation on this host, and the quota of its control group. Other processes may still use them.
  */
 import { hostname } from 'node:os';
+import type { Environment } from '../../base/records/environment.ts';
 import { boundProcessors } from './binding.ts';
 import { condorSlot } from './condor-slot.ts';
 import { processorQuota, type ReadFile } from './control-group.ts';
 import { textOrEmpty } from '../../host/process/small-file.ts';
 import { isSlurmStep, type Launched } from './launcher.ts';
-import type { Environment } from './environment.ts';
 
 interface Node {
   readonly host: string;

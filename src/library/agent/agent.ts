@@ -431,7 +431,7 @@ export class Agent {
 
   private refuse(id: number, error: unknown): void {
     const known = isFlockstepError(error) ? error : null;
-    const reason = known?.details['reason'] as FailureReason | undefined;
+    const reason = known?.details.reason as FailureReason | undefined;
     this.world.send({
       type: 'refused',
       id,

@@ -181,7 +181,7 @@ export class GroupClient {
     try {
       return await answer;
     } catch (error) {
-      if (isFlockstepError(error) && error.details['reason'] === 'view') {
+      if (isFlockstepError(error) && error.details.reason === 'view') {
         this.toldViews.ranks = this.viewNow();
         if (isCollective) this.toldViews.collectives = this.viewNow();
       }

@@ -176,8 +176,7 @@ export const orAbort = async <T>(answer: Promise<T>, { signal }: WaitOptions): P
   try {
     return await answer;
   } catch (error) {
-    if (isFlockstepError(error) && error.details['reason'] === 'cancelled')
-      signal?.throwIfAborted();
+    if (isFlockstepError(error) && error.details.reason === 'cancelled') signal?.throwIfAborted();
     throw error;
   }
 };

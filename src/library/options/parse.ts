@@ -1,5 +1,5 @@
 /** Checks the flags of a job or of another command, and adds those of the environment and the defaults. */
-import type { Environment } from '../../jobs/site/environment.ts';
+import type { Environment } from '../../base/records/environment.ts';
 import { FlockstepError } from '../../base/records/errors.ts';
 import { FLAGS, environmentName, type FlagName, type FlagSpec, type FlagValues } from './flags.ts';
 import { COMMANDS, type CommandSpec } from './table.ts';

@@ -5,7 +5,7 @@
  * verified. The name is durable after the next sync of `directories`. Several processes may store
  * the same content. A file with any other content under that name is replaced.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError, type DeclaredDetails } from '../../base/records/errors.ts';
 import type {
   Attributes,
   ContentFacts,
@@ -158,7 +158,7 @@ export class ContentStore {
   #badSource(source: FilePath, state: string): FlockstepError {
     const path = this.#files.hostPath(String(source));
     return new FlockstepError('E_RECORD', `${path}: a sealed file is ${state}`, {
-      details: { isOfCommand: true },
+      details: { isOfCommand: true } satisfies DeclaredDetails,
     });
   }
 }

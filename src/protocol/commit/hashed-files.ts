@@ -97,7 +97,7 @@ export class HashedFiles {
         });
       file.isSynced = true;
     } catch (error) {
-      const isLost = isFlockstepError(error) && error.details['operation'] === 'sync';
+      const isLost = isFlockstepError(error) && error.details.operation === 'sync';
       if (isLost && !isFaultInjected('failed-sync-retried'))
         this.failedSyncs.set(keyOf(path), error);
       throw error;

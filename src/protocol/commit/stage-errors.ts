@@ -2,30 +2,32 @@
  * The errors for staged files that cannot be published. None has an `errno`, so that
  * base/ports/retry-policy.ts does not retry the step.
  */
-import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import {
+  FlockstepError,
+  isFlockstepError,
+  type DeclaredDetails,
+} from '../../base/records/errors.ts';
 
 /** True for the failure of an fsync itself, as opposed to the open before it. */
 export const isFailedSync = (error: unknown): error is FlockstepError =>
-  isFlockstepError(error) && error.code === 'E_STORE' && error.details['operation'] === 'sync';
+  isFlockstepError(error) && error.code === 'E_STORE' && error.details.operation === 'sync';
 
 /** The kernel could not write a command's output. Only running the command again restores it. */
 export const lostOutput = (failedSync: FlockstepError): FlockstepError =>
   new FlockstepError('E_STORE', failedSync.message, {
-    details: { syncErrno: String(failedSync.details['errno']) },
+    details: { syncErrno: String(failedSync.details.errno) } satisfies DeclaredDetails,
     cause: failedSync,
   });
 
 /** A worker could not write the long output of a command, which is not kept anywhere else. */
 export const lostSpool = (item: string, errno: string): FlockstepError =>
   new FlockstepError('E_STORE', `write the output of item ${item} to its stage: ${errno}`, {
-    details: { syncErrno: errno },
+    details: { syncErrno: errno } satisfies DeclaredDetails,
   });
 
 /** Returns the errno of a `lostOutput` or `lostSpool`, or null for any other error. */
-export const lostOutputErrno = (error: unknown): string | null => {
-  const errno = isFlockstepError(error) ? error.details['syncErrno'] : null;
-  return typeof errno === 'string' ? errno : null;
-};
+export const lostOutputErrno = (error: unknown): string | null =>
+  (isFlockstepError(error) ? error.details.syncErrno : null) ?? null;
 
 const SHOWN_END_CHARACTERS = 100;
 
@@ -42,8 +44,8 @@ export const changedOutput = (path: string): FlockstepError =>
   new FlockstepError(
     'E_STORE',
     `${shortened(path)}: changed after its command had ended (a process that it left behind?)`,
-    { details: { isOfCommand: true } },
+    { details: { isOfCommand: true } satisfies DeclaredDetails },
   );
 
 export const isChangedOutput = (error: unknown): error is FlockstepError =>
-  isFlockstepError(error) && error.details['isOfCommand'] === true;
+  isFlockstepError(error) && error.details.isOfCommand === true;

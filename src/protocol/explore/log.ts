@@ -68,8 +68,8 @@ export const readEntry = async (
 ): Promise<CoverageEntry> => {
   const path = entryPath(epoch, number);
   const entry = await readRecord(ports, path, COVERAGE, BOUND).catch((error: unknown) => {
-    if (!isFlockstepError(error) || typeof error.details['reason'] !== 'string') throw error;
-    throw damaged(ports, path, error.details['reason']);
+    if (!isFlockstepError(error) || typeof error.details.reason !== 'string') throw error;
+    throw damaged(ports, path, error.details.reason);
   });
   if (entry.epoch !== epoch || entry.number !== number)
     throw damaged(ports, path, 'it belongs to another job or has another number');

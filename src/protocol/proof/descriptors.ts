@@ -56,7 +56,7 @@ interface Closable {
  */
 const isTooEarly = (error: unknown): boolean =>
   error instanceof FlockstepError &&
-  (error.details['tooEarly'] === true || error.details['errno'] === 'ENOENT');
+  (error.details.tooEarly === true || error.details.errno === 'ENOENT');
 
 /**
  * Identities of the state root and lock files that earlier generations proved. The next generation

@@ -1,5 +1,6 @@
 /** The commands in the scripts of a command line, with their paths as seen from the working directory. */
 import { isAbsolute, join } from 'node:path';
+import type { Environment } from '../../records/environment.ts';
 import { scriptsIn } from './invocation.ts';
 import { Scanner } from './scanner.ts';
 import { EXPANDED, type Word } from './syntax.ts';
@@ -7,8 +8,6 @@ import { EXPANDED, type Word } from './syntax.ts';
 /** The first operand of these programs is a script, whatever its name. */
 export const INTERPRETER =
   /^(?:(?:ba|da|z|k)?sh|python[\d.]*|perl|ruby|node|Rscript|julia|lua|tclsh|php)$/;
-
-export type Environment = Readonly<NodeJS.ProcessEnv>;
 
 export interface ScriptCommand {
   readonly words: readonly string[];

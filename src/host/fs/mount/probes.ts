@@ -102,7 +102,7 @@ type Stage = LocalOperation | 'setup' | 'facts';
 
 const failure = (stage: Stage, error: unknown): FlockstepError => {
   const remedy = (REMEDIES as Readonly<Record<string, string>>)[stage] ?? null;
-  const cause = isFlockstepError(error) ? error.details['errno'] : errnoOf(error);
+  const cause = isFlockstepError(error) ? error.details.errno : errnoOf(error);
   const errno = typeof cause === 'string' ? cause : undefined;
   const full = errno !== undefined && NO_SPACE_ERRNOS.has(errno);
   const native = isFlockstepError(error) && error.code === 'E_NATIVE';

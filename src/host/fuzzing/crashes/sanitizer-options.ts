@@ -6,8 +6,8 @@
  * Most options are shared. ASan reads ASAN_OPTIONS, LSAN_OPTIONS and UBSAN_OPTIONS in this order
  * into the same fields, and MSan and TSan read UBSAN_OPTIONS after their own.
  */
+import type { Environment } from '../../../base/records/environment.ts';
 
-type Environment = Readonly<NodeJS.ProcessEnv>;
 type Purpose = 'measure' | 'report';
 
 interface Options {

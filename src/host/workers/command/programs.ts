@@ -9,6 +9,7 @@
 import { hash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
+import type { Environment } from '../../../base/records/environment.ts';
 import { ABSENT_PROGRAM, SETUP_PROGRAM } from '../../../base/records/items/item.ts';
 import { hashFile } from '../../fs/content.ts';
 import { pooledInputCalls } from '../../fs/input-calls.ts';
@@ -16,11 +17,7 @@ import type { Program } from '../../../base/records/record-kinds.ts';
 import { locateProgram } from '../../process/locate-program.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
-import {
-  INTERPRETER,
-  scriptCommands,
-  type Environment,
-} from '../../../base/template/shell/script-commands.ts';
+import { INTERPRETER, scriptCommands } from '../../../base/template/shell/script-commands.ts';
 import { freshInputStatus } from '../../fs/file-stamp.ts';
 import { renewName } from '../../fs/name-cache.ts';
 

@@ -2,10 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
+import type { Environment } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { runProgram, type Environment } from '../program.ts';
+import { runProgram } from '../program.ts';
 
 /** A client itself gives up on a silent qmaster after 60 s. A user waits for the questions. */
 const CHANGE_TIMEOUT_MS = 120_000;
@@ -44,7 +45,7 @@ export const ask = (command: readonly string[], stored?: Environment): Promise<s
 
 /** What a failed command has printed. qdel and qalter give their reasons on standard output. */
 export const linesOf = (error: unknown): string[] =>
-  ((error as FlockstepError).details['lines'] as string[] | undefined) ?? [];
+  ((error as FlockstepError).details.lines as string[] | undefined) ?? [];
 
 export const batchError = (text: string): FlockstepError =>
   new FlockstepError('E_BATCH', boundedText(printable(text)));

@@ -71,7 +71,7 @@ const refuse = (text: string): never => {
 /** qconf and qstat answer an empty list with status 1. */
 const orNone = async <T>(answer: Promise<T>, message: RegExp, none: T): Promise<T> =>
   answer.catch((error: FlockstepError) => {
-    if (error.details['status'] === 1 && message.test(error.message)) return none;
+    if (error.details.status === 1 && message.test(error.message)) return none;
     throw error;
   });
 

@@ -2,7 +2,8 @@
  * What a process can learn about the Grid Engine job in which it runs. The files that sge_shepherd(8)
  * keeps in SGE_JOB_SPOOL_DIR come first, because many sites allow no qstat on their execution hosts.
  */
-import { askBlocking, type Environment } from '../program.ts';
+import type { Environment } from '../../../base/records/environment.ts';
+import { askBlocking } from '../program.ts';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import {

@@ -154,7 +154,7 @@ const submit: BatchSystem['submit'] = async (jobs, script, options) => {
   const lines = await ask(submitCommand(jobs, script, options), options.environment).catch(
     (error: FlockstepError) => {
       const isRefusal =
-        REFUSAL_STATUSES.includes(error.details['status']) && !UNANSWERED.test(error.message);
+        REFUSAL_STATUSES.includes(error.details.status) && !UNANSWERED.test(error.message);
       throw isRefusal ? asRefusal(error) : error;
     },
   );

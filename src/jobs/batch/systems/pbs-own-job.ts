@@ -1,5 +1,6 @@
 /** What a master asks PBS about the batch job in which it runs. */
-import { askBlocking, runProgram, type Environment } from '../program.ts';
+import type { Environment } from '../../../base/records/environment.ts';
+import { askBlocking, runProgram } from '../program.ts';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BatchJobs, Requeue } from '../batch-system.ts';

@@ -4,11 +4,12 @@
  * With `-r y`, the server itself restarts a batch job whose node fails (node_fail_requeue). In all
  * other cases a master submits its successor, because users may not requeue a job.
  */
+import type { Environment } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import type { BatchJobs, BatchSystem } from '../batch-system.ts';
-import { asRefusal, runProgram, type Environment } from '../program.ts';
+import { asRefusal, runProgram } from '../program.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import { environmentFor, liveJobs, REQUEST_TIMEOUT_MS } from './pbs-commands.ts';
 import { plan, roomOf, submitCommand, VARIABLES, variablesSetBy } from './pbs-options.ts';
@@ -33,7 +34,7 @@ const UNANSWERED_STATUSES: ReadonlySet<unknown> = new Set([null, 15_010 % 256, 1
 
 const refusalIfCertain = (error: FlockstepError): FlockstepError =>
   error.message.includes('cannot connect to server') ||
-  !UNANSWERED_STATUSES.has(error.details['status'])
+  !UNANSWERED_STATUSES.has(error.details.status)
     ? asRefusal(error)
     : error;
 

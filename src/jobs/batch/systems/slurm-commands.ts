@@ -1,6 +1,6 @@
 /** Runs Slurm's commands so that no variable of the user changes their cluster or their answer. */
+import type { Environment } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
-import type { Environment } from '../program.ts';
 import { runProgram } from '../program.ts';
 
 /** sbatch keeps trying while the queue is full. Questions get less time, because a user waits for them. */

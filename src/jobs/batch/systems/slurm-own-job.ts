@@ -2,8 +2,9 @@
  * Questions and requests about the enclosing batch job. They go to the cluster of this node, which is
  * that of the batch job whatever the user's variables say.
  */
+import type { Environment } from '../../../base/records/environment.ts';
 import { messageOf, type FlockstepError } from '../../../base/records/errors.ts';
-import { askBlocking, runProgram, type Environment } from '../program.ts';
+import { askBlocking, runProgram } from '../program.ts';
 import type { Requeue } from '../batch-system.ts';
 import { ask, cleaned } from './slurm-commands.ts';
 
@@ -37,7 +38,7 @@ export const requeue = async (): Promise<Requeue> => {
     return 'requeued';
   } catch (error) {
     // A requeue ends all processes of the job, and may reach scontrol before the answer does.
-    const isEnded = (error as FlockstepError).details['signal'] === 'SIGTERM';
+    const isEnded = (error as FlockstepError).details.signal === 'SIGTERM';
     if (isEnded || /Job is pending/i.test(messageOf(error))) return 'requeued';
     if (/disabled|denied/i.test(messageOf(error))) return 'forbidden';
     throw error;

@@ -9,7 +9,7 @@ export const evictedError = (shard: number, view: number, writer: Writer): Flock
 
 /** Whether the master has seen a newer view that excludes it, as opposed to only suspecting one. */
 export const isSeenEviction = ({ code, details }: FlockstepError): boolean =>
-  code === 'E_EVICTED' && details['view'] !== undefined;
+  code === 'E_EVICTED' && details.view !== undefined;
 
 export const MISSING_TRANSACTION =
   'it does not exist, though a later transaction or a peer says so';

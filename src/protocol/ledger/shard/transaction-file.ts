@@ -55,7 +55,7 @@ export const createTransaction = async (
       if (wasRetried(directory, error)) throw error;
       const isStore = isFlockstepError(error) && error.code === 'E_STORE';
       const isAwaited = clock.now() < untilMs && ended() === null;
-      const isUnseen = isStore && error.details['errno'] === 'ENOENT' && isAwaited;
+      const isUnseen = isStore && error.details.errno === 'ENOENT' && isAwaited;
       await goOn();
       if (isDecided()) return null;
       if (!isUnseen && !(isStore && attempt < ATTEMPTS_MAX)) throw error;
