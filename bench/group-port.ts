@@ -37,8 +37,14 @@ export const joinGroup = async (place: Place, library: string): Promise<Group> =
   };
   const { directory, rank, size } = place;
   const cluster = await ((await import(library)) as typeof flockstep).join({
-    ...{ dir: join(directory, 'dir'), output: join(directory, 'out'), create: true },
-    ...{ rank, size, run: 'bench', joinTimeoutMs: 120_000, renewIntervalMs: 0 },
+    dir: join(directory, 'dir'),
+    output: join(directory, 'out'),
+    create: true,
+    rank,
+    size,
+    run: 'bench',
+    joinTimeoutMs: 120_000,
+    renewIntervalMs: 0,
     procedures: { increment: { effect: 'none', run: increment } },
   });
   return {

@@ -88,7 +88,9 @@ export const itemsText = (part: ItemsPart & Where): string =>
       [
         'run by',
         ...COMMANDS.flatMap(({ name }) => [`${name}: items/s`, 'CPU ms']),
-        ...['syncs', 'files', 'requests'],
+        'syncs',
+        'files',
+        'requests',
       ],
       part.rows.map((row) => [
         row.runBy,
@@ -277,13 +279,21 @@ export const renewalText = (part: RenewalPart & Where): string =>
     `${whereText(part)} Renewals in each job: ${part.renewals}, with an interval of ${part.intervalMs} ms.`,
     table(
       [
-        ...['masters', 'renewal: ms', 'lock attempts', 'CPU ms of root', 'of another master'],
+        'masters',
+        'renewal: ms',
+        'lock attempts',
+        'CPU ms of root',
+        'of another master',
         'broken lock to last exit: ms',
       ],
       part.rows.map((row) =>
         [
-          ...[row.masters, row.renewalMs, row.lockAttempts],
-          ...[row.rootProcessorMs, row.peerProcessorMs, row.stopMs],
+          row.masters,
+          row.renewalMs,
+          row.lockAttempts,
+          row.rootProcessorMs,
+          row.peerProcessorMs,
+          row.stopMs,
         ].map(figure),
       ),
     ),

@@ -52,8 +52,13 @@ const stop = new AbortController();
 process.stdin.on('data', () => (isBroken = true)).on('end', () => stop.abort());
 
 const options = {
-  ...{ run: 'bench', size, rank, workers: 1, command: ['sh', '-c', 'exec sleep 600', '{}'] },
-  ...{ renewIntervalMs, renewJitter: 0 },
+  run: 'bench',
+  size,
+  rank,
+  workers: 1,
+  command: ['sh', '-c', 'exec sleep 600', '{}'],
+  renewIntervalMs,
+  renewJitter: 0,
 };
 const dir = join(root, 'job');
 const host = { dir, output: join(root, 'out'), input: join(root, 'in'), create: true };

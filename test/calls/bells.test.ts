@@ -161,7 +161,9 @@ test('a frame with the text of its bells is the frame with the bells', () => {
       (bodies, sequence) => {
         const envelopes = bodies.filter((body) => !Object.hasOwn(body, 'digest'));
         const bells = envelopes.map((body, index) => ({
-          ...{ peer: 'rank-1', kind: 'call', name: nameOf(index) },
+          peer: 'rank-1',
+          kind: 'call',
+          name: nameOf(index),
           envelope: index % 3 === 2 ? null : (JSON.parse(sealText(body)) as object),
         }));
         const text = frameText({ ...frame(null), sequence });

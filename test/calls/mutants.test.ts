@@ -29,7 +29,7 @@ import {
 } from '../../src/base/records/generated/step-sequence.ts';
 import { PureWorld, type Functions } from './pure-world.ts';
 import { openWorld } from './requester-worlds.ts';
-import { rows as requesterRows } from './rows/cli.ts';
+import { rows as requesterRows } from './rows/requester.ts';
 import * as replier from './replier-functions.ts';
 import { replierRows } from './rows/index.ts';
 

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import { shimForSuite, shimMissing } from '../fault/shim.ts';
 import { ProcessWorld } from './process-world.ts';
 import { ProcessRequesterWorld } from './requester-world-processes.ts';
-import { rows as requesterRows } from './rows/cli.ts';
+import { rows as requesterRows } from './rows/requester.ts';
 import { replierRows } from './rows/index.ts';
 import { isLong } from '../support/long.ts';
 

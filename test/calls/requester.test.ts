@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { STATUS } from '../../src/protocol/rpc/rules/status.ts';
-import { rows } from './rows/cli.ts';
+import { rows } from './rows/requester.ts';
 import { halves } from './rows/requester-halves.ts';
 import type { RequesterRow } from './requester-row.ts';
 import { work } from './requester-world.ts';

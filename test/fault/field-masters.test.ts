@@ -45,7 +45,9 @@ const killInItsFirstCommand = async (
 ): Promise<void> => {
   const command = [ground.patient, '{}'];
   const [dead] = startRun(test, ground, {
-    ...{ masters: 1, places: [place], command },
+    masters: 1,
+    places: [place],
+    command,
     more: ['--member-ttl', '3'],
   });
   await waitUntil(() => ground.executions().length > 0, 'its first command');

@@ -126,7 +126,9 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
 
   it('row 8: a run is right where content, sizes and names are late', async (test) => {
     const pair = await pairOf(test, {
-      ...{ 'content-ms': 100, 'absent-ms': 100, 'listing-ms': 100 },
+      'content-ms': 100,
+      'absent-ms': 100,
+      'listing-ms': 100,
       'replaced-ms': 300,
     });
     const ground = makeGround(test, ITEMS);

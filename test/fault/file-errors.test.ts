@@ -1,4 +1,4 @@
-/** C4 with real files: calls of one of two masters fail, once or for good. */
+/** Errors on real files: calls of one of two masters fail, once or for good. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
@@ -14,7 +14,7 @@ const BRIEF_TRIES = 6;
 /** Leaves a file, and takes long enough for both masters to have some. */
 const COMMAND = ['sh', '-c', 'sleep 0.2; cat "$1"; cp "$1" "$2/copy"', 'sh', '{}', '{out}'];
 
-describe('C4: file calls of one master fail', { skip: shimMissing, concurrency: 2 }, () => {
+describe('file calls of one master fail', { skip: shimMissing, concurrency: 2 }, () => {
   const shim = shimForSuite();
 
   const run = async (

@@ -66,10 +66,15 @@ const startParted = async (
     // Views are counted behind the mounts: a command of the test asks no mount that is cut off.
     const script = ['sh', '-c', SCRIPT, 'sh', ground.witness, '{}', ground.directory];
     const started = start(context, cliArgv(['master', ...limits, ...places, '--', ...script]), {
-      ...{ WHO: who, ITEM_S },
+      WHO: who,
+      ITEM_S,
     });
     const one: Member = {
-      ...{ ...started, who, hasEnded: false, isGoing: false, stopped: [] },
+      ...started,
+      who,
+      hasEnded: false,
+      isGoing: false,
+      stopped: [],
     };
     void started.ended.then(() => (one.hasEnded = true));
     return one;
@@ -81,7 +86,10 @@ const startParted = async (
   const far = member('far', pair.b);
   await waitUntil(isBusy('far', 2), 'the second master to work', PATIENCE_MS);
   return {
-    ...{ ground, near, far, mount: pair.b },
+    ground,
+    near,
+    far,
+    mount: pair.b,
     cut: () => pair.b.set({ frozen: 1 }),
     heal: () => pair.b.set({}),
   };

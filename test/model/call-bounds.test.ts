@@ -126,9 +126,16 @@ class Cluster {
       compile,
     );
     return new Replier({
-      ...{ epoch: EPOCH, endpoint, incarnation: ports.incarnation, journal, key: null },
+      epoch: EPOCH,
+      endpoint,
+      incarnation: ports.incarnation,
+      journal,
+      key: null,
       mail: this.office.replier(endpoint, { clock: ports.clock, isAlive: () => master.alive }),
-      ...{ clock: ports.clock, random: ports.random, log: silentLog, procedures: [fill] },
+      clock: ports.clock,
+      random: ports.random,
+      log: silentLog,
+      procedures: [fill],
     });
   }
 
@@ -140,13 +147,20 @@ class Cluster {
   ): Requester {
     const life = { clock: ports.clock, isAlive: () => master.alive };
     return new Requester({
-      ...{ endpoint, peer: endpointOf(peer), epoch: EPOCH, persistent: true },
+      endpoint,
+      peer: endpointOf(peer),
+      epoch: EPOCH,
+      persistent: true,
       mail: this.office.requester(endpoint, endpointOf(peer), life),
-      ...{ clock: ports.clock, random: ports.random },
+      clock: ports.clock,
+      random: ports.random,
       principal: { flavor: 1, id: endpoint, groups: [] },
       limits: {
-        ...{ slots: SLOTS, operationsMax: 4, requestBytesMax: REQUEST_BYTES },
-        ...{ replyBytesMax: KEPT_BYTES, cachedReplyBytesMax: KEPT_BYTES },
+        slots: SLOTS,
+        operationsMax: 4,
+        requestBytesMax: REQUEST_BYTES,
+        replyBytesMax: KEPT_BYTES,
+        cachedReplyBytesMax: KEPT_BYTES,
       },
     });
   }

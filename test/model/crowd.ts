@@ -10,9 +10,17 @@ export const SERVER = { latencyMs: { min: 8, max: 8 }, synchronousMs: 8, serverP
 
 /** As the command line sets them. */
 export const DEFAULTS = {
-  ...{ command: ['program', '{}'], feedback: false, workers: 1, shards: null, timeoutMs: 0 },
-  ...{ joinTimeoutMs: 60_000, memberTtlMs: 30_000, clusterTimeoutMs: 30_000 },
-  ...{ shutdownGraceMs: 30_000, renewIntervalMs: 60_000, renewJitter: 0.1 },
+  command: ['program', '{}'],
+  feedback: false,
+  workers: 1,
+  shards: null,
+  timeoutMs: 0,
+  joinTimeoutMs: 60_000,
+  memberTtlMs: 30_000,
+  clusterTimeoutMs: 30_000,
+  shutdownGraceMs: 30_000,
+  renewIntervalMs: 60_000,
+  renewJitter: 0.1,
 };
 
 const LOOK_MS = 100;
@@ -62,7 +70,9 @@ export class Crowd {
     const { world, plan } = this;
     const client = this.masters.length;
     const master = startMaster(world, {
-      ...{ client, workers: 1, options: { ...DEFAULTS, ...plan.options, ...place } },
+      client,
+      workers: 1,
+      options: { ...DEFAULTS, ...plan.options, ...place },
       around: (ports) => plan.around?.(ports, client) ?? ports,
       command: () => {
         this.starts.push(world.now);

@@ -62,7 +62,8 @@ test('P-155: a founder or a joiner that lists what root has listed does not read
 test('P-155: an input that only the last of a crowd sees becomes an item', () =>
   inWorld(async (world) => {
     const crowd = new Crowd(world, {
-      ...{ items: 10, itemMs: 100 },
+      items: 10,
+      itemMs: 100,
       around: (ports, client) => (client === LAST ? ports : blindTo(ports, '7')),
     });
     crowd.found(SIZE);
@@ -76,7 +77,8 @@ test('P-184: who joins a crowd with other inputs under the same names adds them'
       corpus: (epoch) => Object.assign(ports.corpus(epoch), { sources: () => 'elsewhere' }),
     });
     const crowd = new Crowd(world, {
-      ...{ items: 1, itemMs: 15_000 },
+      items: 1,
+      itemMs: 15_000,
       around: (ports, client) => (client === SIZE ? elsewhere(ports) : ports),
     });
     crowd.found(SIZE);
@@ -170,7 +172,9 @@ const stallingProof = (ports: MasterPorts, stallMs: number): MasterPorts => {
 test('P-192: the eviction from a crowd waits for a slow probation, but not for one that hangs', () =>
   inWorld(async (world) => {
     const crowd = new Crowd(world, {
-      ...{ items: 1, itemMs: 600_000, options: { shards: 4 } },
+      items: 1,
+      itemMs: 600_000,
+      options: { shards: 4 },
       around: (ports, client) =>
         client < SIZE ? ports : stallingProof(ports, client === SIZE ? 10_000 : 600_000),
     });

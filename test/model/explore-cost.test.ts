@@ -22,14 +22,24 @@ import { byKind, type Kinds } from './counting.ts';
 /** Executions, times the number of masters. */
 const COUNTED = { from: 32, until: isLong ? 96 : 44 };
 const EXPLORE: ExploreOptions = {
-  ...{ engine: 'command', coverage: null, keep: 'new', reserve: 0, readsStdin: false },
-  ...{ prunes: false, plateauMs: null, stopsOnFinding: false },
+  engine: 'command',
+  coverage: null,
+  keep: 'new',
+  reserve: 0,
+  readsStdin: false,
+  prunes: false,
+  plateauMs: null,
+  stopsOnFinding: false,
 };
 
 /** The path of a file is its content, and its first number is its only feature. */
 const fileOf = (text: string, index: number): MeasuredFile => ({
-  ...{ name: text, path: text, content: contentDigest(Buffer.from(text)), bytes: text.length },
-  ...{ isInput: index === 0, ...parseFeatures(`${Number.parseInt(text, 10)}`) },
+  name: text,
+  path: text,
+  content: contentDigest(Buffer.from(text)),
+  bytes: text.length,
+  isInput: index === 0,
+  ...parseFeatures(`${Number.parseInt(text, 10)}`),
 });
 
 const childrenPort = (nodes: ReadonlyMap<string, number>, discarded: number): ChildrenPort => ({

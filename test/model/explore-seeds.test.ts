@@ -18,15 +18,25 @@ import { outcomeOf, startMaster, type Started } from './cluster.ts';
 
 const BUILD: CoverageBuild = { argv: ['target'], digest: 'b'.repeat(64), hangMs: 1_000 };
 const EXPLORE: ExploreOptions = {
-  ...{ engine: 'command', coverage: BUILD, keep: 'new', reserve: 0, readsStdin: false },
-  ...{ prunes: false, plateauMs: null, stopsOnFinding: false },
+  engine: 'command',
+  coverage: BUILD,
+  keep: 'new',
+  reserve: 0,
+  readsStdin: false,
+  prunes: false,
+  plateauMs: null,
+  stopsOnFinding: false,
 };
 const NEW = ['new-1', 'new-2', 'new-3'];
 /** It is the longest, and so is measured last. */
 const CRASH = 'crash-with-a-long-name';
 
 const fileOf = (name: string, isInput = false): MeasuredFile => ({
-  ...{ name, path: name, content: contentDigest(Buffer.from(name)), bytes: name.length, isInput },
+  name,
+  path: name,
+  content: contentDigest(Buffer.from(name)),
+  bytes: name.length,
+  isInput,
   ...parseFeatures(`0\n${/^new-(\d+)/.exec(name)?.[1] ?? ''}\n${name === CRASH ? '!crash' : ''}`),
 });
 

@@ -19,8 +19,14 @@ import { overriding } from '../support/overriding.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';
 
 const EXPLORE: ExploreOptions = {
-  ...{ engine: 'command', coverage: null, keep: 'new', reserve: 0, readsStdin: false },
-  ...{ prunes: false, plateauMs: null, stopsOnFinding: false },
+  engine: 'command',
+  coverage: null,
+  keep: 'new',
+  reserve: 0,
+  readsStdin: false,
+  prunes: false,
+  plateauMs: null,
+  stopsOnFinding: false,
 };
 const SEEDS = amount('FLOCKSTEP_SEEDS', 1, 200);
 const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
@@ -41,7 +47,8 @@ const SANITIZED: ExploreOptions = {
 const OVERFLOWS = 5;
 const UNSTARTED: Readonly<Record<string, ReturnType<SimulatedCommand>>> = {
   executor: {
-    ...{ exitStatus: 127, durationMs: 5 },
+    exitStatus: 127,
+    durationMs: 5,
     stderr: 'app: error while loading shared libraries: libsymcc-rt.so\n',
   },
   'optimized executor': { signal: 'SIGILL', stderr: 'This is SymCC running with the QSYM backend' },
@@ -97,8 +104,12 @@ class Campaign {
   #childrenPort(lacks: Plan['lacks']): ChildrenPort {
     const refusal = { failed: `the ${lacks} cannot be started`, isOfHost: true } as const;
     const fileOf = (text: string, index: number): MeasuredFile => ({
-      ...{ name: text, path: text, content: contentDigest(Buffer.from(text)), bytes: text.length },
-      ...{ isInput: index === 0, ...parseFeatures(`${Number.parseInt(text, 10)}`) },
+      name: text,
+      path: text,
+      content: contentDigest(Buffer.from(text)),
+      bytes: text.length,
+      isInput: index === 0,
+      ...parseFeatures(`${Number.parseInt(text, 10)}`),
     });
     return {
       outOf: (batch) => batch,
@@ -336,8 +347,12 @@ test('P-253: a master that starts reads one segment of the log, and one that fol
       };
       const [writer, follower] = [await open(), await open()];
       const entryFor = ({ map }: CoverageLog) => ({
-        ...{ incarnation: ports.incarnation, at: 0, program: '', inputs: [] },
-        ...{ features: [8 * map.number], totals: map.totals },
+        incarnation: ports.incarnation,
+        at: 0,
+        program: '',
+        inputs: [],
+        features: [8 * map.number],
+        totals: map.totals,
       });
       while (writer.map.number < entries) assert.ok(await writer.append(entryFor(writer)));
       const joiner = await open();

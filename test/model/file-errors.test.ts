@@ -1,5 +1,5 @@
 /**
- * C4: file operations of one host fail for a while, or for good: each kind of file, of root and of a peer.
+ * File operations of one host fail for a while, or for good: each kind of file, of root and of a peer.
  * What passes is seen through; else the struck master ends alone, says the errno, and the others complete
  * the job.
  */
@@ -59,12 +59,11 @@ const KINDS: readonly Kind[] = [
   { name: 'views', path: 'views', operations: [...WRITES, ...READS], isDispensable: true },
   // For good, no view with this master can be proved: then all end.
   {
-    ...{
-      name: 'the lock file',
-      path: `epochs/${EPOCH}/cluster`,
-      operations: [...WRITES, ...READS],
-    },
-    ...{ isMomentary: true, isOfRoot: true },
+    name: 'the lock file',
+    path: `epochs/${EPOCH}/cluster`,
+    operations: [...WRITES, ...READS],
+    isMomentary: true,
+    isOfRoot: true,
   },
   { name: 'everything', path: '', operations: [...WRITES, ...READS, 'register-write'] },
 ];
@@ -85,7 +84,11 @@ const rulesOf = (
   about: Pick<ErrorRule, 'errno' | 'client' | 'effect' | 'untilMs'>,
 ): ErrorRule[] =>
   operations.map((operation) => ({
-    ...{ operation, path, fromMs: FROM_MS, probability: 1, budget: Infinity },
+    operation,
+    path,
+    fromMs: FROM_MS,
+    probability: 1,
+    budget: Infinity,
     ...about,
   }));
 
@@ -133,7 +136,7 @@ const PAIRS_OF_TURNS = [
 ];
 
 for (const [index, kind] of KINDS.entries())
-  test(`C4: ${kind.name} fail for a moment, whatever the errno: nobody ends`, async () => {
+  test(`${kind.name} fail for a moment, whatever the errno: nobody ends`, async () => {
     for (const [turn, errno] of ERRNOS.entries()) {
       if (!isLong && !PAIRS_OF_TURNS[index % PAIRS_OF_TURNS.length]?.includes(turn)) continue;
       const client = kind.isOfRoot === true ? 0 : (index + turn) % 2;
@@ -152,7 +155,7 @@ for (const [index, kind] of KINDS.entries())
 
 for (const [index, kind] of KINDS.filter(({ isMomentary }) => isMomentary !== true).entries())
   for (const client of isLong ? [0, 1] : [kind.isOfRoot === true ? 0 : index % 2])
-    test(`C4: ${kind.name} of ${client === 0 ? 'root' : 'a peer'} fail for good: the others complete the job`, async () => {
+    test(`${kind.name} of ${client === 0 ? 'root' : 'a peer'} fail for good: the others complete the job`, async () => {
       const errors = rulesOf(kind, { errno: 'EIO', client, effect: 'before' });
       const { outcomes, texts } = await run(errors, `${kind.name} ${client}`);
       const [struck, other] = client === 0 ? outcomes : [outcomes[1], outcomes[0]];

@@ -47,8 +47,14 @@ const startJoiner = (world: SimulatedWorld, plan: JoinerPlan = {}): Started => {
       return { files: { second: input }, durationMs: durationMs() };
     },
     options: {
-      ...{ size: 1, rank: null, join: { anyRun: true }, epoch },
-      ...{ feedback: false, timeoutMs: 0, maxAttempts: 50, joinTimeoutMs: 120_000 },
+      size: 1,
+      rank: null,
+      join: { anyRun: true },
+      epoch,
+      feedback: false,
+      timeoutMs: 0,
+      maxAttempts: 50,
+      joinTimeoutMs: 120_000,
     },
     around: (ports) => {
       const { directory } = ports;
@@ -361,7 +367,11 @@ const storm = async (world: SimulatedWorld, retires: boolean): Promise<StartedGc
   };
   const living = () => masters.map(({ master }) => master).filter(({ alive }) => alive);
   const acts = [
-    ...[join, join, collect, collect, collect],
+    join,
+    join,
+    collect,
+    collect,
+    collect,
     () => living().at(-1)?.pause(stallMs()),
     () => living().forEach((master) => master.pause(stallMs())),
     () => living().at(0)?.kill(),

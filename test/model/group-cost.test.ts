@@ -20,7 +20,10 @@ interface Cost {
 
 const startPair = async (t: TestContext) => {
   const cluster = await startCluster({
-    ...{ masters: 2, clients: 2, faults: { synchronousMs: 1 }, options: { renewIntervalMs: 0 } },
+    masters: 2,
+    clients: 2,
+    faults: { synchronousMs: 1 },
+    options: { renewIntervalMs: 0 },
     memberOf: () => ({ procedures: { echo: { effect: 'none', run: (args: object) => args } } }),
   });
   t.after(() => cluster.close());

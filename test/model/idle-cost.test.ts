@@ -39,8 +39,13 @@ const idleRates = async (size: number): Promise<(Counts | null)[]> =>
             return { durationMs: COMMAND_MS };
           },
           options: {
-            ...{ size, rank, workers: 1, feedback: false, timeoutMs: 2 * COMMAND_MS },
-            ...{ renewIntervalMs: 0, memberTtlMs: MEMBER_TTL_MS },
+            size,
+            rank,
+            workers: 1,
+            feedback: false,
+            timeoutMs: 2 * COMMAND_MS,
+            renewIntervalMs: 0,
+            memberTtlMs: MEMBER_TTL_MS,
           },
           around: (ports) => {
             const isOn = (): boolean => {

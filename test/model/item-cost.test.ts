@@ -44,12 +44,17 @@ const costOf = async (size: number, feedback: boolean): Promise<Cost> =>
             const files = { a: `${text} a`, b: `${text} b` };
             const isParent = feedback && !/[ab]$/.test(text);
             return {
-              ...{ durationMs: COMMAND_MS, stdout: 'some output' },
+              durationMs: COMMAND_MS,
+              stdout: 'some output',
               ...(isParent ? { files } : {}),
             };
           },
           options: {
-            ...{ size, rank, feedback, shards: shardsFor(size), renewIntervalMs: 0 },
+            size,
+            rank,
+            feedback,
+            shards: shardsFor(size),
+            renewIntervalMs: 0,
             memberTtlMs: 30_000,
           },
           around: (ports) => ({ ...ports, ...byKind(ports, kinds, isOn) }),

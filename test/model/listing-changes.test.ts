@@ -1,4 +1,4 @@
-/** I1: inputs that come, go and change while several masters look at them, each on a host of its own. */
+/** Inputs that come, go and change while several masters look at them, each on a host of its own. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { contentDigest } from '../../src/base/records/content.ts';
@@ -39,12 +39,12 @@ const assertAll = ({ outcomes, results }: End, names: readonly string[]): void =
 };
 
 for (const size of isLong ? [2, 3, 8] : [2, 3]) {
-  test(`I1: ${size} masters run an input that is added while they look`, async () => {
+  test(`${size} masters run an input that is added while they look`, async () => {
     const end = await runWith(size, (listings) => listings.put('new', 'text'));
     assertAll(end, [...NAMES, 'new']);
   });
 
-  test(`I1: ${size} masters run an input that one host shows late, and one that it never shows`, async () => {
+  test(`${size} masters run an input that one host shows late, and one that it never shows`, async () => {
     const end = await runWith(size, (listings, now) => {
       listings.put('late', 'text', new Map([[STALE, now + LATE_MS]]));
       listings.put('never', 'text', new Map([[STALE, Infinity]]));
@@ -52,7 +52,7 @@ for (const size of isLong ? [2, 3, 8] : [2, 3]) {
     assertAll(end, [...NAMES, 'late', 'never']);
   });
 
-  test(`I1: ${size} masters tell of an input that is removed while they look, or pass over it`, async () => {
+  test(`${size} masters tell of an input that is removed while they look, or pass over it`, async () => {
     const { outcomes, results } = await runWith(size, (listings) => listings.remove('c'));
     const others = NAMES.filter((name) => name !== 'c');
     assert.deepEqual([...results.keys()].toSorted(), others);
@@ -62,13 +62,13 @@ for (const size of isLong ? [2, 3, 8] : [2, 3]) {
     }
   });
 
-  test(`I1: ${size} masters run the last content of an input that is replaced while they look`, async () => {
+  test(`${size} masters run the last content of an input that is replaced while they look`, async () => {
     const end = await runWith(size, (listings) => listings.put('c', 'other text'));
     assertAll(end, NAMES);
     assert.deepEqual(end.results.get('c'), [contentDigest(Buffer.from('other text'))]);
   });
 
-  test(`I1: ${size} masters do not lose an input of which two hosts show different contents`, async () => {
+  test(`${size} masters do not lose an input of which two hosts show different contents`, async () => {
     for (let seed = 1; seed <= 5; seed += 1) {
       const replace = (listings: Listings): void => {
         for (const name of NAMES) listings.put(name, `other ${name}`, new Map([[STALE, Infinity]]));

@@ -49,8 +49,13 @@ const runJob = async (world: SimulatedWorld): Promise<Started[]> => {
         ...(String(Buffer.from(input)) === 'item 4' ? {} : { files: { copy: input } }),
       }),
       options: {
-        ...{ feedback: false, shards: 2, snapshotEvery: 4, ...options },
-        ...{ memberTtlMs: TTL_MS, renewIntervalMs: 3_000, clusterTimeoutMs: 20_000 },
+        feedback: false,
+        shards: 2,
+        snapshotEvery: 4,
+        ...options,
+        memberTtlMs: TTL_MS,
+        renewIntervalMs: 3_000,
+        clusterTimeoutMs: 20_000,
       },
     });
   const masters = [0, 1].map((rank) => start(rank, { size: 2, rank }));

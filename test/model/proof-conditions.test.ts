@@ -8,7 +8,7 @@ import type { DirectoryAnchor, LockDescriptor } from '../../src/base/ports/locks
 import { layout } from '../../src/base/records/layout.ts';
 import { createNonceFiles } from '../../src/protocol/proof/nonce-files.ts';
 import type { ProofInput } from '../../src/protocol/proof/prove.ts';
-import { runGeneration, type Faults, type MasterPlan } from '../unit/support/litmus-world.ts';
+import { runGeneration, type Faults, type MasterPlan } from '../unit/support/proof-world.ts';
 import { overriding } from '../support/overriding.ts';
 
 type Mutant = (input: ProofInput) => ProofInput;

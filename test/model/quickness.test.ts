@@ -37,8 +37,14 @@ const times = async (
           workers: 1,
           command: () => ({ durationMs: commandMs, stdout: 'output' }),
           options: {
-            ...{ size: MASTERS, rank: masters.length, workers: 1, feedback: false },
-            ...{ timeoutMs: 10 * QUIET_MS, memberTtlMs: TTL_MS, renewIntervalMs: 0, ...options },
+            size: MASTERS,
+            rank: masters.length,
+            workers: 1,
+            feedback: false,
+            timeoutMs: 10 * QUIET_MS,
+            memberTtlMs: TTL_MS,
+            renewIntervalMs: 0,
+            ...options,
           },
         });
         masters.push(started);

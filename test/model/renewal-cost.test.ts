@@ -150,8 +150,13 @@ const generationOf = async (size: number): Promise<Counts[]> =>
         runMaster(
           {
             ...defaults,
-            ...{ size, rank, feedback: false, timeoutMs: 100_000 },
-            ...{ renewIntervalMs: 15_000, renewJitter: 0, memberTtlMs: 30_000 },
+            size,
+            rank,
+            feedback: false,
+            timeoutMs: 100_000,
+            renewIntervalMs: 15_000,
+            renewJitter: 0,
+            memberTtlMs: 30_000,
           },
           {
             ...ports,

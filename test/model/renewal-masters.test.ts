@@ -87,8 +87,11 @@ const oldManifest = (epoch: string): Uint8Array => {
   const timing = { intervalSeconds: 7, timeoutSeconds: 1, jitterFraction: 0.25 };
   const fingerprint = configurationFingerprint(epoch, timing);
   const configuration = {
-    ...{ schema: 'flockstep-renewal-configuration-v1', epoch, ...timing },
-    ...{ maximumIntervalSeconds: 8.75, fingerprint },
+    schema: 'flockstep-renewal-configuration-v1',
+    epoch,
+    ...timing,
+    maximumIntervalSeconds: 8.75,
+    fingerprint,
   };
   return sealRecord({
     schema: 'flockstep-renewal-manifest-v1',
@@ -98,7 +101,7 @@ const oldManifest = (epoch: string): Uint8Array => {
   });
 };
 
-test('C6: a job that was stopped goes on with other options, whatever an old manifest says', async () => {
+test('a job that was stopped goes on with other options, whatever an old manifest says', async () => {
   await simulate({ seed: 10, clients: 2 }, async (world) => {
     putInputs(world, 30);
     const run = async (change: object, generations: number): Promise<[string, number]> => {

@@ -26,7 +26,9 @@ for (const children of [2, 200])
       let victim: number | null = null;
       const masters: Started[] = [0, 1].map((rank) =>
         startMaster(world, {
-          ...{ client: rank, command, options: { size: 2, rank } },
+          client: rank,
+          command,
+          options: { size: 2, rank },
           around: (ports) => ({
             ...ports,
             corpus: (epoch) => {

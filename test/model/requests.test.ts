@@ -20,8 +20,17 @@ const EVENTS = [
   ),
   ...['0', '1', '69', '75', '76', 'killed'].map((status) => `status ${status}`),
   ...['command', 'gc', 'master'].flatMap((whom) => [`kill of ${whom}`, `stall of ${whom}`]),
-  ...['fail of command', 'full disk', 'ENOSPC', 'lost reply', 'late name', 'live', 'stored'],
-  ...['ledger cancel', 'ledger again', 'ledger expire', 'master E_INTERRUPTED'],
+  'fail of command',
+  'full disk',
+  'ENOSPC',
+  'lost reply',
+  'late name',
+  'live',
+  'stored',
+  'ledger cancel',
+  'ledger again',
+  'ledger expire',
+  'master E_INTERRUPTED',
 ];
 
 test('random commands and gc do what their exit statuses say, whoever stalls or dies', async (context) => {

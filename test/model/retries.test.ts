@@ -217,8 +217,12 @@ test('both lists reach their last values with one attempt allowed, and end there
     ] as const;
     const job = jobIn(world, needs.length, (input) => needs[input] ?? {});
     const master = job.start(0, {
-      ...{ maxAttempts: 1, retryOn: [75], enforceMemory: true },
-      ...{ memoryPerItemBytes: [10, 20, 30], timeoutMs: 1000, laterTimeoutsMs: [2000] },
+      maxAttempts: 1,
+      retryOn: [75],
+      enforceMemory: true,
+      memoryPerItemBytes: [10, 20, 30],
+      timeoutMs: 1000,
+      laterTimeoutsMs: [2000],
     });
     assert.deepEqual(await endsOf(master), [1]);
     assert.deepEqual(

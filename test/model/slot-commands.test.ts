@@ -142,12 +142,23 @@ const EXAMPLES: ['reanimate' | 'dead', Action[]][] = [
 
 /** All that a request can meet: a campaign that leaves one out says nothing about it. */
 const REACHED = [
-  ...['execute', 'replay', 'silent', 'paused', 'restarted', 'creation repeated', 'BADSESSION'],
-  ...['TOO_MANY_OPS', 'REQ_TOO_BIG', 'BADSLOT', 'SEQ_MISORDERED', 'SEQ_FALSE_RETRY'],
-  ...['BAD_HIGH_SLOT', 'DEADSESSION'],
+  'execute',
+  'replay',
+  'silent',
+  'paused',
+  'restarted',
+  'creation repeated',
+  'BADSESSION',
+  'TOO_MANY_OPS',
+  'REQ_TOO_BIG',
+  'BADSLOT',
+  'SEQ_MISORDERED',
+  'SEQ_FALSE_RETRY',
+  'BAD_HIGH_SLOT',
+  'DEADSESSION',
 ];
 
-test(`${RUNS} runs: I1 to I10 hold after each command, crashes included`, (context) => {
+test(`${RUNS} runs: the invariants hold after each command, crashes included`, (context) => {
   const seen = new Map<string, number>();
   const reached = new Map<string, number>();
   const look = (runner: Runner): void => {

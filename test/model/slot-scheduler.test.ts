@@ -124,7 +124,7 @@ class Scene {
     ];
   }
 
-  /** I2 and I3, at the moment at which a reply can be seen. */
+  /** Checks a reply at the moment at which it can be seen: its work is durable, and it is the only one. */
   #replied(name: string, text: string): void {
     const opened = openReply(text);
     assert.ok(opened.ok && opened.value.body !== null);

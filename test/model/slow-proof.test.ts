@@ -1,4 +1,4 @@
-/** C8: a proof for which the time was too short says so, and the same job begins with more time. */
+/** A proof for which the time was too short says so, and the same job begins with more time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate, type FaultPlan } from '../../src/testing/sim/index.ts';
@@ -32,7 +32,7 @@ const run = (faults: Partial<FaultPlan>, clusterTimeoutMs: number): Promise<Mast
   });
 
 for (const [name, faults] of SLOW)
-  test(`C8: ${name}: 75 and the option that gives more time`, async () => {
+  test(`${name}: 75 and the option that gives more time`, async () => {
     for (const { exitCode, error } of await run(faults, 2_000)) {
       assert.deepEqual([exitCode, error?.code], [75, 'E_SLOW'], error?.message);
       assert.match(error?.message ?? '', /too slow: after \d+\.\d s .*--cluster-timeout 2\.0 s/);

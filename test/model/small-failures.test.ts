@@ -86,7 +86,7 @@ const patient: SimulatedCommand = (input) =>
     ? { durationMs: Infinity }
     : { stdout: 'done', durationMs: 300 };
 
-test('C1: what was lost twice with its master runs alone; only what kills masters fails', () =>
+test('what was lost twice with its master runs alone; only what kills masters fails', () =>
   simulate({ seed: 'C1 others', clients: 3 }, async (world) => {
     const stage = new Stage(world, [...innocents.slice(0, 3), 'deadly', ...innocents.slice(3)]);
     const options = { size: 6, maxAttempts: 2 };
@@ -107,7 +107,7 @@ test('C1: what was lost twice with its master runs alone; only what kills master
     assert.deepEqual(company.slice(2), [0, 0]);
   }));
 
-test('C1: nothing runs beside an item that was lost twice, neither what was begun before nor what comes meanwhile', () =>
+test('nothing runs beside an item that was lost twice, neither what was begun before nor what comes meanwhile', () =>
   simulate({ seed: 'C1 beside', clients: 3 }, async (world) => {
     const names = Array.from({ length: 12 }, (_, index) => `${index}`);
     const stage = new Stage(world, names);
@@ -135,7 +135,7 @@ test('C1: nothing runs beside an item that was lost twice, neither what was begu
     assert.deepEqual(stage.beside(again), []);
   }));
 
-test('C1: the only master dies again and again, and the job comes to its end', () =>
+test('the only master dies again and again, and the job comes to its end', () =>
   simulate({ seed: 'C1 alone', clients: 1 }, async (world) => {
     const stage = new Stage(world, ['deadly 1', ...innocents.slice(0, 6), 'deadly 2']);
     const options = { size: 1, maxAttempts: 3 };
@@ -152,11 +152,12 @@ test('C1: the only master dies again and again, and the job comes to its end', (
   }));
 
 const missing: SimulatedCommand = () => ({
-  ...{ exitStatus: 127, durationMs: 5 },
+  exitStatus: 127,
+  durationMs: 5,
   stderr: 'sh: 1:\nprogram: not found\n',
 });
 
-test('C2: a host without the program makes no item fail, and its master says so and rests', () =>
+test('a host without the program makes no item fail, and its master says so and rests', () =>
   simulate({ seed: 'C2 one', clients: 3 }, async (world) => {
     const stage = new Stage(world, innocents);
     const options = { size: 3, maxAttempts: 2 };
@@ -180,7 +181,7 @@ test('C2: a host without the program makes no item fail, and its master says so 
     assert.deepEqual([resting.reason, resting.said], ['exit status 127', 'program: not found']);
   }));
 
-test('C2: where every host is without the program the items fail, and nobody waits', () =>
+test('where every host is without the program the items fail, and nobody waits', () =>
   simulate({ seed: 'C2 all', clients: 3 }, async (world) => {
     const stage = new Stage(world, innocents);
     for (const rank of [0, 1, 2]) stage.start({ size: 3, maxAttempts: 3, rank }, missing);
@@ -191,7 +192,7 @@ test('C2: where every host is without the program the items fail, and nobody wai
     assert.ok(world.now < 60_000, `${world.now} ms`);
   }));
 
-test('C2: an item that fails waits for a busy master no longer than a while', () =>
+test('an item that fails waits for a busy master no longer than a while', () =>
   simulate({ seed: 'C2 busy', clients: 2 }, async (world) => {
     const stage = new Stage(world, ['long', 'bad']);
     const command: SimulatedCommand = (input) =>
@@ -207,7 +208,7 @@ test('C2: an item that fails waits for a busy master no longer than a while', ()
     assert.ok(long !== undefined && (bad.at(-1)?.endedMs ?? Infinity) < long.endedMs);
   }));
 
-test('C2: --max-failures stops the job, which can be resumed', () =>
+test('--max-failures stops the job, which can be resumed', () =>
   simulate({ seed: 'C2 limit', clients: 2 }, async (world) => {
     const stage = new Stage(world, innocents);
     const options = { size: 2, maxAttempts: 1 };

@@ -36,10 +36,19 @@ interface State {
 }
 
 const founded: View = {
-  ...{ schema: 'flockstep-view-v1', epoch: 'e'.repeat(64), view: 1, run: 'r', previous: '' },
-  ...{ configuration: 'c'.repeat(64), digest: '1' },
+  schema: 'flockstep-view-v1',
+  epoch: 'e'.repeat(64),
+  view: 1,
+  run: 'r',
+  previous: '',
+  configuration: 'c'.repeat(64),
+  digest: '1',
   members: MASTERS.map((index) => ({
-    ...{ rank: index, incarnation: name(index), capacity: 4096, host: 'h', pid: 1 },
+    rank: index,
+    incarnation: name(index),
+    capacity: 4096,
+    host: 'h',
+    pid: 1,
   })),
   cause: { kind: 'founded', joined: MASTERS.map(name), left: [], evicted: [] },
 };
@@ -156,7 +165,8 @@ const search = (variant: Variant): { readonly states: number; readonly fault: st
   const first: State = {
     views: [founded],
     masters: MASTERS.map(() => ({ state: 'live', view: 1, proposal: null })),
-    ...{ ledger: 1, claim: null },
+    ledger: 1,
+    claim: null,
   };
   const seen = new Set<string>([keyOf(first)]);
   const open: State[] = [first];

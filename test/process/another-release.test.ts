@@ -82,9 +82,19 @@ test('another release: a submission to an unknown batch system is refused', asyn
   const path = join(output, '.flockstep');
   mkdirSync(join(path, 'submissions/1/closed'), { recursive: true });
   const record = {
-    ...{ schema: 'flockstep-submission-v2', number: 1, system: 'Slurm', name: 'job', user: 0 },
-    ...{ options: [], work: 'a'.repeat(64), replacementsMax: 0, view: 0, path, inode: '1' },
-    ...{ identity: 'b'.repeat(32), nodes: 2 },
+    schema: 'flockstep-submission-v2',
+    number: 1,
+    system: 'Slurm',
+    name: 'job',
+    user: 0,
+    options: [],
+    work: 'a'.repeat(64),
+    replacementsMax: 0,
+    view: 0,
+    path,
+    inode: '1',
+    identity: 'b'.repeat(32),
+    nodes: 2,
     inputs: [{ name: 'list.txt', sha256: 'c'.repeat(64), bytes: 4 }],
   };
   const withRecord = (name: string, more: object) => {

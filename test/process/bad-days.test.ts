@@ -20,7 +20,9 @@ const signal = (running: readonly Running[], name: NodeJS.Signals): void => {
 const startMasters = (context: TestContext, ground: Ground, size: number): Running[] =>
   Array.from({ length: size }, (_, rank) =>
     master(context, ground, {
-      ...{ size, rank, command: [ground.patient, '{}'] },
+      size,
+      rank,
+      command: [ground.patient, '{}'],
       more: ['--create', '--member-ttl', String(TTL_S)],
     }),
   );
@@ -33,7 +35,7 @@ const assertDone = async (running: readonly Running[], ground: Ground): Promise<
 
 describe('bad days', { concurrency: true }, () => {
   for (const size of [2, ...inLongForm(1)])
-    test(`C3 ${size === 1 ? 'a master alone' : 'all masters'} may sleep for longer than the member TTL`, async (context) => {
+    test(`${size === 1 ? 'a master alone' : 'all masters'} may sleep for longer than the member TTL`, async (context) => {
       const ground = makeGround(context, ITEMS);
       const masters = startMasters(context, ground, size);
       await waitUntil(() => begun(ground) === size, 'the masters to work');
@@ -45,7 +47,7 @@ describe('bad days', { concurrency: true }, () => {
       assert.equal(begun(ground), ITEMS, 'what ran before was not run again');
     });
 
-  test('C5 masters that are started again join the survivor of their run', async (context) => {
+  test('masters that are started again join the survivor of their run', async (context) => {
     const ground = makeGround(context, ITEMS);
     const first = startMasters(context, ground, 2);
     await waitUntil(() => begun(ground) === 2, 'the masters to work');

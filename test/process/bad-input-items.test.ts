@@ -22,7 +22,7 @@ const words = (ground: { input: string; output: string; quick: string }): string
   '--json',
 ];
 
-test('I13: --quiet tells errors all the same, and --json names refused inputs of all masters', async (t) => {
+test('--quiet tells errors all the same, and --json names refused inputs of all masters', async (t) => {
   const ground = makeGround(t, 2);
   const names = Array.from({ length: 6 }, (_, index) => `gone-\u009b\u202e${index}`);
   for (const name of names) symlinkSync('nowhere', join(ground.input, name));
@@ -33,7 +33,7 @@ test('I13: --quiet tells errors all the same, and --json names refused inputs of
   assert.ok(perMaster.every((each) => each.refusedInputs > 0 && !('refused' in each)));
   assert.deepEqual(refusedInputs.map(({ name }) => name).sort(), names);
   assert.match(refusedInputs[0]?.reason ?? '', /does not exist/);
-  assert.doesNotMatch(ended.stdout, /[\u009b\u202e]/, 'L8');
+  assert.doesNotMatch(ended.stdout, /[\u009b\u202e]/);
   assert.equal(ended.stderr.match(/input refused: gone-\?\?\d: .*does not exist/g)?.length, 6);
   assert.match(ended.stderr, /1 of 2 items failed.*exit 1\)\n {2}1\.txt: exit status 1/);
   assert.doesNotMatch(ended.stderr, /masters met|published|attempts/);

@@ -221,8 +221,12 @@ it('the shell header passes on arguments, exported functions and odd variables',
 it('each Slurm task uses all devices that are bound to it', async (t) => {
   const ground = makeGround(t, 4);
   const environmentOf = (rank: string) => ({
-    ...{ SLURM_JOB_ID: `${process.pid}`, SLURM_STEP_ID: '0', SLURM_PROCID: rank },
-    ...{ SLURM_STEP_NUM_TASKS: '2', SLURM_STEP_TASKS_PER_NODE: '2', SLURM_GPUS_PER_TASK: '2' },
+    SLURM_JOB_ID: `${process.pid}`,
+    SLURM_STEP_ID: '0',
+    SLURM_PROCID: rank,
+    SLURM_STEP_NUM_TASKS: '2',
+    SLURM_STEP_TASKS_PER_NODE: '2',
+    SLURM_GPUS_PER_TASK: '2',
     CUDA_VISIBLE_DEVICES: '0,1',
   });
   const words = ['master', '--create', '--gpus-per-item', '1'];

@@ -7,9 +7,8 @@
  * point once, and several in the successive lives of one session; with FLOCKSTEP_TEST_LONG=1 each is struck
  * at its first, second, ... time until there is none any more, in a session of its own.
  *
- * Crash points of the slot-table model that have no act here: a call and a reply are not synced (who
- * waits for them puts them again), so that "fsync" of C02, C04, C16 and C17 is that of the outbox and of
- * the journal; a slot has no record of its own beside the journal (C14 is a line of it).
+ * Only the outbox and the journal have a point at "fsync". A call and a reply are not synced, because
+ * the side that waits for them asks again. A slot is a line of the journal and has no file of its own.
  */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -26,7 +25,8 @@ const LONG_MS = 1_800_000;
 const LIMIT = isLong ? { timeout: LONG_MS } : {};
 
 interface Point {
-  readonly ids: string;
+  /** The step of a call that this file operation belongs to. */
+  readonly step: string;
   readonly role: Role;
   readonly call: string;
   readonly path: string;
@@ -40,64 +40,64 @@ const BOTH = ['before', 'after'] as const;
 const WRITE = ['before', 'half', 'after'] as const;
 
 const point = (
-  ids: string,
+  step: string,
   role: Role,
   act: string,
   phases: Point['phases'],
   more: Partial<Point> = {},
 ): Point => {
   const [call = '', path = ''] = act.split(' ');
-  return { ids, role, call, path, phases, ...more };
+  return { step, role, call, path, phases, ...more };
 };
 
 const JOURNAL = '/call-journals/';
 
 const POINTS: readonly Point[] = [
-  point('C01', 'requester', 'create /shared/tmp/', BOTH, { at: 4 }),
-  point('C01', 'requester', 'write /shared/tmp/', WRITE, { at: 5 }),
-  point('C02', 'requester', 'write /outbox/~call-outbox-posted', WRITE, { at: 4 }),
-  point('C02', 'requester', 'fsync /outbox/', BOTH, { at: 6 }),
-  point('C03', 'requester', 'link rank-1/calls/', BOTH, { at: 4 }),
-  point('C04', 'requester', 'unlink /shared/tmp/', BOTH, { at: 6 }),
-  point('C05', 'replier', 'open rank-1/calls/', ['after'], { at: 4 }),
-  point('C06 C07', 'replier', `write ${JOURNAL}~"state":"running"`, WRITE),
-  point('C08 C09', 'replier', 'write /acts', BOTH),
-  point('C10 C11', 'replier', `write ${JOURNAL}~"kind":"effect"`, WRITE, { at: 2 }),
-  point('C11', 'replier', `fsync ${JOURNAL}`, BOTH, { at: 9 }),
-  point('C12', 'replier', `write ${JOURNAL}~"kind":"pending"`, WRITE),
-  point('C12', 'replier', 'write /marks/', WRITE),
-  point('C13', 'replier', 'link /marks/', BOTH),
-  point('C13', 'replier', `write ${JOURNAL}~"kind":"applied"`, WRITE),
-  point('C14', 'replier', `write ${JOURNAL}~"kind":"slot"`, WRITE, { at: 5 }),
-  point('C15', 'replier', 'create /shared/tmp/', BOTH, { at: 6 }),
-  point('C15 C16', 'replier', 'write /shared/tmp/', WRITE, { at: 7 }),
-  point('C17', 'replier', 'link rank-1/replies/', BOTH, { at: 5 }),
-  point('C17', 'replier', 'unlink /shared/tmp/', BOTH, { at: 7 }),
-  point('C18', 'requester', 'unlink rank-1/calls/', BOTH, { at: 4 }),
-  point('C18', 'requester', 'write /outbox/~call-outbox-settled', WRITE, { at: 3 }),
-  point('C19', 'replier', 'unlink rank-1/replies/', BOTH, { at: 4 }),
-  point('C20', 'requester', 'rename /outbox/', BOTH, { at: 2 }),
-  point('C20', 'requester', 'write /outbox/~call-outbox-session', WRITE, { at: 2 }),
-  point('C20', 'replier', `write ${JOURNAL}~call-snapshot`, WRITE, { at: 2, isLarge: true }),
-  point('C20', 'replier', `rename ${JOURNAL}`, BOTH, { at: 2, isLarge: true }),
-  point('C20', 'replier', 'unlink .ndjson', BOTH, { isLarge: true }),
-  point('C21', 'replier', `create ${JOURNAL}rank-0/.`, BOTH),
-  point('C21', 'replier', `write ${JOURNAL}~call-life`, WRITE),
-  point('C21', 'replier', 'link /lives/', BOTH),
-  point('C21', 'replier', 'fsync /lives', BOTH),
-  point('C23', 'replier', `write ${JOURNAL}~"acknowledgedGeneration":0`, WRITE),
-  point('C23', 'replier', 'link tool-2/replies/', BOTH, { at: 2 }),
-  point('C24', 'replier', `write ${JOURNAL}~"session-gone"`, WRITE),
-  point('C24', 'replier', 'unlink tool-2/replies/', BOTH, { at: 3 }),
+  point('write the call', 'requester', 'create /shared/tmp/', BOTH, { at: 4 }),
+  point('write the call', 'requester', 'write /shared/tmp/', WRITE, { at: 5 }),
+  point('record the call', 'requester', 'write /outbox/~call-outbox-posted', WRITE, { at: 4 }),
+  point('record the call', 'requester', 'fsync /outbox/', BOTH, { at: 6 }),
+  point('publish the call', 'requester', 'link rank-1/calls/', BOTH, { at: 4 }),
+  point('tidy up the call', 'requester', 'unlink /shared/tmp/', BOTH, { at: 6 }),
+  point('read the call', 'replier', 'open rank-1/calls/', ['after'], { at: 4 }),
+  point('record the intent', 'replier', `write ${JOURNAL}~"state":"running"`, WRITE),
+  point('act outside', 'replier', 'write /acts', BOTH),
+  point('record the effect', 'replier', `write ${JOURNAL}~"kind":"effect"`, WRITE, { at: 2 }),
+  point('sync the effect', 'replier', `fsync ${JOURNAL}`, BOTH, { at: 9 }),
+  point('prepare the mark', 'replier', `write ${JOURNAL}~"kind":"pending"`, WRITE),
+  point('prepare the mark', 'replier', 'write /marks/', WRITE),
+  point('apply the mark', 'replier', 'link /marks/', BOTH),
+  point('apply the mark', 'replier', `write ${JOURNAL}~"kind":"applied"`, WRITE),
+  point('record the slot', 'replier', `write ${JOURNAL}~"kind":"slot"`, WRITE, { at: 5 }),
+  point('create the reply', 'replier', 'create /shared/tmp/', BOTH, { at: 6 }),
+  point('write the reply', 'replier', 'write /shared/tmp/', WRITE, { at: 7 }),
+  point('publish the reply', 'replier', 'link rank-1/replies/', BOTH, { at: 5 }),
+  point('publish the reply', 'replier', 'unlink /shared/tmp/', BOTH, { at: 7 }),
+  point('settle the call', 'requester', 'unlink rank-1/calls/', BOTH, { at: 4 }),
+  point('settle the call', 'requester', 'write /outbox/~call-outbox-settled', WRITE, { at: 3 }),
+  point('remove the reply', 'replier', 'unlink rank-1/replies/', BOTH, { at: 4 }),
+  point('compact', 'requester', 'rename /outbox/', BOTH, { at: 2 }),
+  point('compact', 'requester', 'write /outbox/~call-outbox-session', WRITE, { at: 2 }),
+  point('compact', 'replier', `write ${JOURNAL}~call-snapshot`, WRITE, { at: 2, isLarge: true }),
+  point('compact', 'replier', `rename ${JOURNAL}`, BOTH, { at: 2, isLarge: true }),
+  point('compact', 'replier', 'unlink .ndjson', BOTH, { isLarge: true }),
+  point('begin a life', 'replier', `create ${JOURNAL}rank-0/.`, BOTH),
+  point('begin a life', 'replier', `write ${JOURNAL}~call-life`, WRITE),
+  point('begin a life', 'replier', 'link /lives/', BOTH),
+  point('begin a life', 'replier', 'fsync /lives', BOTH),
+  point('create a session', 'replier', `write ${JOURNAL}~"acknowledgedGeneration":0`, WRITE),
+  point('create a session', 'replier', 'link tool-2/replies/', BOTH, { at: 2 }),
+  point('end a session', 'replier', `write ${JOURNAL}~"session-gone"`, WRITE),
+  point('end a session', 'replier', 'unlink tool-2/replies/', BOTH, { at: 3 }),
   point(
-    'C25',
+    'resize',
     'replier',
     `write ${JOURNAL}~"resizeGeneration":1,"acknowledgedGeneration":0`,
     WRITE,
   ),
-  point('C25', 'replier', `write ${JOURNAL}~"acknowledgedGeneration":1`, WRITE),
-  point('files', 'requester', 'mkdir /shared/', BOTH, { at: 3 }),
-  point('files', 'replier', 'mkdir /shared/', BOTH, { at: 3 }),
+  point('resize', 'replier', `write ${JOURNAL}~"acknowledgedGeneration":1`, WRITE),
+  point('make directories', 'requester', 'mkdir /shared/', BOTH, { at: 3 }),
+  point('make directories', 'replier', 'mkdir /shared/', BOTH, { at: 3 }),
 ];
 
 type Death = readonly [point: Point, phase: Point['phases'][number]];
@@ -115,12 +115,12 @@ const fileOf = ({ role, path, isLarge }: Point): string =>
 
 /**
  * Before an act is after the one before it. A torn line is dropped whatever it says, so one torn
- * write stands for all of its file. Of the acts of one crash point, the first is struck.
+ * write stands for all of its file. Of the acts of one step, the first is struck.
  */
 const isInShortForm = (point: Point, phase: Death[1]): boolean =>
   phase === 'half'
     ? point === POINTS.find((each) => each.call === 'write' && fileOf(each) === fileOf(point))
-    : phase === 'after' && point === POINTS.find(({ ids }) => ids === point.ids);
+    : phase === 'after' && point === POINTS.find(({ step }) => step === point.step);
 
 /** What the short form strikes, by session. */
 const GROUPS: readonly (readonly Death[])[] = [false, true].flatMap((isLarge) => {
@@ -176,14 +176,14 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
   if (isLong)
     for (const each of POINTS)
       for (const phase of each.phases)
-        it(`${each.ids}: ${nameOf(each, phase)}`, LIMIT, async () => {
+        it(`${each.step}: ${nameOf(each, phase)}`, LIMIT, async () => {
           let times = 0;
           while (await strike(each, phase, times + 1)) times += 1;
           assert(times >= (each.at ?? 1), `${times} times`);
         });
   else
     for (const group of GROUPS)
-      it(group.map(([{ ids }, phase]) => `${ids} ${phase}`).join(', '), async () => {
+      it(group.map(([{ step }, phase]) => `${step} (${phase})`).join(', '), async () => {
         for (let left = group; left.length > 0;) {
           const rest = await strikeInTurn(left);
           for (const role of ['requester', 'replier'] as const) {
@@ -198,7 +198,7 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
         }
       });
 
-  it('C22: the replier is killed twice at each act of its recovery', LIMIT, async () => {
+  it('the replier is killed twice at each act of its recovery', LIMIT, async () => {
     const [step, actsAtOnce] = isLong ? [1, 1] : [9, 3];
     let acts = 0;
     for (let first = 1; ; first += step * actsAtOnce) {
@@ -244,7 +244,7 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
     }
   });
 
-  it('C24: the replier is killed at each act of an expiry', async () => {
+  it('the replier is killed at each act of an expiry', async () => {
     let acts = 0;
     for (let time = isLong ? 1 : 2; ; time += isLong ? 1 : 3) {
       const world = await ProcessWorld.make({}, shim);
@@ -285,7 +285,7 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
       rules: (who, life) =>
         who === 'replier' && life === 1 ? ['link kill after 5 rank-1/replies/'] : [],
     });
-    await assert.rejects(mutant, /I2|I3|I5/);
+    await assert.rejects(mutant, /replied, \d+ effects|two bodies|wrong sequence/);
   });
 
   it('finds a replier that acts outside without a durable intent', async () => {
@@ -293,6 +293,6 @@ describe('crash points of calls', { skip: shimMissing, concurrency: AT_ONCE }, (
       mutant: 'no-intent',
       rules: (who, life) => (who === 'replier' && life === 1 ? ['write kill after 1 /acts'] : []),
     });
-    await assert.rejects(mutant, /I1: 2 effects/);
+    await assert.rejects(mutant, /(?<!replied, )\b2 effects/);
   });
 });

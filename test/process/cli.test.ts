@@ -209,7 +209,7 @@ test('a signal to the whole process group counts once: it drains, exit 75, and r
   const ground = makeGround(t, 12);
   const words = ['run', '--input', ground.input, '--output', ground.output, '--masters', '2'];
   const run = [...words, '--workers', '1', '--json', '--', ground.patient, '{}'];
-  // I10: the time limit may be another one when the job is resumed, or none.
+  // The time limit may be another one when the job is resumed, or none.
   const running = flockstep(t, [...words, '--timeout', '90', ...run.slice(words.length)]);
   await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
   await untilListed(ground.output);
@@ -240,7 +240,7 @@ const FIRST_MOMENT = `const on = process.on.bind(process); process.on = (name, .
   }
   return process; };`;
 
-test('I16: asked to stop before the job is open: exit 75 and how to go on, whatever was under way', async (t) => {
+test('asked to stop before the job is open: exit 75 and how to go on, whatever was under way', async (t) => {
   const ground = makeGround(t, 12);
   const runOf = (name: string, masters: string): string[] => [
     ...['run', '--input', ground.input, '--output', join(ground.path, name)],

@@ -71,7 +71,12 @@ const prepare = (t: TestContext, executor: string, seeds: Record<string, string>
     `out/afl/${list('out/afl').find((name) => name.startsWith(kind))}`;
   const job = `explore --input in --output out --workers 1 --coverage ${path('target')}`;
   return {
-    ...{ path, start, list, contents, instance, executions: ground.executions },
+    path,
+    start,
+    list,
+    contents,
+    instance,
+    executions: ground.executions,
     explore: (options: string): Running => start(`${job} ${options} -- ./executor {} {out}`),
     exported: (): string[] => contents(`${instance('flockstep-')}/queue`),
   };

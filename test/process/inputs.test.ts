@@ -31,7 +31,7 @@ const bash = async (context: TestContext, cwd: string, line: string): Promise<st
   return `${words}exit ${status}`;
 };
 
-test('I12 two directories, a list and standard input: all are run, and again nothing', async (t) => {
+test('two directories, a list and standard input: all are run, and again nothing', async (t) => {
   const ground = makeGround(t, 2);
   const more = join(ground.path, 'more');
   spawnSync('mkdir', [more]);
@@ -57,7 +57,7 @@ test('I12 two directories, a list and standard input: all are run, and again not
   assert.deepEqual([again.status, reportIn(again).attempts], [0, 0], again.stderr);
 });
 
-test('I14 I15 older results are no inputs; what is left out is said in a line each', async (t) => {
+test('older results are no inputs; what is left out is said in a line each', async (t) => {
   const ground = makeGround(t, 2);
   writeFileSync(join(ground.input, '.hidden'), 'x');
   for (const output of ['first', 'second']) {
@@ -73,7 +73,7 @@ test('I14 I15 older results are no inputs; what is left out is said in a line ea
   assert.deepEqual(readdirSync(ground.input).length, 5);
 });
 
-test('L2 a list that a command writes, slowly, for one master and for several', async (t) => {
+test('a list that a command writes, slowly, for one master and for several', async (t) => {
   const ground = makeGround(t, 2);
   for (const masters of [1, 2]) {
     const options = `--masters ${masters} --output out${masters} --quiet`;
@@ -87,7 +87,7 @@ test('L2 a list that a command writes, slowly, for one master and for several', 
   }
 });
 
-test('L2 a pipe that nobody writes to keeps nobody from stopping', async (t) => {
+test('a pipe that nobody writes to keeps nobody from stopping', async (t) => {
   const ground = makeGround(t, 0);
   const pipe = join(ground.path, 'pipe');
   assert.equal(spawnSync('mkfifo', [pipe]).status, 0);
@@ -101,7 +101,7 @@ test('L2 a pipe that nobody writes to keeps nobody from stopping', async (t) => 
   assert.equal(ended.status, 75, ended.stderr);
 });
 
-test('I5 gzip unpacks a listed file beside it, as it does without flockstep', async (t) => {
+test('gzip unpacks a listed file beside it, as it does without flockstep', async (t) => {
   const ground = makeGround(t, 2);
   assert.equal(spawnSync('gzip', ['-r', ground.input]).status, 0);
   const line = `ls in/* | "$1" "$2" run --input - --output out --masters 2 --quiet -- gzip -dk {}`;
@@ -110,7 +110,7 @@ test('I5 gzip unpacks a listed file beside it, as it does without flockstep', as
   assert.equal(readFileSync(join(ground.input, '1.txt'), 'utf8'), 'input 1\n');
 });
 
-test('I5 directories are items: each has its program in it, once', async (t) => {
+test('directories are items: each has its program in it, once', async (t) => {
   const ground = makeGround(t, 2);
   for (const name of ['a', 'b']) {
     spawnSync('mkdir', ['-p', join(ground.path, 'cases', name)]);
@@ -130,7 +130,7 @@ test('I5 directories are items: each has its program in it, once', async (t) => 
     assert.equal(readFileSync(join(ground.path, 'cases', name, 'result'), 'utf8'), 'same\n');
 });
 
-test('I18 an output below directories that are missing; an input that is too large stops nothing', async (t) => {
+test('an output below directories that are missing; an input that is too large stops nothing', async (t) => {
   const ground = makeGround(t, 2);
   writeFileSync(join(ground.input, 'large'), 'x'.repeat(2_000));
   for (const [command, output] of [

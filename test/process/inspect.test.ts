@@ -247,7 +247,7 @@ describe('what cannot be told', () => {
     ['array', '[1,2]\n', 69],
     ['text', 'hello\u001b[31m\n', 69],
     ['view', '{"schema":"flockstep-view-v1"', 1],
-    // L6: as `run` judges it, which takes one text only.
+    // As `run` judges it, which takes one text only.
     ['twice', call.replace('{', '{"schema":"flockstep-call-v1",'), 1],
     ['mark', `{"schema":"x",${mark.slice(1)}`, 69],
     ['mark2', `{"schema":"flockstep-directory-v1",${mark.slice(1)}`, 1],
@@ -293,7 +293,7 @@ describe('what cannot be told', () => {
     }
   });
 
-  it('L6: a file of 200 MB is told by its size and not read, unless it begins like a large kind', async (context) => {
+  it('a file of 200 MB is told by its size and not read, unless it begins like a large kind', async (context) => {
     const folder = temporaryDirectory(context);
     const names = { zeros: '', job: '{"schema":"flockstep-job-v1",' };
     const paths = Object.entries(names).map(([name, text]) => {

@@ -141,16 +141,23 @@ const examples = ['how-to/typescript.md', 'reference/calls.md', 'how-to/map.md']
 /** A project's own compiler, as strict as it gets. */
 const compile = (project: string): void => {
   const compilerOptions = {
-    ...{ target: 'es2023', module: 'nodenext', strict: true, exactOptionalPropertyTypes: true },
-    ...{ noUncheckedIndexedAccess: true, skipLibCheck: false, outDir: 'built', rootDir: '.' },
-    ...{ types: ['node'], typeRoots: [join(repository, 'node_modules/@types')] },
+    target: 'es2023',
+    module: 'nodenext',
+    strict: true,
+    exactOptionalPropertyTypes: true,
+    noUncheckedIndexedAccess: true,
+    skipLibCheck: false,
+    outDir: 'built',
+    rootDir: '.',
+    types: ['node'],
+    typeRoots: [join(repository, 'node_modules/@types')],
   };
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
   run(project, join(repository, 'node_modules/.bin/tsc'), '-p', '.');
 };
 
 test(
-  'from a tarball, in a project: the command, and I17: the examples of the library compile and run',
+  'from a tarball, in a project: the command, and the examples of the library compile and run',
   { skip },
   (context) => {
     const root = temporaryDirectory(context);

@@ -28,7 +28,7 @@ const jobOf = ({ output }: Ground): unknown => {
   return JSON.parse(readFileSync(join(epochs, epoch, 'job.json'), 'utf8'));
 };
 
-test('I2: equal inputs with names of their own are run each, also those added later', async (t) => {
+test('equal inputs with names of their own are run each, also those added later', async (t) => {
   const ground = equalInputs(t);
   const first = await runToEnd(ground, TELL);
   assert.deepEqual([first.status, first.report.items, first.report.attempts], [0, 5, 5]);
@@ -49,7 +49,7 @@ test('I2: equal inputs with names of their own are run each, also those added la
   assert.equal((jobOf(ground) as { items: string }).items, 'named', 'a job stays as it began');
 });
 
-test('I2: --once-per-content runs equal inputs once, for the whole life of the job', async (t) => {
+test('--once-per-content runs equal inputs once, for the whole life of the job', async (t) => {
   const ground = equalInputs(t);
   const first = await runToEnd(ground, ['--once-per-content', ...TELL]);
   assert.deepEqual([first.status, first.report.items, first.report.attempts], [0, 2, 2]);
@@ -75,7 +75,7 @@ esac`;
 const ENDINGS = ['abort', 'segv', 'kill', 'late'];
 const endings = ['--timeout', '2', '--max-attempts', '2', '--', 'sh', '-c', ENDS, 'sh'];
 
-test('Z1 I2: with --feedback a crash is a finding, and what it left is adopted once per content', async (t) => {
+test('with --feedback a crash is a finding, and what it left is adopted once per content', async (t) => {
   const ground = makeGround(t, 0);
   for (const name of ENDINGS) writeFileSync(join(ground.input, name), name);
   const found = await runToEnd(ground, ['--feedback', ...endings, '{}', '{out}']);

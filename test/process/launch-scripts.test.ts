@@ -78,7 +78,8 @@ const onPbs = async (
     'wait',
   ]);
   const job = start(context, ['/bin/bash', script('pbs/one-job.sh')], {
-    ...{ ...environment, ...system.variables },
+    ...environment,
+    ...system.variables,
     PBS_JOBID: '4711.head',
     PBS_NODEFILE: nodes,
     PBS_O_WORKDIR: root,
@@ -97,14 +98,14 @@ const onPbs = async (
 test('pbs/one-job.sh: a master for each line of the node file', (context) =>
   onPbs(context, { nodes: 'alpha\nbeta\nbeta\n', variables: {} }, { masters: 3 }));
 
-test('O4: pbs/one-job.sh in Torque: a master for each host, whose tasks are told no size', (context) =>
+test('pbs/one-job.sh in Torque: a master for each host, whose tasks are told no size', (context) =>
   onPbs(
     context,
     { nodes: 'alpha\nalpha\nbeta\nbeta\n', variables: { PBS_NUM_PPN: '2', PBS_NP: '4' } },
     { masters: 2 },
   ));
 
-test('O6: srun is told the processors of a task, which it does not take over from the job', async (context) => {
+test('srun is told the processors of a task, which it does not take over from the job', async (context) => {
   const { root, bin, environment } = setUp(context);
   const told = join(root, 'told');
   program(join(bin, 'srun'), [`printf '%s\\n' "$*" >"${told}"`]);
@@ -121,7 +122,7 @@ test('O6: srun is told the processors of a task, which it does not take over fro
     }
 });
 
-test('O7: the loop of cluster.md, as it stands', async (context) => {
+test('the loop of cluster.md, as it stands', async (context) => {
   const { root, bin, environment, executions } = setUp(context);
   program(join(root, 'solve'), ['exec ./explore.sh "$@"']);
   mkdirSync(join(root, 'corpus'));
@@ -153,7 +154,7 @@ const onHosts = (context: TestContext, site: Site) => {
   );
 };
 
-test('Z5: new inputs are made only where asked for, and options reach all masters as variables', async (context) => {
+test('new inputs are made only where asked for, and options reach all masters as variables', async (context) => {
   const { root, bin, environment } = setUp(context);
   program(join(bin, 'flockstep'), [
     `echo "$FLOCKSTEP_FEEDBACK,$FLOCKSTEP_TIMEOUT: $*" >>"${root}/told"`,
@@ -164,9 +165,15 @@ test('Z5: new inputs are made only where asked for, and options reach all master
   writeFileSync(join(root, 'nodes'), 'alpha\n');
   const words = ['in', 'out', './explore.sh', '{}', '{out}'];
   const site = {
-    ...{ ...environment, HOSTS: 'alpha', CORPUS: 'in', OUTPUT: 'out' },
-    ...{ PBS_O_WORKDIR: root, PBS_NODEFILE: join(root, 'nodes') },
-    ...{ SLURM_JOB_ID: '7', SLURM_ARRAY_JOB_ID: '7', SLURM_ARRAY_TASK_ID: '0' },
+    ...environment,
+    HOSTS: 'alpha',
+    CORPUS: 'in',
+    OUTPUT: 'out',
+    PBS_O_WORKDIR: root,
+    PBS_NODEFILE: join(root, 'nodes'),
+    SLURM_JOB_ID: '7',
+    SLURM_ARRAY_JOB_ID: '7',
+    SLURM_ARRAY_TASK_ID: '0',
   };
   const scripts = ['ssh/start', 'pbs/one-job', 'slurm/one-job', 'slurm/array', 'slurm/joining-job'];
   for (const name of scripts)

@@ -1,4 +1,4 @@
-/** C9: limits of the shell that are too low are named before anything is begun. */
+/** Limits of the shell that are too low are named before anything is begun. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { golden } from '../support/golden.ts';
 import { makeGround } from './cli-helpers.ts';
 import { CLI } from '../support/processes.ts';
 
-test('C9: what is needed grows with masters and workers', (t) => {
+test('what is needed grows with masters and workers', (t) => {
   const plenty = { files: Infinity, processes: Infinity };
   assert.equal(whyTooLow({ masters: 64, workers: 64 }, plenty), '');
   const one = { masters: 1, workers: 1 };
@@ -38,7 +38,7 @@ for (const [limit, named, who] of [
   ['-u 30', /^flockstep: this user may begin only \d+ more processes.*\[E_LIMIT\]/m, AS_NOBODY],
 ] as const)
   for (const workers of ['1', '64'])
-    test(`C9: run with ulimit ${limit} and ${workers} workers: 78 in one line`, (t) => {
+    test(`run with ulimit ${limit} and ${workers} workers: 78 in one line`, (t) => {
       if (who !== '' && !isRoot) return t.skip('needs another user');
       const { input, output } = makeGround(t, 2);
       chmodSync(join(output, '..'), 0o777);

@@ -143,7 +143,12 @@ test('--dry-run with --json prints one object', async (t) => {
   const dry = await say('run --dry-run --json -- test good = {} ::: good bad new');
   assert.deepEqual(JSON.parse(dry.stdout), {
     schema: 'flockstep-dry-run-v1',
-    ...{ exitCode: 0, items: 3, done: 1, failed: 1, toRun: 1, refused: [] },
+    exitCode: 0,
+    items: 3,
+    done: 1,
+    failed: 1,
+    toRun: 1,
+    refused: [],
     commands: [{ name: 'new', reason: 'it has not run yet', argv: ['test', 'good', '=', 'new'] }],
   });
   const submitted = await say('submit --dry-run --json -- echo ::: a');

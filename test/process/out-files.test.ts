@@ -54,7 +54,11 @@ test('links and odd names survive, and no later export follows a link', async (t
   assert.equal((await command(runWords(ground, [], first))).status, 0);
   const exported = join(await exportAll(ground), '0.txt');
   assert.deepEqual(treeOf(exported), {
-    ...{ ...SILENT, '\xff/\xff': '1', '\\xff': '2', 'a\nb': '3', 'becomes-link/x': '4' },
+    ...SILENT,
+    '\xff/\xff': '1',
+    '\\xff': '2',
+    'a\nb': '3',
+    'becomes-link/x': '4',
     'link\xff': '-> \xff',
     'becomes-directory': `-> ${outside}`,
     'becomes-file': `-> ${outside}/x`,
@@ -68,7 +72,9 @@ test('links and odd names survive, and no later export follows a link', async (t
   assert.equal((await command(runWords(ground, ['--rerun', 'all'], second))).status, 0);
   await exportAll(ground);
   assert.deepEqual(treeOf(exported), {
-    ...{ ...SILENT, 'becomes-directory/x': '5', 'becomes-file': '6' },
+    ...SILENT,
+    'becomes-directory/x': '5',
+    'becomes-file': '6',
     'becomes-link': `-> ${outside}`,
   });
   assert.deepEqual(treeOf(outside), { x: 'mine' });

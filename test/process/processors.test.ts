@@ -38,7 +38,8 @@ test("a batch system's counts are lowered to those of the command, and never add
   const slurm = { SLURM_JOB_ID: '1', SLURM_CPUS_ON_NODE: '64' };
   const ofTask = { SLURM_CPUS_PER_TASK: '64', SLURM_TRES_PER_TASK: 'cpu=64,gres/gpu=1' };
   assert.deepEqual(changes({ ...slurm, ...ofTask }), {
-    ...{ SLURM_CPUS_ON_NODE: '2', SLURM_CPUS_PER_TASK: '2' },
+    SLURM_CPUS_ON_NODE: '2',
+    SLURM_CPUS_PER_TASK: '2',
     SLURM_TRES_PER_TASK: 'cpu=2,gres/gpu=1',
   });
   assert.equal(threadVariables(2, slurm, {})['SLURM_CPUS_PER_TASK'], undefined);

@@ -1,4 +1,4 @@
-/** I8: every item has a result, whatever its command printed and however old its part of the log is. */
+/** Every item has a result, whatever its command printed and however old its part of the log is. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -25,7 +25,7 @@ const resultsOf = async (output: string): Promise<Map<string, ItemResult>> => {
 /** Each takes a moment, so that the log grows long enough for two snapshots. */
 const SILENT = 24;
 
-test('I8: readResults tells how each item ended, while the job runs and after its log was cut', async (t) => {
+test('readResults tells how each item ended, while the job runs and after its log was cut', async (t) => {
   const ground = makeGround(t, 0);
   const go = join(ground.path, 'go');
   const seen = join(ground.path, 'seen');
@@ -98,10 +98,20 @@ test('I8: readResults tells how each item ended, while the job runs and after it
       { ...rest, ...NOT_MEASURED },
       {
         ...NOT_MEASURED,
-        ...{ item: sha256(inputs[name] ?? ''), content: sha256(inputs[name] ?? ''), name },
-        ...{ status: 'done', exitStatus: 0, signal: null, timedOut: false, finding: null },
-        ...{ attempts: isFailed ? 2 : 1, host: hostname(), stdoutBytes: 0 },
-        ...{ cause: null, memoryPerItemBytes: null, timeoutMs: null },
+        item: sha256(inputs[name] ?? ''),
+        content: sha256(inputs[name] ?? ''),
+        name,
+        status: 'done',
+        exitStatus: 0,
+        signal: null,
+        timedOut: false,
+        finding: null,
+        attempts: isFailed ? 2 : 1,
+        host: hostname(),
+        stdoutBytes: 0,
+        cause: null,
+        memoryPerItemBytes: null,
+        timeoutMs: null,
         origin: `in/${name}`,
         current: true,
         superseded: false,

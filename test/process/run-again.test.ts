@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { flockstep, makeGround, reportIn, waitUntil, begun } from './cli-helpers.ts';
 import { printedIn, recordsIn, runToEnd, runWords } from './job-files.ts';
 
-test('I3: another command is told, and runs what is left, what has changed, or all', async (t) => {
+test('another command is told, and runs what is left, what has changed, or all', async (t) => {
   const ground = makeGround(t, 3);
   const echo = (word: string): string[] => ['--', 'sh', '-c', `echo ${word}; : "$1"`, 'sh', '{}'];
   await runToEnd(ground, echo('OLD'));
@@ -27,7 +27,7 @@ test('I3: another command is told, and runs what is left, what has changed, or a
   assert.deepEqual(before, ['OLD\n', 'OLD\n', 'OLD\n'], 'the older ones');
 });
 
-test('I3: --rerun all runs each item once, also when it is interrupted in between', async (t) => {
+test('--rerun all runs each item once, also when it is interrupted in between', async (t) => {
   const ground = makeGround(t, 4);
   await runToEnd(ground, ['--', ground.quick, '{}']);
   const more = ['--rerun', 'all', '--workers', '1', '--', ground.patient, '{}'];
@@ -47,7 +47,7 @@ test('I3: --rerun all runs each item once, also when it is interrupted in betwee
   assert.equal(recordsIn(ground.output, 'history').length, 4);
 });
 
-test('I3: results of a job whose state was removed are never taken for those of the next', async (t) => {
+test('results of a job whose state was removed are never taken for those of the next', async (t) => {
   const ground = makeGround(t, 0);
   const program = join(ground.path, 'program.sh');
   const runAs = (release: string): ReturnType<typeof runToEnd> => {
@@ -82,7 +82,7 @@ test('I3: results of a job whose state was removed are never taken for those of 
   );
 });
 
-test('I4: failed items are run again when asked, or when their input was mended', async (t) => {
+test('failed items are run again when asked, or when their input was mended', async (t) => {
   const ground = makeGround(t, 3);
   const cure = join(ground.path, 'cure');
   const script = `grep -q 0 "$1" && exit 0; echo no; [ -e ${cure} ] || exit 3`;

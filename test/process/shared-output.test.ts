@@ -1,4 +1,4 @@
-/** C10: an output directory that the owner's umask opens to a colleague, who may only read. */
+/** An output directory that the owner's umask opens to a colleague, who may only read. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, readdirSync, writeFileSync } from 'node:fs';
@@ -38,7 +38,7 @@ const withBits = (root: string, bits: number): string[] =>
     (name) => (lstatSync(join(root, name)).mode & bits) !== 0,
   );
 
-test('C10: a colleague reads results and state, and cannot work there', { skip }, (context) => {
+test('a colleague reads results and state, and cannot work there', { skip }, (context) => {
   const ground = jobWithMask(context, 0o022);
   const { output } = ground;
   assert.equal(lstatSync(output).mode & 0o777, 0o755);
@@ -80,7 +80,7 @@ test('a colleague who may write is refused by gc and leases as by cancel', { ski
   assert.ok(existsSync(leftover));
 });
 
-test('C10: the umask decides, but nothing is ever writable by everybody', { skip }, (context) => {
+test('the umask decides, but nothing is ever writable by everybody', { skip }, (context) => {
   const open = jobWithMask(context, 0);
   assert.deepEqual(withBits(open.output, 0o002), []);
   assert.ok(withBits(open.output, 0o020).length > 10);

@@ -138,7 +138,7 @@ describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => 
       assert.equal(after.get(item), bytes, 'what was published is never replaced');
   });
 
-  test('O5: commands that ignore the end of the job are ended in time to be given back', async (context) => {
+  test('commands that ignore the end of the job are ended in time to be given back', async (context) => {
     const site = await setUp(context);
     const { cluster, output } = site;
     const deaf = join(cluster.root, 'deaf.sh');

@@ -7,7 +7,7 @@ import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
 import { command } from '../support/command.ts';
 
 describe('small failures', { concurrency: 2 }, () => {
-  test('C1: an input that kills its only master fails, and the others are done', async (context) => {
+  test('an input that kills its only master fails, and the others are done', async (context) => {
     const ground = makeGround(context, 4);
     const marks = join(ground.path, 'deaths');
     writeFileSync(join(ground.input, '1.txt'), 'deadly\n');
@@ -39,7 +39,7 @@ describe('small failures', { concurrency: 2 }, () => {
     );
   });
 
-  test('C2: of three masters one lacks the program: no item fails, and it says so', async (context) => {
+  test('of three masters one lacks the program: no item fails, and it says so', async (context) => {
     const ground = makeGround(context, 40);
     const programs = join(ground.path, 'programs');
     mkdirSync(programs);
@@ -78,7 +78,7 @@ describe('small failures', { concurrency: 2 }, () => {
     );
   });
 
-  test('C2: --max-failures stops a job that only fails, and it can be resumed', async (context) => {
+  test('--max-failures stops a job that only fails, and it can be resumed', async (context) => {
     const ground = makeGround(context, 30);
     const run = (words: readonly string[]) =>
       command(['run', '--input', ground.input, '--output', ground.output, ...words]);

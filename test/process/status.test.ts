@@ -65,8 +65,12 @@ test('a job that runs, that is killed, and that ended by a failure', async (t) =
   );
   assert.equal(live.masters[1]?.pid, masterOf(running.child, 1));
   assert.deepEqual(live.items, {
-    ...{ items: 3, pending: 1, leased: 2, committing: 0 },
-    ...{ done: 0, failed: 0 },
+    items: 3,
+    pending: 1,
+    leased: 2,
+    committing: 0,
+    done: 0,
+    failed: 0,
   });
   assert.deepEqual([live.proof?.verified, live.proof?.clients], [false, 1]);
   assert.equal(live.abort, null);
@@ -107,9 +111,14 @@ test('a job that runs, that is killed, and that ended by a failure', async (t) =
 
   mkdirSync(join(dir, 'aborts'), { recursive: true });
   const abort = {
-    ...{ schema: 'flockstep-abort-v1', epoch: dead.epoch, view: 1, rank: 1 },
+    schema: 'flockstep-abort-v1',
+    epoch: dead.epoch,
+    view: 1,
+    rank: 1,
     incarnation: dead.masters[1]?.incarnation ?? '',
-    ...{ failedGeneration: '4', code: 'E_CONTROL', text: 'the lock \u001b[31mfailed' },
+    failedGeneration: '4',
+    code: 'E_CONTROL',
+    text: 'the lock \u001b[31mfailed',
   };
   writeFileSync(join(dir, 'aborts', '1.json'), sealRecord(abort));
   const failed = await command(['status', dir]);

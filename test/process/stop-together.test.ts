@@ -1,11 +1,11 @@
-/** C12: many array elements that are asked to stop at once. */
+/** Many array elements that are asked to stop at once. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
 
 const MASTERS = 4;
 
-test('C12: each tells its end in a few lines, and with --stopped-ok the status is 0', async (t) => {
+test('each tells its end in a few lines, and with --stopped-ok the status is 0', async (t) => {
   const ground = makeGround(t, 12);
   const master = (...more: string[]) =>
     flockstep(t, [

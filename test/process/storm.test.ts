@@ -43,14 +43,27 @@ const STILL_MS = 10_000;
 const WORKERS = 2;
 
 const KINDS = [
-  ...['kill', 'kill', 'sleep', 'nap', 'sleep-locked', 'nap-locked', 'leave'],
-  ...['join', 'join', 'join', ...(faketime === '' ? ['join'] : ['join-wrong-clock'])],
+  'kill',
+  'kill',
+  'sleep',
+  'nap',
+  'sleep-locked',
+  'nap-locked',
+  'leave',
+  'join',
+  'join',
+  'join',
+  ...(faketime === '' ? ['join'] : ['join-wrong-clock']),
   'block',
 ] as const;
 
 test('the judge sees an old token, a token twice, and two valid ones at once', () => {
   const one = (token: number, fromMs: number, toMs: number | null, owner = 'a'): Execution => ({
-    ...{ item: 'x', token, owner, fromMs, toMs },
+    item: 'x',
+    token,
+    owner,
+    fromMs,
+    toMs,
     view: token,
   });
   const views = [['a', 'b'], ['b']];
@@ -101,7 +114,8 @@ class Storm {
         ...environment,
         ...more,
         ...(preload === '' ? {} : { LD_PRELOAD: preload }),
-        ...{ ITEM_S: isLong ? '0.02' : '0.5', BLOCKED_MS: `${BLOCKED_MS}` },
+        ITEM_S: isLong ? '0.02' : '0.5',
+        BLOCKED_MS: `${BLOCKED_MS}`,
       },
     });
     this.members.push(member);

@@ -22,7 +22,7 @@ const words = (ground: Ground, more: readonly string[]): string[] => [
   ...['--', 'sh', '-c', FIRST_WAITS, ground.quick, '{}', ground.path],
 ];
 
-test('I2: two masters: new files become items without a restart, a queue’s once per content', async (t) => {
+test('two masters: new files become items without a restart, a queue’s once per content', async (t) => {
   const ground = makeGround(t, 3);
   const run = flockstep(t, words(ground, ['--masters', '2', '--watch-idle', '4']));
   await waitUntil(() => ground.executions().length === 3, 'the first inputs');

@@ -22,8 +22,16 @@ const late = (): void => {
   const stream = { bytes: 0, sha256: '0'.repeat(64), truncated: false };
   send({
     schema: 'flockstep-worker-result-v1',
-    ...{ worker: 1, item: '0'.repeat(63) + '1', token: 1, exitStatus: 0, signal: null },
-    ...{ timedOut: false, startError: null, durationMs: 1, stdout: stream, stderr: stream },
+    worker: 1,
+    item: '0'.repeat(63) + '1',
+    token: 1,
+    exitStatus: 0,
+    signal: null,
+    timedOut: false,
+    startError: null,
+    durationMs: 1,
+    stdout: stream,
+    stderr: stream,
     stdoutBase64: '',
   });
 };

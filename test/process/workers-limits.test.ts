@@ -1,4 +1,4 @@
-/** L1: commands that the system or the worker host does not take, and hosts that do not answer. */
+/** Commands that the system or the worker host does not take, and hosts that do not answer. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -24,7 +24,7 @@ const bothVerdicts = (argv: readonly string[]): [boolean, boolean] => {
   return [error === undefined, whyTooLong(argv, {}, startLimits()) === ''];
 };
 
-test('L1: the limits are the kernel’s own, for one text and for all together', () => {
+test('the limits are the kernel’s own, for one text and for all together', () => {
   const { textBytesMax, totalBytesMax } = startLimits();
   const program = '/bin/true';
   assert.deepEqual(bothVerdicts([program, 'x'.repeat(textBytesMax - 1)]), [true, true]);
@@ -44,7 +44,7 @@ test('L1: the limits are the kernel’s own, for one text and for all together',
   }
 });
 
-test('L1: a command of 70 000 arguments is run', async (t) => {
+test('a command of 70 000 arguments is run', async (t) => {
   const ground = makeGround(t, 1);
   const numbers = Array.from({ length: 70_000 }, (_, index) => String(index + 1));
   const words = runOn(ground, ['--timeout', '1h'], ['sh', '-c', 'echo $#', 'sh', ...numbers]);
@@ -55,7 +55,7 @@ test('L1: a command of 70 000 arguments is run', async (t) => {
   assert.match(readFileSync(path, 'utf8'), /"text":"70001\\n"/);
 });
 
-test('L1: what is too long for every item is one line at the start', async (t) => {
+test('what is too long for every item is one line at the start', async (t) => {
   const ground = makeGround(t, 1);
   // Our own command line is bound as well, so only what is added to it can be too much.
   const long = 'x'.repeat(startLimits().textBytesMax - 10);
@@ -68,7 +68,7 @@ test('L1: what is too long for every item is one line at the start', async (t) =
   assert.ok(!existsSync(ground.output), 'nothing was written');
 });
 
-test('L1: an item whose command grows too long fails by name, with its cause', async (t) => {
+test('an item whose command grows too long fails by name, with its cause', async (t) => {
   const ground = makeGround(t, 2);
   const long = 'x'.repeat(startLimits().textBytesMax - 12);
   const ended = await inProcess(runOn(ground, [], ['echo', `${long}{}`]));
@@ -82,7 +82,7 @@ test('L1: an item whose command grows too long fails by name, with its cause', a
     );
 });
 
-test('L1: whatever the worker host refuses ends its attempt, and the worker goes on', async (t) => {
+test('whatever the worker host refuses ends its attempt, and the worker goes on', async (t) => {
   const bench = await startPool(t);
   const grown = Array.from({ length: 500 }, () => 'x'.repeat(100_000));
   for (const [argv, overrides, cause] of [
@@ -103,7 +103,7 @@ test('L1: whatever the worker host refuses ends its attempt, and the worker goes
 
 // Both wait for the same fixed time of the pool.
 describe('a suspended worker host', { concurrency: true }, () => {
-  test('L1: killAll ends also the commands of a host that does not answer', async (t) => {
+  test('killAll ends also the commands of a host that does not answer', async (t) => {
     const bench = await startPool(t, { killGraceMs: 100 });
     const mark = `deaf-host-${process.pid}`;
     t.after(() => killAllWith(mark));
@@ -118,7 +118,7 @@ describe('a suspended worker host', { concurrency: true }, () => {
     await waitUntil(() => processesWith(mark).length === 0, 'the command is gone');
   });
 
-  test('L1: two TERMs end a run whose worker host does not answer', async (t) => {
+  test('two TERMs end a run whose worker host does not answer', async (t) => {
     const ground = makeGround(t, 1);
     const run = flockstep(t, runOn(ground, [], [ground.patient]));
     await waitUntil(() => ground.executions().length > 0, 'the command');

@@ -46,8 +46,14 @@ test('executions of one item on two masters, oldest first', async (t) => {
   for (const query of ['in/abc', item, item.slice(0, 63)]) {
     const entries = [...extractLog(directory, EPOCH, query)];
     assert.deepEqual(kinds(entries), [
-      ...['execution', 'output', 'output', 'output', 'end'],
-      ...['execution', 'output', 'end'],
+      'execution',
+      'output',
+      'output',
+      'output',
+      'end',
+      'execution',
+      'output',
+      'end',
     ]);
     assert.deepEqual(
       entries.flatMap((entry) => (entry.kind === 'execution' ? [entry.token] : [])),
@@ -175,7 +181,7 @@ const tokensIn = (text: string): number[] =>
     }
   });
 
-test('I9: a log of an earlier version, without names of hosts, is read whole', async (t) => {
+test('a log of an earlier version, without names of hosts, is read whole', async (t) => {
   const directory = temporaryDirectory(t);
   const writer = new LogWriter(logOf(directory, 'a'.repeat(32)), () => {});
   writer.append(startRecord(1, 'in/old'));
@@ -184,8 +190,13 @@ test('I9: a log of an earlier version, without names of hosts, is read whole', a
     [...extractLog(directory, EPOCH, 'in/old')],
     [
       {
-        ...{ kind: 'execution', incarnation: 'a'.repeat(32), item: itemId(1), token: 1 },
-        ...{ worker: 1, name: 'in/old', startedAt: 0 },
+        kind: 'execution',
+        incarnation: 'a'.repeat(32),
+        item: itemId(1),
+        token: 1,
+        worker: 1,
+        name: 'in/old',
+        startedAt: 0,
       },
       { kind: 'unfinished' },
     ],

@@ -1,4 +1,4 @@
-/** I9: output is kept whole up to a stated limit, and what is cut is told. */
+/** Output is kept whole up to a stated limit, and what is cut is told. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import {
@@ -45,7 +45,7 @@ const giveLong = (bench: Bench, script: string, spool?: OutputSpool): void => {
   bench.pool.assign(worker, { ...lease, argv: shell(script), ...(spool && { spool }) });
 };
 
-test('I9: a stream longer than its kept part stands whole in a file, a shorter one in the result', async (t) => {
+test('a stream longer than its kept part stands whole in a file, a shorter one in the result', async (t) => {
   const bench = await startPool(t);
   const directory = join(bench.directory, 'not', 'yet', 'there');
   const spool = { directory, bytesMax: UNBOUNDED };
@@ -80,7 +80,7 @@ test('I9: a stream longer than its kept part stands whole in a file, a shorter o
   assert.equal((await bench.run(shell('seq 1000000'))).spooled, undefined, 'only where asked');
 });
 
-test('I9: a file holds the beginning and the end, and the rest is still counted', async (t) => {
+test('a file holds the beginning and the end, and the rest is still counted', async (t) => {
   const bench = await startPool(t, { outputBytesMax: 1000 });
   const bytesMax = 100_000;
   const directory = join(bench.directory, 'spool');
@@ -96,7 +96,7 @@ test('I9: a file holds the beginning and the end, and the rest is still counted'
   );
 });
 
-test('I9: a slow file system stops only the command that writes to it, with bounded memory', async (t) => {
+test('a slow file system stops only the command that writes to it, with bounded memory', async (t) => {
   const bench = await startPool(t, { size: 2, outputBytesMax: 1000 });
   const directory = join(bench.directory, 'slow');
   mkdirSync(directory);
@@ -115,7 +115,7 @@ test('I9: a slow file system stops only the command that writes to it, with boun
   assert.deepEqual([bench.results[20]?.spooled?.stdout, read], [bytes, bytes]);
 });
 
-test('I9: a slow log holds its commands back, with bounded memory, and loses nothing', async (t) => {
+test('a slow log holds its commands back, with bounded memory, and loses nothing', async (t) => {
   const logPath = join(temporaryDirectory(t), 'log');
   assert.equal(spawnSync('mkfifo', [logPath]).status, 0);
   const bench = await startPool(t, { logPath, outputBytesMax: UNBOUNDED });
@@ -137,7 +137,7 @@ test('I9: a slow log holds its commands back, with bounded memory, and loses not
   assert.deepEqual([bench.results[0]?.stdout.bytes, logged], [bytes, bytes]);
 });
 
-test('I9: a file that cannot be written cuts the output, is told, and fails no command', async (t) => {
+test('a file that cannot be written cuts the output, is told, and fails no command', async (t) => {
   const bench = await startPool(t);
   const file = join(bench.directory, 'file');
   writeFileSync(file, '');
@@ -160,7 +160,7 @@ test('I9: a file that cannot be written cuts the output, is told, and fails no c
   assert.match(bench.notices[1] ?? '', /ENOSPC/);
 });
 
-test('I9: long output of a command that is given back leaves nothing in the stage', async (t) => {
+test('long output of a command that is given back leaves nothing in the stage', async (t) => {
   const ground = makeGround(t, 1);
   const begun = join(ground.path, 'begun');
   const run = ['run', '--input', ground.input, '--output', ground.output, '--', 'sh', '-c'];
@@ -179,7 +179,7 @@ test('I9: long output of a command that is given back leaves nothing in the stag
   );
 });
 
-test('I9: logs hold 2 MB whole, and say what --max-output has cut', async (t) => {
+test('logs hold 2 MB whole, and say what --max-output has cut', async (t) => {
   const ground = makeGround(t, 1);
   const script = 'seq 300000; seq 200000 >&2';
   const logsAfter = async (output: string, more: readonly string[]): Promise<string> => {

@@ -72,7 +72,9 @@ const appended = async (roomBytes: number): Promise<number> => {
 };
 
 const NUMBER = {
-  ...{ type: 'object', additionalProperties: false, required: ['value'] },
+  type: 'object',
+  additionalProperties: false,
+  required: ['value'],
   properties: { value: { type: 'number' } },
 };
 const numbers = { arguments: NUMBER, result: NUMBER } as const;
@@ -81,7 +83,9 @@ const answered = [
   ...procedures,
   /** Begins a block of raw appends, in a file with so much room. */
   await defineProcedure({
-    ...{ name: 'raw.begin', effect: 'none', ...numbers },
+    name: 'raw.begin',
+    effect: 'none',
+    ...numbers,
     run: async (args) => {
       appending = sleep(SLACK_MS / 3).then(() => appended((args as { value: number }).value));
       appending.catch(() => undefined);
@@ -89,11 +93,15 @@ const answered = [
     },
   }),
   await defineProcedure({
-    ...{ name: 'raw.rate', effect: 'none', ...numbers },
+    name: 'raw.rate',
+    effect: 'none',
+    ...numbers,
     run: async () => ({ ok: true, result: { value: await appending } }),
   }),
   await defineProcedure({
-    ...{ name: 'raw.end', effect: 'none', ...numbers },
+    name: 'raw.end',
+    effect: 'none',
+    ...numbers,
     run: async (args) => {
       isOver = true;
       return { ok: true, result: args };
@@ -103,22 +111,42 @@ const answered = [
 
 const options = {
   ...MASTER_DEFAULTS,
-  ...{ run: 'calls', size: 2, rank, epoch: null, workers: 1, feedback: false },
-  ...{ command: ['sh', '-c', 'sleep 900'], timeoutMs: 3_600_000, maxAttempts: 3, acceptExit: [] },
-  ...{ shards: null, joinTimeoutMs: 120_000, failFast: true, memberTtlMs: 30_000 },
-  ...{ clusterTimeoutMs: 60_000, shutdownGraceMs: 10_000, renewIntervalMs: 0, renewJitter: 0 },
+  run: 'calls',
+  size: 2,
+  rank,
+  epoch: null,
+  workers: 1,
+  feedback: false,
+  command: ['sh', '-c', 'sleep 900'],
+  timeoutMs: 3_600_000,
+  maxAttempts: 3,
+  acceptExit: [],
+  shards: null,
+  joinTimeoutMs: 120_000,
+  failFast: true,
+  memberTtlMs: 30_000,
+  clusterTimeoutMs: 60_000,
+  shutdownGraceMs: 10_000,
+  renewIntervalMs: 0,
+  renewJitter: 0,
 };
 const ports = await openHost(
   {
-    ...{ dir, output: join(directoryPath, 'calls-out'), input, create: true },
-    ...{ maxItemBytes: 1 << 20, probeTimeoutMs: 60_000, log: silentLog },
+    dir,
+    output: join(directoryPath, 'calls-out'),
+    input,
+    create: true,
+    maxItemBytes: 1 << 20,
+    probeTimeoutMs: 60_000,
+    log: silentLog,
   },
   options,
 );
 let opened: ((calls: Calls) => void) | null = null;
 const service = new Promise<Calls>((settle) => (opened = settle));
 const master = runMaster(options, ports, {
-  ...{ drain: new AbortController().signal, now: end.signal },
+  drain: new AbortController().signal,
+  now: end.signal,
   onEvent: (event) => {
     if (event.kind === 'joined') ({ epoch } = event);
   },

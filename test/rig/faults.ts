@@ -75,7 +75,9 @@ export const plansOf = (rig: Rig): FaultPlan[] => {
   const lockSeconds = (rig.lockLeaseMs ?? 20_000) / 1_000;
   const longer = Math.max(lockSeconds * 2, timesFor(rig).ttlSeconds * 2);
   const plan = (name: string, fault: FaultName, holdSeconds: number | null): FaultPlan => ({
-    ...{ name, fault, holdSeconds },
+    name,
+    fault,
+    holdSeconds,
     isNoticed: !UNNOTICED.includes(fault) && (holdSeconds === null || holdSeconds === longer),
   });
   const plans = [

@@ -22,9 +22,23 @@ const ABSENT = new Set(['ENOENT', 'ESTALE']);
 /** Looks by name. */
 const LOOKS = ['openSync', 'lstatSync', 'statSync', 'readdirSync', 'accessSync', 'readFileSync'];
 const OTHERS = [
-  ...['closeSync', 'readSync', 'writeSync', 'fstatSync', 'fsyncSync', 'fdatasyncSync'],
-  ...['ftruncateSync', 'linkSync', 'mkdirSync', 'renameSync', 'rmdirSync', 'unlinkSync'],
-  ...['opendirSync', 'writeFileSync', 'readlinkSync', 'realpathSync', 'statfsSync'],
+  'closeSync',
+  'readSync',
+  'writeSync',
+  'fstatSync',
+  'fsyncSync',
+  'fdatasyncSync',
+  'ftruncateSync',
+  'linkSync',
+  'mkdirSync',
+  'renameSync',
+  'rmdirSync',
+  'unlinkSync',
+  'opendirSync',
+  'writeFileSync',
+  'readlinkSync',
+  'realpathSync',
+  'statfsSync',
 ];
 /** Whose last argument is told the result. */
 const THREADED = ['fsync', 'unlink', 'open', 'read', 'write', 'readdir', 'stat', 'close'];
@@ -141,13 +155,47 @@ replace(THREADED, threaded);
 
 /** Of fs.promises: what asks by name, and what a handle does. */
 const BY_NAME = [
-  ...['access', 'appendFile', 'chmod', 'copyFile', 'cp', 'link', 'lstat', 'mkdir', 'mkdtemp'],
-  ...['open', 'opendir', 'readFile', 'readdir', 'readlink', 'realpath', 'rename', 'rm', 'rmdir'],
-  ...['stat', 'statfs', 'symlink', 'truncate', 'unlink', 'utimes', 'writeFile'],
+  'access',
+  'appendFile',
+  'chmod',
+  'copyFile',
+  'cp',
+  'link',
+  'lstat',
+  'mkdir',
+  'mkdtemp',
+  'open',
+  'opendir',
+  'readFile',
+  'readdir',
+  'readlink',
+  'realpath',
+  'rename',
+  'rm',
+  'rmdir',
+  'stat',
+  'statfs',
+  'symlink',
+  'truncate',
+  'unlink',
+  'utimes',
+  'writeFile',
 ];
 const OF_HANDLE = [
-  ...['appendFile', 'chmod', 'close', 'datasync', 'read', 'readFile', 'readv', 'stat', 'sync'],
-  ...['truncate', 'utimes', 'write', 'writeFile', 'writev'],
+  'appendFile',
+  'chmod',
+  'close',
+  'datasync',
+  'read',
+  'readFile',
+  'readv',
+  'stat',
+  'sync',
+  'truncate',
+  'utimes',
+  'write',
+  'writeFile',
+  'writev',
 ];
 const promises = fs.promises as unknown as Record<string, Call>;
 for (const name of BY_NAME) {

@@ -45,15 +45,34 @@ if (rank === 0) writeFileSync(join(input, 'only'), 'only\n');
 const ANY = { type: 'object', additionalProperties: true };
 const options = {
   ...MASTER_DEFAULTS,
-  ...{ run: 'words', size: 2, rank, epoch: null, workers: 1, feedback: false },
-  ...{ command: ['sh', '-c', 'sleep 900'], timeoutMs: 3_600_000, maxAttempts: 3, acceptExit: [] },
-  ...{ shards: null, joinTimeoutMs: 120_000, failFast: true, memberTtlMs: 30_000 },
-  ...{ clusterTimeoutMs: 60_000, shutdownGraceMs: 10_000, renewIntervalMs: 0, renewJitter: 0 },
+  run: 'words',
+  size: 2,
+  rank,
+  epoch: null,
+  workers: 1,
+  feedback: false,
+  command: ['sh', '-c', 'sleep 900'],
+  timeoutMs: 3_600_000,
+  maxAttempts: 3,
+  acceptExit: [],
+  shards: null,
+  joinTimeoutMs: 120_000,
+  failFast: true,
+  memberTtlMs: 30_000,
+  clusterTimeoutMs: 60_000,
+  shutdownGraceMs: 10_000,
+  renewIntervalMs: 0,
+  renewJitter: 0,
 };
 const ports = await openHost(
   {
-    ...{ dir, output: join(directoryPath, 'words-out'), input, create: true },
-    ...{ maxItemBytes: 1 << 20, probeTimeoutMs: 60_000, log: silentLog },
+    dir,
+    output: join(directoryPath, 'words-out'),
+    input,
+    create: true,
+    maxItemBytes: 1 << 20,
+    probeTimeoutMs: 60_000,
+    log: silentLog,
   },
   options,
 );
@@ -61,12 +80,16 @@ const end = new AbortController();
 let opened: ((calls: Calls) => void) | null = null;
 const calls = new Promise<Calls>((settle) => (opened = settle));
 const master = runMaster(options, ports, {
-  ...{ drain: new AbortController().signal, now: end.signal },
+  drain: new AbortController().signal,
+  now: end.signal,
   onEvent: () => undefined,
   calls: {
     procedures: [
       await defineProcedure({
-        ...{ name: 'echo', effect: 'none', arguments: ANY, result: ANY },
+        name: 'echo',
+        effect: 'none',
+        arguments: ANY,
+        result: ANY,
         run: async (args) => ({ ok: true, result: { ...args } }),
       }),
     ],
@@ -87,13 +110,16 @@ const service = await calls;
 const incarnationOf = (of: number): string => `${of}`.padStart(32, 'e');
 const { clock, directory, wakeup } = ports;
 const control = new CarrierControl({
-  ...{ clock, option: 'auto' },
+  clock,
+  option: 'auto',
   readsQuickly: ports.readsQuickly ?? (() => true),
 });
 control.setReach({ here: 1, elsewhere: 1 });
 const capacity = registerCapacityBytes(2);
 const own = new OwnRegister({
-  ...{ clock, capacity, memberTtlMs: Number.POSITIVE_INFINITY },
+  clock,
+  capacity,
+  memberTtlMs: Number.POSITIVE_INFINITY,
   writer: directory.createRegister(layout.register(incarnationOf(rank)), capacity),
   carrier: {
     control,
@@ -104,7 +130,9 @@ const own = new OwnRegister({
   },
   initial: {
     ...newFrameState({ run: 'words', rank, incarnation: incarnationOf(rank) }),
-    ...{ epoch: EPOCH, view: 1, lifecycle: 'running' },
+    epoch: EPOCH,
+    view: 1,
+    lifecycle: 'running',
   },
 });
 /** Nobody looks for a name that is not there: some clients remember that for half a minute. */
@@ -126,7 +154,7 @@ setInterval(() => {
   own.beat();
 }, HEARTBEAT_MS).unref();
 const meet = makeExchange(
-  { ...{ rank, own, peers, directory, clock, wakeup }, size: 2 },
+  { rank, own, peers, directory, clock, wakeup, size: 2 },
   envelopeToken(exchangeToken(lockIdentity(EPOCH), 0n), 'd1'.repeat(32)),
   clock.now() + LIMIT_MS,
 );
@@ -140,7 +168,10 @@ const exchange = async (more: object = {}): Promise<readonly unknown[]> => {
 // --- blocks ---------------------------------------------------------------------------------------
 
 const times: { -readonly [Key in keyof WordTimes]: WordTimes[Key][number][] } = {
-  ...{ inPlace: [], freshName: [], exchange: [], call: [] },
+  inPlace: [],
+  freshName: [],
+  exchange: [],
+  call: [],
 };
 const timed = async (durations: number[], round: () => Promise<unknown>): Promise<void> => {
   const fromMs = performance.now();

@@ -18,8 +18,17 @@ const TTL_MS = 4_000;
 const MAX_ATTEMPTS = 2;
 const ERRNOS = ['EIO', 'ESTALE', 'EROFS', 'ETIMEDOUT', 'ENOTCONN', 'EACCES', 'EAGAIN'];
 const OPERATIONS = [
-  ...['write', 'sync', 'link', 'sync-name', 'verify', 'make-directory', 'remove', 'rename'],
-  ...['read', 'list', 'register-write'],
+  'write',
+  'sync',
+  'link',
+  'sync-name',
+  'verify',
+  'make-directory',
+  'remove',
+  'rename',
+  'read',
+  'list',
+  'register-write',
 ] as const;
 const DIES_AFTER_MS = 40;
 
@@ -33,16 +42,25 @@ export interface BadDaysTally {
 }
 
 export const newBadDaysTally = (): BadDaysTally => ({
-  ...{ failedCalls: 0, sleepers: 0, evicted: 0, killed: 0, failedItems: 0 },
+  failedCalls: 0,
+  sleepers: 0,
+  evicted: 0,
+  killed: 0,
+  failedItems: 0,
 });
 
 const drawErrors = (random: SeededRandom, clients: number): ErrorRule[] =>
   Array.from({ length: random.below(9) }, () => ({
-    ...{ operation: random.pick(OPERATIONS), path: '', errno: random.pick(ERRNOS) },
-    ...{ client: random.below(clients), effect: random.pick(['before', 'after'] as const) },
+    operation: random.pick(OPERATIONS),
+    path: '',
+    errno: random.pick(ERRNOS),
+    client: random.below(clients),
+    effect: random.pick(['before', 'after'] as const),
     // Once the masters have met: before that there is no job to lose.
-    ...{ fromMs: 1_000 + 4_000 * random.unit(), untilMs: Infinity },
-    ...{ probability: 1, budget: 1 },
+    fromMs: 1_000 + 4_000 * random.unit(),
+    untilMs: Infinity,
+    probability: 1,
+    budget: 1,
   }));
 
 class Cluster {
@@ -78,9 +96,14 @@ class Cluster {
         return { durationMs: Infinity };
       },
       options: {
-        ...{ feedback: false, command: ['program', '{}'], timeoutMs: 0, memberTtlMs: TTL_MS },
+        feedback: false,
+        command: ['program', '{}'],
+        timeoutMs: 0,
+        memberTtlMs: TTL_MS,
         joinTimeoutMs: 120_000,
-        ...{ maxAttempts: MAX_ATTEMPTS, renewIntervalMs: 5_000, shards: 2 },
+        maxAttempts: MAX_ATTEMPTS,
+        renewIntervalMs: 5_000,
+        shards: 2,
         ...(life === 0 ? { size, rank } : { size: 1, rank: null, join: { anyRun: true } }),
       },
     });

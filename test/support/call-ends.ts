@@ -30,10 +30,17 @@ const incarnationOf = (rank: number): string => String(rank).padStart(32, '0');
 
 const stateOf = (rank: number): FrameState => ({
   ...newFrameState({ run: 'bench', rank, incarnation: incarnationOf(rank) }),
-  ...{ epoch: EPOCH, view: 1, lifecycle: 'running' },
+  epoch: EPOCH,
+  view: 1,
+  lifecycle: 'running',
   work: {
-    ...{ idle: false, active: 1, published: 1, failed: 0, attempts: 1, imported: true },
-    ...{ unbegun: 0 },
+    idle: false,
+    active: 1,
+    published: 1,
+    failed: 0,
+    attempts: 1,
+    imported: true,
+    unbegun: 0,
     positions: Array.from({ length: shardsFor(SIZE) }, () => 1000),
   },
 });
@@ -109,7 +116,10 @@ export class CallEnds {
   private ownOf(initial: FrameState): OwnRegister {
     const capacity = registerCapacityBytes(SIZE, CALL_ROOM_BYTES);
     return new OwnRegister({
-      ...{ clock: this.clock, memberTtlMs: Number.POSITIVE_INFINITY, capacity, initial },
+      clock: this.clock,
+      memberTtlMs: Number.POSITIVE_INFINITY,
+      capacity,
+      initial,
       writer: this.directory.createRegister(layout.register(initial.incarnation), capacity),
       onError: (error) => {
         throw error;
@@ -128,15 +138,29 @@ export class CallEnds {
       ignore: (name) => name.startsWith(incarnationOf(rank)),
     });
     const service = new CallService({
-      ...{ epoch: EPOCH, rank, incarnation: incarnationOf(rank), host: 'bench', own, peers },
+      epoch: EPOCH,
+      rank,
+      incarnation: incarnationOf(rank),
+      host: 'bench',
+      own,
+      peers,
       ports: {
-        ...{ directory, clock, random: realRandom, wakeup, log: silentLog, clusterKey: null },
+        directory,
+        clock,
+        random: realRandom,
+        wakeup,
+        log: silentLog,
+        clusterKey: null,
         journal: (epoch, endpoint) =>
           new DirectoryJournalFiles(directory.hostPath(layout.callJournal(epoch, endpoint))),
         outbox: (epoch, endpoint, to) =>
           new DirectoryJournalFiles(directory.hostPath(layout.callOutbox(epoch, endpoint, to))),
       },
-      ...{ mayAct: () => true, procedures, persistent, outbox: null, drainMs: 1_000 },
+      mayAct: () => true,
+      procedures,
+      persistent,
+      outbox: null,
+      drainMs: 1_000,
       tally: new CallTally(),
     });
     return { own, peers, service };

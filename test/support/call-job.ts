@@ -1,6 +1,6 @@
 /**
  * A session between two real processes on a real directory that may die or be lied to at any file call,
- * and what must hold afterwards, whatever happened (I1 to I9 of the slot-table model).
+ * and what must hold afterwards, whatever happened.
  *
  * The witnesses are files that are written when a thing happens: effects where they happen, replies
  * before they are published, outcomes when a caller hears them. States of procedures are read back
@@ -186,13 +186,17 @@ export class CallJob {
     this.checkBounds();
     for (const { slots } of table.sessions.values())
       for (const { body, state } of slots) {
-        assert.notEqual(state, 'running', 'I8: nothing is found running after recovery');
+        assert.notEqual(state, 'running', 'nothing is found running after recovery');
         if (body !== '')
-          assert.notEqual((JSON.parse(body) as { status: number }).status, STATUS.DELAY, 'I4');
+          assert.notEqual(
+            (JSON.parse(body) as { status: number }).status,
+            STATUS.DELAY,
+            'a delay is never kept',
+          );
       }
   }
 
-  /** I3, I5: one body for each number, numbers go up by one, nobody is told that he broke the rules. */
+  /** One body for each number, numbers go up by one, nobody is told that he broke the rules. */
   private checkPublished(all: readonly Published[]): void {
     const bodies = new Map<string, string>();
     const last = new Map<string, number>();
@@ -201,7 +205,10 @@ export class CallJob {
     for (const { to, kind, name, reply } of all) {
       const { header } = reply;
       if (kind === 'refusal') {
-        assert(!NEVER.has(header?.status ?? 0), `I5: ${to} ${name} was told ${header?.status}`);
+        assert(
+          !NEVER.has(header?.status ?? 0),
+          `wrong sequence: ${to} ${name} was told ${header?.status}`,
+        );
         continue;
       }
       const body = JSON.stringify(reply.body);
@@ -209,15 +216,15 @@ export class CallJob {
         // Of the others each time counts anew: they ask for what is there, or end what is not there any more.
         const [, clientId = ''] = /"clientId":"([0-9a-f]+)"/.exec(body) ?? [];
         if (clientId === '') continue;
-        assert.equal(clients.get(clientId) ?? to, to, 'I9: a client id is given once');
+        assert.equal(clients.get(clientId) ?? to, to, 'a client id is given once');
         clients.set(clientId, to);
         continue;
       }
-      assert.equal(bodies.get(`${to} ${name}`) ?? body, body, `I3: ${name}`);
+      assert.equal(bodies.get(`${to} ${name}`) ?? body, body, `two bodies of ${name}`);
       bodies.set(`${to} ${name}`, body);
       if (header === null) {
         const [, session = ''] = /"session":"([0-9a-f]+)"/.exec(body) ?? [];
-        assert.equal(sessions.get(session) ?? name, name, 'I9: a session is given once');
+        assert.equal(sessions.get(session) ?? name, name, 'a session is given once');
         sessions.set(session, name);
         continue;
       }
@@ -225,21 +232,21 @@ export class CallJob {
       const before = last.get(slot) ?? 0;
       assert(
         header.sequence === before || header.sequence === before + 1,
-        `I5: ${slot} from ${before} to ${header.sequence}`,
+        `wrong sequence: ${slot} from ${before} to ${header.sequence}`,
       );
       last.set(slot, header.sequence);
     }
   }
 
-  /** I8, I9: nothing is running when a life begins; each life has a higher number. */
+  /** Nothing is running when a life begins; each life has a higher number. */
   private checkLives(): void {
     for (const [index, { life, running }] of this.starts.entries()) {
-      assert.equal(running, 0, 'I8: a slot is running after recovery');
-      assert(life > (this.starts[index - 1]?.life ?? 0), 'I9: lives grow');
+      assert.equal(running, 0, 'a slot is running after recovery');
+      assert(life > (this.starts[index - 1]?.life ?? 0), 'lives grow');
     }
   }
 
-  /** I6: files of each kind in one mailbox, sessions of one requester that may be there at once. */
+  /** Bounds the files of each kind in one mailbox, and the sessions of one requester that may be there at once. */
   private checkBounds(): void {
     const mailboxes = join(this.home, 'shared', layout.callsTo(this.epoch, REPLIER));
     for (const from of namesIn(mailboxes))
@@ -251,10 +258,13 @@ export class CallJob {
           assert(
             // The next one may lie beside the last one, which its writer is about to remove.
             places.filter((each) => each === place).length <= 2,
-            `I6: ${kind} of ${place}`,
+            `too many: ${kind} of ${place}`,
           );
         const sessions = new Set(places.map((place) => place.split('.')[0]));
-        assert(places.length <= 2 * SLOTS * Math.max(1, sessions.size), `I6: ${kind} of ${from}`);
+        assert(
+          places.length <= 2 * SLOTS * Math.max(1, sessions.size),
+          `too many: ${kind} of ${from}`,
+        );
       }
   }
 
@@ -303,7 +313,7 @@ export class CallJob {
   }
 }
 
-/** I1, I2, I3, I7, L1 for one work. */
+/** One work takes effect at most once, as its outcome says, and has one reply. */
 const checkWork = (
   { effect, steps }: Work,
   digest: string,
@@ -314,17 +324,17 @@ const checkWork = (
   const what = JSON.stringify(steps);
   const effects = count(digest);
   const whole = effect === 'none' ? 0 : steps.length;
-  assert(effects === 0 || effects === whole, `I1: ${effects} effects of ${what}`);
+  assert(effects === 0 || effects === whole, `${effects} effects of ${what}`);
   const own = outcomes.filter((line) => line.digest === digest).map(({ outcome }) => outcome);
   const bodies = new Set<string>();
   for (const outcome of own) {
     if (outcome.kind === 'replied') {
       bodies.add(JSON.stringify(outcome.body));
       assert.equal(outcome.body.status, STATUS.OK, what);
-      assert.equal(effects, whole, `I2: replied, ${effects} effects of ${what}`);
-    } else if (outcome.kind === 'refused') assert.equal(effects, 0, `I7: refused ${what}`);
+      assert.equal(effects, whole, `replied, ${effects} effects of ${what}`);
+    } else if (outcome.kind === 'refused') assert.equal(effects, 0, `refused ${what}`);
     // The journal is there: only an act outside, or a session lost with one, can be in doubt.
-    else if (isKept) assert(effect === 'outside', `L1: ${what} ends unknown: ${outcome.text}`);
+    else if (isKept) assert(effect === 'outside', `${what} ends unknown: ${outcome.text}`);
   }
-  assert(bodies.size <= 1, `I3: two bodies of ${what}`);
+  assert(bodies.size <= 1, `two bodies of ${what}`);
 };

@@ -133,8 +133,11 @@ const play = async (
   const state = hasEnded ? 'has ended' : 'is running';
   return [
     `line ${step.line}: ${step.typed === CTRL_C ? '^C' : step.typed.trimEnd()}`,
-    ...['--- the page shows', ...step.shown],
-    ...[`--- the command ${state}, and the terminal shows`, ...lines, unfinished],
+    '--- the page shows',
+    ...step.shown,
+    `--- the command ${state}, and the terminal shows`,
+    ...lines,
+    unfinished,
   ].join('\n');
 };
 

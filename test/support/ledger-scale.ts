@@ -22,7 +22,9 @@ const SHARDS = 4;
 const BATCH = 4000;
 const incarnation = 'c'.repeat(32);
 const result = {
-  ...{ exitStatus: 0, signal: null, durationMs: 1 },
+  exitStatus: 0,
+  signal: null,
+  durationMs: 1,
   stdout: { bytes: 0, sha256: '0'.repeat(64) },
   stderr: { bytes: 0, sha256: '0'.repeat(64) },
 };
@@ -30,19 +32,30 @@ const result = {
 const openLedger = (root: string, view: number, pace: { snapshotEvery?: number } = {}): Ledger =>
   new Ledger(
     {
-      ...{ epoch, view, shards: SHARDS, members: [incarnation], incarnation },
-      ...{ origin: '0'.repeat(32), maxAttempts: 3 },
+      epoch,
+      view,
+      shards: SHARDS,
+      members: [incarnation],
+      incarnation,
+      origin: '0'.repeat(32),
+      maxAttempts: 3,
       ...pace,
     },
     {
-      ...{ directory: new RealDirectory(root), locks: new FileLocks(root) },
-      ...{ clock: new RealClock(), random: realRandom, log: silentLog },
+      directory: new RealDirectory(root),
+      locks: new FileLocks(root),
+      clock: new RealClock(),
+      random: realRandom,
+      log: silentLog,
     },
   );
 
 const itemOf = (index: number) => ({
   item: createHash('sha256').update(`item ${index}`).digest('hex'),
-  ...{ name: `inputs/${index}`, bytes: 100, parent: null, adopted: false },
+  name: `inputs/${index}`,
+  bytes: 100,
+  parent: null,
+  adopted: false,
 });
 
 /** Adds and finishes items in batches, so that few are open at any time. */

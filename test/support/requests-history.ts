@@ -64,8 +64,17 @@ interface Transaction {
 }
 
 const PHASES: Readonly<Record<string, Phase>> = {
-  ...{ add: 'open', again: 'open', claim: 'open', release: 'open', revoke: 'open', fail: 'open' },
-  ...{ miss: 'lost', cancel: 'failed', commit: 'done', complete: 'done', finish: 'done' },
+  add: 'open',
+  again: 'open',
+  claim: 'open',
+  release: 'open',
+  revoke: 'open',
+  fail: 'open',
+  miss: 'lost',
+  cancel: 'failed',
+  commit: 'done',
+  complete: 'done',
+  finish: 'done',
 };
 
 export class History {

@@ -16,8 +16,22 @@ const INPUTS = ['bad-a', 'bad-b', ...'cdefgh'];
 const OTHERS = ['bad-m', ...'nop'];
 
 const KINDS = [
-  ...['stop', 'stop-now', 'pause', 'pause', 'resume', 'resume', 'resume'],
-  ...['cancel', 'cancel', 'cancel', 'add', 'add', 'add-retry', 'add-retry', 'retry', 'retry'],
+  'stop',
+  'stop-now',
+  'pause',
+  'pause',
+  'resume',
+  'resume',
+  'resume',
+  'cancel',
+  'cancel',
+  'cancel',
+  'add',
+  'add',
+  'add-retry',
+  'add-retry',
+  'retry',
+  'retry',
 ] as readonly Intent['kind'][];
 
 /** How often each kind of event has happened. */

@@ -50,8 +50,15 @@ export interface Running<T> {
 }
 
 const OPTIONS: Partial<MasterOptions> = {
-  ...{ size: 1, rank: null, shards: 2, feedback: false, timeoutMs: 0, maxAttempts: 2 },
-  ...{ memberTtlMs: TTL_MS, joinTimeoutMs: 30_000, clusterTimeoutMs: 60_000 },
+  size: 1,
+  rank: null,
+  shards: 2,
+  feedback: false,
+  timeoutMs: 0,
+  maxAttempts: 2,
+  memberTtlMs: TTL_MS,
+  joinTimeoutMs: 30_000,
+  clusterTimeoutMs: 60_000,
 };
 
 export const JOINS: Partial<MasterOptions> = { join: { anyRun: true } };

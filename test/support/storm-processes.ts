@@ -83,7 +83,10 @@ export const startMember = (
   });
   const member: Member = {
     ...started,
-    ...{ who: about.who, hasEnded: false, isGoing: false, stopped: [] },
+    who: about.who,
+    hasEnded: false,
+    isGoing: false,
+    stopped: [],
   };
   void started.ended.then(() => (member.hasEnded = true));
   return member;
@@ -144,7 +147,11 @@ export const executionsOf = (ground: Ground, members: readonly Member[]): Execut
     const owner = ownerOf(who, Number(view));
     if (owner === undefined) throw new Error(`${who} ran a command and is in no view`);
     const execution = {
-      ...{ item, token: Number(token), owner, fromMs: index, toMs: null },
+      item,
+      token: Number(token),
+      owner,
+      fromMs: index,
+      toMs: null,
       view: Number(view),
     };
     running.set(key, execution);

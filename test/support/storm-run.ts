@@ -37,8 +37,19 @@ const WRONG_CLOCK_MS = 40 * 60_000;
 const ENDING_MS_MAX = 5 * 60_000;
 
 const KINDS = [
-  ...['kill', 'sleep', 'nap', 'sleep-locked', 'nap-locked', 'block'],
-  ...['leave', 'join', 'join', 'join', 'join-wrong-clock', 'join-bad', 'join-bad-dies'],
+  'kill',
+  'sleep',
+  'nap',
+  'sleep-locked',
+  'nap-locked',
+  'block',
+  'leave',
+  'join',
+  'join',
+  'join',
+  'join-wrong-clock',
+  'join-bad',
+  'join-bad-dies',
 ] as const;
 type Happening = (typeof KINDS)[number];
 
@@ -207,8 +218,11 @@ const whereRewritesAreLate = (drawn: FaultPlan, random: SeededRandom): FaultPlan
     ? []
     : [
         {
-          ...{ operation: 'trail-write', errno: 'ENOSPC', effect: 'before' },
-          ...{ probability: 0.02, budget: 40 },
+          operation: 'trail-write',
+          errno: 'ENOSPC',
+          effect: 'before',
+          probability: 0.02,
+          budget: 40,
         },
       ],
 });
@@ -227,7 +241,13 @@ export interface Tally {
 }
 
 export const newTally = (): Tally => ({
-  ...{ fresh: 0, completed: 0, views: 0, again: 0, refused: 0, returned: 0, badRefused: 0 },
+  fresh: 0,
+  completed: 0,
+  views: 0,
+  again: 0,
+  refused: 0,
+  returned: 0,
+  badRefused: 0,
   happened: new Map(),
 });
 
@@ -277,7 +297,8 @@ export const strike = async (
   await simulate(world, async (world) => {
     for (const root of ROOTS) world.files.put(`input/${root}`, Buffer.from(root));
     const options = {
-      ...{ memberTtlMs: TTL_MS, renewIntervalMs: lie === null ? 5_000 : 0 },
+      memberTtlMs: TTL_MS,
+      renewIntervalMs: lie === null ? 5_000 : 0,
       ...(random.chance(0.5) ? { snapshotEvery: 12 } : {}),
     };
     const durations = new SeededRandom(`durations ${seed}`);

@@ -69,7 +69,11 @@ export class Storm {
         const text = Buffer.from(input).toString('utf8');
         const view = this.newestView();
         const execution: Open = {
-          ...{ item, token, view, fromMs: world.now, toMs: null },
+          item,
+          token,
+          view,
+          fromMs: world.now,
+          toMs: null,
           owner,
         };
         running.push(execution);

@@ -86,7 +86,11 @@ export class ViewJob {
     const { directory, input, output, witness } = this.ground;
     const who = `m${this.everybody.length}`;
     const plan: ViewMasterPlan = {
-      ...{ dir: directory, input, output, client: who, memberTtlMs: TTL_MS },
+      dir: directory,
+      input,
+      output,
+      client: who,
+      memberTtlMs: TTL_MS,
       command: ['sh', '-c', SCRIPT, 'sh', witness, '{}', directory],
     };
     const started = start(this.context, [process.execPath, MASTER, JSON.stringify(plan)], {

@@ -8,8 +8,18 @@ import { temporaryDirectory } from '../support/fs.ts';
 import { projectRoot } from './files.ts';
 
 const NEED_EXAMPLES = [
-  ...['join', 'Cluster', 'Communicator', 'openJob', 'submit', 'readResults', 'runMaster'],
-  ...['openHost', 'defineProcedure', 'startCluster', 'simulate', 'FlockstepError'],
+  'join',
+  'Cluster',
+  'Communicator',
+  'openJob',
+  'submit',
+  'readResults',
+  'runMaster',
+  'openHost',
+  'defineProcedure',
+  'startCluster',
+  'simulate',
+  'FlockstepError',
 ];
 
 interface Hover {

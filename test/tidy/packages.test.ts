@@ -40,7 +40,7 @@ const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf
 const FOR_DEVELOPMENT =
   /^(dist\/)?(test|bench)\/|^\.ci\/|^src\/.*\.ts$|__pycache__|\.(tgz|whl|log)$/;
 
-test('O2: what is packed has the command and the manual, all that it loads, and no development files', () => {
+test('what is packed has the command and the manual, all that it loads, and no development files', () => {
   const words = ['pack', '--dry-run', '--json', '--ignore-scripts'];
   const said = execFileSync('npm', words, { cwd: projectRoot, encoding: 'utf8', stdio: 'pipe' });
   const [packed] = JSON.parse(said) as { files: { path: string }[] }[];
@@ -68,7 +68,7 @@ test('O2: what is packed has the command and the manual, all that it loads, and 
   assert.deepEqual(missing, []);
 });
 
-test('O2: an install from a git URL builds; one without development packages does not try to', () => {
+test('an install from a git URL builds; one without development packages does not try to', () => {
   const { prepare = 'exit 1' } = manifest.scripts;
   const folder = mkdtempSync(join(tmpdir(), 'flockstep-prepare-'));
   try {

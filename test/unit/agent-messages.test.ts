@@ -45,7 +45,7 @@ test('what is no request is refused by name', (t) => {
   for (const line of cases) golden(t, reason(line));
 });
 
-test('L7: id 0 is as good as any, in each request that has one and in its answer', (t) => {
+test('id 0 is as good as any, in each request that has one and in its answer', (t) => {
   for (const line of [
     '{"type":"publish","id":0,"name":null,"content":""}',
     '{"type":"call","id":0,"peer":0,"procedure":"add","arguments":{}}',
@@ -61,7 +61,7 @@ test('L7: id 0 is as good as any, in each request that has one and in its answer
   assert.ok(isAgentMessage({ type: 'refused', id: 0, code: 'E_USAGE', text: 'no' }));
 });
 
-test('L7: a text above 1 MiB is refused by its length, with the way out', (t) => {
+test('a text above 1 MiB is refused by its length, with the way out', (t) => {
   const long = 'x'.repeat(2 ** 20);
   const base64 = Buffer.from(long).toString('base64');
   const publish = { type: 'publish', id: 1, name: 'n' };

@@ -23,8 +23,14 @@ const output = (token: number, text: string, item = ITEM): string =>
   line(token, { kind: 'output', stream: 'stdout', at: 0, text }, item);
 const end = (token: number): string =>
   line(token, {
-    ...{ kind: 'end', at: 1, exitStatus: 0, signal: null, timedOut: false, startError: null },
-    ...{ stdout: STREAM, stderr: STREAM },
+    kind: 'end',
+    at: 1,
+    exitStatus: 0,
+    signal: null,
+    timedOut: false,
+    startError: null,
+    stdout: STREAM,
+    stderr: STREAM,
   });
 
 const shown = (entry: FollowedEntry): string => {

@@ -53,7 +53,7 @@ test('with --feedback, a command that reaches its time limit has not failed', ()
   assert.match(late({}) ?? '', /--timeout/, 'the program of an agent has not answered');
 });
 
-test('I10: the time limit is told as it is typed', () => {
+test('the time limit is told as it is typed', () => {
   assert.equal(
     judge({ timedOut: true, signal: 'SIGTERM' }),
     'exceeded its time of 10m (--timeout)',

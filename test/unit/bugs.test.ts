@@ -22,8 +22,12 @@ const at = (type: string, name: string, line: number): Examination => ({
 });
 
 const file = (name: string, edge = 1): Candidate => ({
-  ...{ content: contentDigest(Buffer.from(name)), name, bytes: 9, parent: null },
-  ...{ source: 'child', features: [8 * edge] },
+  content: contentDigest(Buffer.from(name)),
+  name,
+  bytes: 9,
+  parent: null,
+  source: 'child',
+  features: [8 * edge],
 });
 
 const crash = (name: string, examination: Examination, edge = 1): Candidate => ({
@@ -110,12 +114,13 @@ test('a full bug only counts further paths, but a smaller input and a new bug ha
 test('only failed checks differ by line, and the same content is counted once', async () => {
   const campaign = new Campaign();
   const batch = [
-    ...[crash('a', ABORT), crash('b', at('abort', 'main', 11)), crash('a', ABORT)],
-    ...[
-      crash('c', OVERFLOW),
-      crash('d', at('overflow', 'copy', 21), 2),
-      crash('e', 'unreproduced'),
-    ],
+    crash('a', ABORT),
+    crash('b', at('abort', 'main', 11)),
+    crash('a', ABORT),
+
+    crash('c', OVERFLOW),
+    crash('d', at('overflow', 'copy', 21), 2),
+    crash('e', 'unreproduced'),
   ];
   batch.push(crash('on the edges of another bug', ABORT, 2));
   assert.ok((await campaign.commit(batch)).hasNewFinding);
@@ -161,7 +166,9 @@ test('a bug is fixed only if none of its inputs crashes, and opens again when it
   assert.deepEqual(await campaign.lines(), ['abort in main (app.c:10): 2 crash', flakyLine]);
   await campaign.rebuild([file('a'), crash('b', OVERFLOW)]);
   assert.deepEqual(await campaign.lines(), [
-    ...['abort in main (app.c:10): 2 moved', flakyLine, 'overflow in copy (app.c:20): 1 crash'],
+    'abort in main (app.c:10): 2 moved',
+    flakyLine,
+    'overflow in copy (app.c:20): 1 crash',
   ]);
   const counts = (): unknown[] => {
     const { bugs, fixedBugs, crashes } = campaign.log.map.totals;
@@ -173,7 +180,9 @@ test('a bug is fixed only if none of its inputs crashes, and opens again when it
   assert.equal(campaign.log.map.totals.newestBug, undefined);
   await campaign.rebuild([crash('a', ABORT), file('b')]);
   assert.deepEqual(await campaign.lines(), [
-    ...['abort in main (app.c:10): 2 crash', flakyLine, 'overflow in copy (app.c:20): 1 fixed'],
+    'abort in main (app.c:10): 2 crash',
+    flakyLine,
+    'overflow in copy (app.c:20): 1 fixed',
   ]);
   assert.deepEqual(counts(), [1, 1, 2]);
 });

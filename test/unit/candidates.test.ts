@@ -19,9 +19,19 @@ const RECORD = layout.rosterRecord(RUN, joiner);
 const REGISTER = layout.register(joiner);
 
 const roster = sealRecord({
-  ...{ schema: 'flockstep-roster-v1', run: RUN, incarnation: joiner, rank: null, size: 1 },
-  ...{ epoch: '', clusterKey: '', configuration: 'c'.repeat(64), capacity: CAPACITY },
-  ...{ wants: 'join', timing: 'd'.repeat(64), host: 'h', pid: 7 },
+  schema: 'flockstep-roster-v1',
+  run: RUN,
+  incarnation: joiner,
+  rank: null,
+  size: 1,
+  epoch: '',
+  clusterKey: '',
+  configuration: 'c'.repeat(64),
+  capacity: CAPACITY,
+  wants: 'join',
+  timing: 'd'.repeat(64),
+  host: 'h',
+  pid: 7,
 });
 
 const viewOf = (view: number) =>
@@ -30,10 +40,18 @@ const viewOf = (view: number) =>
 /** A record of an older view. */
 const pastView = (view: number, incarnations: readonly string[]): Uint8Array =>
   sealRecord({
-    ...{ schema: 'flockstep-view-v1', epoch: 'e'.repeat(64), view, run: RUN, previous: '' },
+    schema: 'flockstep-view-v1',
+    epoch: 'e'.repeat(64),
+    view,
+    run: RUN,
+    previous: '',
     configuration: 'c'.repeat(64),
     members: incarnations.map((incarnation, rank) => ({
-      ...{ rank, incarnation, capacity: CAPACITY, host: 'h', pid: 7 },
+      rank,
+      incarnation,
+      capacity: CAPACITY,
+      host: 'h',
+      pid: 7,
     })),
     cause: { kind: 'founded', joined: [...incarnations], left: [], evicted: [] },
   });

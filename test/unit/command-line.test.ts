@@ -85,7 +85,7 @@ const secondsIn = (words: readonly string[], name: FlagName): unknown => {
   return typeof value === 'number' ? value / 1000 : value;
 };
 
-test('I10: no time limit unless asked, also for a master that run starts', () => {
+test('no time limit unless asked, also for a master that run starts', () => {
   const plain = settings([...RUN, 'c']);
   assert.equal(plain.master.timeoutMs, 0);
   const words = masterArguments(plain, { rank: 0, parent: 7, progress: 'none' });
@@ -95,7 +95,7 @@ test('I10: no time limit unless asked, also for a master that run starts', () =>
   assert.equal(settings([...RUN, 'c'], { FLOCKSTEP_TIMEOUT: '10m' }).master.timeoutMs, 600_000);
 });
 
-test('I10: every option that takes seconds takes 90, 1.5, 30s, 10m, 2h and 1d', () => {
+test('every option that takes seconds takes 90, 1.5, 30s, 10m, 2h and 1d', () => {
   const times = {
     '90': 90,
     '2.5': 2.5,
@@ -149,7 +149,7 @@ test('inside a command of ours FLOCKSTEP_INPUT is the item, not an option', () =
   assert.equal(command(['run', '--', 'c'], { FLOCKSTEP_INPUT: '/i' }).values.input, '/i');
 });
 
-test('I12 --input may be given several times, and every local master is told all of them', (t) => {
+test('--input may be given several times, and every local master is told all of them', (t) => {
   const inputs = (words: readonly string[]) => settings(['run', ...words, '--', 'c']);
   const several = inputs(['--input', 'a', '--input', '/b', '--input', '/dev/stdin']);
   assert.deepEqual(several.input, ['a', '/b', '-'], 'as typed: names begin so');

@@ -101,7 +101,9 @@ test('parts of a copy are those of the input’s own name', () => {
   const copy = { ...values, path: '/job/inputs/f00d', name: 'sub/a.cnf' };
   for (const about of [{ stored: true }, { adopted: true }])
     assert.deepEqual(expandCommand(['{}', '{.}', '{//}'], { ...copy, ...about }), [
-      ...['/job/inputs/f00d', 'sub/a', 'sub'],
+      '/job/inputs/f00d',
+      'sub/a',
+      'sub',
     ]);
   assert.deepEqual(expandCommand(['{/}'], { ...copy, path: '/in/b', stored: false }), ['b']);
 });

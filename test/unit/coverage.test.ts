@@ -13,7 +13,11 @@ import { parseFeatures, parseMap } from '../../src/base/records/exploration/feat
 type Policy = Parameters<typeof judge>[2];
 
 const child = (name: string, list: string | null, source: Candidate['source'] = 'child') => ({
-  ...{ content: contentDigest(Buffer.from(name)), name, bytes: 1, parent: null, source },
+  content: contentDigest(Buffer.from(name)),
+  name,
+  bytes: 1,
+  parent: null,
+  source,
   ...(list === null ? { features: null } : parseFeatures(list.replaceAll(',', '\n'))),
 });
 
@@ -25,8 +29,13 @@ const commit = (
 ): CoverageEntry => {
   const verdict = judge(map, candidates, { keep: 'new', reserveRoom: 0, ...policy });
   const entry: CoverageEntry = {
-    ...{ schema: 'flockstep-coverage-v1', epoch: '', digest: '', incarnation: 'one', at: 0 },
-    ...{ number: map.number + 1, program: map.program },
+    schema: 'flockstep-coverage-v1',
+    epoch: '',
+    digest: '',
+    incarnation: 'one',
+    at: 0,
+    number: map.number + 1,
+    program: map.program,
     ...verdict.entry,
     ...verdict.discards.addTo(verdict.entry, map.bugs),
     ...more,
@@ -116,7 +125,10 @@ test('a finding is kept once for each signature, is not run, and hides no covera
     child('sound', '1,2'),
   ]);
   assert.deepEqual(ranksIn(entry), {
-    ...{ first: undefined, 'other signal': undefined, 'other path': undefined, hang: undefined },
+    first: undefined,
+    'other signal': undefined,
+    'other path': undefined,
+    hang: undefined,
     sound: RANKS.edge,
   });
   assert.deepEqual([map.totals.crashes, map.totals.hangs], [3, 1]);

@@ -10,15 +10,22 @@ const EPOCH = 'e'.repeat(64);
 const ITEM = 'a'.repeat(64);
 const SEGMENT = segmentName(1, 'b'.repeat(32));
 
-test('I8: a segment that is retired while it is read has left its endings', () => {
+test('a segment that is retired while it is read has left its endings', () => {
   const stream = { bytes: 0, sha256: 'c'.repeat(64) };
   const result = {
-    ...{ exitStatus: 0, signal: null, durationMs: 1, stdout: stream, stderr: stream },
-    ...{ worker: 1, attempts: 1 },
+    exitStatus: 0,
+    signal: null,
+    durationMs: 1,
+    stdout: stream,
+    stderr: stream,
+    worker: 1,
+    attempts: 1,
   };
   const kept = sealRecord({
     schema: 'flockstep-endings-v2',
-    ...{ epoch: EPOCH, shard: 0, segment: SEGMENT },
+    epoch: EPOCH,
+    shard: 0,
+    segment: SEGMENT,
     endings: [{ item: ITEM, token: 1, result }],
   });
   const folder = layout.shard(EPOCH, 0);

@@ -9,7 +9,7 @@ import { EvidenceStore, auditEvidence, exchangeFacts } from '../../src/protocol/
 import type { ProofResult } from '../../src/protocol/proof/rules/result.ts';
 import { failsWith } from '../support/fs.ts';
 import { golden, goldenError } from '../support/golden.ts';
-import { Bus, Client, Disk, EPOCH, VirtualClock, runGeneration } from './support/litmus-world.ts';
+import { Bus, Client, Disk, EPOCH, VirtualClock, runGeneration } from './support/proof-world.ts';
 
 const resultOf = async (generation: bigint): Promise<ProofResult> => {
   const { results } = await runGeneration({ masters: ['a', 'b'], generation });

@@ -1,4 +1,4 @@
-/** Records of evidence: built from real litmus results, and what their check sees. */
+/** Records of evidence: built from real proof results, and what their check sees. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -18,7 +18,7 @@ import {
 } from '../../src/protocol/proof/rules/evidence.ts';
 import type { ProofResult } from '../../src/protocol/proof/rules/result.ts';
 import { golden } from '../support/golden.ts';
-import { EPOCH, runGeneration, type Scenario } from './support/litmus-world.ts';
+import { EPOCH, runGeneration, type Scenario } from './support/proof-world.ts';
 
 const IN_TURN = fileURLToPath(
   new URL('../../../test/unit/vectors/evidence-v1.json', import.meta.url),
@@ -68,7 +68,8 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
   },
   '70 clients, which all hold': {
     masters: Array.from({ length: 70 }, (_, rank) => `client ${rank}`),
-    ...{ generation: 3n, isWhole: true },
+    generation: 3n,
+    isWhole: true,
   },
   'an injected client': { masters: ['a', { client: 'b', synthetic: true }] },
   'one client': { masters: ['a', 'a', 'a'] },

@@ -47,7 +47,12 @@ describe('an exchange', () => {
 describe('earlier decisions', () => {
   const records = [word(0, 'one'), word(1, 'one')];
   const decision = {
-    ...{ token: TOKEN, phase: 'two', ok: false, error: 'broken', records: [], recordsDigest: '' },
+    token: TOKEN,
+    phase: 'two',
+    ok: false,
+    error: 'broken',
+    records: [],
+    recordsDigest: '',
     earlier: [
       { phase: 'one', records, recordsDigest: '' },
       { phase: 'filed', records: [], recordsDigest: 'c3'.repeat(32) },

@@ -27,10 +27,21 @@ const VIEW: FindingsView = {
 };
 
 const BUG: ListedBug = {
-  ...{ id: '0123456789abcdef', state: 'open', type: 'heap-buffer-overflow', count: 51, kept: 50 },
+  id: '0123456789abcdef',
+  state: 'open',
+  type: 'heap-buffer-overflow',
+  count: 51,
+  kept: 50,
   frames: [{ function: 'parse', file: '/src/app.c', line: 12 }, { function: 'main' }],
-  ...{ foundAt: 1, fixedAt: null, movedTo: [], lines: [12], input: '/out/crashes/1', bytes: 9 },
-  ...{ isMinimized: false, report: '/out/bugs/1.txt', command: './app /out/crashes/1' },
+  foundAt: 1,
+  fixedAt: null,
+  movedTo: [],
+  lines: [12],
+  input: '/out/crashes/1',
+  bytes: 9,
+  isMinimized: false,
+  report: '/out/bugs/1.txt',
+  command: './app /out/crashes/1',
 };
 
 const list = (bugs: ListedBug[], unexamined = 0): string =>
@@ -55,7 +66,8 @@ test('the list and the details say each state, and what the limits have discarde
 test('rows with the same title name as many callers as tell them apart', () => {
   const stacks = ['get a main', 'get b one', 'get b two', 'put a main'];
   const bugs = stacks.map((stack) => ({
-    ...{ ...BUG, type: 'SIGSEGV' },
+    ...BUG,
+    type: 'SIGSEGV',
     frames: stack.split(' ').map((name) => ({ function: name })),
   }));
   assert.deepEqual(list(bugs).match(/(?<=SIGSEGV in ).*/g), [
@@ -68,7 +80,8 @@ test('rows with the same title name as many callers as tell them apart', () => {
 
 test('open bugs that crash at one line are listed together, and named as such', () => {
   const bugs = [12, 40, 12].map((line, at) => ({
-    ...{ ...BUG, id: `${at}`.repeat(16) },
+    ...BUG,
+    id: `${at}`.repeat(16),
     frames: [{ function: 'parse', file: '/src/app.c', line }, { function: `caller${at}` }],
   }));
   assert.deepEqual(list(bugs).match(/^\d{8}/gm), ['00000000', '22222222', '11111111']);
@@ -97,7 +110,10 @@ test('a bug never has the report of an input that has joined another bug', () =>
 test('the paths of a build follow the output directory, unless the build has stayed', (t) => {
   const root = temporaryDirectory(t);
   const buildIn = (directory: string) => ({
-    ...{ digest: '', hangMs: 1, directory, output: `${root}/old/out` },
+    digest: '',
+    hangMs: 1,
+    directory,
+    output: `${root}/old/out`,
     argv: [`${directory}/app`, `--rules=${directory}/rules`, '/dev/null', '@@'],
     sanitizerArgv: [`${directory}/asan`],
     variables: [
@@ -121,7 +137,9 @@ test('the paths of a build follow the output directory, unless the build has sta
 test('no control character of the target reaches the terminal', () => {
   const text = 'a\u001b]0;title\u0007\u001b[2J\u009b2J\r\u0008\u202eb';
   const bug: ListedBug = {
-    ...{ ...BUG, type: text, reportText: text },
+    ...BUG,
+    type: text,
+    reportText: text,
     frames: [{ function: `${text}\nreproduce:  rm`, file: text, line: 1 }],
     minimization: { outcome: 'impossible', bytesBefore: 9, reason: text },
   };

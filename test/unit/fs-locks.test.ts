@@ -27,7 +27,7 @@ const lockProcess = (test: TestContext, root: string): LockProcess => {
 };
 
 describe('the native addon', () => {
-  it('O1: is reported as E_NATIVE when it cannot be loaded, with what lets npm 12 build it', (test) => {
+  it('is reported as E_NATIVE when it cannot be loaded, with what lets npm 12 build it', (test) => {
     assert.throws(
       () =>
         loadFlock(() => {

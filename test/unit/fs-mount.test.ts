@@ -41,7 +41,7 @@ describe('mountinfo', () => {
     assert.equal(entries[2]?.source, 'tmp\tfs');
   });
 
-  it('O9: keeps a comma within the value of an option apart from those between options', () => {
+  it('keeps a comma within the value of an option apart from those between options', () => {
     const { options = '' } = entries[6] ?? {};
     assert.equal(optionOf(options, 'lowerdir'), '/a,b');
     assert.equal(optionOf(options, 'upperdir'), '/c d');

@@ -87,12 +87,34 @@ test('help names the options that the environment cannot give', () => {
 });
 
 const REPORT: Report = {
-  ...{ schema: 'flockstep-report-v1', exitCode: 0, error: null, rank: 0, run: 'r', view: 1 },
-  ...{ epoch: 'e'.repeat(64), resumed: false, masters: 500, clients: 500, verified: true },
-  ...{ syntheticTopology: false, generation: '1', transcript: '', scope: '' },
-  ...{ items: 1_000_000, published: 1_000_000, failed: 0, remaining: 0, failedItems: [] },
-  ...{ refusedInputs: [], attempts: 1_000_000, staleRefused: 0, duplicatesRefused: 0 },
-  ...{ perMaster: [], quiescence: null, renewals: null, elapsedSeconds: 1_000_000 },
+  schema: 'flockstep-report-v1',
+  exitCode: 0,
+  error: null,
+  rank: 0,
+  run: 'r',
+  view: 1,
+  epoch: 'e'.repeat(64),
+  resumed: false,
+  masters: 500,
+  clients: 500,
+  verified: true,
+  syntheticTopology: false,
+  generation: '1',
+  transcript: '',
+  scope: '',
+  items: 1_000_000,
+  published: 1_000_000,
+  failed: 0,
+  remaining: 0,
+  failedItems: [],
+  refusedInputs: [],
+  attempts: 1_000_000,
+  staleRefused: 0,
+  duplicatesRefused: 0,
+  perMaster: [],
+  quiescence: null,
+  renewals: null,
+  elapsedSeconds: 1_000_000,
 };
 
 const CONTEXT = { colour: false, output: 'flockstep-out', logsOptions: ['flockstep-out'] };
@@ -109,7 +131,8 @@ test('a report that ends with a usage error refers to the help of its command', 
 test('the end of a run and the error of each exit status fit a terminal', () => {
   const long = 'a directory with a long name/'.repeat(9);
   const failedItems = Array.from({ length: 100 }, (_, index) => ({
-    ...{ item: String(index).padStart(64, 'f'), name: `${long}${index}.txt` },
+    item: String(index).padStart(64, 'f'),
+    name: `${long}${index}.txt`,
     reason: 'exit status 3',
   }));
   const refusedInputs = failedItems.map(({ name }) => ({ name, reason: 'does not exist' }));

@@ -25,10 +25,21 @@ const preferredBy = (owners: ShardOwners): number[] =>
   SHARDS.filter((shard) => owners.prefers(shard));
 
 const reportOf = (shard: number, pending = 0, leased = 0): WorkReport => ({
-  ...{ idle: false, positions: [], active: 1, unbegun: 0, imported: true },
-  ...{ published: 0, failed: 0, attempts: 0 },
+  idle: false,
+  positions: [],
+  active: 1,
+  unbegun: 0,
+  imported: true,
+  published: 0,
+  failed: 0,
+  attempts: 0,
   home: {
-    ...{ items: pending + leased, pending, leased, committing: 0, done: 0, failed: 0 },
+    items: pending + leased,
+    pending,
+    leased,
+    committing: 0,
+    done: 0,
+    failed: 0,
     pendingIn: pending > 0 ? [shard] : [],
     failedIn: [],
   },
@@ -107,8 +118,12 @@ test('P-148: a helper that has read a log in vain waits, whatever the report pro
 
 const leasesAhead = ({ commandMs = 5_000, claimMs = 200, asksServer = true, pending = 9_000 }) => {
   const prefetch = new Prefetch({
-    ...{ clock: { now: () => 0 }, workers: 1, isDisabled: false },
-    ...{ asksServer: () => asksServer, masters: () => MASTERS, pending: () => pending },
+    clock: { now: () => 0 },
+    workers: 1,
+    isDisabled: false,
+    asksServer: () => asksServer,
+    masters: () => MASTERS,
+    pending: () => pending,
   });
   for (let count = 0; count < 20; count += 1) {
     prefetch.noteClaim(claimMs);

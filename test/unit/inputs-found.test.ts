@@ -26,7 +26,7 @@ const NOBODY = 65_534;
 const numbered = (count: number): Record<string, string> =>
   Object.fromEntries(Array.from({ length: count }, (_, index) => [`f${index}`, `${index}`]));
 
-test('I1 what any master sees is found, also when another one’s listing lacks a name', async (t) => {
+test('what any master sees is found, also when another one’s listing lacks a name', async (t) => {
   const { inputs, corpus } = ground(t);
   put(inputs, numbered(40));
   const first = namesOf(await scan(corpus(), { rank: 0, size: 2 }));
@@ -40,7 +40,7 @@ test('I1 what any master sees is found, also when another one’s listing lacks 
   );
 });
 
-test('I1 a second look asks once for each name, and reads only what is wanted', async (t) => {
+test('a second look asks once for each name, and reads only what is wanted', async (t) => {
   const { inputs, corpus } = ground(t);
   put(inputs, { ...numbered(20), 'deep/er': 'x', large: 'x'.repeat(101), '.hidden': 'x' });
   const master = corpus(undefined, { itemBytesMax: 100 });
@@ -70,7 +70,7 @@ test('a file that both scans refuse is reported by one master', async (t) => {
   assert.equal(reported.length, 12);
 });
 
-test('I1 lists are their reader’s: a second look of the others does not read them', async (t) => {
+test('lists are their reader’s: a second look of the others does not read them', async (t) => {
   const { root, inputs, corpus } = ground(t);
   put(inputs, { a: 'a' });
   put(root, { list: 'in/a\nin/gone\n' });
@@ -81,7 +81,7 @@ test('I1 lists are their reader’s: a second look of the others does not read t
     assert.deepEqual(await scan(master, { ...ALL, only: (name) => name !== 'in/a' }), []);
 });
 
-test('I1 files that go, come or are replaced during a scan take no other one with them', async (t) => {
+test('files that go, come or are replaced during a scan take no other one with them', async (t) => {
   const { inputs, corpus } = ground(t);
   put(inputs, { ...numbered(30), 'gone/x': 'x', 'z/last': 'z' });
   symlinkSync('nowhere', join(inputs, 'dangling'));
@@ -125,7 +125,7 @@ test('an input that is gone is no other file of its name in the working director
   );
 });
 
-test('I11 listed names tell items apart', async (t) => {
+test('listed names tell items apart', async (t) => {
   const { inputs, corpus } = ground(t);
   put(inputs, { 'caseA/config.ini': 'same', 'caseB/config.ini': 'same', 'ü/x': 'x' });
   const list = ['caseA/config.ini', `${inputs}/caseB/config.ini`, './ü/../ü//x'].join('\n');
@@ -134,7 +134,7 @@ test('I11 listed names tell items apart', async (t) => {
   assert.deepEqual(namesOf(entries), ['caseA/config.ini', `${inputs}/caseB/config.ini`, 'ü/x']);
 });
 
-test('I12 several inputs: all of them, each file once, under names that hold for the next run', async (t) => {
+test('several inputs: all of them, each file once, under names that hold for the next run', async (t) => {
   const { root, corpus } = ground(t);
   put(root, { 'in/x': '1', 'b/x': '2', 'b/c/y': '3', 'l/list': 'only\n../b/x\n', 'l/only': '4' });
   const inputs = ['in', 'b/', 'b/c', './in', 'l/list'].map((name) => `${root}/${name}`);
@@ -149,7 +149,7 @@ test('I12 several inputs: all of them, each file once, under names that hold for
   assert.deepEqual(namesOf(await scan(corpus([`${root}/in`]))), ['x'], 'one is as ever');
 });
 
-test('I12 relative inputs: names begin as typed', async (t) => {
+test('relative inputs: names begin as typed', async (t) => {
   const { root } = ground(t);
   put(root, { 'in/x': '1', 'b/x': '2' });
   const before = process.cwd();
@@ -162,7 +162,7 @@ test('I12 relative inputs: names begin as typed', async (t) => {
   );
 });
 
-test('I14 what other jobs wrote is left out, whatever it is called, and that is said once', async (t) => {
+test('what other jobs wrote is left out, whatever it is called, and that is said once', async (t) => {
   const { inputs, corpus, remarks } = ground(t);
   const item = 'ab'.repeat(32);
   put(inputs, {
@@ -204,7 +204,7 @@ const asNobody = async <T>(owned: string, work: () => Promise<T>): Promise<T> =>
   }
 };
 
-test('I15 a closed directory and one too deep to open (L5) are refused, the rest is found', async (t) => {
+test('a closed directory and one too deep to open are refused, the rest is found', async (t) => {
   const { root, inputs, corpus, remarks } = ground(t);
   put(inputs, { a: 'a', 'shut/x': 'x', '.git/x': '', '.env': '', 'sub/.x': '' });
   const half = `/${'d'.repeat(200)}`.repeat(11);
@@ -229,7 +229,7 @@ test('I15 a closed directory and one too deep to open (L5) are refused, the rest
   assert.deepEqual(remarks, ['hidden files and directories left out: 3']);
 });
 
-test('I15 names that are not UTF-8 are stored and run, and are told apart', async (t) => {
+test('names that are not UTF-8 are stored and run, and are told apart', async (t) => {
   const { inputs, corpus } = ground(t);
   const odd = (...parts: (string | number)[]): Buffer =>
     Buffer.concat(
@@ -261,7 +261,7 @@ test('I15 names that are not UTF-8 are stored and run, and are told apart', asyn
   assert.deepEqual(namesOf(listed), ['in/é\\xff', 'in/d\\xe9/x']);
 });
 
-test('L3 what is not a list of paths is refused in one short line', async (t) => {
+test('what is not a list of paths is refused in one short line', async (t) => {
   const { root, corpus } = ground(t);
   const long = 'x'.repeat(70_000);
   put(root, { long, late: `in\n${long}\n`, 'in/a': 'a' });
@@ -275,14 +275,14 @@ test('L3 what is not a list of paths is refused in one short line', async (t) =>
   assert.deepEqual(await scan(corpus('/dev/null')), [], 'an empty list');
 });
 
-test('L4 a file that is listed again and again is read once', async (t) => {
+test('a file that is listed again and again is read once', async (t) => {
   const { root, inputs, corpus } = ground(t);
   put(inputs, { a: 'a' });
   put(root, { list: `in/a\n./in/a\n${inputs}/a\n`.repeat(30_000) });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['in/a']);
 });
 
-test('Z2 a watched file is taken as it was found; it may be written anew', async (t) => {
+test('a watched file is taken as it was found; it may be written anew', async (t) => {
   const { inputs, corpus } = ground(t);
   const name = 'fuzzer/queue/id:000007,src:000001';
   put(inputs, { [name]: 'before', 'fuzzer/fuzzer_stats': '', plain: 'before' });

@@ -41,27 +41,27 @@ const SAVED: Readonly<Record<string, Uint8Array | string>> = {
 };
 
 for (const [title, bytes] of Object.entries(SAVED))
-  test(`I6 ${title}`, async (t) => {
+  test(`${title}`, async (t) => {
     const { corpus, list } = withList(t, bytes);
     const entries = await scan(corpus(list));
     assert.deepEqual(refusedIn(entries), []);
     assert.deepEqual(namesOf(entries), NAMES);
   });
 
-test('I6 a line has no part of its end', () => {
+test('a line has no part of its end', () => {
   const told = (text: string): string[] =>
     [...linesOf(Buffer.from(text))].map(({ bytes, number }) => `${number} ${bytes.toString()}`);
   assert.deepEqual(told('a \r\n\r\nb\n'), ['1 a ', '3 b']);
   assert.deepEqual(told('a\n\0b\0'), ['1 a\n', '2 b']);
 });
 
-test('I6 names of one letter that end with NUL are no UTF-16', async (t) => {
+test('names of one letter that end with NUL are no UTF-16', async (t) => {
   const { root, corpus } = ground(t);
   put(root, { 1: 'one', 2: 'two', 3: 'three', list: '1\x002\x003\0' });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['1', '2', '3']);
 });
 
-test('I6 with --null names may hold whatever a name may, and the text is asked nothing', async (t) => {
+test('with --null names may hold whatever a name may, and the text is asked nothing', async (t) => {
   const { root, corpus } = ground(t);
   const names = ['new\nline', 'bell\x07', 'return\r', ' blanks '];
   put(root, Object.fromEntries(names.map((name) => [name, name])));
@@ -70,13 +70,13 @@ test('I6 with --null names may hold whatever a name may, and the text is asked n
   assert.deepEqual(namesOf(await scan(master)), names);
 });
 
-test('I6 a name is what is written, if that is there', async (t) => {
+test('a name is what is written, if that is there', async (t) => {
   const { root, corpus } = ground(t);
   put(root, { a: 'short', 'a ': 'long', 'Icon\r': 'mac', list: 'a \nIcon\r\na\n' });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['a ', 'Icon\r', 'a']);
 });
 
-test('I6 a line that names nothing is one message with its place and its cause; the rest runs', async (t) => {
+test('a line that names nothing is one message with its place and its cause; the rest runs', async (t) => {
   const wrong: Readonly<Record<string, RegExp>> = {
     path: /a header/,
     '"in/a"': /quotes/,
@@ -105,7 +105,7 @@ test('I6 a line that names nothing is one message with its place and its cause; 
   }
 });
 
-test('I7 a path is found beside the list, else from the working directory, else told with both', async (t) => {
+test('a path is found beside the list, else from the working directory, else told with both', async (t) => {
   const { root, corpus } = ground(t);
   put(root, { 'lists/beside': '1', 'i/a': '2', both: 'far', 'lists/both': 'near' });
   put(root, { 'lists/l': 'beside\ni/a\nboth\ngone\n' });
@@ -129,7 +129,7 @@ test('I7 a path is found beside the list, else from the working directory, else 
   assert.deepEqual(contents, ['1', '2', 'near']);
 });
 
-test('I5 a listed file is opened where it is; who does not see it leaves it to others', async (t) => {
+test('a listed file is opened where it is; who does not see it leaves it to others', async (t) => {
   const { root, inputs, corpus } = ground(t);
   put(inputs, { 'x.gz': 'packed' });
   put(root, { list: 'in/x.gz\n', 'other/list': '' });
@@ -144,7 +144,7 @@ test('I5 a listed file is opened where it is; who does not see it leaves it to o
   assert.ok('changed' in changed && changed.changed.name === 'in/x.gz');
 });
 
-test('I5 a listed directory is an item by its origin, whatever programs write into it', async (t) => {
+test('a listed directory is an item by its origin, whatever programs write into it', async (t) => {
   const { root, corpus } = ground(t);
   put(root, { 'cases/a/config': 'same', 'cases/b/config': 'same', list: 'cases/a/\ncases/b\n' });
   const master = corpus(join(root, 'list'));
@@ -167,7 +167,7 @@ test('I5 a listed directory is an item by its origin, whatever programs write in
   assert.ok('missing' in (await master.open(item)));
 });
 
-test('I5 a listed directory in which a job works is no input', async (t) => {
+test('a listed directory in which a job works is no input', async (t) => {
   const { root, corpus, remarks } = ground(t);
   put(root, { list: 'in\nout\nolder\n', 'older/.flockstep-stage/x': '' });
   assert.deepEqual(namesOf(await scan(corpus(join(root, 'list')))), ['in']);
@@ -177,7 +177,7 @@ test('I5 a listed directory in which a job works is no input', async (t) => {
   );
 });
 
-test('I5 a copy ends in the name of its input, also if that is no text', async (t) => {
+test('a copy ends in the name of its input, also if that is no text', async (t) => {
   const { root, corpus } = ground(t);
   const odd = Buffer.concat([Buffer.from(`${root}/in/x`), Buffer.from([0xff]), Buffer.from('.gz')]);
   writeFileSync(odd, 'odd');

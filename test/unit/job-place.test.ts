@@ -83,8 +83,17 @@ test('the first word is the directory if a job is there, else an item', (context
 
 test('an item is found by name, its last part, values, place and id', () => {
   const item = (name: string | null, more: Partial<ItemState> = {}): ItemState => ({
-    ...{ phase: 'failed', name, bytes: 0, parent: null, adopted: false, grants: 1, attempts: 1 },
-    ...{ owner: '', record: '', reason: '', ...more },
+    phase: 'failed',
+    name,
+    bytes: 0,
+    parent: null,
+    adopted: false,
+    grants: 1,
+    attempts: 1,
+    owner: '',
+    record: '',
+    reason: '',
+    ...more,
   });
   const values = (place: string, speed: string): Partial<ItemState> => ({
     parameters: [

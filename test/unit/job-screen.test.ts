@@ -28,9 +28,18 @@ const hex = (number: number, length: number): string => number.toString(16).padS
 type Master = Status['masters'][number];
 
 const master = (rank: number, about: Partial<Master> = {}): Master => ({
-  ...{ rank, host: `node${rank}`, pid: 100 + rank, incarnation: hex(rank, 32) },
-  ...{ lifecycle: 'running', alive: true, held: 2, workers: 64, busy: 64, done: 1000 + rank },
-  ...{ failed: 0, silentSeconds: 0.4 },
+  rank,
+  host: `node${rank}`,
+  pid: 100 + rank,
+  incarnation: hex(rank, 32),
+  lifecycle: 'running',
+  alive: true,
+  held: 2,
+  workers: 64,
+  busy: 64,
+  done: 1000 + rank,
+  failed: 0,
+  silentSeconds: 0.4,
   slowest: { item: hex(rank, 12), name: `case-${rank}.txt`, seconds: 60 * rank },
   ...about,
 });
@@ -42,25 +51,37 @@ const MASTERS = Array.from({ length: 50 }, (_, rank) => {
 }).map(({ slowest, ...rest }) => (slowest === undefined ? rest : { ...rest, slowest }));
 
 const failure = (number: number): NonNullable<Status['failures']>[number] => ({
-  ...{
-    host: `node${number}`,
-    item: hex(number, 12),
-    name: `bad-${number}.txt`,
-    secondsAgo: 60 - number,
-  },
-  ...{ reason: 'exit status 3', lastLine: `the ${number}th reason, `.repeat(5) },
+  host: `node${number}`,
+  item: hex(number, 12),
+  name: `bad-${number}.txt`,
+  secondsAgo: 60 - number,
+  reason: 'exit status 3',
+  lastLine: `the ${number}th reason, `.repeat(5),
 });
 
 const STATUS: Status = {
-  ...{ schema: 'flockstep-status-v1', exitCode: 0, state: 'running', epoch: hex(1, 64) },
-  ...{ run: 'night', view: 3, watchedSeconds: 0, masters: MASTERS, proof: null, abort: null },
+  schema: 'flockstep-status-v1',
+  exitCode: 0,
+  state: 'running',
+  epoch: hex(1, 64),
+  run: 'night',
+  view: 3,
+  watchedSeconds: 0,
+  masters: MASTERS,
+  proof: null,
+  abort: null,
   items: { items: 1000, pending: 400, leased: 90, committing: 10, done: 490, failed: 10 },
-  ...{ itemsPerSecond: 2.5, secondsLeft: 200 },
+  itemsPerSecond: 2.5,
+  secondsLeft: 200,
   failures: Array.from({ length: 10 }, (_, index) => failure(index)),
 };
 
 const SCREEN: JobScreen = {
-  ...{ status: STATUS, sort: 'host', chosen: '', results: 'flockstep results out', remark: '' },
+  status: STATUS,
+  sort: 'host',
+  chosen: '',
+  results: 'flockstep results out',
+  remark: '',
 };
 
 const textsOf = (lines: readonly Line[]): string[] => lines.map(({ text }) => text);
@@ -170,7 +191,11 @@ test('a job that is stopping says so, and has no time left', (t) => {
 
 test('wait warns of the hosts that a running job has refused', (t) => {
   const absent = (['refused', 'lost'] as const).map((cause) => ({
-    ...{ host: 'beta', pid: 7, cause, secondsAgo: 1, text: 'host beta may not join.' },
+    host: 'beta',
+    pid: 7,
+    cause,
+    secondsAgo: 1,
+    text: 'host beta may not join.',
   }));
   const allocations = { system: 'Slurm', running: 1, waiting: 0, reasons: [] };
   assert.deepEqual(refusalWarnings({ ...STATUS, absent }), ['host beta may not join.']);

@@ -92,7 +92,7 @@ const TASKS = [
     null,
   ],
   [
-    'O10: mpirun_rsh of MVAPICH2, which tells the rank as PMI_ID',
+    'mpirun_rsh of MVAPICH2, which tells the rank as PMI_ID',
     { PMI_ID: '1', PMI_PORT: 'a:4711', MPIRUN_NPROCS: '3', MPIRUN_ID: '815', MPIRUN_MPD: '0' },
     'MVAPICH2',
     1,
@@ -101,7 +101,7 @@ const TASKS = [
     null,
   ],
   [
-    'O10: mpirun_rsh in a job of Slurm',
+    'mpirun_rsh in a job of Slurm',
     { SLURM_JOB_ID: '77', SLURM_PROCID: '0', PMI_ID: '0', MPIRUN_NPROCS: '2', MPIRUN_ID: '815' },
     'MVAPICH2',
     0,
@@ -110,9 +110,11 @@ const TASKS = [
     null,
   ],
   [
-    'O10: the parallel universe of HTCondor',
+    'the parallel universe of HTCondor',
     {
-      ...{ _CONDOR_PROCNO: '3', _CONDOR_NPROCS: '4', _CONDOR_SCRATCH_DIR: '/execute/dir_9' },
+      _CONDOR_PROCNO: '3',
+      _CONDOR_NPROCS: '4',
+      _CONDOR_SCRATCH_DIR: '/execute/dir_9',
       _CONDOR_REMOTE_SPOOL_DIR: '/spool/12/0/cluster12.proc0.subproc0',
     },
     'HTCondor',
@@ -228,8 +230,11 @@ for (const [name, environment, expected] of CONTRADICTIONS)
 
 test('several families that agree are one launcher', () => {
   const answer = placementOf({
-    ...{ FLUX_JOB_ID: '42', FLUX_TASK_RANK: '1', FLUX_JOB_SIZE: '2' },
-    ...{ PMI_RANK: '1', PMI_SIZE: '2' },
+    FLUX_JOB_ID: '42',
+    FLUX_TASK_RANK: '1',
+    FLUX_JOB_SIZE: '2',
+    PMI_RANK: '1',
+    PMI_SIZE: '2',
   });
   assert.equal(answer.kind, 'task');
 });
@@ -252,12 +257,12 @@ const NONE = [
     '5.head',
   ],
   [
-    'O4: Torque’s pbsdsh gives a rank of no size',
+    'Torque’s pbsdsh gives a rank of no size',
     { PBS_JOBID: '5.head', PBS_TASKNUM: '2', PBS_NODENUM: '1', PBS_VNODENUM: '1' },
     '5.head',
   ],
-  ['O10: a job of Grid Engine', { JOB_ID: '42', SGE_TASK_ID: 'undefined', NSLOTS: '4' }, '42'],
-  ['O10: an element of its array', { JOB_ID: '42', SGE_TASK_ID: '3', SGE_TASK_LAST: '9' }, '42'],
+  ['a job of Grid Engine', { JOB_ID: '42', SGE_TASK_ID: 'undefined', NSLOTS: '4' }, '42'],
+  ['an element of its array', { JOB_ID: '42', SGE_TASK_ID: '3', SGE_TASK_LAST: '9' }, '42'],
   ['JOB_ID of somebody else', { JOB_ID: '42' }, null],
   ['srun --mpi=mvapich without a rank', { MPIRUN_NPROCS: '2', MPIRUN_ID: '77' }, null],
   [
@@ -274,7 +279,7 @@ for (const [name, environment, run] of NONE)
     assert.deepEqual(placementOf(environment), { kind: 'none', run });
   });
 
-test('O3: only step ids below 0xfffffff0 are steps of srun', () => {
+test('only step ids below 0xfffffff0 are steps of srun', () => {
   const shell = { ...SLURM, SLURM_PROCID: '0' };
   // A shell of salloc, batch scripts of later Slurms (also as -5), and Slurm's other names.
   for (const id of ['4294967290', '4294967291', '-5', '-6', '4294967280', '4294967295', 'batch'])
@@ -313,8 +318,12 @@ const GIVEN = [
   [
     'mpirun in a job: its tasks share what the node gives',
     {
-      ...{ ...SLURM, SLURM_PROCID: '0', SLURM_CPUS_PER_TASK: '1', SLURM_CPUS_ON_NODE: '8' },
-      ...{ OMPI_COMM_WORLD_RANK: '1', OMPI_COMM_WORLD_SIZE: '4' },
+      ...SLURM,
+      SLURM_PROCID: '0',
+      SLURM_CPUS_PER_TASK: '1',
+      SLURM_CPUS_ON_NODE: '8',
+      OMPI_COMM_WORLD_RANK: '1',
+      OMPI_COMM_WORLD_SIZE: '4',
     },
     8,
   ],
@@ -328,11 +337,11 @@ const GIVEN = [
 ] as const;
 
 for (const [name, environment, expected] of GIVEN)
-  test(`C7: processors given: ${name}`, () => {
+  test(`processors given: ${name}`, () => {
     assert.equal(processorsGiven(environment, placementOf(environment), 'beta'), expected);
   });
 
-test('C7: the smaller of what the process may use and what it was given, and a quota', () => {
+test('the smaller of what the process may use and what it was given, and a quota', () => {
   const here = (environment: Record<string, string>): number =>
     processorsHere(environment, placementOf(environment));
   const most = here({});
@@ -353,8 +362,13 @@ test('a slot of HTCondor limits processors and memory', () => {
 
 test('a command is no task of any launcher that a master knows, and keeps the settings of the user', () => {
   const settings = {
-    ...{ OMPI_MCA_btl: 'self', OMPI_MCA_ess_singleton_isolated: '1', PMIX_MCA_gds: 'hash' },
-    ...{ PMI_DEBUG: '1', SLURM_STEP_GRES: 'none', SLURM_STEPMGR: 'n1', SLURM_CPU_BIND: 'none' },
+    OMPI_MCA_btl: 'self',
+    OMPI_MCA_ess_singleton_isolated: '1',
+    PMIX_MCA_gds: 'hash',
+    PMI_DEBUG: '1',
+    SLURM_STEP_GRES: 'none',
+    SLURM_STEPMGR: 'n1',
+    SLURM_CPU_BIND: 'none',
   };
   for (const { name, rank, size, when = [], firstRank = 0 } of LAUNCHERS) {
     const task = Object.fromEntries([...size, ...when].map((variable) => [variable, '2']));
@@ -374,8 +388,13 @@ test('a command is no task of any launcher that a master knows, and keeps the se
 
 test('the options that place masters or format their output do not reach a command', () => {
   const names = [
-    ...['rmaps_ppr_n_pernode', 'rmaps_base_mapping_policy', 'rmaps_base_display_map'],
-    ...['orte_rankfile', 'orte_tag_output', 'orte_timestamp_output', 'orte_output_filename'],
+    'rmaps_ppr_n_pernode',
+    'rmaps_base_mapping_policy',
+    'rmaps_base_display_map',
+    'orte_rankfile',
+    'orte_tag_output',
+    'orte_timestamp_output',
+    'orte_output_filename',
   ];
   const options = Object.fromEntries(names.map((name) => [`OMPI_MCA_${name}`, '1']));
   const kept = {
@@ -437,7 +456,7 @@ const placed = (environment: Record<string, string>, ...words: string[]) => {
   return [rank, size, run];
 };
 
-test('O4: --size alone is enough where the environment is incomplete or contradicts itself', (t) => {
+test('--size alone is enough where the environment is incomplete or contradicts itself', (t) => {
   // PRRTE sets no size.
   const prrte = { PMIX_RANK: '1', PMIX_NAMESPACE: 'prterun-7' };
   assert.throws(() => placed(prrte), goldenError(t, 'E_USAGE'));

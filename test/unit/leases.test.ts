@@ -38,8 +38,15 @@ const transactionOf = (
   changes: Partial<Transaction> = {},
 ): Transaction => {
   const body = {
-    ...{ schema: 'flockstep-transaction-v1', epoch, shard: 0, number: state.number + 1 },
-    ...{ previous: state.last, view: 1, incarnation: first, nonce: '0'.repeat(32), operations },
+    schema: 'flockstep-transaction-v1',
+    epoch,
+    shard: 0,
+    number: state.number + 1,
+    previous: state.last,
+    view: 1,
+    incarnation: first,
+    nonce: '0'.repeat(32),
+    operations,
   };
   const opened = openRecord(sealRecord({ ...body, ...changes }), TRANSACTION);
   assert.ok(opened.ok, opened.ok ? '' : opened.reason);
@@ -57,8 +64,10 @@ const claim = (index: number, token = 1): Operation => ({
   token,
 });
 const commit = (index: number): Operation => ({
-  ...{ kind: 'commit', item: itemOf(index) },
-  ...{ token: 1, record: 'a'.repeat(64) },
+  kind: 'commit',
+  item: itemOf(index),
+  token: 1,
+  record: 'a'.repeat(64),
 });
 
 /** Item 0 pending, 1 leased, 2 committing, 3 done. */

@@ -71,7 +71,7 @@ test('a cause that all masters share is told once', () => {
   assert.deepEqual(remarks(other, combinedReport(other)), ['[master 1] y? [E_STORE]']);
 });
 
-test('I16: a master that ends by the signal it was sent was interrupted, not lost', () => {
+test('a master that ends by the signal it was sent was interrupted, not lost', () => {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
     const { rank: _, ...asked } = endOf(0, { status: null, signal, asked: signal }, null);
     const run = runOf(asked, asked);

@@ -15,8 +15,17 @@ import { parsePrometheus, valueOf } from '../support/prometheus.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const FIGURES: Figures = {
-  ...{ rank: 0, masters: 2, pending: 5, running: 2, done: 3, failed: 1 },
-  ...{ workers: 4, busy: 2, failures: 3, commandMs: 1_500, provedAt: 0 },
+  rank: 0,
+  masters: 2,
+  pending: 5,
+  running: 2,
+  done: 3,
+  failed: 1,
+  workers: 4,
+  busy: 2,
+  failures: 3,
+  commandMs: 1_500,
+  provedAt: 0,
 };
 
 const ITEMS = { items: 11, pending: 5, leased: 2, committing: 0, done: 3, failed: 1 };
@@ -54,7 +63,11 @@ test('of two masters: the job as the one knows it that has seen more, and both t
   const both = mergeFigures([behind, FIGURES]);
   assert.deepEqual(both, {
     ...FIGURES,
-    ...{ workers: 8, busy: 3, failures: 6, commandMs: 3_000, provedAt: 7 },
+    workers: 8,
+    busy: 3,
+    failures: 6,
+    commandMs: 3_000,
+    provedAt: 7,
   });
 });
 
@@ -109,8 +122,13 @@ test('nothing is written before each master has told its figures, or has ended',
 });
 
 const RENEWALS = {
-  ...{ generation: 2, attempts: 5, successes: 4, failures: 1 },
-  ...{ lastSeconds: 0.25, totalSeconds: 3, lastFailure: 'got the "lock"' },
+  generation: 2,
+  attempts: 5,
+  successes: 4,
+  failures: 1,
+  lastSeconds: 0.25,
+  totalSeconds: 3,
+  lastFailure: 'got the "lock"',
 };
 const CALLS = { resent: 7, replayed: 6, cachedBytes: 100, cachedBytesMax: 1_000 };
 

@@ -43,7 +43,7 @@ const MOUNTS: readonly (readonly [string, readonly FindingCode[]])[] = [
     `nfs4 [fd00::1]:/ rw,vers=4.2,${NFS},softerr,nocto,noac,${NFS_TIMES},local_lock=none,addr=fd00::1`,
     ['nfs-soft', 'nfs-nocto', 'nfs-noac'],
   ],
-  // O8: what actimeo=0 is listed as.
+  // What actimeo=0 is listed as.
   [
     `nfs4 10.0.0.1:/ rw,vers=4.2,${NFS},hard,acregmin=0,acregmax=0,acdirmin=0,acdirmax=0,addr=10.0.0.1`,
     ['nfs-noac'],
@@ -265,7 +265,7 @@ describe('the likely cause of a refused lock', () => {
       assert.equal(withLikelyCause(other, facts), other);
   });
 
-  it('C11: leaves what happened whole, however long both are', (t) => {
+  it('leaves what happened whole, however long both are', (t) => {
     const facts = factsOf(`overlay ${'x'.repeat(3000)} rw`, `overlay ${'y'.repeat(3000)} rw`);
     const told = withLikelyCause(ACQUIRED, facts);
     assert.ok(told.length <= TEXT_CHARACTERS_MAX && told.startsWith(`${ACQUIRED}; likely cause: `));
@@ -274,7 +274,7 @@ describe('the likely cause of a refused lock', () => {
     assert.equal(withLikelyCause(long, facts), long);
   });
 
-  it('C11: is no forwarding of locks unless a lock was seen not to reach the other mount', () => {
+  it('is no forwarding of locks unless a lock was seen not to reach the other mount', () => {
     const facts = factsOf('fuse /back rw', 'fuse /back rw');
     for (const text of [
       'write register /b/out/.flockstep/registers/1.json: EIO (i/o error)',

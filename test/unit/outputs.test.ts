@@ -53,9 +53,20 @@ const stream = (text: string): EndedCommand['stdout'] => ({
   file: null,
 });
 const ended: EndedCommand = {
-  ...{ schema: 'flockstep-told-v1', kind: 'ended', item: 'a'.repeat(64), name: 'x', place: 7 },
-  ...{ command: "sh -c 'a\nb'", host: 'node 1', startedAt: 1_700_000_000_123, durationMs: 1234 },
-  ...{ exitStatus: 3, signal: null, timedOut: false, stdout: stream('four'), stderr: stream('') },
+  schema: 'flockstep-told-v1',
+  kind: 'ended',
+  item: 'a'.repeat(64),
+  name: 'x',
+  place: 7,
+  command: "sh -c 'a\nb'",
+  host: 'node 1',
+  startedAt: 1_700_000_000_123,
+  durationMs: 1234,
+  exitStatus: 3,
+  signal: null,
+  timedOut: false,
+  stdout: stream('four'),
+  stderr: stream(''),
 };
 
 test('a line of the job log has the columns of GNU parallel', () => {
@@ -118,9 +129,18 @@ test('an item is told once, when it has ended for good', () => {
   ] as const) {
     const assignment = { item, token, argv: ['a b'], environment: {}, timeoutMs: 0 };
     const result: CommandResult = {
-      ...{ worker: 1, item, token, exitStatus: token, signal: null, timedOut: false },
-      ...{ startError: null, durationMs: 1, stdout: digest, stderr: digest },
-      ...{ stdoutBase64: 'b2s=', stderrBase64: 'b2s=' },
+      worker: 1,
+      item,
+      token,
+      exitStatus: token,
+      signal: null,
+      timedOut: false,
+      startError: null,
+      durationMs: 1,
+      stdout: digest,
+      stderr: digest,
+      stdoutBase64: 'b2s=',
+      stderrBase64: 'b2s=',
     };
     if (told.length === 0) listening.commandEnded(assignment, result);
     const parameters = [{ name: '#', value: '12' }];
@@ -128,7 +148,10 @@ test('an item is told once, when it has ended for good', () => {
   }
   assert.deepEqual(
     told.map(({ exitStatus, place, command, stdout }) => [
-      ...[exitStatus, place, command, stdout.base64],
+      exitStatus,
+      place,
+      command,
+      stdout.base64,
     ]),
     [[3, 12, "'a b'", 'b2s=']],
   );

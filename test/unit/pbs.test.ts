@@ -153,7 +153,9 @@ test('qsub gets one list of variables and of dependencies, and a successor is no
   const command = (isReplacement: boolean): string =>
     pbs
       .submitCommand({ ...JOBS, options: [...options] }, '/script', {
-        ...{ ticket: '7', after: ['5.far'], isReplacement },
+        ticket: '7',
+        after: ['5.far'],
+        isReplacement,
       })
       .join('|');
   const start = 'qsub|-f|-N|out-1a2b|-r|y|-V|-S|/bin/bash|-j|oe|-o|/dev/null|-W|umask=027|-A|a b';
@@ -265,8 +267,9 @@ test('batch jobs are followed on the server to which they were submitted', async
     'qstat -Q -f -w @far',
   ]);
   assert.deepEqual(calls().slice(4), [
-    ...['qselect -N out-1a2b -q @far'],
-    ...['qstat -f -w 1.far@far', 'qdel 1.far@far'],
+    'qselect -N out-1a2b -q @far',
+    'qstat -f -w 1.far@far',
+    'qdel 1.far@far',
   ]);
   await pbs.queue(JOBS);
   assert.equal(readFileSync(join(bin, 'default'), 'utf8'), '\n');
@@ -311,7 +314,8 @@ test('a master learns its wall time from the server, or else from submit', (t) =
   const since = (time: string, used: string): string =>
     printing(
       job('5.ctl', {
-        ...{ 'Resource_List.walltime': '01:00:00', 'resources_used.walltime': used },
+        'Resource_List.walltime': '01:00:00',
+        'resources_used.walltime': used,
         stime: `Sun Dec 27 ${time} 2026`,
       }),
     );
@@ -334,8 +338,14 @@ test("the script restores the user's variables, uses all of a node, and restarts
   writeFileSync(
     script,
     batchScript({
-      ...{ system: pbs, submitCommand: [], identity: 'abc', replacementsMax: 1, directory: bin },
-      ...{ program: [master, master], options: [], standardInput: '/dev/null', logs: bin },
+      system: pbs,
+      submitCommand: [],
+      identity: 'abc',
+      replacementsMax: 1,
+      directory: bin,
+      program: [master, master],
+      options: [],
+      logs: bin,
       command: ['echo', '\n#PBS -J 1-9'],
     }),
   );

@@ -17,8 +17,10 @@ const CAPACITY = REGISTER_PAGE_BYTES;
 const frameOf = (sequence: number, incarnation = INCARNATION): FrameBody => ({
   schema: 'flockstep-frame-v1',
   ...newFrameState({ run: 'test', rank: 1, incarnation }),
-  ...{ view: 1, sequence },
-  ...{ heartbeat: 10 * sequence, lifecycle: 'running' },
+  view: 1,
+  sequence,
+  heartbeat: 10 * sequence,
+  lifecycle: 'running',
   work: {
     idle: false,
     positions: [],

@@ -86,7 +86,12 @@ const start: World = {
   isVoucherDead: false,
   root: { state: 'open' },
   masters: MASTERS.map(() => ({
-    ...{ view: 1, isFenced: true, read: 0, known: 0, isFrozen: false, peer: openPeerGate },
+    view: 1,
+    isFenced: true,
+    read: 0,
+    known: 0,
+    isFrozen: false,
+    peer: openPeerGate,
     sees: [null, null, null],
     frame: unsaid,
   })),
@@ -218,7 +223,11 @@ class Search {
     const next: World =
       name === 0 ? { ...world, root: { state: 'open' }, probes: PROBES_MAX } : world;
     return this.change(next, name, {
-      ...{ view: 2, isFenced, isFrozen: false, peer: openPeerGate, frame },
+      view: 2,
+      isFenced,
+      isFrozen: false,
+      peer: openPeerGate,
+      frame,
     });
   }
 

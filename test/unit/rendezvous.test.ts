@@ -131,11 +131,18 @@ test('P-24: another size, option or epoch is refused by name', (t) => {
   assert.equal(judged.kind === 'refuse' && judged.code, 'E_EPOCH');
 });
 
-test('P-24, C6: options that masters must share are refused by their names, and no others', (t) => {
+test('P-24: options that masters must share are refused by their names, and no others', (t) => {
   const limits = { memberTtlMs: 30_000, clusterTimeoutMs: 30_000 };
   const options = {
-    ...{ command: ['/mnt/a/solve', '{}'], feedback: false, timeoutMs: 1_000, maxAttempts: 3 },
-    ...{ acceptExit: [0], shards: 4, renewIntervalMs: 60_000, renewJitter: 0.1, ...limits },
+    command: ['/mnt/a/solve', '{}'],
+    feedback: false,
+    timeoutMs: 1_000,
+    maxAttempts: 3,
+    acceptExit: [0],
+    shards: 4,
+    renewIntervalMs: 60_000,
+    renewJitter: 0.1,
+    ...limits,
   };
   const announced = (index: number, change: Partial<typeof options> = {}): Roster => {
     const all = { ...options, ...change };

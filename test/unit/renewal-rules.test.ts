@@ -83,7 +83,9 @@ test('a renewal is due when its delay has passed, or once it was asked for', () 
 test('P-94: one renewal fits into a third of the member TTL', () => {
   const options = { renewIntervalMs: 60_000, renewJitter: 0.1, clusterTimeoutMs: 30_000 };
   assert.deepEqual(renewalTiming({ ...options, memberTtlMs: 60_000 }, 0), {
-    ...{ intervalSeconds: 60, jitterFraction: 0.1, timeoutSeconds: 20 },
+    intervalSeconds: 60,
+    jitterFraction: 0.1,
+    timeoutSeconds: 20,
   });
   assert.equal(renewalTiming({ ...options, memberTtlMs: 900_000 }, 0).timeoutSeconds, 30);
   assert.equal(renewalTiming({ ...options, memberTtlMs: 60_000 }, 45_000).timeoutSeconds, 45);
@@ -107,7 +109,13 @@ test('P-92: what does not ask for the next generation of this view is refused', 
   assert.equal(requestRefusal(state, earlier), 'the request is of another token');
   const { token: _token, ...rest } = request;
   for (const value of [
-    ...[null, undefined, 'renew', [], {}, rest, { ...request, extra: 1 }],
+    null,
+    undefined,
+    'renew',
+    [],
+    {},
+    rest,
+    { ...request, extra: 1 },
     ...[2, '02', '0', true].map((generation) => ({ ...request, generation })),
   ])
     assert.equal(requestRefusal(state, value), 'the request is malformed');
@@ -185,7 +193,11 @@ test('the metrics of a view, with the views before it apart', () => {
   const third = renewalMetrics(begun(started()), renewalMetrics(state, first));
   assert.equal(third.inFlightGeneration, '1');
   assert.deepEqual(third.earlier, {
-    ...{ views: 2, attempts: 4, successes: 2, failures: 2, totalElapsedSeconds: 1.5 },
+    views: 2,
+    attempts: 4,
+    successes: 2,
+    failures: 2,
+    totalElapsedSeconds: 1.5,
   });
   assert.ok(isRenewalMetrics(JSON.parse(JSON.stringify(third))), whyRenewalMetrics());
 });

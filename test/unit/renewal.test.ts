@@ -21,7 +21,7 @@ import {
   runGeneration,
   testRandom,
   VirtualClock,
-} from './support/litmus-world.ts';
+} from './support/proof-world.ts';
 
 const VIEW = '01'.repeat(32);
 const OPTIONS = { renewJitter: 0, clusterTimeoutMs: 30_000, memberTtlMs: 6_000 };
@@ -69,12 +69,18 @@ class World {
     const { locks, directory } = new Client(disk, this.faults[rank]);
     const members = clients.map((_, each) => ({ rank: each }));
     const ports = {
-      ...{ clock, locks, directory, random: testRandom, log: silentLog },
+      clock,
+      locks,
+      directory,
+      random: testRandom,
+      log: silentLog,
       roots: [rootObserver('state root', locks, layout.state(EPOCH))],
       identity: { observe: () => inputsFor(disk, this.clients[rank] ?? '').identity },
     };
     const membership = {
-      ...{ rank, ports, options: { ...OPTIONS, renewIntervalMs: INTERVAL_MS } },
+      rank,
+      ports,
+      options: { ...OPTIONS, renewIntervalMs: INTERVAL_MS },
       view: { epoch: EPOCH, view: 1, digest: VIEW, members },
       inputs: inputsFor(disk, clients[rank] ?? ''),
       own: {

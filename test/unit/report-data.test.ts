@@ -20,28 +20,47 @@ import type { View } from '../../src/base/records/generated/view.ts';
 const BEGAN = 1_700_000_000_000;
 
 const result = (name: string, more: Partial<ItemResult> = {}): ItemResult => ({
-  ...{ item: name.padEnd(64, '0'), content: '', name, parameters: [], status: 'done', reason: '' },
-  ...{
-    exitStatus: 0,
-    signal: null,
-    timedOut: false,
-    cause: null,
-    memoryPerItemBytes: null,
-    timeoutMs: null,
-    finding: null,
-    startedAt: BEGAN,
-  },
-  ...{ durationMs: 1000, attempts: 1, host: 'a', worker: 1, stdoutBytes: 0, stderrBytes: 0 },
+  item: name.padEnd(64, '0'),
+  content: '',
+  name,
+  parameters: [],
+  status: 'done',
+  reason: '',
+
+  exitStatus: 0,
+  signal: null,
+  timedOut: false,
+  cause: null,
+  memoryPerItemBytes: null,
+  timeoutMs: null,
+  finding: null,
+  startedAt: BEGAN,
+  durationMs: 1000,
+  attempts: 1,
+  host: 'a',
+  worker: 1,
+  stdoutBytes: 0,
+  stderrBytes: 0,
   origin: null,
   current: true,
   superseded: false,
   ...NOT_MEASURED,
-  ...{ lastLine: '', path: null, ...more },
+  lastLine: '',
+  path: null,
+  ...more,
 });
 
 const facts = (results: readonly ItemResult[], more: Partial<JobFacts> = {}): JobFacts => ({
-  ...{ results, attempts: [], madeAt: BEGAN + 60_000, place: '/out', state: 'finished' },
-  ...{ events: () => [], commands: [], machines: [], proof: '', ...more },
+  results,
+  attempts: [],
+  madeAt: BEGAN + 60_000,
+  place: '/out',
+  state: 'finished',
+  events: () => [],
+  commands: [],
+  machines: [],
+  proof: '',
+  ...more,
 });
 
 const failure = (name: string, lastLine: string, reason = 'exit status 3'): ItemResult =>
@@ -127,8 +146,15 @@ test('totals leave out pauses; progress counts each item where it ended', () => 
   const spans = spansOf(data);
   const totals = totalsOf(data, spans);
   assert.deepEqual(totals, {
-    ...{ done: 3, failed: 1, running: 0, waiting: 1, earlier: 0, wallMs: hour + 6000 },
-    ...{ pausedMs: hour - 4000, commandMs: 13_000, atOnce: 1.3 },
+    done: 3,
+    failed: 1,
+    running: 0,
+    waiting: 1,
+    earlier: 0,
+    wallMs: hour + 6000,
+    pausedMs: hour - 4000,
+    commandMs: 13_000,
+    atOnce: 1.3,
   });
   assert.equal(headlineOf({ state: 'stopped' }, totals), 'Stopped: 3 done, 1 failed, 1 left');
   const { at, done, failed, running } = progressOf(spans.slice(0, 3), 4000, 4);
@@ -185,16 +211,13 @@ test('times: every item is in one bin, and the slowest come first', () => {
   const found = ({ bins: all }: Pick<ReturnType<typeof binsOf>, 'bins'>) =>
     all.filter((bin) => bin.count > 0).map((bin) => [bin.fromMs, bin.toMs, bin.count]);
   assert.deepEqual(found({ bins }), [
-    ...[
-      [0, 1, 1],
-      [1, 2, 1],
-      [10, 20, 1],
-    ],
-    ...[
-      [20, 50, 1],
-      [100, 200, 2],
-      [2000, 5000, 1],
-    ],
+    [0, 1, 1],
+    [1, 2, 1],
+    [10, 20, 1],
+
+    [20, 50, 1],
+    [100, 200, 2],
+    [2000, 5000, 1],
   ]);
   assert.deepEqual(found(binsOf([720, 739, 815])), [
     [720, 730, 1],
@@ -305,7 +328,9 @@ test('a master that is lost is told with what it had in hand', () => {
 
 test('hosts that are alike are told together', () => {
   const member = (host: string, source: string) => ({
-    ...{ host, kernel: 'Linux 6', mount: { type: 'nfs4', source, options: 'rw', server: '' } },
+    host,
+    kernel: 'Linux 6',
+    mount: { type: 'nfs4', source, options: 'rw', server: '' },
   });
   const evidence = {
     members: [member('a', 'nas:/x'), member('b', 'nas:/x'), member('c', 'nas:/y')],

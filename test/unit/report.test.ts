@@ -61,7 +61,7 @@ const SUMMARY: RunSummary = {
   elapsedMs: 12_345,
 };
 
-test('L8: JSON for scripts has no character that a terminal obeys or that ends a line', () => {
+test('JSON for scripts has no character that a terminal obeys or that ends a line', () => {
   const special = [0x7f, 0x80, 0x85, 0x9b, 0x9f, 0x2028, 0x2029, 0x202a, 0x202e, 0x2066, 0x2069];
   const plain = 'é~\u00a0\u2027\u202f\u2065\u206a\u{1f600}"\\\n\u001b';
   const name = `${plain}${String.fromCharCode(...special)}`;
@@ -74,7 +74,7 @@ test('L8: JSON for scripts has no character that a terminal obeys or that ends a
   assert.equal(jsonText(plain), JSON.stringify(plain), 'others are as they were');
 });
 
-test('L8: every command prints its JSON so', () => {
+test('every command prints its JSON so', () => {
   const folder = join(projectRoot, 'src/frontends/cli');
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8' });
   for (const file of names.filter((name) => name.endsWith('.ts'))) {
@@ -287,7 +287,7 @@ test('a stop is announced once, and again only when it ends the running commands
   assert.deepEqual(linesOf('leave', 'drain', 'now'), ['leave', 'now']);
 });
 
-test('I13: names of refused inputs fit the report and the register; older reports are reports', () => {
+test('names of refused inputs fit the report and the register; older reports are reports', () => {
   const refused = Array.from({ length: 80 }, (_, index) => ({ name: `n${index}`, reason: 'gone' }));
   const counters = { ...noCounters(), refusedInputs: 80, refused };
   const all = withRefusedInputs(statistics(0), counters, null);
@@ -307,7 +307,7 @@ test('I13: names of refused inputs fit the report and the register; older report
   assert.ok(!('refused' in (report.perMaster[0] ?? {})));
 });
 
-test('I13: without progress a refused input is told all the same', () => {
+test('without progress a refused input is told all the same', () => {
   const { progress, written } = watch('none');
   progress.onEvent({ ...JOINED, rank: 1 });
   progress.onEvent({ kind: 'refused-input', name: 'a\u001b', text: 'does not exist' });

@@ -51,8 +51,16 @@ const attempt = {
 
 const transactionOf = (state: ShardState, operations: readonly Operation[], more = {}) =>
   sealRecord({
-    ...{ schema: TRANSACTION.schema, epoch: EPOCH, shard: 0, number: state.number + 1 },
-    ...{ previous: state.last, view: 1, incarnation, nonce, operations, ...more },
+    schema: TRANSACTION.schema,
+    epoch: EPOCH,
+    shard: 0,
+    number: state.number + 1,
+    previous: state.last,
+    view: 1,
+    incarnation,
+    nonce,
+    operations,
+    ...more,
   });
 
 const write = (state: ShardState, operations: readonly Operation[], more = {}): void => {
@@ -140,7 +148,10 @@ test('the endings of a retired segment keep the reserved keys, and the number of
 test('a result in a transaction passes its reserved keys to its ending', () => {
   const stream = { ...someResult.stdout, truncated: false };
   const bytes = buildResult({
-    ...{ epoch: EPOCH, lease: { item, name: null, token: 1 }, attempt, files: [] },
+    epoch: EPOCH,
+    lease: { item, name: null, token: 1 },
+    attempt,
+    files: [],
     result: { ...someResult, timedOut: false, stdout: stream, stdoutBase64: '' },
   });
   assert.ok(openResult(bytes).ok);

@@ -10,27 +10,34 @@ import { reportData } from '../support/report-data.ts';
 import { EVERYTHING, Selection } from '../../src/display/html/selection.ts';
 
 const result = (line: string, parameters: ItemResult['parameters'] = []): ItemResult => ({
-  ...{ item: 'a'.repeat(64), content: 'a'.repeat(64), name: 'x', parameters, status: 'done' },
-  ...{
-    reason: '',
-    exitStatus: 0,
-    signal: null,
-    timedOut: false,
-    cause: null,
-    memoryPerItemBytes: null,
-    timeoutMs: null,
-    finding: null,
-    attempts: 1,
-  },
-  ...{ startedAt: 1, durationMs: 1, host: 'h', worker: 1, stdoutBytes: 1, stderrBytes: 0 },
-  ...{
-    lastLine: '',
-    path: null,
-    origin: null,
-    current: true,
-    superseded: false,
-    ...NOT_MEASURED,
-  },
+  item: 'a'.repeat(64),
+  content: 'a'.repeat(64),
+  name: 'x',
+  parameters,
+  status: 'done',
+
+  reason: '',
+  exitStatus: 0,
+  signal: null,
+  timedOut: false,
+  cause: null,
+  memoryPerItemBytes: null,
+  timeoutMs: null,
+  finding: null,
+  attempts: 1,
+  startedAt: 1,
+  durationMs: 1,
+  host: 'h',
+  worker: 1,
+  stdoutBytes: 1,
+  stderrBytes: 0,
+
+  lastLine: '',
+  path: null,
+  origin: null,
+  current: true,
+  superseded: false,
+  ...NOT_MEASURED,
   fields: fieldsOf(line),
 });
 const columns = (results: readonly ItemResult[], wanted: string, hasAllFields = false) =>
@@ -136,8 +143,15 @@ test('CSV keeps the -nan of printf as it is', () => {
 test('the report has a column for each field, which sorts by value', () => {
   const lines = ['{"v":0.5,"host":"<b>"}', '{"v":0.25}', 'text', '{"v":-3}', '{"v":1e-3}'];
   const data = reportData({
-    ...{ madeAt: 2, place: 'out', state: 'finished', events: () => [], commands: [], machines: [] },
-    ...{ proof: '', attempts: [], results: lines.map((line) => result(line)) },
+    madeAt: 2,
+    place: 'out',
+    state: 'finished',
+    events: () => [],
+    commands: [],
+    machines: [],
+    proof: '',
+    attempts: [],
+    results: lines.map((line) => result(line)),
   });
   assert.deepEqual(data.parameters[1], {
     name: '.host',

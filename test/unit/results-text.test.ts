@@ -19,20 +19,29 @@ import { NOT_MEASURED } from '../../src/jobs/reader/results/measures.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const result = (name: string, about: Partial<ItemResult> = {}): ItemResult => ({
-  ...{ item: 'a'.repeat(64), content: 'a'.repeat(64), name, parameters: [], status: 'done' },
-  ...{
-    reason: '',
-    exitStatus: 0,
-    signal: null,
-    timedOut: false,
-    cause: null,
-    memoryPerItemBytes: null,
-    timeoutMs: null,
-    finding: null,
-    attempts: 1,
-  },
-  ...{ startedAt: 1_700_000_000_000, durationMs: 1500, host: 'h', worker: 1, stdoutBytes: 0 },
-  ...{ stderrBytes: 0, lastLine: '', path: null },
+  item: 'a'.repeat(64),
+  content: 'a'.repeat(64),
+  name,
+  parameters: [],
+  status: 'done',
+
+  reason: '',
+  exitStatus: 0,
+  signal: null,
+  timedOut: false,
+  cause: null,
+  memoryPerItemBytes: null,
+  timeoutMs: null,
+  finding: null,
+  attempts: 1,
+  startedAt: 1_700_000_000_000,
+  durationMs: 1500,
+  host: 'h',
+  worker: 1,
+  stdoutBytes: 0,
+  stderrBytes: 0,
+  lastLine: '',
+  path: null,
   origin: null,
   current: true,
   superseded: false,
@@ -79,11 +88,9 @@ test('CSV comes back through a reader, and no cell is a formula', () => {
 
 test('parameters are columns, and keep apart from those of the same name', () => {
   const parameters = [
-    ...[
-      { name: '#', value: '3' },
-      { name: 'rate', value: '0.1' },
-      { name: 'host', value: 'web' },
-    ],
+    { name: '#', value: '3' },
+    { name: 'rate', value: '0.1' },
+    { name: 'host', value: 'web' },
   ];
   const results = [result('x', { parameters }), result('y')];
   const [line = ''] = jsonLines(results, columns(results));

@@ -47,7 +47,15 @@ test('a command that starts after its stop gets the signal that is due by then',
 test('the first cause stays, KILL only comes forward, and an ended run never changes', () => {
   assert.equal(after(TIMEOUT, STOP).termination?.killAtMs, 10);
   const events: RunEvent[] = [
-    ...[STARTED, LEADER_ENDED, TIMEOUT, STOP, REACHED, MISSED, HELD, GRACE_OVER, OVERDUE],
+    STARTED,
+    LEADER_ENDED,
+    TIMEOUT,
+    STOP,
+    REACHED,
+    MISSED,
+    HELD,
+    GRACE_OVER,
+    OVERDUE,
     { kind: 'ended' },
   ];
   const reached = new Map([[JSON.stringify(STARTING_RUN), STARTING_RUN]]);

@@ -29,8 +29,17 @@ const expand = (command: string[], path: string, placeholder?: string): string[]
 
 /** Scripts that print their placeholder, for any name. */
 const QUOTABLE = [
-  ...['{}', "'{}'", '"{}"', '{out}', '"{scratch}"', '""{}\'\'', '"${none}{}"', '2>&1 {}>&1'],
-  ...['{} # it\'s "{}', '"${none:+\'a\'}"{}', '"${none#"}"}{}"'],
+  '{}',
+  "'{}'",
+  '"{}"',
+  '{out}',
+  '"{scratch}"',
+  '""{}\'\'',
+  '"${none}{}"',
+  '2>&1 {}>&1',
+  '{} # it\'s "{}',
+  '"${none:+\'a\'}"{}',
+  '"${none#"}"}{}"',
 ]
   .map((word) => `printf %s ${word}`)
   .concat(
@@ -56,7 +65,15 @@ const LIMITED = [
 
 const PIECES = [
   ...' \t\n\r\'"`\\$!#&;|<>(){}[]*?~=%-,a1é😀\u0001\u007f\udce9\udcff',
-  ...['$(>ran)', '`>ran`', ';>ran;', '\nEOF\n', 'EOF', '\\\n', "'\\''", '${x}', '{}'],
+  '$(>ran)',
+  '`>ran`',
+  ';>ran;',
+  '\nEOF\n',
+  'EOF',
+  '\\\n',
+  "'\\''",
+  '${x}',
+  '{}',
 ];
 const anyName = fc.oneof(
   fc.array(fc.constantFrom(...PIECES), { minLength: 1 }).map((pieces) => pieces.join('')),
@@ -106,9 +123,19 @@ const UNQUOTABLE = [
   'alias e=eval\ne {}',
 ];
 const ALSO_UNQUOTABLE = [
-  ...['(( {} ))', 'echo $[{}]', 'let x={}', 'a[{}]=1', '[[ -n a && {} -gt 1 ]]', 'cat <<{}\n'],
-  ...['if :; then trap "rm {}" 0; fi', 'nice bash -ec "cat {}"', 'echo `echo \\`cat {}\\``'],
-  ...["echo $'\\'' {} \\'", 'echo "${x:-\'}" {} "\'}"', 'cat <<E\n\\\nE\n{}\nE', 'echo $(cat {}'],
+  '(( {} ))',
+  'echo $[{}]',
+  'let x={}',
+  'a[{}]=1',
+  '[[ -n a && {} -gt 1 ]]',
+  'cat <<{}\n',
+  'if :; then trap "rm {}" 0; fi',
+  'nice bash -ec "cat {}"',
+  'echo `echo \\`cat {}\\``',
+  "echo $'\\'' {} \\'",
+  'echo "${x:-\'}" {} "\'}"',
+  'cat <<E\n\\\nE\n{}\nE',
+  'echo $(cat {}',
 ];
 
 test('a name that cannot be quoted in its place is refused with the cause', (t) => {
@@ -141,9 +168,15 @@ test('scripts as people write them take names with spaces and quotes', () => {
 
 test('a program from a variable takes any name unless the script makes it an evaluator', () => {
   const scripts = [
-    ...['"$TOOL" {}', '${CAT:-cat} {}', '$(which cat) {}', '"$(command -v cat)" {}', '$CC -c {}'],
-    ...['P=${P:-cat}; $P {}', 'trap : 0; eval "$(conda hook)"; $CARGO test {} | sort'],
-    ...['ssh "$HOST" "ls $PWD"; eval "$SETUP"; cat {}', 'exec > >(tee log); cat {}'],
+    '"$TOOL" {}',
+    '${CAT:-cat} {}',
+    '$(which cat) {}',
+    '"$(command -v cat)" {}',
+    '$CC -c {}',
+    'P=${P:-cat}; $P {}',
+    'trap : 0; eval "$(conda hook)"; $CARGO test {} | sort',
+    'ssh "$HOST" "ls $PWD"; eval "$SETUP"; cat {}',
+    'exec > >(tee log); cat {}',
   ];
   for (const script of scripts)
     for (const name of ['R&D.txt', 'a;`b`'])
@@ -217,9 +250,16 @@ test('a plain name is inserted as it is in every place', () => {
 
 test('the script is found behind options and other programs, and nowhere else', () => {
   const starts = [
-    ...['/bin/sh -c', 'bash -euo pipefail -c', 'bash -ec', 'dash -c -e --', 'bash -co pipefail'],
-    ...['bash --norc --rcfile x -O extglob +x -c', 'zsh -oerrexit -c', 'zsh -o errexit -c'],
-    ...['env A=b timeout -k 1 5 nice -n 3 /usr/bin/bash -lc', 'apptainer exec image sh -c'],
+    '/bin/sh -c',
+    'bash -euo pipefail -c',
+    'bash -ec',
+    'dash -c -e --',
+    'bash -co pipefail',
+    'bash --norc --rcfile x -O extglob +x -c',
+    'zsh -oerrexit -c',
+    'zsh -o errexit -c',
+    'env A=b timeout -k 1 5 nice -n 3 /usr/bin/bash -lc',
+    'apptainer exec image sh -c',
   ];
   for (const words of starts.map((start) => start.split(' ')))
     assert.deepEqual(expand([...words, 'wc {} {/.}', 'sh', '-c', '{}'], 'a b/.c'), [

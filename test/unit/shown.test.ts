@@ -78,8 +78,15 @@ test('a worker between two commands is not idle, and one that gets no other is',
 });
 
 const work = (word: ReturnType<WorkStatus['report']>): NonNullable<Frame['work']> => ({
-  ...{ idle: false, positions: Array<number>(64).fill(Number.MAX_SAFE_INTEGER), active: 300 },
-  ...{ unbegun: 0, published: 0, failed: 5, attempts: 5, imported: true, shown: word },
+  idle: false,
+  positions: Array<number>(64).fill(Number.MAX_SAFE_INTEGER),
+  active: 300,
+  unbegun: 0,
+  published: 0,
+  failed: 5,
+  attempts: 5,
+  imported: true,
+  shown: word,
 });
 
 test('root tells how many workers of all masters are at work, or nothing', () => {
@@ -96,7 +103,10 @@ test('a register that has no room leaves out what people are shown, and nothing 
   const capacity = registerCapacityBytes(2);
   const written: Uint8Array[] = [];
   const own = new OwnRegister({
-    ...{ clock, capacity, memberTtlMs: 30_000, onError: (error) => assert.fail(String(error)) },
+    clock,
+    capacity,
+    memberTtlMs: 30_000,
+    onError: (error) => assert.fail(String(error)),
     writer: { write: (line) => void written.push(Uint8Array.from(line)), close: () => undefined },
     initial: newFrameState({ run: 'r'.repeat(64), rank: 0, incarnation: '0'.repeat(32) }),
   });
@@ -111,7 +121,10 @@ test('a register that has no room leaves out what people are shown, and nothing 
   own.flush();
   assert.deepEqual(frameOf().work?.shown, word);
   const contributionOf = (length: number) => ({
-    ...{ token: 'a'.repeat(64), phase: 'p', ahead: [], payload: { text: 'x'.repeat(length) } },
+    token: 'a'.repeat(64),
+    phase: 'p',
+    ahead: [],
+    payload: { text: 'x'.repeat(length) },
   });
   let length = 0;
   while (own.fits({ contribution: contributionOf(length + 1) })) length += 1;

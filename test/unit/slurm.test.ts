@@ -204,7 +204,9 @@ test('each reason for waiting is told apart, by its name and by its text', async
     ],
     'needs a person': [
       ...'JobHeldUser JobHeldAdmin PartitionDown PartitionInactive'.split(' '),
-      ...['AssocGrpCPUMinutesLimit', 'QOSGrpBillingMinutes', 'job requeued in held state'],
+      'AssocGrpCPUMinutesLimit',
+      'QOSGrpBillingMinutes',
+      'job requeued in held state',
     ],
     starts: [
       ...`None Priority Resources BeginTime Dependency Reservation Licenses QOSMaxNodePerUserLimit

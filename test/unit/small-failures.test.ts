@@ -32,8 +32,14 @@ const append = (
 ): void => {
   const body = {
     schema: 'flockstep-transaction-v5' as const,
-    ...{ epoch, shard: 0, number: state.number + 1, previous: state.last, view, incarnation },
-    ...{ nonce: '0'.repeat(32), operations },
+    epoch,
+    shard: 0,
+    number: state.number + 1,
+    previous: state.last,
+    view,
+    incarnation,
+    nonce: '0'.repeat(32),
+    operations,
   };
   const digest = sealedDigest(sealRecord(body));
   assert.deepEqual(applyTransaction(state, { ...body, digest }), { ok: true });
@@ -61,7 +67,7 @@ const found = (state: ShardState, index = 0) => {
   return { phase, attempts, losses };
 };
 
-test('C1: who is lost twice runs alone, and only a loss while alone is an attempt', () => {
+test('who is lost twice runs alone, and only a loss while alone is an attempt', () => {
   const state = begun();
   const members = [second, third, first, second];
   for (const [index, member] of members.entries()) {
@@ -77,13 +83,13 @@ test('C1: who is lost twice runs alone, and only a loss while alone is an attemp
   }
 });
 
-test('C1: a view operation of an earlier time still means that each loss is an attempt', () => {
+test('a view operation of an earlier time still means that each loss is an attempt', () => {
   const state = begun();
   append(state, [{ kind: 'view', members: [second] }], { view: 2, incarnation: second });
   assert.deepEqual(found(state), { phase: 'pending', attempts: 1, losses: undefined });
 });
 
-test('C1: a snapshot keeps which items run alone; items that are run again begin anew', () => {
+test('a snapshot keeps which items run alone; items that are run again begin anew', () => {
   const state = begun();
   write(state, { kind: 'fence' }, 2);
   const segment = `${state.number + 2}-${'a'.repeat(32)}`;
@@ -122,7 +128,7 @@ const note = (
   fitness.note({ incarnation, operations }, { items, atMs });
 };
 
-test('C2: what failed here is for others, while one may do better and for a while', () => {
+test('what failed here is for others, while one may do better and for a while', () => {
   const fitness = new HostHealth();
   const isForOthers = (members: string[], nowMs = 0): boolean =>
     fitness.isForOthers(itemOf(0), { incarnation: first, members }, nowMs);
@@ -138,7 +144,7 @@ test('C2: what failed here is for others, while one may do better and for a whil
   assert.ok(!isForOthers([first, second, third]), 'the third fails always');
 });
 
-test('C2: only quick failures in a row tell of a host, more of them where items fail anyway', () => {
+test('only quick failures in a row tell of a host, more of them where items fail anyway', () => {
   const fitness = new HostHealth();
   const fail = (count: number, durationMs = 5): boolean => {
     for (let item = 0; item < count; item += 1) note(fitness, first, { item, durationMs });
@@ -151,7 +157,7 @@ test('C2: only quick failures in a row tell of a host, more of them where items 
   assert.ok(!fail(9) && fail(1), 'five in a row were no sign');
 });
 
-test('C2: who rests tries with growing pauses, and works where the others do nothing', () => {
+test('who rests tries with growing pauses, and works where the others do nothing', () => {
   const rest = new FailureBackoff();
   const trouble = { failures: 5, last: null, othersWork: true };
   const look = (nowMs: number, othersWork = true) =>
@@ -168,7 +174,7 @@ test('C2: who rests tries with growing pauses, and works where the others do not
   assert.equal(look(140_001), 'begins');
 });
 
-test('C2: the limit counts what has ended in this run, and a part only of enough items', () => {
+test('the limit counts what has ended in this run, and a part only of enough items', () => {
   const byCount = new FailureLimit({ count: 2 });
   assert.equal(byCount.check({ done: 10, failed: 5 }), '');
   assert.equal(byCount.check({ done: 10, failed: 6 }), '');

@@ -176,8 +176,15 @@ test('a roll stands last, alone, and names the segment that follows', (t) => {
   const state = busyShard();
   const attempt = (operations: Operation[]): string => {
     const sealed = sealRecord({
-      ...{ schema: TRANSACTION.schema, epoch, shard: 0, number: state.number + 1 },
-      ...{ previous: state.last, view: 1, incarnation: writer.incarnation, nonce, operations },
+      schema: TRANSACTION.schema,
+      epoch,
+      shard: 0,
+      number: state.number + 1,
+      previous: state.last,
+      view: 1,
+      incarnation: writer.incarnation,
+      nonce,
+      operations,
     });
     const opened = openText(Buffer.from(sealed).toString().trimEnd(), TRANSACTION);
     assert.ok(opened.ok);

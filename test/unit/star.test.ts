@@ -94,14 +94,25 @@ test('the next loss is known ahead, and one that has come is not waited for agai
 });
 
 const word = (changes: Partial<WorkReport>): WorkReport => ({
-  ...{ idle: false, positions: [], active: 0, unbegun: 0, published: 0, failed: 0, attempts: 0 },
+  idle: false,
+  positions: [],
+  active: 0,
+  unbegun: 0,
+  published: 0,
+  failed: 0,
+  attempts: 0,
   imported: true,
   ...changes,
 });
 
 const homeOf = (pendingIn: number[], failedIn: number[]): Partial<WorkReport> => ({
   home: {
-    ...{ items: 0, pending: 0, leased: 0, committing: 0, done: 0, failed: 0 },
+    items: 0,
+    pending: 0,
+    leased: 0,
+    committing: 0,
+    done: 0,
+    failed: 0,
     pendingIn,
     failedIn,
   },
@@ -115,8 +126,14 @@ test('root says together what the members say', () => {
     word({ taken: 2 }),
   ];
   assert.deepEqual(summarizeReports(words, { calling: [2], mailed: true }), {
-    ...{ imported: true, hungry: 3, taken: 7, pendingIn: [4, 0, 1], failedIn: [1] },
-    ...{ failing: [1], calling: [2], mailed: true },
+    imported: true,
+    hungry: 3,
+    taken: 7,
+    pendingIn: [4, 0, 1],
+    failedIn: [1],
+    failing: [1],
+    calling: [2],
+    mailed: true,
   });
   assert.equal(
     summarizeReports([...words, null], none).imported,
@@ -153,7 +170,13 @@ test('the pace follows from the member TTL where a server is asked', () => {
 test('P-148: the shards of a silent owner that were written since count as having pending items', () => {
   const counts = { items: 0, pending: 0, leased: 0, committing: 0, done: 0, failed: 0 };
   const report: WorkReport = {
-    ...{ idle: true, active: 0, unbegun: 0, imported: true, published: 0, failed: 0, attempts: 0 },
+    idle: true,
+    active: 0,
+    unbegun: 0,
+    imported: true,
+    published: 0,
+    failed: 0,
+    attempts: 0,
     positions: [4, 4, 4, 4, 4, 4],
     home: { ...counts, pendingIn: [5], failedIn: [] },
   };

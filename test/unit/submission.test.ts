@@ -106,9 +106,15 @@ test('the script gives the master every byte of every word, and no word begins a
   ];
   writeFileSync(join(root, 'node'), `#!/bin/sh\nprintf '%s\\0' "$@"\n`, { mode: 0o755 });
   const script = batchScript({
-    ...{ system: slurm, submitCommand: ['sbatch', ...words], identity: '3', replacementsMax: 1 },
-    ...{ directory: root, program: [join(root, 'node'), '/dev/null'] },
-    ...{ options: words, command: words, logs: null },
+    system: slurm,
+    submitCommand: ['sbatch', ...words],
+    identity: '3',
+    replacementsMax: 1,
+    directory: root,
+    program: [join(root, 'node'), '/dev/null'],
+    options: words,
+    command: words,
+    logs: null,
   });
   assert.doesNotMatch(script, /^\s*#SBATCH|[^\n\P{Cc}]/mu);
   writeFileSync(join(root, 'script'), script);

@@ -14,7 +14,9 @@ const TTL_MS = 4_000;
 const epoch = 'e'.repeat(64);
 const incarnationOf = (index: number): string => index.toString(16).padStart(32, '0');
 const view = {
-  ...{ view: 2, epoch, run: 'test' },
+  view: 2,
+  epoch,
+  run: 'test',
   members: [{ rank: 0, incarnation: incarnationOf(0) }],
 } as View;
 

@@ -97,7 +97,9 @@ test('who is asked to leave before its time is up leaves for that', () => {
 
 test('a stop before the masters had met says that time was up, where it was', async () => {
   const interrupted = (message: string): MasterOutcome => ({
-    ...{ exitCode: 75, rank: null, summary: null },
+    exitCode: 75,
+    rank: null,
+    summary: null,
     error: { code: 'E_INTERRUPTED', message },
   });
   const clock = clockOf();
@@ -127,6 +129,10 @@ test('the end of a batch job is read from its environment', () => {
 
 test('times are told as they are typed', () => {
   assert.deepEqual([7_200_000, 90_000, 5_400_000, 1_500, 86_400_000].map(timeText), [
-    ...['2h', '90s', '90m', '1.5s', '1d'],
+    '2h',
+    '90s',
+    '90m',
+    '1.5s',
+    '1d',
   ]);
 });

@@ -31,7 +31,9 @@ const failing = (errno: string, failures: number) => {
   } as unknown as LedgerContext;
   const create = (isDecided: () => boolean = () => false): Promise<CreateOnceOutcome | null> =>
     createTransaction(context, {
-      ...{ path: 'shard/segment/7.json', bytes: new Uint8Array(1), isDecided },
+      path: 'shard/segment/7.json',
+      bytes: new Uint8Array(1),
+      isDecided,
       folder: 'shard/segment',
       goOn: async () => void (seen.asked += 1),
     });

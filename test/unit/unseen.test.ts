@@ -17,8 +17,12 @@ import { plainWorkload } from '../../src/protocol/scheduler/workload.ts';
 import { defaults } from '../model/cluster.ts';
 
 const leaseOf = (letter: string): Lease => ({
-  ...{ item: letter.repeat(64), token: 1, name: letter },
-  ...{ bytes: 1, adopted: true, attempts: 1 },
+  item: letter.repeat(64),
+  token: 1,
+  name: letter,
+  bytes: 1,
+  adopted: true,
+  attempts: 1,
 });
 
 /** Time passes only where somebody sleeps. */
@@ -50,8 +54,12 @@ test('the one worker takes another item while the content of the first is awaite
   const pending = [late, other];
   const ledger: Partial<Ledger> = {
     counts: () => ({
-      ...{ items: 2, pending: pending.length, leased: 0 },
-      ...{ committing: 0, done: 0, failed: 0 },
+      items: 2,
+      pending: pending.length,
+      leased: 0,
+      committing: 0,
+      done: 0,
+      failed: 0,
     }),
     claims: { has: () => pending.length > 0, trouble: null } as Partial<Claims> as Claims,
     claim: async () => pending.splice(0, 1),
@@ -71,10 +79,17 @@ test('the one worker takes another item while the content of the first is awaite
     options: { ...defaults, feedback: false, command: ['program', '{}'] },
     workload: plainWorkload(false),
     epoch: 'e'.repeat(64),
-    ...{ clock: clockOf(), corpus, pool: pool as WorkerPool, ledger: ledger as Ledger },
-    ...{ emit: () => undefined, awaitValidProof: async () => undefined, nudge: () => undefined },
-    ...{ hasValidProof: () => true, awaitMayStart: async () => undefined },
-    ...{ stop: () => undefined, fatal: (error: unknown) => errors.push(error) },
+    clock: clockOf(),
+    corpus,
+    pool: pool as WorkerPool,
+    ledger: ledger as Ledger,
+    emit: () => undefined,
+    awaitValidProof: async () => undefined,
+    nudge: () => undefined,
+    hasValidProof: () => true,
+    awaitMayStart: async () => undefined,
+    stop: () => undefined,
+    fatal: (error: unknown) => errors.push(error),
   });
   work.setHold('view', false);
   work.workerReady(0);

@@ -16,11 +16,21 @@ import { golden } from '../support/golden.ts';
 
 const name = (index: number): string => index.toString(16).padStart(32, '0');
 const memberAt = (index: number, rank: number) => ({
-  ...{ rank, incarnation: name(index), capacity: 4096, host: 'h', pid: 1 + index },
+  rank,
+  incarnation: name(index),
+  capacity: 4096,
+  host: 'h',
+  pid: 1 + index,
 });
 const viewOf = (view: number, members: readonly number[], changes: Partial<View> = {}): View => ({
-  ...{ schema: 'flockstep-view-v1', epoch: 'e'.repeat(64), view, run: 'r', previous: 'p' },
-  ...{ configuration: 'c'.repeat(64), members: members.map(memberAt), digest: `d${view}` },
+  schema: 'flockstep-view-v1',
+  epoch: 'e'.repeat(64),
+  view,
+  run: 'r',
+  previous: 'p',
+  configuration: 'c'.repeat(64),
+  members: members.map(memberAt),
+  digest: `d${view}`,
   cause: { kind: 'changed', joined: [], left: [], evicted: [] },
   ...changes,
 });
@@ -90,8 +100,10 @@ test('P-173 whose turn it is: the live in order of rank, who leaves last, strang
 test('P-171 a view that does not follow is refused by name', (t) => {
   const before = viewOf(1, [0, 1, 2]);
   const cause = (joined: number[], left: number[], evicted: number[]): View['cause'] => ({
-    ...{ kind: 'changed', joined: joined.map(name) },
-    ...{ left: left.map(name), evicted: evicted.map(name) },
+    kind: 'changed',
+    joined: joined.map(name),
+    left: left.map(name),
+    evicted: evicted.map(name),
   });
   const next = (members: number[], said: View['cause'], changes: Partial<View> = {}) =>
     viewOf(2, members, { previous: before.digest, cause: said, ...changes });
@@ -121,8 +133,12 @@ test('P-171 a view that does not follow is refused by name', (t) => {
 
 test('P-182 failures of one master alone do not end the job', () => {
   for (const code of [
-    ...['E_EVICTED', 'E_MEMBER_LOST', 'E_INTERRUPTED', 'E_SHUTDOWN'],
-    ...['E_STORE', 'E_NO_SPACE'],
+    'E_EVICTED',
+    'E_MEMBER_LOST',
+    'E_INTERRUPTED',
+    'E_SHUTDOWN',
+    'E_STORE',
+    'E_NO_SPACE',
   ])
     assert.equal(endsJob(code), false, code);
   for (const code of ['E_CONTROL', 'E_LOCK', 'E_RECORD', 'E_NEW'])

@@ -1,4 +1,4 @@
-/** The visibility litmus as values: who does what, and what the words come to. */
+/** The visibility proof as values: who does what, and what the words come to. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VISIBILITY_DEADLINE_MS } from '../../src/base/records/limits.ts';

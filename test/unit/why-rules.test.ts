@@ -15,24 +15,47 @@ import {
 import { golden } from '../support/golden.ts';
 
 const master = (rank: number, more: Partial<MasterFacts> = {}): MasterFacts => ({
-  ...{ rank, host: 'alpha', pid: 10 + rank, isAlive: true, lifecycle: 'running' },
-  ...{ silentMs: 0, held: 1, process: 'there', waitsIn: '', locks: '' },
-  ...{ isFailing: false, lastFailure: '', failure: null },
+  rank,
+  host: 'alpha',
+  pid: 10 + rank,
+  isAlive: true,
+  lifecycle: 'running',
+  silentMs: 0,
+  held: 1,
+  process: 'there',
+  waitsIn: '',
+  locks: '',
+  isFailing: false,
+  lastFailure: '',
+  failure: null,
   ...more,
 });
 
 const items = (more: Partial<NonNullable<JobDiagnosis['items']>> = {}) => ({
-  ...{ items: 10, pending: 4, leased: 2, committing: 0, done: 4, failed: 0 },
+  items: 10,
+  pending: 4,
+  leased: 2,
+  committing: 0,
+  done: 4,
+  failed: 0,
   ...more,
 });
 
 const ENDED = items({ pending: 0, leased: 0, done: 10 });
 
 const job = (more: Partial<JobDiagnosis> = {}): JobDiagnosis => ({
-  ...{ masters: [master(0), master(1)], items: items(), isImporting: false, isWatching: false },
+  masters: [master(0), master(1)],
+  items: items(),
+  isImporting: false,
+  isWatching: false,
   isCutShort: false,
-  ...{ memberTtlMs: 30_000, recent: { ended: 4, ms: 60_000 }, running: [], usualMs: null },
-  ...{ notes: [], proof: { elapsedMs: 200, clients: 2, error: '' }, abort: null },
+  memberTtlMs: 30_000,
+  recent: { ended: 4, ms: 60_000 },
+  running: [],
+  usualMs: null,
+  notes: [],
+  proof: { elapsedMs: 200, clients: 2, error: '' },
+  abort: null,
   ...more,
 });
 
@@ -47,7 +70,12 @@ const seen = (more: Partial<JobDiagnosis> = {}, place: Partial<WhyFacts> = {}): 
 const kindsOf = (what: WhyFacts): string[] => causesOf(what).map(({ kind }) => kind);
 
 const note = (more: Partial<NoteFacts>): NoteFacts => ({
-  ...{ rank: 1, host: 'beta', kind: 'late-call', text: 'a call', agoMs: 3_000, code: '' },
+  rank: 1,
+  host: 'beta',
+  kind: 'late-call',
+  text: 'a call',
+  agoMs: 3_000,
+  code: '',
   ...more,
 });
 
@@ -75,7 +103,8 @@ const BROKEN_LOCK = {
     evidence: '/e/1.2.json',
   } as const,
   abort: {
-    ...{ rank: 1, code: 'E_CONTROL' },
+    rank: 1,
+    code: 'E_CONTROL',
     text: 'proving the lock again failed (renewal 2): master 1 excluded failed: got the lock',
   },
 };
@@ -253,7 +282,9 @@ const SITUATIONS: readonly [string, WhyFacts, readonly string[]][] = [
   [
     'who looked for inputs was killed: new ones are not taken',
     seen({
-      ...{ items: ENDED, isWatching: true, isCutShort: true },
+      items: ENDED,
+      isWatching: true,
+      isCutShort: true,
       masters: [master(0, { ...silent, process: 'absent' })],
     }),
     ['nobody-works'],
@@ -399,13 +430,21 @@ test('a burst of results after a proof gives no rate', () => {
 
 test('a submitted job is not advised to start a master by hand', (t) => {
   const causes = (['goes-well', 'refused-hosts', 'lost-hosts'] as const).map((cause) => ({
-    ...{ cause, text: '', remedy: 'unchanged', master: null, item: null },
+    cause,
+    text: '',
+    remedy: 'unchanged',
+    master: null,
+    item: null,
   }));
   const why = whyWithAllocations(
     {
       schema: 'flockstep-why-v1',
       exitCode: 0,
-      ...{ run: null, epoch: null, items: null, readMs: null, causes },
+      run: null,
+      epoch: null,
+      items: null,
+      readMs: null,
+      causes,
     },
     { system: 'Slurm', running: 1, waiting: 0, reasons: [] },
   );

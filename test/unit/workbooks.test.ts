@@ -139,8 +139,12 @@ test('a merged cell gives its value to each of its rows, and a merged title stay
   ];
   const merged = ['A1:C2', 'A3:A4', 'B5:B7', 'B9:C1048576'];
   assert.deepEqual((await table(book(sheet(rows, merged)))).rows, [
-    ...['s1|control|1', 's2|control|2', 's3|control|3'],
-    ...['s4||4', 's5|both|', 's6|both|'],
+    's1|control|1',
+    's2|control|2',
+    's3|control|3',
+    's4||4',
+    's5|both|',
+    's6|both|',
   ]);
 });
 

@@ -38,7 +38,9 @@ test('a value stays if it only resembles a path, or continues one', () => {
   for (const value of ['1', 'tree', '1/2', 'none.txt', 'cases/a cases/b', 'https://x/y', ''])
     assert.deepEqual(argumentsOf(['{}'], value), [value]);
   assert.deepEqual(argumentsOf(['../{}', 'copy_{}', '{out}/{}'], 'a.txt'), [
-    ...['../a.txt', 'copy_a.txt', '/out/a.txt'],
+    '../a.txt',
+    'copy_a.txt',
+    '/out/a.txt',
   ]);
 });
 

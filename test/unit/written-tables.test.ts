@@ -48,9 +48,22 @@ test('beside :::, row names leave the number 1 to the first value', async (t) =>
 });
 
 const SHEET = [
-  ...['[Header],,', 'RunName,"a 5" plate,', ',,', '[Reads]', '151', '151'],
-  ...['[Convert_Data],,', 'Lane,Sample_ID,index', '1,s1,ACGT', '2,s1,ACGT', ''],
-  ...['[Cloud_Data]', 'Sample_ID,Project', 's1,p', '[Settings]', 'Target,archive'],
+  '[Header],,',
+  'RunName,"a 5" plate,',
+  ',,',
+  '[Reads]',
+  '151',
+  '151',
+  '[Convert_Data],,',
+  'Lane,Sample_ID,index',
+  '1,s1,ACGT',
+  '2,s1,ACGT',
+  '',
+  '[Cloud_Data]',
+  'Sample_ID,Project',
+  's1,p',
+  '[Settings]',
+  'Target,archive',
 ].join('\r\n');
 
 test('of a sample sheet, the section with the command’s columns runs', async (t) => {

@@ -1,35 +1,35 @@
 /** The rows that concern the replier's decisions. */
 import type { Row } from '../world.ts';
-import { rows as bnd } from './bnd.ts';
-import { rows as css } from './css.ts';
-import { rows as dst } from './dst.ts';
-import { rows as eid } from './eid.ts';
-import { rows as env } from './env.ts';
-import { rows as fil } from './fil.ts';
-import { rows as fls } from './fls.ts';
-import { rows as inp } from './inp.ts';
-import { rows as lim } from './lim.ts';
-import { rows as lse } from './lse.ts';
-import { rows as rst } from './rst.ts';
-import { rows as rsz } from './rsz.ts';
-import { rows as rty } from './rty.ts';
-import { rows as seq } from './seq.ts';
-import { rows as wrp } from './wrp.ts';
+import { rows as bounds } from './bounds.ts';
+import { rows as createSession } from './create-session.ts';
+import { rows as destroy } from './destroy.ts';
+import { rows as exchangeId } from './exchange-id.ts';
+import { rows as envelope } from './envelope.ts';
+import { rows as files } from './files.ts';
+import { rows as falseRetries } from './false-retries.ts';
+import { rows as inProgress } from './in-progress.ts';
+import { rows as limits } from './limits.ts';
+import { rows as leases } from './leases.ts';
+import { rows as restarts } from './restarts.ts';
+import { rows as resizing } from './resizing.ts';
+import { rows as retries } from './retries.ts';
+import { rows as sequence } from './sequence.ts';
+import { rows as wrapping } from './wrapping.ts';
 
 export const replierRows: readonly Row[] = [
-  ...env,
-  ...eid,
-  ...css,
-  ...seq,
-  ...wrp,
-  ...rty,
-  ...inp,
-  ...fls,
-  ...lim,
-  ...rsz,
-  ...lse,
-  ...dst,
-  ...rst,
-  ...fil,
-  ...bnd,
+  ...envelope,
+  ...exchangeId,
+  ...createSession,
+  ...sequence,
+  ...wrapping,
+  ...retries,
+  ...inProgress,
+  ...falseRetries,
+  ...limits,
+  ...resizing,
+  ...leases,
+  ...destroy,
+  ...restarts,
+  ...files,
+  ...bounds,
 ];

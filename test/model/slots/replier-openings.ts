@@ -139,7 +139,7 @@ export class Openings {
     // Every session of the client is at work: nothing was made, and this is kept as the result.
     if (result?.session === undefined) return;
     const { session } = result;
-    assert.ok(!this.#given.has(session), 'I9: an id is given once');
+    assert.ok(!this.#given.has(session), 'an id is given once');
     this.#given.add(session);
     this.#onMade(session, before);
     const placed = before.map((sequence, slot): Change => {

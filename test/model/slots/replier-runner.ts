@@ -243,7 +243,7 @@ export class Runner {
       !this.#openings.stray.has(name)
     ) {
       this.#count('held back');
-      return assert.equal(admission.kind, 'noise', 'I6: refusals are bounded');
+      return assert.equal(admission.kind, 'noise', 'refusals are bounded');
     }
     if (isStray) this.#openings.stray.add(name);
     this.#count(expected.kind === 'refused' ? expected.status : expected.kind);
@@ -257,9 +257,9 @@ export class Runner {
       else {
         const status = statusName(answer.reply.header?.status ?? -1);
         assert.deepEqual({ kind: 'refused', status }, expected);
-        assert.deepEqual([...world.state.leases], lease, 'I4: no lease is renewed by a refusal');
+        assert.deepEqual([...world.state.leases], lease, 'no lease is renewed by a refusal');
         if (answer.changes.length === 0)
-          assert.equal(this.#recordText(request), isLast, 'I4: a refusal moves nothing');
+          assert.equal(this.#recordText(request), isLast, 'a refusal moves nothing');
       }
       for (const step of world.settle(answer)) assert.fail(`an answer waits: ${step}`);
       return;
@@ -316,17 +316,17 @@ export class Runner {
     const place = `${header.session}.${header.slot}.${header.sequence}`;
     for (const [mark, count] of this.#expected)
       if (count === 1 && mark.startsWith(`${place}.`))
-        assert.equal(this.world.durableExecutions(mark), 1, 'I2: acknowledged means done, durably');
+        assert.equal(this.world.durableExecutions(mark), 1, 'acknowledged means done, durably');
     const isExecution = this.#current !== null;
     const under = this.#current?.slot.running?.request;
-    assert.ok(!isExecution || under !== this.#current?.request, 'I2: published when durable');
+    assert.ok(!isExecution || under !== this.#current?.request, 'published when durable');
     const text = bodyText(body);
     const first = this.#bodies.get(place);
     const slot = this.oracle.sessions.get(header.session)?.slots[header.slot];
     if (!isExecution && slot?.outcome === 'not-kept')
       return assert.equal(body.status, STATUS.RETRY_UNCACHED_REP);
     if (first === undefined) this.#bodies.set(place, text);
-    else assert.equal(text, first, 'I3: one reply for one request');
+    else assert.equal(text, first, 'one reply for one request');
   }
 
   // --- crash and checks -------------------------------------------------------------------------
@@ -342,9 +342,10 @@ export class Runner {
     this.#current = null;
     this.oracle.crash();
     this.world.restart();
-    assert.ok(this.world.life > life, 'I9: lives grow');
+    assert.ok(this.world.life > life, 'lives grow');
     for (const { slots } of this.world.state.table.sessions.values())
-      for (const { state } of slots) assert.notEqual(state, 'running', 'I8');
+      for (const { state } of slots)
+        assert.notEqual(state, 'running', 'nothing runs after recovery');
     this.#forgetEnded();
     this.#count('restarted');
   }
@@ -354,21 +355,24 @@ export class Runner {
     for (const mark of this.#marks) {
       const count = this.world.executions(mark);
       const expected = this.#expected.get(mark);
-      assert.ok(count <= 1, `I1: executed ${count} times: ${mark}`);
+      assert.ok(count <= 1, `executed ${count} times: ${mark}`);
       const isUnderWay = this.#held.some(({ request }) => mark.startsWith(markPrefix(request)));
       if (!isUnderWay && expected !== 'doubt')
-        assert.equal(count, expected ?? 0, `I1, I7: ${mark}`);
+        assert.equal(count, expected ?? 0, `executions of ${mark}`);
     }
     for (const [session, { record, slots }] of this.world.state.table.sessions) {
       const kept = slots.reduce((sum, { body }) => sum + Buffer.byteLength(body), 0);
-      assert.ok(slots.length <= LIMITS.slots, 'I6');
-      assert.ok(kept <= slots.length * record.limits.cachedReplyBytesMax, 'I6');
-      assert.ok((this.world.state.live.get(session)?.runs.size ?? 0) <= slots.length, 'I6');
+      assert.ok(slots.length <= LIMITS.slots, 'over the bound');
+      assert.ok(kept <= slots.length * record.limits.cachedReplyBytesMax, 'over the bound');
+      assert.ok(
+        (this.world.state.live.get(session)?.runs.size ?? 0) <= slots.length,
+        'over the bound',
+      );
       for (const [index, slot] of slots.entries()) {
         const key = `${session}.${index}`;
         const before = this.#sequences.get(key) ?? slot.sequence;
         const isStep = slot.sequence === before || slot.sequence === (before + 1) >>> 0;
-        assert.ok(isStep, `I5: ${before} to ${slot.sequence}`);
+        assert.ok(isStep, `sequence jumped from ${before} to ${slot.sequence}`);
         this.#sequences.set(key, slot.sequence);
         this.#compare(session, index);
       }

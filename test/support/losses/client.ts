@@ -17,8 +17,15 @@ const refused = (error: unknown): never => {
 };
 
 const cluster = await join({
-  ...{ dir: joinPath(directory, 'out/.flockstep'), output: 'out', input: 'in', create: true },
-  ...{ size: 1, rank: 0, workers: 2, maxAttempts: 9, renewIntervalMs: 0 },
+  dir: joinPath(directory, 'out/.flockstep'),
+  output: 'out',
+  input: 'in',
+  create: true,
+  size: 1,
+  rank: 0,
+  workers: 2,
+  maxAttempts: 9,
+  renewIntervalMs: 0,
   memberTtlMs: isResumed ? 2_000 : 20_000,
 }).catch(refused);
 

@@ -99,8 +99,13 @@ export class Disk {
 
   private directory(mode: number): Directory {
     const made: Directory = {
-      ...{ kind: 'directory', id: this.nodes.length, mode },
-      ...{ names: new Map(), durable: new Map(), entries: [], seemsClean: false },
+      kind: 'directory',
+      id: this.nodes.length,
+      mode,
+      names: new Map(),
+      durable: new Map(),
+      entries: [],
+      seemsClean: false,
     };
     this.nodes.push(made);
     return made;
@@ -148,8 +153,15 @@ export class Disk {
         if (this.find(change.path) !== undefined) return;
         const empty = Buffer.alloc(0);
         const file: File = {
-          ...{ kind: 'file', id: this.nodes.length, mode: change.mode, bytes: empty },
-          ...{ durable: empty, edits: [], position: 0, appends: false, isSynced: false },
+          kind: 'file',
+          id: this.nodes.length,
+          mode: change.mode,
+          bytes: empty,
+          durable: empty,
+          edits: [],
+          position: 0,
+          appends: false,
+          isSynced: false,
         };
         this.nodes.push(file);
         this.name(change.path, file);

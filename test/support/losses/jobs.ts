@@ -90,7 +90,11 @@ const run = (word: string, ...options: readonly string[]): string[] => [
 ];
 
 const job = (name: string, runs: readonly string[][], more: Partial<Job> = {}): Job => ({
-  ...{ name, runs, inputs: INPUTS, hasChildren: false, word: 'one' },
+  name,
+  runs,
+  inputs: INPUTS,
+  hasChildren: false,
+  word: 'one',
   resumed: ['--member-ttl', '2', '--masters', '1'],
   ...more,
 });

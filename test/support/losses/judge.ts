@@ -248,7 +248,8 @@ export const judge = async (job: Job, crash: Crash, directory: string): Promise<
         process.execPath,
         ...words.toSpliced(dashes < 0 ? words.length : dashes, 0, ...job.resumed),
       ],
-      ...{ cwd: directory, timeoutMs: RESUME_MS },
+      cwd: directory,
+      timeoutMs: RESUME_MS,
     });
     return resumed.status === (failedOf(job).length > 0 ? 1 : 0)
       ? await faultsIn(job, crash, directory)

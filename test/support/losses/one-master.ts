@@ -48,7 +48,9 @@ export const strikeOne = async (
     const ends = Promise.all(
       [0, 1].map((each) =>
         runProgram({
-          ...{ words: master(each), cwd: directory, timeoutMs: LIMIT_MS },
+          words: master(each),
+          cwd: directory,
+          timeoutMs: LIMIT_MS,
           environment: each === rank ? environment : {},
         }),
       ),

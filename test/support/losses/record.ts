@@ -152,7 +152,9 @@ export const recordJob = async (
     );
     const ended = await runProgram({
       words: [...tracer(log), 'sh', '-c', lines.join('\n')],
-      ...{ cwd: root, timeoutMs: RECORD_MS, environment },
+      cwd: root,
+      timeoutMs: RECORD_MS,
+      environment,
     });
     const words = (): string => readFileSync(join(root, 'words'), 'utf8');
     if (ended.status !== 0)

@@ -41,21 +41,30 @@ export const openExchangeMasters = async (
   const capacity = registerCapacityBytes(size);
   const ranks = Array.from({ length: size }, (_, rank) => rank);
   const work = {
-    ...{ idle: false, positions: [], active: 0, published: 0, failed: 0, attempts: 0 },
+    idle: false,
+    positions: [],
+    active: 0,
+    published: 0,
+    failed: 0,
+    attempts: 0,
     unbegun: 0,
     imported: false,
   };
   const owns = ranks.map(
     (rank) =>
       new OwnRegister({
-        ...{ clock, capacity, memberTtlMs: Number.POSITIVE_INFINITY },
+        clock,
+        capacity,
+        memberTtlMs: Number.POSITIVE_INFINITY,
         writer: directory.createRegister(layout.register(incarnationOf(rank)), capacity),
         onError: (error) => {
           throw error;
         },
         initial: {
           ...newFrameState({ run: 'test', rank, incarnation: incarnationOf(rank) }),
-          ...{ view: 1, lifecycle: 'running', work },
+          view: 1,
+          lifecycle: 'running',
+          work,
         },
       }),
   );
@@ -73,7 +82,13 @@ export const openExchangeMasters = async (
       ),
     );
     const context = {
-      ...{ rank, size, own, peers, directory, clock, wakeup },
+      rank,
+      size,
+      own,
+      peers,
+      directory,
+      clock,
+      wakeup,
       ...(interrupted === undefined ? {} : { interrupted }),
     };
     return { own, peers, exchange: makeExchange(context, TOKEN, clock.now() + timeoutMs) };

@@ -26,8 +26,11 @@ export const ground = (context: TestContext) => {
     more: Partial<CorpusOptions> = {},
   ) =>
     new RealCorpus({
-      ...{ epoch: EPOCH, directory: join(root, 'job'), output: join(root, 'out') },
-      ...{ input: inputSources(input, more.isNull), remark: (text) => remarks.push(text) },
+      epoch: EPOCH,
+      directory: join(root, 'job'),
+      output: join(root, 'out'),
+      input: inputSources(input, more.isNull),
+      remark: (text) => remarks.push(text),
       ...more,
     });
   return { root, inputs: join(root, 'in'), corpus, remarks };

@@ -11,7 +11,7 @@ import {
   runGeneration,
   testRandom,
   VirtualClock,
-} from './support/litmus-world.ts';
+} from './support/proof-world.ts';
 import { isLong } from '../support/long.ts';
 
 const LITMUS = layout.litmus(EPOCH);

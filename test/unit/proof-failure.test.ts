@@ -16,7 +16,7 @@ import {
   runGeneration,
   VirtualClock,
   type Outcome,
-} from './support/litmus-world.ts';
+} from './support/proof-world.ts';
 
 const failsAlike = (outcome: Outcome, masters: number): string => {
   assert.equal(outcome.results.length, masters);

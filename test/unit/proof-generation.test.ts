@@ -6,7 +6,7 @@ import { noFiles } from '../../src/protocol/proof/descriptors.ts';
 import type { ProofInput } from '../../src/protocol/proof/prove.ts';
 import { PHASE_NAMES } from '../../src/protocol/proof/rules/phases.ts';
 import { golden } from '../support/golden.ts';
-import { Disk, EPOCH, LOCK_PATH, runGeneration, VirtualClock } from './support/litmus-world.ts';
+import { Disk, EPOCH, LOCK_PATH, runGeneration, VirtualClock } from './support/proof-world.ts';
 
 test('every client holds and every master observes exclusion', async () => {
   const { results, bus, disk, clients } = await runGeneration({ masters: ['a', 'b', 'b'] });

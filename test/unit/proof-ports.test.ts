@@ -1,4 +1,4 @@
-/** The litmus on the ports that others use: the simulated ones with their faults, and real files. */
+/** The proof on the ports that others use: the simulated ones with their faults, and real files. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ import { prove, type ProofInput } from '../../src/protocol/proof/prove.ts';
 import type { ProofResult } from '../../src/protocol/proof/rules/result.ts';
 import { LOCAL_OPERATIONS } from '../../src/base/ports/identity.ts';
 import { simulate, type FaultPlan, type LockRule } from '../../src/testing/sim/index.ts';
-import { Bus, EPOCH, rootObserver } from './support/litmus-world.ts';
+import { Bus, EPOCH, rootObserver } from './support/proof-world.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { golden } from '../support/golden.ts';
 

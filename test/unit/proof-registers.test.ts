@@ -1,5 +1,5 @@
 /**
- * The litmus over real registers ends as it does over a barrier in memory: same
+ * The proof over real registers ends as it does over a barrier in memory: same
  * verdict, same text, same counts, on every master, whatever is broken on whomever.
  */
 import assert from 'node:assert/strict';
@@ -15,7 +15,7 @@ import {
   VirtualClock,
   type Faults,
   type Outcome,
-} from './support/litmus-world.ts';
+} from './support/proof-world.ts';
 
 const RANKS = [0, 1, 2];
 const TIMEOUT_MS = 30_000;
@@ -43,11 +43,16 @@ const run = async (
   const clock = new VirtualClock();
   const masters = isByRegisters
     ? await openExchangeMasters(context, clients.length, {
-        ...{ clock, wakeup: wakeupOf(clock), timeoutMs: TIMEOUT_MS },
+        clock,
+        wakeup: wakeupOf(clock),
+        timeoutMs: TIMEOUT_MS,
       })
     : [];
   return runGeneration({
-    ...{ generation: 1n, clock, timeoutMs: TIMEOUT_MS, absent },
+    generation: 1n,
+    clock,
+    timeoutMs: TIMEOUT_MS,
+    absent,
     masters: clients.map((client, rank) => ({
       client,
       ...(broken?.rank === rank ? { faults: broken.faults } : {}),
@@ -142,7 +147,9 @@ test('a lock file that was exchanged between two generations is found over regis
   const generation = async (number: bigint): Promise<readonly ProofResult[]> => {
     const masters = await openExchangeMasters(context, 3, { clock, wakeup: wakeupOf(clock) });
     const { results } = await runGeneration({
-      ...{ generation: number, clock, disk },
+      generation: number,
+      clock,
+      disk,
       masters: RANKS.map((rank) => ({
         client: `client-${rank}`,
         overrides: (input) => ({

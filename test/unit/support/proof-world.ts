@@ -1,7 +1,7 @@
 /**
- * A small world for the litmus: one disk, several clients with faults of their own, an exchange in
+ * A small world for the proof: one disk, several clients with faults of their own, an exchange in
  * memory and a clock that only moves when nothing else can. Not a file system: just enough of the
- * two ports, so that the litmus is tested by itself.
+ * two ports, so that the proof is tested by itself.
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
@@ -274,7 +274,7 @@ export class Client {
       };
     },
     createTrail: () => {
-      throw new Error('not used by the litmus');
+      throw new Error('not used by the proof');
     },
     replace: async (path, bytes) => {
       this.#operation();
@@ -293,11 +293,11 @@ export class Client {
       this.#operation();
       this.#disk.files.delete(path);
     },
-    append: () => Promise.reject(new Error('not used by the litmus')),
-    examine: () => assert.fail('not used by the litmus'),
-    move: () => Promise.reject(new Error('not used by the litmus')),
-    retire: () => Promise.reject(new Error('not used by the litmus')),
-    removeDirectory: () => Promise.reject(new Error('not used by the litmus')),
+    append: () => Promise.reject(new Error('not used by the proof')),
+    examine: () => assert.fail('not used by the proof'),
+    move: () => Promise.reject(new Error('not used by the proof')),
+    retire: () => Promise.reject(new Error('not used by the proof')),
+    removeDirectory: () => Promise.reject(new Error('not used by the proof')),
     hostPath: (path) => path,
   };
 }
