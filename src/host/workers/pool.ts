@@ -100,20 +100,30 @@ const DEFAULTS = {
   onNotice: (_kind: string, _text: string): void => {},
 };
 
-const assignMessage = (worker: number, assignment: Assignment): WorkerAssign => ({
-  schema: 'flockstep-worker-assign-v1',
-  worker,
-  item: assignment.item,
-  token: assignment.token,
-  name: assignment.name ?? null,
-  argv: [...assignment.argv],
-  ...(assignment.directory !== undefined && { directory: assignment.directory }),
-  environment: assignment.environment,
-  timeoutMs: Math.min(Math.ceil(assignment.timeoutMs), TIMEOUT_MS_MAX),
-  ...(assignment.memoryBytes !== undefined && { memoryBytes: assignment.memoryBytes }),
-  ...(assignment.reservedBytes && { reservedBytes: assignment.reservedBytes }),
-  ...(assignment.spool && { spool: assignment.spool }),
-});
+/** The fields that stay in the master. HostResources turns them into variables and arguments. */
+type MasterFields = 'cpus' | 'gpus' | 'devices';
+
+/**
+ * This compiles only if each field of `Assignment` is either copied here and listed in
+ * schemas/worker-assign.json, or is one of `MasterFields`. JSON leaves out an undefined field.
+ */
+const assignMessage = (worker: number, assignment: Assignment): WorkerAssign =>
+  ({
+    schema: 'flockstep-worker-assign-v1',
+    worker,
+    item: assignment.item,
+    token: assignment.token,
+    name: assignment.name ?? null,
+    argv: [...assignment.argv],
+    directory: assignment.directory,
+    environment: assignment.environment,
+    timeoutMs: Math.min(Math.ceil(assignment.timeoutMs), TIMEOUT_MS_MAX),
+    memoryBytes: assignment.memoryBytes,
+    reservedBytes: assignment.reservedBytes || undefined,
+    spool: assignment.spool,
+  }) satisfies {
+    [Field in 'schema' | 'worker' | Exclude<keyof Assignment, MasterFields>]: WorkerAssign[Field];
+  } as WorkerAssign;
 
 export class HostedWorkerPool implements WorkerPool {
   readonly size: number;
