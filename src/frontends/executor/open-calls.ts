@@ -16,15 +16,13 @@ import { CallHistory, type Choice } from './history.ts';
 import type { JobLine } from './job-line.ts';
 import { Outcomes, type Outcome } from './outcomes.ts';
 import type { CallRequests } from './requests.ts';
-import { PythonFiles } from '../../jobs/reader/store/python-files.ts';
+import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/store/python-files.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { invariant } from '../../base/records/assert.ts';
 import { doneItem, endedIn } from './stored-endings.ts';
 
 /** A record that stays unseen for longer than a client caches a directory was removed. */
 const UNSEEN_MS_MAX = 65_000;
-/** The outcomes of this many calls are read together. */
-export const CALLS_AT_ONCE = 256;
 
 interface OpenCall extends Pick<Choice, 'item' | 'failedToken'> {
   readonly call: Call;

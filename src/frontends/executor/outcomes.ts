@@ -1,6 +1,6 @@
 /** Reads how a call has ended. src/python/flockstep/_outcome.py describes its last line. */
 import { resolve } from 'node:path';
-import { limitTo } from '../../host/fs/sync-slots.ts';
+import { withResultSlot } from '../../host/fs/sync-slots.ts';
 import { readLastLines } from '../../host/fs/tail.ts';
 import { ResultRecords } from '../../jobs/reader/results/records.ts';
 import type { EndedItem } from '../../protocol/ledger/shard/follower.ts';
@@ -62,7 +62,6 @@ interface Reading {
 }
 
 const NO_DIFFERENCES: Differences = { inputs: [], outputs: [] };
-const withOpenFile = limitTo(64);
 
 const hasAnswer = (record: Result | null): boolean =>
   [0, RAISED, HOST_FAILED].includes(record?.exitStatus ?? -1);
@@ -188,7 +187,7 @@ export class Outcomes {
     const { sha256, bytes } = stream.file;
     const read = async (path?: string | Buffer | null): Promise<string[] | null> =>
       typeof path === 'string'
-        ? withOpenFile(() => readLastLines(resolve(this.output, path), bytes, OUTCOME_BYTES_MAX))
+        ? withResultSlot(() => readLastLines(resolve(this.output, path), bytes, OUTCOME_BYTES_MAX))
         : null;
     const published = outputLayout.file(sha256);
     // The file may move from its stage between two reads. The last search also clears a client's cache.

@@ -20,7 +20,7 @@ export interface FoundEnding {
 }
 
 /** Searching the endings for more texts than this costs more than parsing them. */
-const MENTIONS_MAX = 32;
+export const MENTIONS_MAX = 32;
 
 /** Yields newer segments first, and some endings perhaps twice. */
 export function* searchEnded(

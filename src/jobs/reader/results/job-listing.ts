@@ -25,6 +25,7 @@ import { Listing, ListingBuilder } from './listing.ts';
 import { mayHaveNamesakes } from './namesakes.ts';
 import { endedResult, resultOf, ResultRows } from './rows.ts';
 import { outlineOf, readStoredListing, storeListing } from './stored-listing.ts';
+import { MENTIONS_MAX } from '../../../protocol/ledger/ended-items.ts';
 
 type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
 
@@ -49,8 +50,6 @@ export interface ListOptions extends ResultsPlace, Omit<ResultsOptions, keyof Re
 
 /** The ledger of a smaller job is read in a second or two. */
 export const STORED_ROWS_MIN = 20_000;
-/** Searching the endings for more names than this costs more than parsing them. */
-const MENTIONS_MAX = 32;
 
 /** The hosts of the live masters, by incarnation. */
 const liveHosts = async (job: JobReader): Promise<ReadonlyMap<string, string>> => {

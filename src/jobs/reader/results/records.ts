@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { openForReading } from '../../../host/fs/open.ts';
 import { readWholeFile } from '../../../host/fs/read.ts';
-import { limitTo } from '../../../host/fs/sync-slots.ts';
+import { withResultSlot } from '../../../host/fs/sync-slots.ts';
 import type { EndedItem } from '../../../protocol/ledger/shard/follower.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { isFlockstepError } from '../../../base/records/errors.ts';
@@ -21,8 +21,6 @@ import type { ItemResult } from './item-result.ts';
 type Output = TableFiles & Pick<SharedDirectory, 'examine' | 'hostPath'>;
 type Status = EndedItem['status'];
 type Attempt = Pick<EndedItem, 'epoch' | 'item' | 'token'>;
-
-const withOpenFile = limitTo(64);
 
 const orNull = (error: unknown): null => {
   if (isFlockstepError(error)) return null;
@@ -139,7 +137,7 @@ export class ResultRecords {
 
   async #readFile(attempt: Attempt, file: string): Promise<Result | null> {
     const path = this.#output.hostPath(file);
-    const record = resultIn(await withOpenFile(() => readWholeFile(path, RESULT_BYTES_MAX)));
+    const record = resultIn(await withResultSlot(() => readWholeFile(path, RESULT_BYTES_MAX)));
     return isOf(attempt, record) ? record : null;
   }
 

@@ -10,7 +10,7 @@ import { hashFile } from '../../../host/fs/content.ts';
 import { existsNow, freshInputStatus } from '../../../host/fs/file-stamp.ts';
 import { pooledInputCalls } from '../../../host/fs/input-calls.ts';
 import { yieldIfDue } from '../../../host/fs/listing.ts';
-import { limitTo } from '../../../host/fs/sync-slots.ts';
+import { withInputSlot } from '../../../host/fs/sync-slots.ts';
 import { namedFileOf } from '../../../host/inputs/named-files.ts';
 import {
   filesExcept,
@@ -37,7 +37,8 @@ import { ResultRecords } from '../results/records.ts';
 const COMPARISONS_REMEMBERED = 4096;
 /** Small files are written within one tick of the clock, so two of them can have one stamp. */
 const ALWAYS_READ_BYTES = 64 * 1024;
-const CALLS_AT_ONCE = 256;
+/** The outcomes and files of this many calls are read together. */
+export const CALLS_AT_ONCE = 256;
 const INPUTS = ['files', 'listed', 'links', 'directories'] as const;
 const OUTPUTS = ['written', 'filled'] as const;
 
@@ -132,8 +133,6 @@ const COMPARE = {
   listed: compareFolder,
   links: compareLink,
 };
-
-const withOpenFile = limitTo(64);
 
 const remembered = <T>(known: Map<string, T>, key: string, find: () => T): T => {
   const value = known.get(key) ?? find();
@@ -237,9 +236,9 @@ export class PythonFiles {
   private compare(kind: Kind, path: string, file: UsedFile): Promise<Comparison> {
     return remembered(this.compared, `${kind} ${file[1]} ${file[3]} ${path}`, async () => {
       if (kind !== 'directories' && kind !== 'filled')
-        return withOpenFile(() => COMPARE[kind](path, file));
+        return withInputSlot(() => COMPARE[kind](path, file));
       const look = (): Promise<PathState | null> =>
-        withOpenFile(() => stateAt(path, freshInputStatus));
+        withInputSlot(() => stateAt(path, freshInputStatus));
       return compareDirectory(await remembered(this.directories, path, look), file);
     });
   }
