@@ -130,12 +130,13 @@ test(
 );
 
 /** Code blocks of the pages that are about programs. */
-const examples = ['how-to/typescript.md', 'reference/calls.md', 'how-to/map.md'].flatMap((page) =>
-  [
-    ...readFileSync(join(repository, 'docs', page), 'utf8').matchAll(
-      /```ts\n(import [\s\S]*?)```/g,
-    ),
-  ].map((match) => match[1] ?? ''),
+const examples = ['how-to/typescript.md', 'how-to/without-mpi.md', 'reference/calls.md'].flatMap(
+  (page) =>
+    [
+      ...readFileSync(join(repository, 'docs', page), 'utf8').matchAll(
+        /```ts\n(import [\s\S]*?)```/g,
+      ),
+    ].map((match) => match[1] ?? ''),
 );
 
 /** A project's own compiler, as strict as it gets. */
@@ -182,13 +183,12 @@ test(
     );
     const said = whole.map((index) => run(project, process.execPath, `built/example${index}.js`));
     const expected = [
-      /^0 1 of 1 done$/,
-      /^one done 0 \d+ results\//,
+      /^8 16 111$/,
       /^the job is over, status 0$/,
+      /^one done 0$/,
       /^ticket 1$/,
       // A job of one item may end before the call is answered.
-      /first: 0|refused|unknown/,
-      /^8 16 111$/,
+      /hello|refused|unknown/,
     ];
     assert.equal(said.length, expected.length);
     for (const [index, pattern] of expected.entries())

@@ -36,7 +36,7 @@ const run = async <T>(directory: string, program: (member: Cluster) => Promise<T
 const LIBRARY = JSON.stringify(join(repository, 'dist/library/index.js'));
 
 test('the program of the how-to prints what the page shows', (t) => {
-  const page = readFileSync(join(repository, 'docs/how-to/map.md'), 'utf8');
+  const page = readFileSync(join(repository, 'docs/how-to/typescript.md'), 'utf8');
   const [, program = '', shown] = /```ts\n([^]*?)```[^]*?```text\n([^]*?)```/.exec(page) ?? [];
   const cwd = temporaryDirectory(t);
   const text = program.replace("'flockstep'", LIBRARY).replaceAll('/shared/', `${cwd}/`);

@@ -129,7 +129,7 @@ test('P-41 each client holds a lock whose file it has not made, and the next one
   }
 });
 
-test('P-49 of more than 64 clients a part holds in each renewal, each once in a few', () => {
+test('P-87 of more than 64 clients a part holds in each renewal, each once in a few', () => {
   for (const [clients, parts] of [
     [64, 1],
     [65, 2],

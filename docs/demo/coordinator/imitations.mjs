@@ -20,7 +20,7 @@ const replacing = (port, members) =>
     },
   });
 
-/** Seals a frame as docs/reference/file-formats.md describes, and pads it to a register's line. */
+/** Seals a frame as docs/internals/storage.md describes, and pads it to a register's line. */
 const lineOf = (frame, capacity) => {
   const digest = createHash('sha256')
     .update(`flockstep-envelope-v1\0${JSON.stringify(frame)}`)
