@@ -235,12 +235,11 @@ test('large files of the earlier job', async (context) => {
   const clones = !fails('cp --reflink=always stamp clone', shell.path);
   const isShared = clones ? ':' : '[ $(stat -c %h {}/big) = 2 ] || exit';
 
-  const isProtected = clones || (isRoot && !fails('unshare --mount true'));
   await context.test(
-    'are not copied, and a clone or a mount withstands chmod',
-    { skip: !isProtected && 'needs clones, or a root that may mount' },
+    'withstand chmod, because a command gets a clone, or as root a copy',
+    { skip: !clones && !isRoot && 'needs clones, or root' },
     async () => {
-      const script = `${isShared}; chmod u+w {}/big; echo no | tee {}/big {}/small; touch {}/index`;
+      const script = 'chmod u+w {}/big && echo no | tee {}/big {}/small && touch {}/index';
       await shell.expect(0, 'run --from a --output b', script);
       assert.ok(
         !fails(

@@ -158,8 +158,6 @@ export type LaidOut =
       readonly files?: readonly string[];
       /** The path for each name of `--with`. */
       readonly shared?: Readonly<Record<string, string>>;
-      /** Words that must precede the command. */
-      readonly prefix: readonly string[];
       /** Call this after the command. Resolves to the cause of a failure: a changed or cut input. */
       readonly findDamage: () => Promise<string | null>;
     }

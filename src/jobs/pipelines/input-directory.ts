@@ -26,7 +26,7 @@ import { CutStreams, isPlaceholder } from './cut-streams.ts';
 import { DamageCheck, FileHistories } from './damage.ts';
 import { InputTree } from './input-tree.ts';
 import { labelsOf, type Member, type References } from './items.ts';
-import { clone, LinkedFiles } from './large-files.ts';
+import { clone, linkReadOnly } from './large-files.ts';
 import { readList, type ListPlace } from './lists.ts';
 import { layoutOf, type LinkTargets } from './output.ts';
 import { goneError, type EarlierJob, type Step } from './step.ts';
@@ -65,7 +65,6 @@ type Made =
 
 interface Destination {
   readonly tree: InputTree;
-  readonly links: LinkedFiles;
   readonly damage: DamageCheck;
   readonly cut: CutStreams;
   readonly files: string[];
@@ -92,7 +91,7 @@ const putFile = async (
   target: Buffer,
   file: Content & { readonly size: number },
   label: string,
-  { tree, links, damage }: Destination,
+  { tree, damage }: Destination,
 ): Promise<void> => {
   if ('bytes' in file) return tree.write(target, file.bytes);
   if ('target' in file) return tree.calls.symlink(bytesOfText(file.target), target);
@@ -112,7 +111,7 @@ const putFile = async (
       const { mode } = await stat(path);
       // Equal contents are stored once, with the mode of the first.
       const lacksMode = ((attributes?.mode ?? 0) & ~mode & 0o100) !== 0;
-      if (!lacksMode && (await links.link(path, target, mode)))
+      if (!lacksMode && (await linkReadOnly(path, target, mode)))
         return damage.afterLink(path, label);
       refuseIf(await damage.beforeCopy(path));
       await copyInput(path, target);
@@ -160,7 +159,6 @@ export class InputDirectories {
     await removeGradually(path);
     const target: Destination = {
       tree: new InputTree(dirname(path)),
-      links: new LinkedFiles(path),
       damage: new DamageCheck(this.histories),
       cut: new CutStreams(),
       files: [],
@@ -185,7 +183,6 @@ export class InputDirectories {
     return {
       path,
       files: target.files,
-      prefix: target.links.prefix,
       findDamage,
       findCutRead: () => target.cut.findRead(),
     };

@@ -72,7 +72,7 @@ export const allEntries = async (scan: AsyncIterable<ScanEntry>): Promise<ScanEn
   return entries;
 };
 
-const NOTHING_SHARED: LaidOut = { prefix: [], findDamage: () => Promise.resolve(null) };
+const NOTHING_SHARED: LaidOut = { findDamage: () => Promise.resolve(null) };
 
 type Scan = (share: ScanShare) => AsyncIterable<ScanEntry>;
 
@@ -190,7 +190,6 @@ class StepInJob implements EnteredStep {
     return {
       ...shared,
       ...own,
-      prefix: [...shared.prefix, ...own.prefix],
       findDamage: async () => (await own.findDamage()) ?? shared.findDamage(),
     };
   }

@@ -19,7 +19,6 @@ import type { WorkContext } from './context.ts';
 export type AssignmentBuilder = (
   lease: Lease,
   input: Pick<CommandValues, 'path' | 'shared'> & {
-    readonly prefix?: readonly string[];
     readonly copy?: string;
   },
   out: string | null,
@@ -32,7 +31,7 @@ export const assignmentBuilder = (
   const namesFile = versions?.port.namesFile ?? ((): boolean => false);
   const expand = commandExpander(options, namesFile);
   const { outputBytesMax: bytesMax, here = '.' } = options;
-  return (lease, { path, copy, prefix, shared }, out) => {
+  return (lease, { path, copy, shared }, out) => {
     const scratch = pool.scratch?.() ?? null;
     const values = {
       path: copy ?? path,
@@ -60,7 +59,7 @@ export const assignmentBuilder = (
       item: lease.item,
       token: lease.token,
       name: lease.name,
-      argv: prefix?.concat(expansion.argv) ?? expansion.argv,
+      argv: expansion.argv,
       ...(workdir !== null && { directory: workdir }),
       environment,
       timeoutMs,

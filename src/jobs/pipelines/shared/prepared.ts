@@ -26,7 +26,6 @@ const PAUSE_PER_LOOK = 9;
 interface Prepared {
   readonly name: string;
   readonly path: string;
-  readonly prefix: readonly string[];
   /** Resolves to the cause of a failure. */
   readonly look: () => Promise<string | null>;
 }
@@ -63,7 +62,6 @@ export class PreparedShared {
         throw new Refusal('the item was added with another --with');
       return {
         shared: Object.fromEntries(all.map(({ name, path }) => [name, path])),
-        prefix: all.flatMap(({ prefix }) => prefix),
         findDamage: () => (this.nextLook ??= this.lookWhenDue(all)),
       };
     } catch (error) {
@@ -135,7 +133,7 @@ export class PreparedShared {
       const file = escapeRawBytes(join(given, changed));
       return `${file} (${withText(name)}) has changed since the run began; run the line again with --rerun changed`;
     };
-    return { name, path, prefix: [], look };
+    return { name, path, look };
   }
 
   private async ofJob(name: string, job: EarlierJob, list: string): Promise<Prepared> {
@@ -156,6 +154,6 @@ export class PreparedShared {
         (await made.findDamage()) ?? `${file} was changed, but all items share it; work on a copy`
       );
     };
-    return { name, path, prefix: made.prefix, look };
+    return { name, path, look };
   }
 }
