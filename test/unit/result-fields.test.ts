@@ -1,11 +1,18 @@
 /** The fields of a last line that is a JSON object, and their columns in `results` and the report. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { columnsOf } from '../../src/frontends/cli/commands/results-columns.ts';
-import { csvText, jsonLines, linesText } from '../../src/frontends/cli/commands/results-text.ts';
+import { columnsOf, readingFor } from '../../src/frontends/cli/commands/results-columns.ts';
+import {
+  csvText,
+  jsonLines,
+  linesText,
+  tableText,
+} from '../../src/frontends/cli/commands/results-text.ts';
 import { fieldNamesOf, fieldsOf } from '../../src/jobs/reader/results/fields.ts';
 import type { ItemResult } from '../../src/jobs/reader/results/item-result.ts';
 import { NOT_MEASURED } from '../../src/jobs/reader/results/measures.ts';
+import { ITEM_HEADINGS } from '../../src/display/html/data.ts';
+import { BUILT_IN_COLUMNS } from '../../src/display/text/result-columns.ts';
 import { reportData } from '../support/report-data.ts';
 import { EVERYTHING, Selection } from '../../src/display/html/selection.ts';
 
@@ -48,6 +55,16 @@ const columns = (results: readonly ItemResult[], wanted: string, hasAllFields = 
     recordOf: () => null,
     fieldNames: fieldNamesOf(results),
   });
+const REPORT = {
+  madeAt: 2,
+  place: 'out',
+  state: 'finished',
+  events: () => [],
+  commands: [],
+  machines: [],
+  proof: '',
+  attempts: [],
+} as const;
 const texts = (line: string): string[] => fieldsOf(line).map(({ name, text }) => `${name}=${text}`);
 
 test('a measured column has its unit in data, words in the table, and is empty if unknown', () => {
@@ -127,6 +144,73 @@ test('any key is a column, apart from our columns and the parameters', () => {
   assert.throws(() => columns(results, 'toString'), { code: 'E_USAGE' });
 });
 
+/** Scripts written against the releases rely on these. No other column may take a user's name. */
+const KEPT_NAMES =
+  'input # status exit signal duration attempts host worker start last reason out item path'.split(
+    ' ',
+  );
+
+test('a parameter or field has its plain name, unless that is one of the first columns', () => {
+  for (const { name } of BUILT_IN_COLUMNS) {
+    const cellsOf = (row: ItemResult, wanted: string): string[] =>
+      [...linesText([row], columns([row], wanted))].join('').trimEnd().split('\t');
+    const [ours] = cellsOf(result(''), name);
+    const plain = KEPT_NAMES.includes(name) ? ours : 'mine';
+    const withField = result(JSON.stringify({ [name]: 'mine' }));
+    assert.deepEqual(cellsOf(withField, `${name},.${name},(${name})`), [plain, 'mine', ours], name);
+    assert.equal(readingFor(name).fields, !KEPT_NAMES.includes(name), name);
+    // The position of an item is itself a parameter.
+    if (name === '#') continue;
+    const withParameter = result('', [{ name, value: 'mine' }]);
+    assert.deepEqual(cellsOf(withParameter, `${name},{${name}},(${name})`), [plain, 'mine', ours]);
+  }
+});
+
+test('every format shows all parameters and fields under headings of their own, whatever their names', () => {
+  for (const name of [...BUILT_IN_COLUMNS.map((column) => column.name), ...ITEM_HEADINGS]) {
+    const spellings = [name, `(${name})`, `{${name}}`, `.${name}`].filter((each) => each !== '#');
+    const parameters = spellings.map((each, at) => ({ name: each, value: `parameter${at}` }));
+    const fields = spellings.map((each, at) => [each, `field${at}`] as const);
+    const values = [...parameters.map(({ value }) => value), ...fields.map(([, text]) => text)];
+    const rows = [result(JSON.stringify(Object.fromEntries(fields)), parameters)];
+    const request = { wanted: undefined, hasAllFields: true, recordOf: () => null };
+    const all = columnsOf(rows, { ...request, isForPeople: false, fieldNames: fieldNamesOf(rows) });
+    const headings = all.map((column) => column.name);
+    assert.equal(new Set(headings).size, all.length, name);
+    const named = columns(rows, headings.join(','));
+    assert.deepEqual([...jsonLines(rows, named)], [...jsonLines(rows, all)], name);
+    const terminal = { width: 2000, colour: false };
+    for (const lines of [csvText(rows, all), jsonLines(rows, all), tableText(rows, all, terminal)])
+      assert.deepEqual([...lines].at(-1)?.match(/(parameter|field)\d/g), values, name);
+
+    const report = reportData({ ...REPORT, results: rows }).parameters;
+    assert.deepEqual(
+      report.flatMap((column) => column.values),
+      values,
+      name,
+    );
+    const titles = [...ITEM_HEADINGS, ...report.map((column) => column.name)];
+    assert.equal(new Set(titles).size, titles.length, name);
+  }
+});
+
+test('a terminal has further columns only if some row gives a reason', () => {
+  const headings = (...rows: Partial<ItemResult>[]): string => {
+    const terminalRows = rows.map((row) => ({ ...result(''), ...row }));
+    const request = { wanted: undefined, isForPeople: true, recordOf: () => null, terminalRows };
+    return columnsOf(terminalRows, request)
+      .map(({ name }) => name)
+      .join(' ');
+  };
+  const usual = 'input status exit duration last';
+  assert.equal(headings({ cpuMs: 49, timeoutMs: 1 }, { timeoutMs: 2, cause: 'exit' }), usual);
+  assert.equal(headings({}, { current: false }), 'input status current exit duration last');
+  assert.equal(headings({}, { cpuMs: 50 }), `${usual} cpu-time peak-memory`);
+  assert.equal(headings({ cause: 'memory' }), `${usual} cause memory-per-item`);
+  assert.equal(headings({ attempts: 2, timeoutMs: 1 }, { timeoutMs: 2 }), `${usual} timeout`);
+  assert.equal(headings({ state: 'lost' }), `${usual} state state-reason`);
+});
+
 test('CSV guards formulas in values and headings, never negative numbers, and nothing if raw', () => {
   const results = [result('{"=h":"-O2","a":-1.50e-3,"b":"-5.","c":-Infinity,"d":"-1-1"}')];
   const csv = (isRaw: boolean): string =>
@@ -142,17 +226,7 @@ test('CSV keeps the -nan of printf as it is', () => {
 
 test('the report has a column for each field, which sorts by value', () => {
   const lines = ['{"v":0.5,"host":"<b>"}', '{"v":0.25}', 'text', '{"v":-3}', '{"v":1e-3}'];
-  const data = reportData({
-    madeAt: 2,
-    place: 'out',
-    state: 'finished',
-    events: () => [],
-    commands: [],
-    machines: [],
-    proof: '',
-    attempts: [],
-    results: lines.map((line) => result(line)),
-  });
+  const data = reportData({ ...REPORT, results: lines.map((line) => result(line)) });
   assert.deepEqual(data.parameters[1], {
     name: '.host',
     values: ['<b>'],

@@ -10,7 +10,7 @@ import type { Campaign } from '../../base/records/exploration/entry.ts';
 import { findingsText, limitTexts, shownTitle } from '../text/campaign.ts';
 import { plural, printable, shellWords } from '../../base/strings/words.ts';
 import { countText } from './headline.ts';
-import { momentText, zoneText } from './time.ts';
+import { momentText, zoneText } from '../text/time.ts';
 
 /** These bound the size of the page, which people send by mail. */
 export const BUGS_SHOWN = 200;

@@ -4,7 +4,15 @@ import { beginningOf } from '../../base/strings/numbers.ts';
 import { itemWord } from '../../base/strings/words.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { causeOf } from './causes.ts';
-import type { AttemptColumns, Cause, ItemColumns, Parameter, ReportData } from './data.ts';
+import { headingsOf } from '../text/headings.ts';
+import {
+  ITEM_HEADINGS,
+  type AttemptColumns,
+  type Cause,
+  type ItemColumns,
+  type Parameter,
+  type ReportData,
+} from './data.ts';
 import { PackedList, type Packed } from './packed-list.ts';
 
 /** An attempt after which the item was tried again. */
@@ -46,8 +54,6 @@ const LINES_CHARACTERS = 4_000_000;
 const CAUSES_MAX = 200;
 const PARAMETERS_MAX = 8;
 const FIELDS_MAX = 24;
-/** The other headings of the table of items (page/items.ts). */
-const HEADINGS = ['item', 'status', 'exit', 'took', 'tries', 'host', 'began', 'last line'];
 
 const REMEMBERED_TEXTS_MAX = 100_000;
 
@@ -155,9 +161,8 @@ class NamedColumns {
     }
   }
 
-  /** As in `results`, a field with another column's name gets a leading dot. */
   all(count: number): Packed<Parameter>[] {
-    const taken = new Set([...HEADINGS, ...this.parameters.keys()]);
+    const headings = headingsOf(ITEM_HEADINGS, this.parameters.keys(), this.fields.keys());
     // The fields share one budget, which the first of them use first.
     const store = budgeted('…');
     const fields = [...this.fields].map(([name, column]) => {
@@ -166,11 +171,10 @@ class NamedColumns {
       const value = column.value
         .padTo(count, -1)
         .map((at) => (at < 0 ? at : store(words, texts[at] ?? '')));
-      const heading = taken.has(name) || /^$|^\./.test(name) ? `.${name}` : name;
-      return { name: shortLine(heading), values: words.list, value };
+      return { name: shortLine(headings.fields.get(name) ?? name), values: words.list, value };
     });
     const parameters = [...this.parameters].map(([name, { words, value }]) => ({
-      name,
+      name: headings.parameters.get(name) ?? name,
       values: words.list,
       value: value.padTo(count, -1),
     }));

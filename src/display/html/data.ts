@@ -100,3 +100,17 @@ export interface ReportData {
   /** The number of open bugs, if the job explores. */
   readonly bugs?: number;
 }
+
+/** The headings of the table of items. The page can use no other, so none is also a parameter's or field's. */
+export const ITEM_HEADINGS = [
+  'item',
+  'status',
+  'exit',
+  'took',
+  'tries',
+  'host',
+  'began',
+  'last line',
+  'cpu time',
+  'peak memory',
+] as const;

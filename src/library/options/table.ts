@@ -2,6 +2,7 @@
  * The command table. Parsing, help, docs/reference/cli.md, the manual page and shell completion are all
  * generated from it and from the flag table, so they cannot disagree.
  */
+import { COLUMNS_HELP } from '../../display/text/result-columns.ts';
 import { FLAGS, JOB_FLAGS, type FlagName } from './flags.ts';
 
 /** A text that several commands share. Help prints it with each; the reference prints it once. */
@@ -612,26 +613,16 @@ export const COMMANDS: readonly CommandSpec[] = [
       last, and with - for an empty value. The command works while the job runs. If .flockstep was
       removed, it reads results/ and failures/ alone.
 
-      --columns chooses among: input, # (position), status, exit, signal, duration (seconds),
-      attempts, host, worker, start, last (last line of output; of standard error after a failure),
-      reason (why the item failed), out (the files left in {out}), item (its id), path, current
-      (whether the last run with input options named the item), origin (input directory and path),
-      cpu-time (seconds), peak-memory (bytes), cause (how the last attempt failed: exit, signal,
-      timeout or memory), and what that attempt had: memory-per-item (bytes) and timeout (seconds).
-      Each parameter of the items is a column too: 1, 2 and so on for values, or the column names of --table.
+      --columns chooses among: ${COLUMNS_HELP}. A table, CSV and JSON lines have state and
+      state-reason if any item is not up to date.
 
-      The column state says whether a done item is up-to-date, outdated, lost or freed, and
-      state-reason says why. A table, CSV and JSON lines have both if any item is not up to date.
+      Each parameter of the items is a column too: 1, 2 and so on for values, or the column names of
+      --table. So is each field, if the last line of a command’s standard output is a JSON object of
+      up to 1 MiB. After {"loss":1,"stats":{"time":2}}, the fields are called loss and stats.time.
 
-      A parameter may have the name of a built-in column. If your table has a column called status,
-      \`--columns status\` is still the item’s status, and \`--columns {status}\` is your value. For
-      current, origin and the columns after them it is the other way round: \`origin\` is your value,
-      and \`(origin)\` is the built-in column.
-
-      If the last line of a command’s standard output is a JSON object of up to 1 MiB, its fields
-      are columns too. After {"loss":1,"stats":{"time":2}}, they are called loss and stats.time. If
-      another column already has a field’s name, put a dot before it: \`.status\` is the field
-      status.
+      If names collide, \`{name}\` is your parameter, \`.name\` is your field, and \`(name)\` is the
+      built-in column. The plain name means the built-in column for those from input to path, and
+      your parameter or field for all others.
 
       With --csv, text that begins with =, +, -, @, a tab or a carriage return gets an apostrophe
       before it, because a spreadsheet would run it as a formula. Negative numbers get none. --raw

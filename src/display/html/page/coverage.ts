@@ -7,7 +7,7 @@ import { countText } from '../headline.ts';
 import { asTable, el, section } from './dom.ts';
 import { series, countOptions } from './progress.ts';
 import { chartPlace, type TimeCharts } from './time-charts.ts';
-import { momentText } from '../time.ts';
+import { momentText } from '../../text/time.ts';
 
 const ROWS = 10;
 

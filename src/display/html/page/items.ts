@@ -4,11 +4,11 @@
  */
 import { shortNumber } from '../../../base/strings/numbers.ts';
 import { printable, shellWords, sizeText } from '../../../base/strings/words.ts';
-import type { ReportData } from '../data.ts';
+import type { ITEM_HEADINGS, ReportData } from '../data.ts';
 import { countText } from '../headline.ts';
 import { EVERYTHING, Selection, type Filter, type Order, type SortKey } from '../selection.ts';
 import { button, el, section, type Child } from './dom.ts';
-import { momentText, timeText } from '../time.ts';
+import { momentText, timeText } from '../../text/time.ts';
 
 const ROW_PX = 28;
 /** A horizontal scroll bar must not hide the last row. */
@@ -48,7 +48,12 @@ const columnsOf = (data: ReportData): Column[] => {
     const line = known(items.line, item, (place) => lines[place] ?? '');
     return line === '' ? known(items.cause, item, (place) => causes[place]?.text ?? '') : line;
   };
-  const column = (title: string, key: SortKey | null, className: string, text: Column['text']) => ({
+  const column = (
+    title: (typeof ITEM_HEADINGS)[number],
+    key: SortKey | null,
+    className: string,
+    text: Column['text'],
+  ) => ({
     title,
     key,
     className,
@@ -65,11 +70,12 @@ const columnsOf = (data: ReportData): Column[] => {
   return [
     column('item', 'names', 'name', (item) => items.names[item] ?? ''),
     column('status', 'status', 'status', (item) => STATUS[items.status[item] ?? ''] ?? ''),
-    ...data.parameters.map(({ name, values, value }, parameter) =>
-      column(name, { parameter }, 'value minor', (item) =>
-        known(value, item, (place) => values[place] ?? ''),
-      ),
-    ),
+    ...data.parameters.map(({ name, values, value }, parameter): Column => ({
+      title: name,
+      key: { parameter },
+      className: 'value minor',
+      text: (item) => known(value, item, (place) => values[place] ?? ''),
+    })),
     column('exit', 'outcome', 'exit minor', (item) =>
       known(items.outcome, item, (place) => outcomes[place] ?? ''),
     ),

@@ -8,7 +8,7 @@ import { bar, button, el, longTable, section, table, type Child, type TableColum
 import { ItemTable } from './items.ts';
 import { progressSection } from './progress.ts';
 import { TimeCharts } from './time-charts.ts';
-import { momentText, timeText, zoneText } from '../time.ts';
+import { momentText, timeText, zoneText } from '../../text/time.ts';
 import { timelineSection } from './timeline.ts';
 
 const unpacked = async (packed: string): Promise<ReportData> => {

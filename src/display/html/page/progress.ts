@@ -13,7 +13,7 @@ import {
   type TimeCharts,
   type TimeChart,
 } from './time-charts.ts';
-import { momentText } from '../time.ts';
+import { momentText } from '../../text/time.ts';
 
 const STEPS = 400;
 const ROWS = 10;

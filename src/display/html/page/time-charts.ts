@@ -4,7 +4,7 @@
  */
 import uPlot from 'uplot';
 import { el } from './dom.ts';
-import { clockText, dayText, momentText } from '../time.ts';
+import { clockText, dayText, momentText } from '../../text/time.ts';
 
 const DAY_S = 86_400;
 export const TIME_AXIS_PX = 38;

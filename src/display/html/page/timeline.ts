@@ -16,7 +16,7 @@ import {
   type TimeChart,
   type TimeCharts,
 } from './time-charts.ts';
-import { momentText, timeText } from '../time.ts';
+import { momentText, timeText } from '../../text/time.ts';
 
 const HEIGHT = 640;
 const LANE_MAX = 12;

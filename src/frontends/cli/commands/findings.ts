@@ -10,7 +10,7 @@ import { splitType } from '../../../base/records/exploration/bugs.ts';
 import { NO_TOTALS } from '../../../base/records/exploration/entry.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import type { Findings } from '../../../base/records/generated/findings.ts';
-import { momentText } from '../../../display/html/time.ts';
+import { momentText } from '../../../display/text/time.ts';
 import {
   detailText,
   idCharactersOf,

@@ -8,7 +8,7 @@ import { openJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { FlockstepError, refuseUsage } from '../../../base/records/errors.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { type Column } from './results-columns.ts';
-import { momentText } from '../../../display/html/time.ts';
+import { momentText } from '../../../display/text/time.ts';
 
 const FLAGS_OF_ITEMS = ['failed', 'done', 'current', 'all', 'fields', 'export'] as const;
 const DEFAULT_COLUMNS = ['kind', 'signal', 'parent', 'found', 'fixed', 'path'];

@@ -4,11 +4,16 @@ import { inertJson, jsonText, paint } from '../../../display/text/format.ts';
 import { printable } from '../../../base/strings/words.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { NOT_ASCII } from '../../../jobs/reader/results/samples.ts';
-import { plainOf, type Cell, type Column } from './results-columns.ts';
+import type { Cell } from '../../../display/text/result-columns.ts';
+import type { Column } from './results-columns.ts';
 
 export type TableRow = Partial<Pick<ItemResult, 'status' | 'reason'>> & { readonly item: string };
 
 const GAP = '  ';
+
+const plainOf = (cell: Cell): string | number | null =>
+  typeof cell === 'object' && cell !== null ? cell.text : cell;
+
 const shownIn = <Row>({ shown, value }: Column<Row>, result: Row): string =>
   printable(shown?.(result) ?? String(plainOf(value(result)) ?? ''));
 

@@ -25,7 +25,7 @@ import { namedPlace } from '../place.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { hasUnlisted, whyItemsLack } from '../../run/export-leftovers.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../../jobs/reader/results/fields.ts';
-import { columnsOf, mayNameField, terminalTraitsOf, type Column } from './results-columns.ts';
+import { builtInNamed, columnsOf, readingFor, type Column } from './results-columns.ts';
 import { ResultRecords } from '../../../jobs/reader/results/records.ts';
 import { csvText, jsonLines, linesText, tableText, type TableRow } from './results-text.ts';
 import { streams } from '../../terminal/streams.ts';
@@ -170,14 +170,16 @@ const printRows = async <Row extends TableRow>(
 const warnOfUnreadFields = (
   found: Chosen,
   records: ResultRecords,
+  fieldNames: readonly string[],
   { fields = false, columns }: Parsed['values'],
 ): void => {
   const first = found.samples.find(hasUnreadFields);
   if (first === undefined) return;
-  const isField = (column: string): boolean =>
-    mayNameField(column) &&
-    !['state', 'state-reason'].includes(column) &&
-    !first.parameters.some(({ name }) => column === name || column === `{${name}}`);
+  const isField = (word: string): boolean => {
+    if (first.parameters.some(({ name }) => word === name || word === `{${name}}`)) return false;
+    const builtIn = builtInNamed(word);
+    return builtIn === undefined || (builtIn.keepsName !== true && fieldNames.includes(word));
+  };
   if (!fields && columns?.split(',').some(isField) !== true) return;
   const isMissing = first.path !== null && records.of(first) === null;
   printWarning(
@@ -225,34 +227,29 @@ export const results = async (parsed: Parsed): Promise<number> => {
     };
     return Math.max(await exportResults(values.export, ended.rows, source), hasGap ? 1 : 0);
   }
-  const readsFields = fields || mayNameField(wanted);
+  const reading = readingFor(wanted);
   const listing = await list({
     ...place,
     unfinished: values.all === true,
     failedOnly: values.failed === true && values.done !== true,
-    lastLines: readsFields || wanted === undefined || wanted.split(',').includes('last'),
-    fields: readsFields,
+    lastLines: fields || reading.lastLines,
+    fields: fields || reading.fields,
   });
   warnOfUnrecorded(listing, parsed);
   const found = await withStates(choose(listing, values), job, { output, listing });
-  const isTerminal = streams.stdout.isTTY;
-  const isForPeople = !csv && !jsonl;
-  warnOfUnreadFields(found, records, values);
-  const samples =
-    isTerminal && isForPeople
-      ? samplesOf(withProgress('sorting', found.rows), terminalTraitsOf)
-      : found.samples;
-  const columns = columnsOf(samples, {
+  const fieldNames = fieldNamesOf(listing.samples());
+  warnOfUnreadFields(found, records, fieldNames, values);
+  const columns = columnsOf(found.samples, {
     wanted,
-    isForPeople,
-    isTerminal,
+    isForPeople: !csv && !jsonl,
+    ...(streams.stdout.isTTY && { terminalRows: withProgress('sorting', found.rows) }),
     recordOf: (result) => records.of(result),
-    fieldNames: fieldNamesOf(listing.samples()),
+    fieldNames,
     hasAllFields: fields,
   });
-  // The samples say nothing about the names in {out}, which only the records have.
-  const showsFiles = columns.some(({ name }) => name === 'out');
-  await printRows(showsFiles ? { rows: found.rows } : found, columns, values);
+  // The samples say nothing about texts that only the records have.
+  const readsRecords = columns.some(({ reads }) => reads === 'record');
+  await printRows(readsRecords ? { rows: found.rows } : found, columns, values);
   await noteOutside(found);
   for (const state of ['outdated', 'lost'] as const) await noteState(found, state, job);
   if (queued !== null) await noteQueued(queued, values.all === true ? found : null);
