@@ -11,7 +11,7 @@ export interface Topic {
   readonly subject?: string;
   readonly title: string;
   readonly paragraphs: readonly string[];
-  /** Replaces the paragraphs in docs/reference/cli.md, which can link to a page that says more. */
+  /** If another page of the manual covers the topic, cli.md has only this sentence, which links to it. */
   readonly reference?: string;
 }
 
@@ -58,6 +58,7 @@ const TERMS: Topic = {
     Masters share their state through the coordination directory, by default .flockstep in the output
     directory. To prove the lock is to test that a file lock which one host holds there keeps the
     other hosts out.`),
+  reference: '[Terms](terms.md) defines words such as item, job and master.',
 };
 
 const PLACEHOLDERS: Topic = {
@@ -108,8 +109,7 @@ const VARIABLES: Topic = {
     FLOCKSTEP_OUT is set if the command gets {out}, and FLOCKSTEP_SCRATCH if the command line has
     {scratch} or that variable’s name. With --setup, FLOCKSTEP_HOST_SCRATCH is the directory that the
     setup command has filled.`),
-  reference:
-    '[A command’s environment](environment.md) lists the variables that flockstep sets for each command.',
+  reference: '[Environment](environment.md) lists the variables that each command gets.',
 };
 
 const JOB_DIRECTORY: Topic = {
@@ -174,6 +174,7 @@ const STEERS_JOB = {
         Exit status: 0 the request has taken effect; 1 it is stored but not confirmed, or was
         carried out only in part; 2 (usage), 69 (no usable job) and 75 (try again) nothing was
         stored; 76 it is unknown whether the request was stored.`),
+      reference: '[Requests](requests.md) covers `stop`, `pause`, `resume`, `cancel` and `add`.',
     },
   ],
   flags: ['output', 'dir', 'cluster-key', 'answer-timeout', 'json'],

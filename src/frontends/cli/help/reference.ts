@@ -77,33 +77,26 @@ const flagNames = (command: CommandSpec, quote: string): string[] => {
   ];
 };
 
+/** The examples are left to --help, the manual page and the how-to pages. */
 const commandSection = (command: CommandSpec): string[] => {
   const flags = flagNames(command, '`');
-  const schema =
-    command.schema === undefined ? '' : ` The schema of its JSON is \`${command.schema}\`.`;
+  const schema = command.schema === undefined ? '' : ` JSON schema: \`${command.schema}\`.`;
   return [
     `### ${command.name}`,
     '',
-    ...prose(sentence(command.summary)),
-    '',
-    '```sh',
-    usageOf(command),
-    '',
-    ...command.examples.flatMap((example) => [`# ${example.what}`, example.line]),
-    '```',
+    ...prose(`\`${usageOf(command)}\`: ${sentence(command.summary)}`),
     '',
     ...command.description.flatMap((paragraph) => [...prose(paragraph), '']),
     ...(flags.length === 0 ? [] : [...prose(`Options: ${flags.join(', ')}.${schema}`), '']),
-    ...ownMeanings(command).flatMap(([name, own]) =>
-      prose(`- \`--${name}\`, for this command: ${own}.`, '  '),
-    ),
+    ...ownMeanings(command).flatMap(([name, own]) => prose(`- \`--${name}\` here: ${own}.`, '  ')),
     '',
   ];
 };
 
 const CONVENTIONS = paragraphs(`
-  \`flockstep run --help\` shows the common options and a list of subjects, \`--help failures\` the
-  options of one subject, and \`--help --all\` everything.
+  Options stand before \`--\`, and the command for the items (CMD) after it. Data goes to standard
+  output. Progress, errors and the report of \`run\` go to standard error.
+  \`flockstep COMMAND --help\` has examples.
 
   An option is also read from the environment, unless its description says otherwise:
   \`--max-attempts\` is \`FLOCKSTEP_MAX_ATTEMPTS\`,
@@ -111,13 +104,11 @@ const CONVENTIONS = paragraphs(`
   Inside a command that flockstep runs, \`FLOCKSTEP_INPUT\` is the item’s path, so a
   flockstep that is started there does not read it as \`--input\`.
 
-  If an option on the command line has no effect, such as \`--include\` without an input directory,
-  flockstep warns and goes on. It does not warn with \`--quiet\`, or about options from the environment.
   If an option that takes one value is repeated, the last value counts; those of \`--rerun\` add up.
+  An option on the command line that has no effect causes a warning, but no error.
 
-  Data goes to standard output. Progress, errors and the report of \`run\` go to standard error.
-  If standard output or a requested file cannot be written, the command names the cause and exits
-  with status 75 if the disk is full, and otherwise with 69. A closed pipe, as in \`| head\`, is no error.`);
+  If standard output or a requested file cannot be written, the command exits with status 75 if the
+  disk is full, and otherwise with 69. A closed pipe, as in \`| head\`, is no error.`);
 
 const VALUES =
   'S is a time in seconds, or as 10m, 2h, 1d or 1:30:00. BYTES is a size such as 500M, 1.5G or 4GB.';
@@ -129,13 +120,12 @@ export const cliMarkdown = (): string =>
     '# Command line',
     '',
     ...CONVENTIONS.flatMap((paragraph) => [...prose(paragraph), '']),
-    ...TOPICS.flatMap(({ title, paragraphs, reference }) => [
-      `## ${title}`,
+    ...prose(TOPICS.flatMap(({ reference }) => reference ?? []).join(' ')),
+    '',
+    ...TOPICS.filter(({ reference }) => reference === undefined).flatMap((topic) => [
+      `## ${topic.title}`,
       '',
-      ...(reference === undefined ? paragraphs : [reference]).flatMap((paragraph) => [
-        ...prose(paragraph),
-        '',
-      ]),
+      ...topic.paragraphs.flatMap((paragraph) => [...prose(paragraph), '']),
     ]),
     '## Commands',
     '',
@@ -169,12 +159,11 @@ export const errorsMarkdown = (): string =>
     '',
     'Every error has one of these codes. It stands at the end of the message, in `error.code` of the ' +
       'JSON report, and in `code` of an error that the library throws. A script should test the code, ' +
-      'because the text may change. `flockstep explain CODE` prints an entry of this list.\n\n' +
-      'Exit status 137 has no code: the process got SIGKILL, ' +
-      'which flockstep sends itself when a file system call hangs.',
+      'because the text may change. `flockstep explain CODE` says what to do about it. ' +
+      'The number after each code is its [exit status](cli.md#exit-status).',
     '',
-    ...Object.entries<ErrorEntry>(ERRORS).flatMap(([code, { exitCode, cause, remedy }]) =>
-      prose(`- \`${code}\`, exit status ${exitCode}: ${cause} ${remedy}`, '  '),
+    ...Object.entries<ErrorEntry>(ERRORS).flatMap(([code, { exitCode, cause }]) =>
+      prose(`- \`${code}\` (${exitCode}): ${cause}`, '  '),
     ),
     '',
   ].join('\n');
