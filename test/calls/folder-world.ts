@@ -397,10 +397,10 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
   }
 
   private async preset(change: Change): Promise<void> {
-    const generation = this.replier.current;
-    assert(generation !== null);
-    applyChange(generation.state.table, change, () => assert.fail('no effect'));
-    await generation.commit([change]);
+    const life = this.replier.current;
+    assert(life !== null);
+    applyChange(life.state.table, change, () => assert.fail('no effect'));
+    await life.commit([change]);
   }
 
   private gate(name: string): Promise<void> {

@@ -10,7 +10,7 @@ import { RealDirectory } from '../../src/host/fs/directory.ts';
 import { DirectoryJournalFiles } from '../../src/host/fs/journal.ts';
 import { realRandom } from '../../src/host/process/random.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
-import type { Generation } from '../../src/protocol/rpc/replier-life.ts';
+import type { ReplierLife } from '../../src/protocol/rpc/replier-life.ts';
 import { Journal } from '../../src/protocol/rpc/journal.ts';
 import { Replier } from '../../src/protocol/rpc/replier.ts';
 import type { ReplierState } from '../../src/protocol/rpc/rules/replier/state.ts';
@@ -120,7 +120,7 @@ const hashOf = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex');
 
 /** While the journal is being read anew, what was before. */
-let known: Generation | null = null;
+let known: ReplierLife | null = null;
 const stateNow = (): ReplierState => {
   known = replier.current ?? known;
   assert(known !== null, 'there was a state');
@@ -177,10 +177,10 @@ const settle = async (): Promise<void> => {
 };
 
 const preset = async (change: Change): Promise<void> => {
-  const generation = replier.current;
-  assert(generation !== null);
-  applyChange(generation.state.table, change, () => assert.fail('no effect'));
-  await generation.commit([change]);
+  const life = replier.current;
+  assert(life !== null);
+  applyChange(life.state.table, change, () => assert.fail('no effect'));
+  await life.commit([change]);
 };
 
 serve({

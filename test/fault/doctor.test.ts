@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
-import type { FindingCode } from '../../src/base/mounts/diagnoses.ts';
+import type { DiagnosisCode } from '../../src/base/mounts/diagnoses.ts';
 import { isDoctor, type Doctor } from '../../src/base/records/generated/doctor.ts';
 import { flockstep } from '../process/cli-helpers.ts';
 import { temporaryDirectory } from '../support/fs.ts';
@@ -34,7 +34,7 @@ describe('doctor under faults', { skip: shimMissing }, () => {
   interface Case {
     readonly rules: readonly string[];
     readonly status: 65 | 69;
-    readonly code: FindingCode;
+    readonly code: DiagnosisCode;
     readonly probe: string;
     readonly detail?: RegExp;
   }

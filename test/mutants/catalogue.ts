@@ -396,7 +396,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'protocol/ledger/shard/compaction.ts',
     text: 'hasChanged && (last.hasImported',
     replacement: '(last.hasImported',
-    tests: ['model/ledger-summaries'],
+    tests: ['model/ledger-deltas'],
     pattern: /begins from the checkpoint/,
   },
   {
@@ -416,11 +416,11 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /1 masters/,
   },
   {
-    name: 'summary-spans-a-keep',
+    name: 'delta-spans-a-keep',
     file: 'protocol/ledger/shard/deltas.ts',
     text: "kind === 'keep'",
     replacement: "kind === 'roll'",
-    tests: ['model/ledger-summaries'],
+    tests: ['model/ledger-deltas'],
     pattern: /every fast answer/,
   },
   {
@@ -909,11 +909,11 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['unit/held-cancel'],
   },
   {
-    name: 'summary-of-another-log-is-applied',
+    name: 'delta-of-another-log-is-applied',
     file: 'protocol/ledger/shard/deltas.ts',
     text: 'if (isInLog(context, state, header)) ',
     replacement: '',
-    tests: ['model/ledger-summaries'],
+    tests: ['model/ledger-deltas'],
     pattern: /moved away or replaced/,
   },
   {

@@ -95,7 +95,7 @@ test('forbidden files fail their item, and forbidden directories are removed', (
     const { execSync } = await import('node:child_process');
     if (process.getuid() === 0) process.setuid(65534);
     execSync('mkdir ${home}');
-    const budgets = { outputFilesMax: 9, outputBytesMax: 99, outputFileBytesMax: 99 };
+    const budgets = { outputFilesMax: 9, outBytesMax: 99, outputFileBytesMax: 99 };
     const options = { epoch: 'e'.repeat(64), results: 'files', budgets };
     const store = new ResultStore(new RealOutputFiles('${home}'), options);
     for (const mode of process.argv.slice(2)) {

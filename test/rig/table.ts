@@ -1,6 +1,6 @@
 /** The generated parts of docs/reference/filesystems.md, from the runs in docs/evidence and the table of findings. */
 import { table } from '../../bench/page.ts';
-import { FINDINGS, SEVERITIES } from '../../src/base/mounts/diagnoses.ts';
+import { DIAGNOSES, SEVERITIES } from '../../src/base/mounts/diagnoses.ts';
 import { rigNamed, RIGS } from './catalogue.ts';
 import type { FaultRecord } from './faults.ts';
 import { readRecord, type RunRecord } from './records.ts';
@@ -25,7 +25,7 @@ const verdictRow = ({ rig, qualification, latency, bag, faults }: RunRecord): st
 ];
 
 const findingCodes = (severity: string): string =>
-  Object.entries(FINDINGS)
+  Object.entries(DIAGNOSES)
     .filter(([, entry]) => entry.severity === severity)
     .map(([code]) => `\`${code}\``)
     .join(', ');

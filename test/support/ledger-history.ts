@@ -1,4 +1,4 @@
-/** A random history of a ledger, whose masters write frequent snapshots and summaries, and die at any file. */
+/** A random history of a ledger, whose masters write frequent snapshots and deltas, and die at any file. */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import type { Ledger } from '../../src/protocol/ledger/ledger.ts';

@@ -273,8 +273,8 @@ test('what may not be published is refused with its name', async (t) => {
     for (let index = 0; index < 4; index++) writeFileSync(join(out, `${index}`), 'x'.repeat(10));
   };
   golden(t, await refusal(many, { outputFilesMax: 3 }));
-  golden(t, await refusal(many, { outputBytesMax: 39 }));
-  const accepted = await inventoryOf(many, { outputFilesMax: 4, outputBytesMax: 40 });
+  golden(t, await refusal(many, { outBytesMax: 39 }));
+  const accepted = await inventoryOf(many, { outputFilesMax: 4, outBytesMax: 40 });
   assert.equal('files' in accepted && accepted.files.length, 4);
 });
 

@@ -184,7 +184,7 @@ const FORGERIES: Readonly<Record<string, Edit>> = {
 };
 
 /** The forgeries that more than one check finds. A missing check must not hide behind the others. */
-const FINDINGS: Readonly<Record<string, number>> = {
+const DIAGNOSES: Readonly<Record<string, number>> = {
   'one round less': 2,
   'one contention check less': 2,
   'one release check more': 2,
@@ -203,7 +203,7 @@ for (const [name, edit] of Object.entries(FORGERIES))
   test(`a verified record with ${name} is found out`, async (t) => {
     const record = await proved();
     const findings = verifyEvidence({ ...record, ...edit(record) });
-    assert.equal(findings.length, FINDINGS[name] ?? 1, findings.join('\n'));
+    assert.equal(findings.length, DIAGNOSES[name] ?? 1, findings.join('\n'));
     golden(t, findings.join('\n'));
   });
 

@@ -12,7 +12,7 @@ import {
   type Hold,
 } from '../../src/protocol/scheduler/rules/gate.ts';
 
-const HOLDS: Hold[] = ['view', 'probe', 'requests', 'user'];
+const HOLDS: Hold[] = ['view', 'ballot', 'requests', 'user'];
 const OPEN = stepGate(CLOSED_GATE, { kind: 'lift', hold: 'view' });
 
 const rights = (gate: Gate): boolean[] => [mayClaim(gate, 0), mayStart(gate), mayWrite(gate)];
@@ -35,7 +35,7 @@ test('a new master may do nothing, and each hold takes its own rights away', () 
   assert.deepEqual(rights(OPEN), [true, true, true]);
   assert.deepEqual(rights(stepGate(OPEN, { kind: 'drain' })), [false, false, true]);
   const held = (hold: Hold): boolean[] => rights(stepGate(OPEN, { kind: 'hold', hold }));
-  assert.deepEqual(held('probe'), [false, false, false]);
+  assert.deepEqual(held('ballot'), [false, false, false]);
   assert.deepEqual(held('requests'), [false, false, true]);
   assert.deepEqual(held('user'), [false, false, true]);
 });

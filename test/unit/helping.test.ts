@@ -45,7 +45,7 @@ const reportOf = (shard: number, pending = 0, leased = 0): WorkReport => ({
   },
 });
 
-/** A member that has read root's summary of these owners. The other shards are empty. */
+/** A member that has read root's report on these owners. The other shards are empty. */
 const memberAfter = (reports: Record<number, WorkReport | null>): ShardOwners => {
   const [root, member] = [ownersAt({}), ownersAt({ rank: 70 })];
   root.updateReports(
@@ -54,7 +54,7 @@ const memberAfter = (reports: Record<number, WorkReport | null>): ShardOwners =>
       reports,
     ),
   );
-  const summary = root.summarize(reportOf(0), { calling: [], mailed: false });
+  const summary = root.reportOfView(reportOf(0), { calling: [], mailed: false });
   member.updateReports([{ ...reportOf(0), ...summary }]);
   return member;
 };

@@ -13,7 +13,7 @@ import {
   stepPeer,
   stepRoot,
   type PeerGate,
-  type Probe,
+  type Ballot,
   type RootGate,
   type Vote,
 } from '../../src/protocol/master/rules/quiescence.ts';
@@ -23,14 +23,14 @@ const MASTERS = [0, 1, 2] as const;
 type Name = (typeof MASTERS)[number];
 const ADDS_MAX = 1;
 /** In each view: quiescence.test.ts searches what follows an abort. */
-const PROBES_MAX = 1;
+const BALLOTS_MAX = 1;
 
 interface Frame {
   readonly view: number;
   readonly idle: boolean;
   readonly position: number;
   readonly vote: Vote | null;
-  readonly probe: Probe | null;
+  readonly ballot: Ballot | null;
 }
 
 interface Master {
@@ -54,7 +54,7 @@ interface World {
   readonly root: RootGate;
   readonly masters: readonly Master[];
   readonly adds: number;
-  readonly probes: number;
+  readonly ballots: number;
 }
 
 /** Rules that are left out. */
@@ -78,7 +78,7 @@ const vouches = (name: Name, view: number): boolean => {
   return members[shardOwner(SHARD, members.length)] === name;
 };
 
-const unsaid: Frame = { view: 1, idle: false, position: 0, vote: null, probe: null };
+const unsaid: Frame = { view: 1, idle: false, position: 0, vote: null, ballot: null };
 
 const start: World = {
   log: [],
@@ -96,7 +96,7 @@ const start: World = {
     frame: unsaid,
   })),
   adds: 0,
-  probes: 0,
+  ballots: 0,
 };
 
 class Search {
@@ -151,7 +151,7 @@ class Search {
     const position = this.broken.untold === true ? master.read : master.known;
     const self = { idle, ledger: digestOf(position) };
     if (name !== 0) {
-      const step = stepPeer(master.peer, this.word(master, 0)?.probe ?? null, self);
+      const step = stepPeer(master.peer, this.word(master, 0)?.ballot ?? null, self);
       const vote = step.vote ?? master.frame.vote;
       return this.change(world, name, {
         peer: step.gate,
@@ -166,14 +166,14 @@ class Search {
         const ledger = word === null ? '' : digestOf(word.position);
         return { rank: each, idle: word?.idle ?? false, ledger, vote: word?.vote ?? null };
       });
-    const step = stepRoot(world.root, self, peers, digestOf(world.probes + 5));
+    const step = stepRoot(world.root, self, peers, digestOf(world.ballots + 5));
     const isOpened = world.root.state === 'open' && step.gate.state === 'preparing';
-    if (isOpened && world.probes === PROBES_MAX * master.view) return world;
-    const probe = step.probe ?? master.frame.probe;
-    const next = { ...world, root: step.gate, probes: world.probes + (isOpened ? 1 : 0) };
+    if (isOpened && world.ballots === BALLOTS_MAX * master.view) return world;
+    const ballot = step.ballot ?? master.frame.ballot;
+    const next = { ...world, root: step.gate, ballots: world.ballots + (isOpened ? 1 : 0) };
     return this.change(next, 0, {
       isFrozen: step.freeze ?? master.isFrozen,
-      frame: { ...master.frame, view: master.view, position, probe },
+      frame: { ...master.frame, view: master.view, position, ballot },
     });
   }
 
@@ -188,9 +188,9 @@ class Search {
       for (const other of MASTERS) {
         const frame = world.masters[other]?.frame;
         if (other === name || frame === undefined || (name !== 0 && other === 1)) continue;
-        const { view, probe } = frame;
-        // Of root the others keep its probe, of each other nothing.
-        const kept = name === 0 ? frame : { ...unsaid, view, probe };
+        const { view, ballot } = frame;
+        // Of root the others keep its ballot, of each other nothing.
+        const kept = name === 0 ? frame : { ...unsaid, view, ballot };
         const isKept = name === 0 || other === 0;
         const sees = master.sees.map((before, index) =>
           isKept && index === other ? kept : before,
@@ -221,7 +221,7 @@ class Search {
     const isFenced = !vouches(name, 2) || this.broken.unfenced === true;
     const frame = { ...unsaid, view: 2, position: master.frame.position };
     const next: World =
-      name === 0 ? { ...world, root: { state: 'open' }, probes: PROBES_MAX } : world;
+      name === 0 ? { ...world, root: { state: 'open' }, ballots: BALLOTS_MAX } : world;
     return this.change(next, name, {
       view: 2,
       isFenced,
@@ -241,9 +241,9 @@ class Search {
     return number;
   }
 
-  private keyOf({ log, logView, isVoucherDead, root, masters, adds, probes }: World): string {
+  private keyOf({ log, logView, isVoucherDead, root, masters, adds, ballots }: World): string {
     const parts = [root, ...masters].map((part) => this.numberOf(part));
-    return JSON.stringify([log, logView, isVoucherDead, parts, adds, probes]);
+    return JSON.stringify([log, logView, isVoucherDead, parts, adds, ballots]);
   }
 
   /** The first world in which root has left a job that goes on, or null. */

@@ -6,7 +6,7 @@ import {
   stepRoot,
   type PeerGate,
   type PeerState,
-  type Probe,
+  type Ballot,
   type RootGate,
   type OwnState,
   type Vote,
@@ -26,7 +26,7 @@ const peer = (change: Partial<PeerState> = {}): PeerState => ({
 });
 const yes: Vote = { token: T, idle: true, ledger: A, committed: false };
 
-test('P-60: root opens a probe only when all are idle and know the same positions', () => {
+test('P-60: root opens a ballot only when all are idle and know the same positions', () => {
   const open: RootGate = { state: 'open' };
   assert.equal(stepRoot(open, idle, [peer()], T).gate.state, 'preparing');
   assert.equal(stepRoot(open, idle, [], T).gate.state, 'preparing');
@@ -49,7 +49,7 @@ test('P-61: any no, any other ledger, or new work of root aborts and thaws', () 
   ] as const) {
     const step = stepRoot(preparing, self, [peer({ vote })], U);
     assert.equal(step.gate.state, 'open');
-    assert.deepEqual(step.probe, { token: T, verdict: 'abort' });
+    assert.deepEqual(step.ballot, { token: T, verdict: 'abort' });
     assert.equal(step.freeze, false);
   }
 });
@@ -61,7 +61,7 @@ test('P-62: commit needs every vote of this token; votes of another token do not
   const both = [peer({ vote: yes }), peer({ rank: 2, vote: yes })];
   const step = stepRoot(preparing, idle, both, U);
   assert.equal(step.gate.state, 'committing');
-  assert.deepEqual(step.probe, { token: T, verdict: 'commit' });
+  assert.deepEqual(step.ballot, { token: T, verdict: 'commit' });
 });
 
 test('P-63: root leaves only when every exact acknowledgement is in; a vote taken back is fatal', () => {
@@ -73,8 +73,8 @@ test('P-63: root leaves only when every exact acknowledgement is in; a vote take
   assert.equal(back.gate.state, 'conflict');
 });
 
-test('P-64: a peer votes once per probe, freezes on yes, thaws on abort', () => {
-  const prepare: Probe = { token: T, verdict: 'prepare' };
+test('P-64: a peer votes once per ballot, freezes on yes, thaws on abort', () => {
+  const prepare: Ballot = { token: T, verdict: 'prepare' };
   const busy = stepPeer(openPeerGate, prepare, { ...idle, idle: false });
   assert.equal(busy.vote?.idle, false);
   assert.equal(busy.freeze, undefined);
@@ -86,7 +86,7 @@ test('P-64: a peer votes once per probe, freezes on yes, thaws on abort', () => 
   assert.deepEqual(aborted, { gate: { state: 'open', answered: T }, freeze: false });
 });
 
-test('P-64: an abort that was overwritten by the next probe still thaws', () => {
+test('P-64: an abort that was overwritten by the next ballot still thaws', () => {
   const prepared: PeerGate = { state: 'prepared', token: T, ledger: A };
   const next = stepPeer(prepared, { token: U, verdict: 'abort' }, idle);
   assert.equal(next.freeze, false);
@@ -98,8 +98,8 @@ test('P-64: an abort that was overwritten by the next probe still thaws', () => 
   assert.equal(again.gate.state, 'prepared');
 });
 
-test('P-65: a commit is acknowledged only by a peer prepared for this very probe', () => {
-  const commit: Probe = { token: T, verdict: 'commit' };
+test('P-65: a commit is acknowledged only by a peer prepared for this very ballot', () => {
+  const commit: Ballot = { token: T, verdict: 'commit' };
   assert.deepEqual(stepPeer(openPeerGate, commit, idle), { gate: openPeerGate });
   const other: PeerGate = { state: 'prepared', token: U, ledger: A };
   assert.equal(stepPeer(other, commit, idle).gate.state, 'open');
@@ -122,11 +122,11 @@ test('exhaustive: no interleaving of two masters commits while one holds work or
     ledger: number;
     rootSees: number;
     peerBusy: boolean;
-    probe: Probe | null;
-    seenProbe: Probe | null;
+    ballot: Ballot | null;
+    seenBallot: Ballot | null;
     vote: Vote | null;
     seen: { idle: boolean; ledger: number; vote: Vote | null };
-    probes: number;
+    ballots: number;
   }
   const start: World = {
     root: { state: 'open' },
@@ -135,11 +135,11 @@ test('exhaustive: no interleaving of two masters commits while one holds work or
     ledger: 0,
     rootSees: 0,
     peerBusy: false,
-    probe: null,
-    seenProbe: null,
+    ballot: null,
+    seenBallot: null,
     vote: null,
     seen: { idle: false, ledger: 0, vote: null },
-    probes: 0,
+    ballots: 0,
   };
   const digest = (n: number): string => String(n).repeat(64);
   const moves = (w: World): World[] => {
@@ -147,10 +147,10 @@ test('exhaustive: no interleaving of two masters commits while one holds work or
     if (!w.peerFrozen && w.ledger < 2) next.push({ ...w, ledger: w.ledger + 1, peerBusy: true });
     if (w.peerBusy && !w.peerFrozen) next.push({ ...w, peerBusy: false });
     next.push({ ...w, rootSees: w.ledger });
-    next.push({ ...w, seenProbe: w.probe });
+    next.push({ ...w, seenBallot: w.ballot });
     next.push({ ...w, seen: { idle: !w.peerBusy, ledger: w.ledger, vote: w.vote } });
-    if (w.probes < 3) {
-      const token = String(w.probes).repeat(64);
+    if (w.ballots < 3) {
+      const token = String(w.ballots).repeat(64);
       const step = stepRoot(
         w.root,
         { idle: true, ledger: digest(w.rootSees) },
@@ -161,11 +161,11 @@ test('exhaustive: no interleaving of two masters commits while one holds work or
       next.push({
         ...w,
         root: step.gate,
-        probe: step.probe ?? w.probe,
-        probes: w.probes + (opened ? 1 : 0),
+        ballot: step.ballot ?? w.ballot,
+        ballots: w.ballots + (opened ? 1 : 0),
       });
     }
-    const step = stepPeer(w.peer, w.seenProbe, { idle: !w.peerBusy, ledger: digest(w.ledger) });
+    const step = stepPeer(w.peer, w.seenBallot, { idle: !w.peerBusy, ledger: digest(w.ledger) });
     next.push({
       ...w,
       peer: step.gate,

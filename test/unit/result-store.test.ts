@@ -26,7 +26,7 @@ const OUTPUT = Buffer.from('long output\n');
 const STREAM = { sha256: contentDigest(OUTPUT), bytes: OUTPUT.length };
 const STORED = outputLayout.file(STREAM.sha256);
 const RESULT = outputLayout.result(ITEM);
-const BUDGETS = { outputFilesMax: 9, outputBytesMax: 99, outputFileBytesMax: 99 };
+const BUDGETS = { outputFilesMax: 9, outBytesMax: 99, outputFileBytesMax: 99 };
 
 const recordOf = (token: number, more: { isLong?: true; reason?: string } = {}): Uint8Array => {
   const lease = { item: ITEM, name: 'x', token };
@@ -277,7 +277,7 @@ test('a command that leaves many files holds up neither the event loop nor other
   }
   const timer = setInterval(() => (turns += 1), 1);
   t.after(() => clearInterval(timer));
-  const budgets = { ...BUDGETS, outputFilesMax: count, outputBytesMax: Infinity };
+  const budgets = { ...BUDGETS, outputFilesMax: count, outBytesMax: Infinity };
   const store = new ResultStore(new SlowFiles(root), { epoch: EPOCH, results: 'files', budgets });
   const inventory = await store.inventory(ITEM, 1);
   assert.ok('files' in inventory);

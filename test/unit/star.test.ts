@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import type { Clock } from '../../src/base/ports/clock.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import {
-  summarizeReports,
+  combineReports,
   withUnreadPending,
   hasReadOwnShards,
   type WorkReport,
@@ -125,7 +125,7 @@ test('root says together what the members say', () => {
     word({ ...homeOf([1], [1]), hungry: 2, taken: 7, failing: true }),
     word({ taken: 2 }),
   ];
-  assert.deepEqual(summarizeReports(words, { calling: [2], mailed: true }), {
+  assert.deepEqual(combineReports(words, { calling: [2], mailed: true }), {
     imported: true,
     hungry: 3,
     taken: 7,
@@ -135,14 +135,10 @@ test('root says together what the members say', () => {
     calling: [2],
     mailed: true,
   });
-  assert.equal(
-    summarizeReports([...words, null], none).imported,
-    false,
-    'one has said nothing yet',
-  );
+  assert.equal(combineReports([...words, null], none).imported, false, 'one has said nothing yet');
   const many = Array.from({ length: 500 }, () => word({ failing: true }));
   assert.equal(
-    summarizeReports(many, none).failing.length,
+    combineReports(many, none).failing.length,
     64,
     'its register fits a page all the same',
   );
@@ -181,5 +177,5 @@ test('P-148: the shards of a silent owner that were written since count as havin
     home: { ...counts, pendingIn: [5], failedIn: [] },
   };
   const assumed = withUnreadPending(report, [9, 4, 9, 5, 4, 4], { rank: 1, size: 2 });
-  assert.deepEqual(summarizeReports([assumed], { calling: [], mailed: false }).pendingIn, [5, 3]);
+  assert.deepEqual(combineReports([assumed], { calling: [], mailed: false }).pendingIn, [5, 3]);
 });

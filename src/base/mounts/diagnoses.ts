@@ -1,13 +1,15 @@
 /**
- * The closed table of findings about a directory and its mount, each with one cause and one remedy.
+ * The closed table of diagnoses about a directory and its mount, each with one cause and one remedy.
  * `doctor`, the message of a failed proof and docs/reference/filesystems.md all take their texts from it.
  *
- * Every finding that leaves the package has one of these codes. The stated cause may not be the
- * only one, so each finding also carries what was measured.
+ * Every diagnosis that leaves the package has one of these codes. The stated cause may not be the
+ * only one, so each diagnosis also carries what was measured.
+ *
+ * The manual and the output of `doctor` call them findings. In the code, a finding is a crash or a hang.
  */
 
 /**
- * What a finding means for a job:
+ * What a diagnosis means for a job:
  * - unusable: no job can run here;
  * - unfit: no job can run across hosts;
  * - remark: jobs run, with a drawback;
@@ -16,20 +18,20 @@
 export const SEVERITIES = ['unusable', 'unfit', 'remark', 'note'] as const;
 export type Severity = (typeof SEVERITIES)[number];
 
-export interface FindingEntry {
+export interface DiagnosisEntry {
   readonly severity: Severity;
   readonly cause: string;
   readonly remedy: string;
 }
 
-const entry = (severity: Severity, cause: string, remedy: string): FindingEntry => ({
+const entry = (severity: Severity, cause: string, remedy: string): DiagnosisEntry => ({
   severity,
   cause,
   remedy,
 });
 
-/** Findings from the mount table alone. */
-const MOUNT_FINDINGS = {
+/** Diagnoses from the mount table alone. */
+const MOUNT_DIAGNOSES = {
   'nfs-nolock': entry(
     'unfit',
     'NFS is mounted with nolock: each client locks for itself.',
@@ -189,10 +191,10 @@ const MOUNT_FINDINGS = {
     'The file system is mounted noexec.',
     'Keep the command for the items elsewhere; coordination runs no programs from here.',
   ),
-} as const satisfies Record<string, FindingEntry>;
+} as const satisfies Record<string, DiagnosisEntry>;
 
-/** Findings from probes in the directory. */
-const PROBE_FINDINGS = {
+/** Diagnoses from probes in the directory. */
+const PROBE_DIAGNOSES = {
   'directory-absent': entry(
     'unusable',
     'The directory does not exist, or is not a directory.',
@@ -365,10 +367,10 @@ const PROBE_FINDINGS = {
     'The directory of these probes could not be removed.',
     'Remove the path in the detail once the file system works again.',
   ),
-} as const satisfies Record<string, FindingEntry>;
+} as const satisfies Record<string, DiagnosisEntry>;
 
-/** Findings from a second mount of the same directory. */
-const PEER_FINDINGS = {
+/** Diagnoses from a second mount of the same directory. */
+const PEER_DIAGNOSES = {
   'peer-other-directory': entry(
     'unusable',
     'The second directory does not show files created in the first one.',
@@ -415,21 +417,21 @@ const PEER_FINDINGS = {
     'The other mount caches the absence of a name.',
     'No effect on flockstep; commands that wait for a file need a shorter entry timeout.',
   ),
-} as const satisfies Record<string, FindingEntry>;
+} as const satisfies Record<string, DiagnosisEntry>;
 
-export const FINDINGS = { ...MOUNT_FINDINGS, ...PROBE_FINDINGS, ...PEER_FINDINGS } as const;
+export const DIAGNOSES = { ...MOUNT_DIAGNOSES, ...PROBE_DIAGNOSES, ...PEER_DIAGNOSES } as const;
 
-export type FindingCode = keyof typeof FINDINGS;
+export type DiagnosisCode = keyof typeof DIAGNOSES;
 
-export interface Finding {
-  readonly code: FindingCode;
+export interface Diagnosis {
+  readonly code: DiagnosisCode;
   /** What was observed: an option, an errno or a measurement. */
   readonly detail: string;
 }
 
-export const severityOf = (code: FindingCode): Severity => FINDINGS[code].severity;
+export const severityOf = (code: DiagnosisCode): Severity => DIAGNOSES[code].severity;
 
-/** The exit status of `doctor` for its worst finding. */
+/** The exit status of `doctor` for its worst diagnosis. */
 export const STATUS_OF_SEVERITY: Readonly<Record<Severity, 0 | 1 | 65 | 69>> = {
   unusable: 69,
   unfit: 65,
@@ -437,5 +439,5 @@ export const STATUS_OF_SEVERITY: Readonly<Record<Severity, 0 | 1 | 65 | 69>> = {
   note: 0,
 };
 
-export const worstSeverity = (findings: readonly Finding[], judge = severityOf): Severity =>
-  SEVERITIES.find((severity) => findings.some(({ code }) => judge(code) === severity)) ?? 'note';
+export const worstSeverity = (diagnoses: readonly Diagnosis[], judge = severityOf): Severity =>
+  SEVERITIES.find((severity) => diagnoses.some(({ code }) => judge(code) === severity)) ?? 'note';

@@ -1,11 +1,11 @@
-/** Chooses the kind of lock that `doctor` recommends, from its probes and the mount's findings. */
+/** Chooses the kind of lock that `doctor` recommends, from its probes and the mount's diagnoses. */
 import { kindsToTry, LOCK_KINDS, type LockKind, type LockOption } from '../records/lock-kinds.ts';
-import { severityOf, type Finding, type FindingCode } from './diagnoses.ts';
+import { severityOf, type Diagnosis, type DiagnosisCode } from './diagnoses.ts';
 import { mountDiagnoses, type MountDescription } from './mount-diagnoses.ts';
 
 export interface Examined {
   readonly readings: readonly { readonly probe: string; readonly outcome: string }[];
-  readonly findings: readonly Finding[];
+  readonly diagnoses: readonly Diagnosis[];
 }
 
 /** For each kind: the probe that must pass, the one between two mounts, and all that must not fail. */
@@ -16,7 +16,7 @@ const PROBES: Readonly<Record<LockKind, { local: string; peer: string; all: RegE
 };
 
 /** Mounts on which neither kernel lock spans hosts, although both work on one. */
-const BOTH_LOCAL: readonly FindingCode[] = [
+const BOTH_LOCAL: readonly DiagnosisCode[] = [
   'nfs-nolock',
   'smb-nobrl',
   'lustre-localflock',
@@ -24,14 +24,14 @@ const BOTH_LOCAL: readonly FindingCode[] = [
   'cluster-localflocks',
   'beegfs-locks',
 ];
-const FLOCK_LOCAL: readonly FindingCode[] = [
+const FLOCK_LOCAL: readonly DiagnosisCode[] = [
   'nfs-local-lock',
   'moosefs-no-bsd-locks',
   'gpfs-locks',
 ];
 
-/** Findings that say that flock is local or missing, in which case `--lock auto` tries fcntl. */
-export const LEADS_TO_FCNTL: ReadonlySet<FindingCode> = new Set<FindingCode>([
+/** Diagnoses that say that flock is local or missing, in which case `--lock auto` tries fcntl. */
+export const LEADS_TO_FCNTL: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
   ...FLOCK_LOCAL,
   'lock-unsupported',
   'lock-no-service',
@@ -40,10 +40,10 @@ export const LEADS_TO_FCNTL: ReadonlySet<FindingCode> = new Set<FindingCode>([
   'peer-lock-not-exclusive',
 ]);
 
-const isOfKernelLocks = (code: FindingCode): boolean =>
+const isOfKernelLocks = (code: DiagnosisCode): boolean =>
   /^(peer-)?lock-/.test(code) || BOTH_LOCAL.includes(code) || FLOCK_LOCAL.includes(code);
 
-const isLocalByMount = (kind: LockKind, { code, detail }: Finding): boolean => {
+const isLocalByMount = (kind: LockKind, { code, detail }: Diagnosis): boolean => {
   if (kind === 'names') return false;
   if (BOTH_LOCAL.includes(code) || detail === 'local_lock=all') return true;
   return kind === 'flock' && FLOCK_LOCAL.includes(code);
@@ -53,10 +53,14 @@ const isLocalByMount = (kind: LockKind, { code, detail }: Finding): boolean => {
  * The mount option that keeps every kind of `option` on its host, or null. What a type of file system
  * does by default, and an option that is merely absent, are not certain enough.
  */
-export const optionThatKeepsLocal = (mount: MountDescription, option: LockOption): Finding | null =>
+export const optionThatKeepsLocal = (
+  mount: MountDescription,
+  option: LockOption,
+): Diagnosis | null =>
   mountDiagnoses(mount)
     .filter(({ code }) => severityOf(code) === 'unfit' && code !== 'lustre-no-flock')
-    .find((finding) => kindsToTry([option]).every((kind) => isLocalByMount(kind, finding))) ?? null;
+    .find((diagnosis) => kindsToTry([option]).every((kind) => isLocalByMount(kind, diagnosis))) ??
+  null;
 
 const hasPassed = ({ readings }: Examined, probe: string): boolean =>
   readings.some((reading) => reading.probe === probe && reading.outcome === 'passed');
@@ -64,27 +68,27 @@ const hasPassed = ({ readings }: Examined, probe: string): boolean =>
 /** Whether a second client has shown that this kind excludes. */
 export const isShownByPeer = (examined: Examined, kind: LockKind): boolean =>
   hasPassed(examined, PROBES[kind].peer) &&
-  !examined.findings.some(({ code }) => code === 'peer-same-client');
+  !examined.diagnoses.some(({ code }) => code === 'peer-same-client');
 
 const works = (examined: Examined, kind: LockKind): boolean => {
   const { local, all } = PROBES[kind];
-  const { readings, findings } = examined;
+  const { readings, diagnoses } = examined;
   if (readings.some(({ probe, outcome }) => outcome === 'failed' && all.test(probe))) return false;
   if (!hasPassed(examined, local)) return false;
-  return isShownByPeer(examined, kind) || !findings.some((each) => isLocalByMount(kind, each));
+  return isShownByPeer(examined, kind) || !diagnoses.some((each) => isLocalByMount(kind, each));
 };
 
 /** The first kind that works; null if none does, or if no kind of lock would make a job run. */
 export const lockToUse = (examined: Examined): LockKind | null => {
-  const isUnusable = examined.findings.some(
+  const isUnusable = examined.diagnoses.some(
     ({ code }) => severityOf(code) === 'unusable' && !isOfKernelLocks(code),
   );
   return isUnusable ? null : (LOCK_KINDS.find((kind) => works(examined, kind)) ?? null);
 };
 
 /** Whether the kernel's locks are the only reason why this mount cannot run a job across hosts. */
-export const lacksOnlyLocks = (findings: readonly { code: string; severity: string }[]): boolean =>
-  findings.every(
+export const lacksOnlyLocks = (diagnoses: readonly { code: string; severity: string }[]): boolean =>
+  diagnoses.every(
     ({ code, severity }) =>
-      severity === 'note' || severity === 'remark' || isOfKernelLocks(code as FindingCode),
+      severity === 'note' || severity === 'remark' || isOfKernelLocks(code as DiagnosisCode),
   );

@@ -1,11 +1,11 @@
 /**
- * Derives findings from a mount's type, source and options, and the likely cause of a failed proof.
+ * Derives diagnoses from a mount's type, source and options, and the likely cause of a failed proof.
  *
  * This is only diagnosis: the proof alone decides whether a lock is trusted. An option may be in
  * force although it is not listed, because FUSE daemons do not report theirs to the kernel.
  */
 import { isSlowText } from '../records/timeout-texts.ts';
-import { FINDINGS, severityOf, type Finding, type FindingCode } from './diagnoses.ts';
+import { DIAGNOSES, severityOf, type Diagnosis, type DiagnosisCode } from './diagnoses.ts';
 import { bounded, TEXT_CHARACTERS_MAX } from '../strings/error-text.ts';
 import { GRANTED_TWICE, type LockOption } from '../records/lock-kinds.ts';
 
@@ -30,13 +30,13 @@ export const optionOf = (options: string, name: string): string | null => {
   return found;
 };
 
-type Reader = (mount: MountDescription) => readonly Finding[];
+type Reader = (mount: MountDescription) => readonly Diagnosis[];
 
-const when = (condition: boolean, code: FindingCode, detail: string): Finding[] =>
+const when = (condition: boolean, code: DiagnosisCode, detail: string): Diagnosis[] =>
   condition ? [{ code, detail }] : [];
 
 const always =
-  (code: FindingCode): Reader =>
+  (code: DiagnosisCode): Reader =>
   ({ type, source }) => [{ code, detail: source === '' ? type : `${type} ${source}` }];
 
 /**
@@ -159,7 +159,7 @@ const general: Reader = ({ options }) => [
  */
 export const isFuse = (type: string): boolean => type === 'virtiofs' || /^fuse(\.|$)/.test(type);
 
-export const mountDiagnoses = (mount: MountDescription): Finding[] => {
+export const mountDiagnoses = (mount: MountDescription): Diagnosis[] => {
   if (mount.type === 'unknown' || mount.type === '')
     return [{ code: 'mount-unknown', detail: 'no line of /proc/self/mountinfo fits' }];
   const reader =
@@ -190,7 +190,7 @@ export const optionsThatMatter = ({ options }: MountDescription): string[] =>
  * A likely cause of a failed proof, or null. A certain cause takes precedence over one guessed from
  * the type.
  */
-const likelyOfMount = (mount: MountDescription): Finding | null => {
+const likelyOfMount = (mount: MountDescription): Diagnosis | null => {
   const found = mountDiagnoses(mount);
   const unfit = found.find(({ code }) => ['unusable', 'unfit'].includes(severityOf(code)));
   if (unfit !== undefined) return unfit;
@@ -199,8 +199,8 @@ const likelyOfMount = (mount: MountDescription): Finding | null => {
   return found.find(({ code }) => /^(gpfs|beegfs|plan9|afs)-locks$/.test(code)) ?? null;
 };
 
-/** The finding that an errno or a hang in the error text points to. */
-const likelyOfText = (text: string): FindingCode | null => {
+/** The diagnosis that an errno or a hang in the error text points to. */
+const likelyOfText = (text: string): DiagnosisCode | null => {
   if (/\bENOLCK\b/.test(text)) return 'lock-no-service';
   if (/\b(ENOSYS|EOPNOTSUPP)\b/.test(text)) return 'lock-unsupported';
   if (/(flock|fcntl) hangs|did not return/.test(text)) return 'lock-hangs';
@@ -232,7 +232,7 @@ export const likelyCause = (facts: ReadonlyMap<number, HostFacts>, text: string)
   );
   if (first !== undefined && !OF_KIND.has(first.found.code)) return sentence(first);
   const code = likelyOfText(text);
-  if (code !== null) return `likely cause: ${FINDINGS[code].cause} ${FINDINGS[code].remedy}`;
+  if (code !== null) return `likely cause: ${DIAGNOSES[code].cause} ${DIAGNOSES[code].remedy}`;
   // Blame the file system's type only if a lock was actually granted twice.
   return first === undefined || !GRANTED_TWICE.test(text) ? '' : sentence(first);
 };
@@ -241,7 +241,7 @@ export const likelyCause = (facts: ReadonlyMap<number, HostFacts>, text: string)
 export const whyAlone = (mount: MountDescription): string => {
   const found = mountDiagnoses(mount).find(({ code }) => code === 'overlay');
   if (found === undefined) return '';
-  const { cause, remedy } = FINDINGS[found.code];
+  const { cause, remedy } = DIAGNOSES[found.code];
   return `likely cause: ${cause} (${bounded(found.detail).slice(0, DETAIL_CHARACTERS_MAX)}) ${remedy}`;
 };
 
@@ -262,8 +262,8 @@ const CONCERNS_LOCKS = new RegExp(
   ].join('|'),
 );
 
-/** Findings that follow from a file system's type, not from a mount option. */
-const OF_KIND: ReadonlySet<FindingCode> = new Set<FindingCode>([
+/** Diagnoses that follow from a file system's type, not from a mount option. */
+const OF_KIND: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
   'local-file-system',
   'memory-file-system',
   'overlay',
@@ -278,15 +278,15 @@ const OF_KIND: ReadonlySet<FindingCode> = new Set<FindingCode>([
 /**
  * File systems of a single host. They explain a failure only if the masters run on several hosts.
  */
-const OF_ONE_HOST: ReadonlySet<FindingCode> = new Set<FindingCode>([
+const OF_ONE_HOST: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
   'local-file-system',
   'memory-file-system',
   'overlay',
 ]);
 
-const sentence = (suspect: { rank: number; host: HostFacts; found: Finding }): string => {
+const sentence = (suspect: { rank: number; host: HostFacts; found: Diagnosis }): string => {
   const { rank, host, found } = suspect;
-  const { cause, remedy } = FINDINGS[found.code];
+  const { cause, remedy } = DIAGNOSES[found.code];
   const detail = bounded(found.detail).slice(0, DETAIL_CHARACTERS_MAX);
   return `likely cause: ${cause} (${detail}; ${place(rank, host)}) ${remedy}`;
 };

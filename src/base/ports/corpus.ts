@@ -1,4 +1,7 @@
-/** The public type of `MasterPorts.corpus`. Code that needs only one half takes that half. */
+/**
+ * A job's inputs and its results, not a corpus of a fuzzer. The name stays because `MasterPorts.corpus`
+ * is released. Code that needs only one half takes that half.
+ */
 import type { InputPort } from './inputs.ts';
 import type { ResultPort } from './results.ts';
 

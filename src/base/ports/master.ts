@@ -79,7 +79,10 @@ export interface MasterPorts extends ControlPorts {
   readonly nextIncarnation?: () => string;
   /** The scripts and binaries that the command names, with their digests. Default: none. */
   readonly programs?: () => Promise<readonly Program[]>;
-  /** Without it, changes to programs during a run and to named files go unnoticed. */
+  /**
+   * The port for dependencies, under its released name. Without it, changes to programs during a run
+   * and to named files go unnoticed.
+   */
   readonly versions?: DependenciesPort;
   /** Without it, lost results go unnoticed. */
   readonly store?: StorePort;

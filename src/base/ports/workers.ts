@@ -3,7 +3,7 @@
  * ASSIGNMENT -> RESULT -> READY and ends with STOP(token) -> ACK(token). schemas/worker-*.json
  * defines the messages.
  */
-import type { AttemptVersions, Parameters, Usage } from '../records/items/item.ts';
+import type { AttemptDependencies, Parameters, Usage } from '../records/items/item.ts';
 import type { FollowedMap, MapCall } from './map-calls.ts';
 import type { OutputDirectory } from './results.ts';
 import type { FlockstepError } from '../records/errors.ts';
@@ -109,7 +109,7 @@ export interface CommandResult {
   /** Processor time and peak memory, as far as they could be measured. */
   readonly usage?: Usage;
   /** The master adds these when the command has ended. */
-  readonly versions?: AttemptVersions;
+  readonly versions?: AttemptDependencies;
   /** The directories below {out}, which the master adds when it has listed them. */
   readonly directories?: OutputDirectory[];
 }

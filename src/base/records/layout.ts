@@ -50,7 +50,7 @@ export const layout = {
   round: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.json`,
   roundEnd: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.ended`,
   /** See protocol/ledger/selection/verdicts.ts. */
-  versionsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
+  dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
   doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,
   /** See protocol/ledger/selection/published-names.ts. */
   republished: (epoch: string): SharedPath => `epochs/${epoch}/republished`,
@@ -116,11 +116,12 @@ export const layout = {
   snapshot: (epoch: string, shard: number, number: number): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/snapshot-${number}.jsonl`,
   /** See protocol/ledger/shard/deltas.ts. */
-  summaries: (epoch: string, shard: number): SharedPath =>
+  /** The deltas of a shard. The stored name of their folder is `summaries`. */
+  deltas: (epoch: string, shard: number): SharedPath =>
     `epochs/${epoch}/derived/summaries/${shard}`,
   checkpoint: (epoch: string, shard: number, number: number): SharedPath =>
     `epochs/${epoch}/derived/summaries/${shard}/${number}.checkpoint`,
-  summary: (
+  delta: (
     epoch: string,
     shard: number,
     { since, number }: { readonly since: number; readonly number: number },

@@ -2,17 +2,17 @@
  * The output of `doctor`: the JSON record (flockstep-doctor-v1), and the text with the verdict
  * first.
  *
- * Guarantee: the record fits its schema. The worst finding alone decides verdict and exit status.
+ * Guarantee: the record fits its schema. The worst diagnosis alone decides verdict and exit status.
  */
 import { invariant } from '../../base/records/assert.ts';
 import { serverOf } from '../../protocol/proof/rules/evidence.ts';
 import { type HostFacts, optionsThatMatter, versionOf } from '../../base/mounts/mount-diagnoses.ts';
 import {
-  FINDINGS,
+  DIAGNOSES,
   STATUS_OF_SEVERITY,
   severityOf,
   worstSeverity,
-  type Finding,
+  type Diagnosis,
   type Severity,
 } from '../../base/mounts/diagnoses.ts';
 import { isDoctor, whyDoctor, type Doctor } from '../../base/records/generated/doctor.ts';
@@ -37,7 +37,7 @@ export interface DoctorSources {
   readonly mount: MountOf | null;
   readonly peerMount: MountOf | null;
   readonly readings: Doctor['probes'];
-  readonly findings: readonly Finding[];
+  readonly diagnoses: readonly Diagnosis[];
   readonly elapsedMs: number;
 }
 
@@ -58,15 +58,15 @@ const mountOf = (mount: MountOf | null): Doctor['mount'] => {
   };
 };
 
-/** Keeps the first finding of each code, and sorts the most severe first. */
-const distinct = (findings: readonly Finding[], lock: LockKind | null): Doctor['findings'] => {
+/** Keeps the first diagnosis of each code, and sorts the most severe first. */
+const distinct = (diagnoses: readonly Diagnosis[], lock: LockKind | null): Doctor['findings'] => {
   const order: readonly Severity[] = ['unusable', 'unfit', 'remark', 'note'];
-  const seen = new Map(findings.toReversed().map((finding) => [finding.code, finding]));
-  return findings
-    .filter((finding) => seen.get(finding.code) === finding)
+  const seen = new Map(diagnoses.toReversed().map((diagnosis) => [diagnosis.code, diagnosis]));
+  return diagnoses
+    .filter((diagnosis) => seen.get(diagnosis.code) === diagnosis)
     .map(({ code, detail }) => ({
       code,
-      ...FINDINGS[code],
+      ...DIAGNOSES[code],
       severity: severityWith(lock, code),
       detail: bounded(detail),
     }))
@@ -74,18 +74,18 @@ const distinct = (findings: readonly Finding[], lock: LockKind | null): Doctor['
 };
 
 /** Where `--lock auto` ends up with fcntl, what is wrong with flock stops no job. */
-const severityWith = (lock: LockKind | null, code: Finding['code']): Severity =>
+const severityWith = (lock: LockKind | null, code: Diagnosis['code']): Severity =>
   lock === 'fcntl' && LEADS_TO_FCNTL.has(code) ? 'remark' : severityOf(code);
 
-const worstOf = (findings: readonly Finding[], lock: LockKind | null): Severity =>
-  worstSeverity(findings, (code) => severityWith(lock, code));
+const worstOf = (diagnoses: readonly Diagnosis[], lock: LockKind | null): Severity =>
+  worstSeverity(diagnoses, (code) => severityWith(lock, code));
 
 /**
  * A lock that excludes on one host may not exclude between two, unless a second client has shown
  * it.
  */
-const unproven = (sources: DoctorSources, lock: LockKind | null): Finding[] => {
-  const isUnfit = STATUS_OF_SEVERITY[worstOf(sources.findings, lock)] > 1;
+const unproven = (sources: DoctorSources, lock: LockKind | null): Diagnosis[] => {
+  const isUnfit = STATUS_OF_SEVERITY[worstOf(sources.diagnoses, lock)] > 1;
   if (lock === null || isUnfit || isShownByPeer(sources, lock)) return [];
   return [{ code: 'lock-unproven', detail: 'looked at from one client' }];
 };
@@ -94,8 +94,8 @@ const VERDICTS = { unusable: 'unusable', unfit: 'unfit', remark: 'remarks', note
 
 export const doctorOf = (sources: DoctorSources): Doctor => {
   const lock = lockToUse(sources);
-  const findings = [...sources.findings, ...unproven(sources, lock)];
-  const worst = worstOf(findings, lock);
+  const diagnoses = [...sources.diagnoses, ...unproven(sources, lock)];
+  const worst = worstOf(diagnoses, lock);
   const record: Doctor = {
     schema: 'flockstep-doctor-v1',
     exitCode: STATUS_OF_SEVERITY[worst],
@@ -108,7 +108,7 @@ export const doctorOf = (sources: DoctorSources): Doctor => {
     peerMount: mountOf(sources.peerMount),
     probes: sources.readings.map((reading) => ({ ...reading })),
     lock,
-    findings: distinct(findings, lock),
+    findings: distinct(diagnoses, lock),
     elapsedMs: sources.elapsedMs,
   };
   invariant(isDoctor(record), `the record fits its schema (${whyDoctor()})`);
@@ -117,12 +117,12 @@ export const doctorOf = (sources: DoctorSources): Doctor => {
 
 const LOCAL_CODES = /^(local-file-system|memory-file-system|overlay)$/;
 
-/** True if the only serious finding is that the file system is local to this host. */
+/** True if the only serious diagnosis is that the file system is local to this host. */
 const isForOneHost = (record: Doctor): boolean =>
   record.findings.some(({ code }) => LOCAL_CODES.test(code)) &&
   record.findings.every(
     ({ code, severity }) =>
-      severityOf(code as Finding['code']) === 'note' ||
+      severityOf(code as Diagnosis['code']) === 'note' ||
       severity === 'remark' ||
       LOCAL_CODES.test(code),
   );
@@ -180,7 +180,7 @@ const LOCK_ADVICE: Readonly<Record<LockKind, string>> = {
 const lockRows = ({ lock }: Doctor): string[] =>
   lock ? [`  ${'lock'.padEnd(10)}${LOCK_ADVICE[lock]}`] : [];
 
-const findingRows = ({ findings }: Doctor): string[] =>
+const diagnosisRows = ({ findings }: Doctor): string[] =>
   findings.flatMap(({ code, severity, cause, remedy, detail }) => [
     `  ${severity.padEnd(10)}${cause} [${code}: ${printable(detail)}]`,
     `  ${''.padEnd(10)}→ ${remedy}`,
@@ -205,7 +205,7 @@ export const doctorText = (record: Doctor, how: { readonly colour: boolean }): s
     ...mountRows('mount', record.mount),
     ...mountRows('peer', record.peerMount),
     ...lockRows(record),
-    ...findingRows(record),
+    ...diagnosisRows(record),
     ...(record.probes.length === 0 ? [] : ['  probes']),
     ...probeRows(record),
     '',

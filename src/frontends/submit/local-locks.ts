@@ -6,7 +6,7 @@ import type { Start } from '../../jobs/batch/rules/replacement.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
 import type { ClientIdentity } from '../../base/ports/identity.ts';
 import { FlockstepError } from '../../base/records/errors.ts';
-import { FINDINGS } from '../../base/mounts/diagnoses.ts';
+import { DIAGNOSES } from '../../base/mounts/diagnoses.ts';
 import { optionThatKeepsLocal } from '../../base/mounts/lock-advice.ts';
 import type { LockOption } from '../../base/records/lock-kinds.ts';
 
@@ -31,7 +31,7 @@ export const refusalToFound = async (
   const { host, mount } = node.identity;
   const found = optionThatKeepsLocal(mount, node.lock);
   if (found === null || !(await hasOtherNodes(submission, node))) return null;
-  const { cause, remedy } = FINDINGS[found.code];
+  const { cause, remedy } = DIAGNOSES[found.code];
   const refused = `host ${host} may not begin a job for several nodes without --lock names`;
   return new FlockstepError('E_NOT_QUALIFIED', `${refused}: ${cause} (${found.detail}) ${remedy}`);
 };

@@ -20,7 +20,7 @@ import {
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
 import { boundedText, errnoOf, isFlockstepError, messageOf } from '../../base/records/errors.ts';
-import type { Finding } from '../../base/mounts/diagnoses.ts';
+import type { Diagnosis } from '../../base/mounts/diagnoses.ts';
 import { isFuse, mountDiagnoses } from '../../base/mounts/mount-diagnoses.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import { spaceOf } from '../fs/mount/facts.ts';
@@ -33,7 +33,7 @@ import { found, ProbeFailure, type Line, type Measured, type Reading } from './e
 import {
   AFTER_LOCK_PROBES,
   FILE_PROBES,
-  findingOf,
+  diagnosisOf,
   spaceReading,
   type LocalContext,
   type Probe,
@@ -62,7 +62,7 @@ const send = (line: Line): void => {
   }
 };
 
-const bounded = ({ code, detail }: Finding): Finding => ({ code, detail: boundedText(detail) });
+const bounded = ({ code, detail }: Diagnosis): Diagnosis => ({ code, detail: boundedText(detail) });
 
 class Examiner {
   readonly #outcomes = new Map<string, Reading['outcome']>();
@@ -84,14 +84,14 @@ class Examiner {
     send({ kind: 'begin', probe: name });
     const startedMs = performance.now();
     try {
-      const { figure, findings = [], failed = false } = await run();
-      this.#report(name, failed ? 'failed' : 'passed', figure, startedMs, findings);
+      const { figure, diagnoses = [], failed = false } = await run();
+      this.#report(name, failed ? 'failed' : 'passed', figure, startedMs, diagnoses);
       return !failed;
     } catch (error) {
       const known = error instanceof ProbeFailure ? error : null;
-      const findings = known?.findings ?? [findingOf(name, error)];
-      const figure = known?.message ?? findings[0]?.detail ?? messageOf(error);
-      this.#report(name, 'failed', figure, startedMs, findings);
+      const diagnoses = known?.diagnoses ?? [diagnosisOf(name, error)];
+      const figure = known?.message ?? diagnoses[0]?.detail ?? messageOf(error);
+      this.#report(name, 'failed', figure, startedMs, diagnoses);
       return false;
     }
   }
@@ -101,12 +101,12 @@ class Examiner {
     outcome: Reading['outcome'],
     figure: string,
     startedMs: number,
-    findings: readonly Finding[],
+    diagnoses: readonly Diagnosis[],
   ): void {
     this.#outcomes.set(probe, outcome);
     const elapsedMs = Math.round((performance.now() - startedMs) * 1000) / 1000;
     const reading = { probe, outcome, figure: boundedText(figure), elapsedMs };
-    send({ kind: 'reading', reading, findings: findings.map(bounded) });
+    send({ kind: 'reading', reading, diagnoses: diagnoses.map(bounded) });
   }
 }
 
@@ -135,7 +135,7 @@ const checkDirectory = (directory: string): Measured => {
   const owner = `uid ${status.uid}, mode ${(status.mode & 0o7777).toString(8)}`;
   return {
     figure: owner,
-    findings: problem === null ? [] : [found('directory-refused', `it ${problem}`)],
+    diagnoses: problem === null ? [] : [found('directory-refused', `it ${problem}`)],
   };
 };
 
@@ -170,7 +170,7 @@ const runPeer = async (examiner: Examiner, context: PeerContext): Promise<void> 
     await examiner.probe(name, () => run(context), needs);
 };
 
-/** Removes the probes' directory, even after a stop. A failure to do so becomes a finding. */
+/** Removes the probes' directory, even after a stop. A failure to do so becomes a diagnosis. */
 const cleanUp = async (examiner: Examiner, own: string): Promise<void> => {
   examiner.isStopped = false;
   await examiner.probe('removal', async () => {
@@ -201,7 +201,7 @@ const examine = async (task: DoctorTask, examiner: Examiner): Promise<void> => {
   if (mount === null) return;
   await examiner.probe('mount', () => ({
     figure: `${mount.type} ${mount.source}`,
-    findings: mountDiagnoses(mount),
+    diagnoses: mountDiagnoses(mount),
   }));
   if (!isUsable) return;
   loadFlock();

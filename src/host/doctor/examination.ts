@@ -3,7 +3,7 @@
  * parent.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Finding, FindingCode } from '../../base/mounts/diagnoses.ts';
+import type { Diagnosis, DiagnosisCode } from '../../base/mounts/diagnoses.ts';
 import type { MountFacts } from '../fs/mount/mount.ts';
 
 /** The outcome of one probe. */
@@ -21,28 +21,32 @@ export type Line =
   | { readonly kind: 'ground'; readonly paths: readonly string[] }
   | { readonly kind: 'mount'; readonly which: 'directory' | 'peer'; readonly mount: MountFacts }
   | { readonly kind: 'begin'; readonly probe: string }
-  | { readonly kind: 'reading'; readonly reading: Reading; readonly findings: readonly Finding[] }
+  | {
+      readonly kind: 'reading';
+      readonly reading: Reading;
+      readonly diagnoses: readonly Diagnosis[];
+    }
   | { readonly kind: 'error'; readonly code: string; readonly message: string }
   | { readonly kind: 'end' };
 
 /** The return value of a probe. */
 export interface Measured {
   readonly figure: string;
-  readonly findings?: readonly Finding[];
+  readonly diagnoses?: readonly Diagnosis[];
   /** The probe has failed without throwing. */
   readonly failed?: true;
 }
 
-/** Thrown by a failed probe, with the findings that explain the failure. */
+/** Thrown by a failed probe, with the diagnoses that explain the failure. */
 export class ProbeFailure extends Error {
-  readonly findings: readonly Finding[];
-  constructor(figure: string, findings: readonly Finding[]) {
+  readonly diagnoses: readonly Diagnosis[];
+  constructor(figure: string, diagnoses: readonly Diagnosis[]) {
     super(figure);
-    this.findings = findings;
+    this.diagnoses = diagnoses;
   }
 }
 
-export const found = (code: FindingCode, detail: string): Finding => ({ code, detail });
+export const found = (code: DiagnosisCode, detail: string): Diagnosis => ({ code, detail });
 
 const POLL_MS = 1;
 

@@ -3,11 +3,11 @@
  *
  * Guarantee: a result within `silenceMs` of the child's last message, plus the time in which this host
  * starts a probe's processes, even if the file system never answers. The probes' files are removed, or
- * named in a finding. Not guaranteed: that a child stuck in a dead mount exits. It is killed, and the
+ * named in a diagnosis. Not guaranteed: that a child stuck in a dead mount exits. It is killed, and the
  * kernel ends it when the mount answers or is removed.
  */
 import { FlockstepError, knownCode, messageOf } from '../../base/records/errors.ts';
-import type { Finding } from '../../base/mounts/diagnoses.ts';
+import type { Diagnosis } from '../../base/mounts/diagnoses.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import type { MountFacts } from '../fs/mount/mount.ts';
 import { Child, type ChildEnd } from '../process/child.ts';
@@ -19,7 +19,7 @@ export interface Examination {
   readonly mount: MountFacts | null;
   readonly peerMount: MountFacts | null;
   readonly readings: readonly Reading[];
-  readonly findings: readonly Finding[];
+  readonly diagnoses: readonly Diagnosis[];
 }
 
 export interface ExamineOptions extends DoctorTask {
@@ -39,7 +39,7 @@ const STARTS_MAX = 4;
 
 class Session {
   readonly readings: Reading[] = [];
-  readonly findings: Finding[] = [];
+  readonly diagnoses: Diagnosis[] = [];
   readonly mounts: { directory: MountFacts | null; peer: MountFacts | null } = {
     directory: null,
     peer: null,
@@ -64,7 +64,7 @@ class Session {
       case 'reading':
         this.current = null;
         this.readings.push(line.reading);
-        this.findings.push(...line.findings);
+        this.diagnoses.push(...line.diagnoses);
         break;
       case 'error':
         this.failure = new FlockstepError(knownCode(line.code), line.message);
@@ -80,11 +80,12 @@ class Session {
     const figure = `nothing for ${silenceMs / 1000} s`;
     const elapsedMs = Math.round(performance.now() - beganMs);
     this.readings.push({ probe, outcome: 'failed', figure, elapsedMs });
-    this.findings.push({
+    this.diagnoses.push({
       code: 'does-not-answer',
       detail: `${probe} did not return within ${silenceMs / 1000} s`,
     });
-    for (const path of this.createdPaths) this.findings.push({ code: 'left-behind', detail: path });
+    for (const path of this.createdPaths)
+      this.diagnoses.push({ code: 'left-behind', detail: path });
   }
 }
 
@@ -124,19 +125,19 @@ const removeAfter = async (session: Session): Promise<void> => {
     try {
       await removeGradually(path);
     } catch (error) {
-      session.findings.push({ code: 'left-behind', detail: `${path}: ${messageOf(error)}` });
+      session.diagnoses.push({ code: 'left-behind', detail: `${path}: ${messageOf(error)}` });
     }
 };
 
 /**
- * Throws E_NATIVE, E_INTERRUPTED or E_INVARIANT. Problems of the directory are findings, not
+ * Throws E_NATIVE, E_INTERRUPTED or E_INVARIANT. Problems of the directory are diagnoses, not
  * errors.
  */
 export const examineDirectory = async (options: ExamineOptions): Promise<Examination> => {
   const session = new Session();
   const { status, signal, startError, timedOut } = await runChild(session, options);
   if (timedOut) session.noteTimeout(options.silenceMs);
-  const wasGivenUp = session.findings.some(({ code }) => code === 'does-not-answer');
+  const wasGivenUp = session.diagnoses.some(({ code }) => code === 'does-not-answer');
   const isSilent = !session.hasEnded && session.failure === null;
   if (isSilent && !wasGivenUp) await removeAfter(session);
   if (options.stop.aborted)
@@ -147,6 +148,6 @@ export const examineDirectory = async (options: ExamineOptions): Promise<Examina
       'E_INVARIANT',
       `the examining process ended early (${startError?.message ?? signal ?? status})`,
     );
-  const { mounts, readings, findings } = session;
-  return { mount: mounts.directory, peerMount: mounts.peer, readings, findings };
+  const { mounts, readings, diagnoses } = session;
+  return { mount: mounts.directory, peerMount: mounts.peer, readings, diagnoses };
 };

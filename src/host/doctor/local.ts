@@ -1,5 +1,5 @@
 /**
- * The probes of one directory on this host. Each returns a measurement and its findings.
+ * The probes of one directory on this host. Each returns a measurement and its diagnoses.
  *
  * Guarantee: the probes write only in private directories, which the caller removes. Not
  * guaranteed: anything about other hosts.
@@ -22,7 +22,7 @@ import {
 } from 'node:fs';
 import { inodeOf } from '../fs/file-stamp.ts';
 import { errnoOf, messageOf } from '../../base/records/errors.ts';
-import type { Finding } from '../../base/mounts/diagnoses.ts';
+import type { Diagnosis } from '../../base/mounts/diagnoses.ts';
 import { collectFacts, type SpaceFacts } from '../fs/mount/facts.ts';
 import { STEPS, type ProbeContext } from '../fs/mount/probes.ts';
 import {
@@ -68,7 +68,7 @@ const deepErrno = (error: unknown): string => {
   return '';
 };
 
-export const findingOf = (operation: string, error: unknown): Finding => {
+export const diagnosisOf = (operation: string, error: unknown): Diagnosis => {
   const errno = deepErrno(error);
   const message = messageOf(error);
   // Node's message gives only a number for some errors (EDQUOT, ESTALE).
@@ -105,7 +105,7 @@ export const spaceReading = (facts: SpaceFacts): Measured => {
   const inodes = inodesFree === null ? 'not counted' : `${inodesFree} of ${inodesTotal}`;
   return {
     figure: `${space} free, files: ${inodes}`,
-    findings: [
+    diagnoses: [
       ...(bytesTotal > 0 && bytesFree < SPACE_LOW_BYTES ? [found('space-low', space)] : []),
       ...(inodesFree !== null && inodesFree < INODES_LOW ? [found('inodes-low', inodes)] : []),
     ],
@@ -167,7 +167,7 @@ const renameOverOpen = ({ left }: LocalContext): Measured => {
   try {
     const refused = refusalOf(() => renameSync(source, target));
     if (refused === '') return { figure: 'replaced' };
-    return { figure: refused, findings: [found('rename-over-open', refused)] };
+    return { figure: refused, diagnoses: [found('rename-over-open', refused)] };
   } finally {
     closeSync(descriptor);
   }
@@ -209,7 +209,7 @@ const ownership = ({ left }: LocalContext): Measured => {
   const isMapped = uid !== user && user !== 0;
   return {
     figure,
-    findings: [
+    diagnoses: [
       ...(isMapped ? [found('owner-mapped', `made by uid ${user}, belongs to uid ${uid}`)] : []),
       ...(kept !== umasked
         ? [found('modes-ignored', `${umasked.toString(8)} became ${kept.toString(8)}`)]
@@ -230,7 +230,7 @@ const clock = ({ left }: LocalContext): Measured => {
   const figure = `files are ${Math.abs(skewMs / 1000).toFixed(2)} s ${skewMs < 0 ? 'behind' : 'ahead'}`;
   return {
     figure,
-    findings: Math.abs(skewMs) > SKEW_REPORTED_MS ? [found('clock-skew', figure)] : [],
+    diagnoses: Math.abs(skewMs) > SKEW_REPORTED_MS ? [found('clock-skew', figure)] : [],
   };
 };
 
@@ -277,7 +277,7 @@ const watching = async ({ left }: LocalContext): Promise<Measured> => {
     watcher.on('error', () => undefined);
   } catch (error) {
     const figure = errnoOf(error) ?? messageOf(error);
-    return { figure, findings: [found('watch-unavailable', figure)] };
+    return { figure, diagnoses: [found('watch-unavailable', figure)] };
   }
   try {
     const startedMs = performance.now();
@@ -285,7 +285,7 @@ const watching = async ({ left }: LocalContext): Promise<Measured> => {
     await until(() => seen, WATCH_DEADLINE_MS);
     if (seen) return { figure: `notified after ${milliseconds(performance.now() - startedMs)}` };
     const figure = `nothing within ${WATCH_DEADLINE_MS} ms`;
-    return { figure, findings: [found('watch-unavailable', figure)] };
+    return { figure, diagnoses: [found('watch-unavailable', figure)] };
   } finally {
     watcher.close();
   }
@@ -298,7 +298,7 @@ const times = ({ lockFile, directory }: LocalContext): Measured => {
     stepNs === null ? 'cannot be set' : stepNs >= 1e6 ? `${stepNs / 1e6} ms` : '1 µs or finer';
   return {
     figure: `step of times ${step}, links counted: ${linkCount ?? 'none made'}`,
-    findings: [
+    diagnoses: [
       ...(stepNs !== null && stepNs >= 1e9 ? [found('times-coarse', step)] : []),
       ...(linkCount === 2 ? [] : [found('link-count', `${linkCount ?? 'no link'} instead of 2`)]),
     ],

@@ -18,7 +18,7 @@ import {
 } from 'node:fs';
 import { fileStatusOf } from '../fs/file-stamp.ts';
 import { deviceNumbers } from '../fs/mount/identity.ts';
-import type { Finding, FindingCode } from '../../base/mounts/diagnoses.ts';
+import type { Diagnosis, DiagnosisCode } from '../../base/mounts/diagnoses.ts';
 import { releaseFlock, tryFlock } from '../fs/locks/flock.ts';
 import { LockProcess } from '../fs/locks/lock-process.ts';
 import { askUntilFree, type LockWitness, type WitnessAnswer } from '../fs/locks/lock-witness.ts';
@@ -27,7 +27,7 @@ import { found, ProbeFailure, milliseconds, type Measured } from './examination.
 import type { LocalContext, Probe } from './local.ts';
 
 /** Classifies a failed lock call by its message. */
-export const lockFinding = (text: string): Finding => {
+export const lockDiagnosis = (text: string): Diagnosis => {
   if (/\bENOLCK\b/.test(text)) return found('lock-no-service', text);
   if (/\b(ENOSYS|EOPNOTSUPP|ENOTSUP)\b/.test(text)) return found('lock-unsupported', text);
   if (/flock hangs/.test(text)) return found('lock-hangs', text);
@@ -58,7 +58,7 @@ export const whileHeld = async <T>(
     const own = tryFlock(descriptor);
     if (own.kind === 'contended')
       throw new ProbeFailure('a free lock was refused', [found('lock-refused-free', path)]);
-    if (own.kind === 'failed') throw new ProbeFailure(own.errno, [lockFinding(own.text)]);
+    if (own.kind === 'failed') throw new ProbeFailure(own.errno, [lockDiagnosis(own.text)]);
     return await act();
   } finally {
     if (ending.release === 'explicitly') releaseFlock(descriptor);
@@ -70,7 +70,7 @@ const ask = async (
   witness: LockWitness,
   timeoutMs: number,
   wanted: 'acquired' | 'contended',
-  otherwise: FindingCode,
+  otherwise: DiagnosisCode,
 ): Promise<void> => {
   expectAnswer(await witness.ask(timeoutMs), wanted, otherwise);
 };
@@ -78,11 +78,11 @@ const ask = async (
 const expectAnswer = (
   answer: WitnessAnswer,
   wanted: 'acquired' | 'contended',
-  otherwise: FindingCode,
+  otherwise: DiagnosisCode,
 ): void => {
   if (answer === wanted) return;
   const text = answerText(answer);
-  if (typeof answer !== 'string') throw new ProbeFailure(text, [lockFinding(text)]);
+  if (typeof answer !== 'string') throw new ProbeFailure(text, [lockDiagnosis(text)]);
   throw new ProbeFailure(`another process: ${text}`, [
     found(otherwise, `another process: ${text}`),
   ]);
@@ -165,12 +165,12 @@ const descriptors = async (context: LocalContext): Promise<Measured> => {
     throw new ProbeFailure(figure, [
       write.first === 'contended'
         ? found('lock-refused-free', figure)
-        : lockFinding(`read-write descriptor: ${write.first}`),
+        : lockDiagnosis(`read-write descriptor: ${write.first}`),
     ]);
   if (!write.isKept) throw new ProbeFailure(figure, [found('lock-not-kept', figure)]);
   return {
     figure,
-    findings: [
+    diagnoses: [
       ...(read === 'acquired' ? [] : [found('lock-read-only', read)]),
       ...(write.again === 'acquired' ? [] : [found('lock-asked-once', `again: ${write.again}`)]),
     ],

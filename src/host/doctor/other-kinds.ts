@@ -1,5 +1,5 @@
 /**
- * The probes of the kinds of lock besides flock. A failure is no finding, because a job needs only
+ * The probes of the kinds of lock besides flock. A failure is no diagnosis, because a job needs only
  * one kind; `base/mounts/lock-advice.ts` chooses it from the outcomes.
  */
 import { linkSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';

@@ -19,7 +19,7 @@ import { askUntilFree, witnessBy, type LockWitness } from '../fs/locks/lock-witn
 import { freshName, inPlace, ROUND_DEADLINE_MS, roundTrip, toText, touch } from './carriers.ts';
 import { found, until, milliseconds, ProbeFailure, type Measured } from './examination.ts';
 import type { LocalContext } from './local.ts';
-import { lockFinding, lockProcessIn, whileHeld } from './locks.ts';
+import { lockDiagnosis, lockProcessIn, whileHeld } from './locks.ts';
 import { peerCreateOnce, peerFcntl } from './other-kinds.ts';
 
 export interface PeerContext extends LocalContext {
@@ -59,7 +59,7 @@ const clients = ({ own, peer }: PeerContext): Measured => {
   const [here, there] = [own, peer].map((path) => deviceText(statSync(path, { bigint: true }).dev));
   const isOne = here === there;
   const figure = isOne ? `one, superblock ${here}` : `two, superblocks ${here} and ${there}`;
-  return { figure, findings: isOne ? [found('peer-same-client', figure)] : [] };
+  return { figure, diagnoses: isOne ? [found('peer-same-client', figure)] : [] };
 };
 
 /** Holds the lock through one mount while a process tries it through the other. */
@@ -74,7 +74,7 @@ const crossLock = async (
     throw new ProbeFailure(`${label}: not exclusive`, [
       found('peer-lock-not-exclusive', `${label}: acquired a lock that is held`),
     ]);
-  if (held !== 'contended') throw new ProbeFailure(held.failed, [lockFinding(held.failed)]);
+  if (held !== 'contended') throw new ProbeFailure(held.failed, [lockDiagnosis(held.failed)]);
   const startedMs = performance.now();
   const free = await askUntilFree(other, timeoutMs);
   if (free === 'acquired') return milliseconds(performance.now() - startedMs);
@@ -124,7 +124,7 @@ const dataUnderLock = async ({ own, peer }: PeerContext): Promise<Measured> => {
   ]);
 };
 
-/** A longer delay is reported as a finding. */
+/** A longer delay is reported as a diagnosis. */
 const LATE_MS = 250;
 
 const carriers = async ({ own, peer }: PeerContext): Promise<Measured> => {
@@ -136,7 +136,7 @@ const carriers = async ({ own, peer }: PeerContext): Promise<Measured> => {
   const better = !fresh.isBlind && (kept.isBlind || fresh.medianMs < kept.medianMs);
   return {
     figure: `${figure}: ${better ? 'a fresh name' : 'in place'} is quicker`,
-    findings: [
+    diagnoses: [
       ...(isLate(kept) ? [found('peer-in-place-late', toText(kept))] : []),
       ...(isLate(fresh) ? [found('peer-listing-late', toText(fresh))] : []),
     ],
@@ -171,7 +171,7 @@ const names = async ({ own, peer }: PeerContext): Promise<Measured> => {
   const missing = `a name that was missing, by name: ${delayText(byNameMs)}`;
   return {
     figure: `${missing}; replaced by a rename: ${delayText(replacedMs)}`,
-    findings: isLate ? [found('peer-names-cached', missing)] : [],
+    diagnoses: isLate ? [found('peer-names-cached', missing)] : [],
   };
 };
 

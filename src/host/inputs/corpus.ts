@@ -68,7 +68,7 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
   /** Default: no limit for an input that stays in place, and ITEM_BYTES_MAX_DEFAULT for a copy. */
   readonly itemBytesMax?: number | undefined;
   readonly outputFilesMax?: number | undefined;
-  readonly outputBytesMax?: number | undefined;
+  readonly outBytesMax?: number | undefined;
   /** The limit for one output file. By default only the limit for all files applies. */
   readonly outputFileBytesMax?: number;
   /** One file per result (the default), or a few append-only tables. */
@@ -105,7 +105,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
         moveBesideLog(path, `${options.directory}/${layout.logs(options.epoch)}/${name}`),
       budgets: {
         outputFilesMax: options.outputFilesMax ?? OUTPUT_FILES_MAX_DEFAULT,
-        outputBytesMax: options.outputBytesMax ?? Number.MAX_SAFE_INTEGER,
+        outBytesMax: options.outBytesMax ?? Number.MAX_SAFE_INTEGER,
         outputFileBytesMax: options.outputFileBytesMax ?? Number.MAX_SAFE_INTEGER,
       },
     });

@@ -6,7 +6,7 @@
  *
  *   root is alive                         its overview, one small file
  *   root has left with every item done    the totals in its register
- *   otherwise                             the ledger's snapshots, summaries and last transactions
+ *   otherwise                             the ledger's snapshots, deltas and last transactions
  */
 import { campaignOf, type Campaign } from '../../base/records/exploration/entry.ts';
 import { isFlockstepError } from '../../base/records/errors.ts';

@@ -289,7 +289,7 @@ export const corpusOptions = async (
     rehash: host.rehash,
     progress: (text) => log.info({ isForPeople: true, isProgress: true }, text),
     results: host.results ?? 'files',
-    outputBytesMax: host.maxOutBytes,
+    outBytesMax: host.maxOutBytes,
     outputFilesMax: host.maxOutFiles,
     remark,
     // With feedback an output file becomes an item, so the limit for items applies to it.
@@ -337,7 +337,7 @@ const killGraceOf = (
   return { killGraceMs: fittingMs };
 };
 
-const versionPorts = (
+const dependencyPorts = (
   options: MasterOptions,
   { equipment: { setup } = {}, log = silentLog }: HostOptions,
 ): Pick<MasterPorts, 'programs' | 'versions'> & Required<Pick<PoolOptions, 'onSetUp'>> => {
@@ -468,7 +468,7 @@ export const openHost = async (
   const { corpusOf, nextIncarnation } = corpusPorts({ ...corpus, needsDigest }, ports, draw);
   const spare = new SpareHost();
   const startsOnDemand = !expectsWork(host, options, directory);
-  const { onSetUp, ...versions } = versionPorts(options, host);
+  const { onSetUp, ...dependencies } = dependencyPorts(options, host);
   return {
     ...ports,
     probes: (kind) => {
@@ -504,7 +504,7 @@ export const openHost = async (
     ...childrenPort(host, options),
     ...(await hybridPort(options)),
     // A program's own pool serves one incarnation, whose end the program is told.
-    ...(pool === null ? { ...versions, nextIncarnation } : {}),
+    ...(pool === null ? { ...dependencies, nextIncarnation } : {}),
   };
 };
 

@@ -22,7 +22,7 @@ import { shortened } from './stage-errors.ts';
 
 export interface OutputBudgets {
   readonly outputFilesMax: number;
-  readonly outputBytesMax: number;
+  readonly outBytesMax: number;
   /** The limit of a single file, if output files become items. */
   readonly outputFileBytesMax: number;
 }
@@ -55,11 +55,11 @@ const about = (name: string, what: string): string =>
   name === '' ? `{out} ${what}` : `${shortened(JSON.stringify(name))} in {out} ${what}`;
 
 const exceededLimit = (files: readonly OutputFile[], budgets: OutputBudgets): string | null => {
-  const { outputFilesMax, outputBytesMax, outputFileBytesMax } = budgets;
+  const { outputFilesMax, outBytesMax, outputFileBytesMax } = budgets;
   if (files.length > outputFilesMax)
     return `left more than ${outputFilesMax} files in {out} (--max-out-files)`;
-  if (files.reduce((sum, { bytes }) => sum + bytes, 0) > outputBytesMax)
-    return `left more than ${outputBytesMax} bytes in {out} (--max-out-bytes)`;
+  if (files.reduce((sum, { bytes }) => sum + bytes, 0) > outBytesMax)
+    return `left more than ${outBytesMax} bytes in {out} (--max-out-bytes)`;
   const large = files.find(({ bytes, link }) => link !== true && bytes > outputFileBytesMax);
   const what = `is larger than ${outputFileBytesMax} bytes, the limit of an item (--max-item-bytes)`;
   return large === undefined ? null : about(large.name, what);

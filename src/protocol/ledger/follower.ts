@@ -34,7 +34,7 @@ interface FollowOptions {
   readonly mentioning?: readonly string[] | undefined;
   /** Given the number of shards, chooses the only one that is read. */
   readonly only?: (shards: number) => number;
-  /** Uses no summaries, so that every transaction after the newest snapshots is read. */
+  /** Uses no deltas, so that every transaction after the newest snapshots is read. */
   readonly replays?: boolean;
   /** Called for each transaction that is read, shard by shard and in order. */
   readonly applied?: LedgerReaderOptions['applied'];

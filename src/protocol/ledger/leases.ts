@@ -22,7 +22,7 @@ import type { LedgerContext, LedgerPorts } from './types.ts';
 export interface HeldLease {
   readonly item: string;
   readonly state: ItemState;
-  /** The transaction that granted the lease; null if a snapshot or a summary has replaced it. */
+  /** The transaction that granted the lease; null if a snapshot or a delta has replaced it. */
   readonly since: { readonly view: number; readonly transaction: number } | null;
 }
 
@@ -57,7 +57,7 @@ export const surveyLeases = async (
     [...leased, ...committing].flatMap((item) => {
       const state = items.get(item);
       if (state === undefined) return [];
-      // A summary may have skipped a later grant.
+      // A delta may have skipped a later grant.
       const grant = grants.get(item);
       return [{ item, state, since: grant?.token === state.grants ? grant.since : null }];
     }),

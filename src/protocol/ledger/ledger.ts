@@ -72,7 +72,7 @@ export class Ledger {
   /** The last view in which this master fenced its own shards. */
   #fenced = 0;
   /** The reasons for which the ledger is frozen. */
-  readonly #freezes = new Set<'probe' | 'view'>();
+  readonly #freezes = new Set<'ballot' | 'view'>();
   readonly lost: LostLeases;
   #revocationChecks = 0;
   readonly inputs: Selector;
@@ -418,15 +418,15 @@ export class Ledger {
 
   /**
    * Resolves when this master has no transaction in progress. Later requests wait until `thaw`. The
-   * ledger is frozen during a quiescence probe, and while work is paused.
+   * ledger is frozen during a quiescence ballot, and while work is paused.
    */
-  async freeze(why: 'probe' | 'view' = 'probe'): Promise<void> {
+  async freeze(why: 'ballot' | 'view' = 'ballot'): Promise<void> {
     this.#freezes.add(why);
     this.batch.flush();
     await Promise.all(this.#logs.map((log) => log.settled()));
   }
 
-  thaw(why: 'probe' | 'view' = 'probe'): void {
+  thaw(why: 'ballot' | 'view' = 'ballot'): void {
     this.#freezes.delete(why);
     this.wake();
   }

@@ -9,7 +9,7 @@
  * may be stale, except when no master writes any more (protocol/master/quiescence.ts).
  */
 import {
-  summarizeReports,
+  combineReports,
   ownShardsReport,
   areShardsQuiet,
   sumOf,
@@ -17,7 +17,7 @@ import {
   sharedShard,
   withUnreadPending,
   type Place,
-  type ViewSummary,
+  type ViewReport,
   type WorkReport,
 } from './rules/shard-owners.ts';
 import { completeListing, type ListingReport } from '../../base/records/items/input-share.ts';
@@ -58,8 +58,8 @@ export class ShardOwners {
    * all members.
    */
   reports: readonly (WorkReport | null)[] = [];
-  /** Root's summary of all members in this view. */
-  private summary: ViewSummary | null = null;
+  /** Root's report on all members in this view. */
+  private viewReport: ViewReport | null = null;
   private readonly reportedPositions: number[];
   /**
    * True once this master has fenced its own shards in this view, so that their states are current.
@@ -78,7 +78,7 @@ export class ShardOwners {
     this.rank = rank;
     this.size = size;
     this.reports = [];
-    this.summary = null;
+    this.viewReport = null;
     this.isFenced = false;
   }
 
@@ -91,7 +91,10 @@ export class ShardOwners {
     if (this.size <= MASTERS_INLINE_MAX) return;
     const isInUse = (shard: number): boolean =>
       this.prefers(shard) || Number.isFinite(this.logs[shard]?.writtenAtMs);
-    this.summary &&= { ...this.summary, pendingIn: this.summary.pendingIn.filter(isInUse) };
+    this.viewReport &&= {
+      ...this.viewReport,
+      pendingIn: this.viewReport.pendingIn.filter(isInUse),
+    };
   }
 
   fenced(): void {
@@ -123,7 +126,7 @@ export class ShardOwners {
 
   /** All shards. Those in which root reports pending items come first, by their backlog. */
   get byBacklog(): ShardLog[] {
-    const reported = (this.summary?.pendingIn ?? []).flatMap((shard) => this.logs[shard] ?? []);
+    const reported = (this.viewReport?.pendingIn ?? []).flatMap((shard) => this.logs[shard] ?? []);
     return [...new Set([...reported, ...this.inOrder])];
   }
 
@@ -149,8 +152,8 @@ export class ShardOwners {
         for (const [shard, number] of report.positions.entries())
           this.reportedPositions[shard] = Math.max(this.reportedPositions[shard] ?? 0, number);
     this.reports = reports;
-    if (this.rank !== 0) this.summary = reports[0]?.all ?? this.summary;
-    this.listing = this.summary?.listing ?? this.listing;
+    if (this.rank !== 0) this.viewReport = reports[0]?.all ?? this.viewReport;
+    this.listing = this.viewReport?.listing ?? this.listing;
     return true;
   }
 
@@ -192,10 +195,10 @@ export class ShardOwners {
     return this.isFenced ? { home: ownShardsReport(this.ownStates()) } : {};
   }
 
-  /** Root's summary of all members. `own` is root's own work report; `silent` lists ranks. */
-  summarize(
+  /** Root's report on all members. `own` is root's own work report; `silent` lists ranks. */
+  reportOfView(
     own: WorkReport,
-    mail: Pick<ViewSummary, 'calling' | 'mailed'>,
+    mail: Pick<ViewReport, 'calling' | 'mailed'>,
     silent: readonly number[] = [],
   ): Pick<WorkReport, 'totals' | 'all'> {
     const totals = this.counts();
@@ -208,10 +211,10 @@ export class ShardOwners {
       });
     const listing = completeListing(reports.map((report) => report?.listing)) ?? this.listing;
     this.listing = listing;
-    const summary = summarizeReports(reports, mail);
-    const pendingIn = [...new Set([...summary.pendingIn, ...this.unreported(reports)])];
-    this.summary = { ...summary, pendingIn, ...(listing && { listing }) };
-    return { ...(this.totals === null ? {} : { totals }), all: this.summary };
+    const viewReport = combineReports(reports, mail);
+    const pendingIn = [...new Set([...viewReport.pendingIn, ...this.unreported(reports)])];
+    this.viewReport = { ...viewReport, pendingIn, ...(listing && { listing }) };
+    return { ...(this.totals === null ? {} : { totals }), all: this.viewReport };
   }
 
   /**
@@ -225,9 +228,9 @@ export class ShardOwners {
     );
   }
 
-  /** The latest summary of all members that this master has. */
-  get all(): ViewSummary | null {
-    return this.summary;
+  /** The latest report on all members that this master has. */
+  get all(): ViewReport | null {
+    return this.viewReport;
   }
 
   /**
@@ -272,9 +275,9 @@ export class ShardOwners {
    */
   healthOf(rank: number): { readonly failing: boolean; readonly taken: number } | null {
     if (rank === this.rank) return null;
-    const { summary } = this;
+    const { viewReport } = this;
     if (this.rank !== 0)
-      return summary && { failing: summary.failing.includes(rank), taken: summary.taken };
+      return viewReport && { failing: viewReport.failing.includes(rank), taken: viewReport.taken };
     const { failing, taken } = this.reports[rank] ?? {};
     return failing === undefined || taken === undefined ? null : { failing, taken };
   }
@@ -284,15 +287,15 @@ export class ShardOwners {
    * state.
    */
   hintOf({ state }: ShardLog): Hint | null {
-    if (this.isOwn(state.shard) || this.summary === null) return null;
+    if (this.isOwn(state.shard) || this.viewReport === null) return null;
     const number = this.reportedPositions[state.shard] ?? 0;
-    return { number, hasPending: this.summary.pendingIn.includes(state.shard) };
+    return { number, hasPending: this.viewReport.pendingIn.includes(state.shard) };
   }
 
   /** The shards of other masters that hold failed items. */
   failing(): ShardLog[] {
     return this.logs.filter(
-      ({ state }) => !this.isOwn(state.shard) && this.summary?.failedIn.includes(state.shard),
+      ({ state }) => !this.isOwn(state.shard) && this.viewReport?.failedIn.includes(state.shard),
     );
   }
 
@@ -303,6 +306,6 @@ export class ShardOwners {
 
   /** Whether any member reports an idle worker. */
   get hasIdleWorkers(): boolean {
-    return (this.summary?.hungry ?? 0) > 0;
+    return (this.viewReport?.hungry ?? 0) > 0;
   }
 }

@@ -63,7 +63,7 @@ export interface LedgerOptions extends LedgerView {
   readonly filesOf?: ResultPort['resultFiles'];
   /** The least number of transactions of a shard between two snapshots. */
   readonly snapshotEvery?: number;
-  /** The bytes of a shard's transactions that one summary covers (shard/deltas.ts). */
+  /** The bytes of a shard's transactions that one delta covers (shard/deltas.ts). */
   readonly stretchBytes?: number;
   /** The least number of items that are not done, in all shards, for a snapshot with packs. */
   readonly packedItemsMin?: number;
@@ -89,7 +89,7 @@ export interface ReaderContext {
   readonly visibilityPatienceMs: number;
   readonly counters: LedgerCounters;
   /**
-   * Lets `recover` skip transactions up to this number by their summaries. No listener hears of
+   * Lets `recover` skip transactions up to this number by their deltas. No listener hears of
    * those.
    */
   readonly deltasUntil?: number | undefined;

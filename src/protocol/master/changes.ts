@@ -3,7 +3,7 @@ import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRound } from '../ledger/rules/rounds.ts';
 import { changesIn, doubtsIn } from '../ledger/rules/counts.ts';
 import type { Verdict } from '../ledger/rules/dependencies.ts';
-import { isMarked, markVersions, readVerdicts } from '../ledger/selection/verdicts.ts';
+import { isMarked, markDependencies, readVerdicts } from '../ledger/selection/verdicts.ts';
 import { doubtsTexts } from '../../base/records/items/doubts.ts';
 import { newerNeighbours } from './newer-neighbours.ts';
 import { messageOf } from '../../base/records/errors.ts';
@@ -47,7 +47,7 @@ export class Changes {
       ports.versions && {
         port: ports.versions,
         programs: () => this.round().rounds.at(-1)?.programs ?? [],
-        mark: (kind) => markVersions(ports, view.epoch, kind),
+        mark: (kind) => markDependencies(ports, view.epoch, kind),
         ...(awaitsSetup && { beforeScan: (signal: AbortSignal) => this.reloadAfterSetup(signal) }),
       }
     );

@@ -1,4 +1,4 @@
-/** Builds a master's final report: its own statistics and the summary of the job. */
+/** Builds a master's final report: its own statistics and the counts of the job (`RunSummary`). */
 import { boundedText } from '../../base/records/errors.ts';
 import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
@@ -12,7 +12,7 @@ import type { QuiescenceProof, RunSummary } from '../members/events.ts';
 import type { WorkCounters } from '../scheduler/attempt.ts';
 import type { OwnRegister } from '../members/register.ts';
 
-/** Maximum number of failed items that a summary names. The ledger has all of them. */
+/** Maximum number of failed items that a final report names. The ledger has all of them. */
 export const FAILED_ITEMS_LISTED = 100;
 
 export const elapsedMs = (membership: ViewMembership): number =>
@@ -62,7 +62,7 @@ export const withRefusedInputs = (
   return refused.length === 0 ? statistics : { ...statistics, refused };
 };
 
-export const summaryOf = (
+export const finalReportOf = (
   membership: Membership,
   known: {
     qualification: ProofResult | null;
@@ -109,8 +109,8 @@ export const summaryOf = (
   };
 };
 
-/** The summary of a job that `view` has finished without this master, whose own last one is `own`. */
-export const finishedSummary = (
+/** The final report of a job that `view` has finished without this master, whose own last one is `own`. */
+export const finalReportOfOthers = (
   view: View,
   totals: LedgerCounts,
   own: RunSummary | null,

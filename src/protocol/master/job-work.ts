@@ -226,7 +226,7 @@ export class JobWork {
       emit: control.onEvent,
       markRefused: (text) => markRefused(directory, view.epoch, this.run?.selection ?? 0, text),
       attempts: control.attempts,
-      versions: this.changes.recording,
+      dependencies: this.changes.recording,
       awaitValidProof: this.context.awaitValidProof,
       hasValidProof: this.context.hasValidProof,
       awaitMayStart: this.context.awaitMayStart,

@@ -49,7 +49,7 @@ const CALL_TURN_MS_MIN = 5;
 const REVOCATION_CHECK_MS = 2_000;
 const REVOCATION_CHECKS_PER_TTL = 2;
 /** The wait for votes during a stop, which masters of earlier releases never give. */
-const LAST_PROBE_MS = 2_000;
+const LAST_BALLOT_MS = 2_000;
 
 export interface LoopContext {
   readonly membership: Membership;
@@ -83,7 +83,7 @@ export class MainLoop {
   /** True once this master has killed its own commands while the others drain. */
   private hasKilledCommands = false;
   /** Since when root asks whether the job is over, although its time limit is stopping it. */
-  private lastProbeAtMs: number | null = null;
+  private lastBallotAtMs: number | null = null;
   private revocationsCheckedAtMs = 0;
   private polledAtMs = Number.NEGATIVE_INFINITY;
   private progressAtMs = 0;
@@ -115,12 +115,12 @@ export class MainLoop {
     });
   }
 
-  /** True if candidates may be admitted: no probe is open and the job is not stopping [P-191]. */
+  /** True if candidates may be admitted: no ballot is open and the job is not stopping [P-191]. */
   get mayJoin(): boolean {
     return !this.quiescence.prepared && stopOf(this.context.lifecycle.state) === null;
   }
 
-  /** Discards an open quiescence probe when the view ends. */
+  /** Discards an open quiescence ballot when the view ends. */
   release(): void {
     this.quiescence.release();
   }
@@ -144,7 +144,7 @@ export class MainLoop {
     const { control } = membership;
     const { failure } = lifecycle;
     let proof: QuiescenceProof | null = null;
-    while (proof === null && (!this.isDrained() || this.isLastProbeDue)) {
+    while (proof === null && (!this.isDrained() || this.isLastBallotDue)) {
       const view = await this.poll();
       if (view !== null) return { kind: 'changed', view };
       lifecycle.steering.poll(this.context.change?.expectsNews === true);
@@ -365,17 +365,17 @@ export class MainLoop {
       stopOf(lifecycle.state) !== null &&
       !this.work.imports.wasCutShort;
     const isAwaited = stopOf(lifecycle.state) !== null || change?.isPending === true;
-    if (this.isLastProbeDue && this.isDrained())
-      this.lastProbeAtMs ??= membership.ports.clock.now();
+    if (this.isLastBallotDue && this.isDrained())
+      this.lastBallotAtMs ??= membership.ports.clock.now();
     else if (isAwaited && !this.quiescence.prepared && !isAskedInStop) return null;
     return this.quiescence.step();
   }
 
   /** Root only: the time limit stops a job that has nothing left, so there is nothing to resume. */
-  private get isLastProbeDue(): boolean {
+  private get isLastBallotDue(): boolean {
     const { membership, lifecycle } = this.context;
     const { job } = lifecycle;
-    if (membership.rank !== 0 || this.isLastProbeOverdue) return false;
+    if (membership.rank !== 0 || this.isLastBallotOverdue) return false;
     if (timeLimitReason(membership.control) === '' || lifecycle.state.stage !== 'working')
       return false;
     if (job.isListing || this.work.imports.wasCutShort || job.explorer !== null) return false;
@@ -383,9 +383,9 @@ export class MainLoop {
     return pending + leased + committing === 0;
   }
 
-  private get isLastProbeOverdue(): boolean {
+  private get isLastBallotOverdue(): boolean {
     const nowMs = this.context.membership.ports.clock.now();
-    return nowMs - (this.lastProbeAtMs ?? nowMs) > LAST_PROBE_MS;
+    return nowMs - (this.lastBallotAtMs ?? nowMs) > LAST_BALLOT_MS;
   }
 
   private renew(): void {
@@ -408,7 +408,7 @@ export class MainLoop {
     const { lifecycle, membership } = this.context;
     lifecycle.dispatch({ kind: 'stop-requested', stopRequest: this.stopRequest() });
     if (stopOf(lifecycle.state) === null) return;
-    if (this.lastProbeAtMs === null || this.isLastProbeOverdue) this.quiescence.cancel();
+    if (this.lastBallotAtMs === null || this.isLastBallotOverdue) this.quiescence.cancel();
     // While the job drains, an immediate stop of this master kills only its own commands.
     if (!membership.control.now.aborted || this.hasKilledCommands) return;
     this.hasKilledCommands = true;

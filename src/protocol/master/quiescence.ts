@@ -1,6 +1,6 @@
 /**
- * Runs the quiescence protocol of rules/quiescence.ts over registers: writes root's probe and the
- * peers' votes to the frames, and freezes this master's transactions while a probe is open.
+ * Runs the quiescence protocol of rules/quiescence.ts over registers: writes root's ballot and the
+ * peers' votes to the frames, and freezes this master's transactions while a ballot is open.
  */
 import { FlockstepError } from '../../base/records/errors.ts';
 import {
@@ -41,12 +41,12 @@ export class Quiescence {
     this.context = context;
   }
 
-  /** True while a probe is open on this master: no renewal may start and no input may be added. */
+  /** True while a ballot is open on this master: no renewal may start and no input may be added. */
   get prepared(): boolean {
     return this.root.state !== 'open' || this.peer.state !== 'open';
   }
 
-  /** Root only: aborts an uncommitted probe because the job is stopping. */
+  /** Root only: aborts an uncommitted ballot because the job is stopping. */
   cancel(): void {
     if (this.root.state !== 'preparing') return;
     this.context.own.update({ probe: { token: this.root.token, verdict: 'abort' } });
@@ -55,7 +55,7 @@ export class Quiescence {
     this.context.setFrozen(false);
   }
 
-  /** Discards the probe of a view that has ended [P-176]. */
+  /** Discards the ballot of a view that has ended [P-176]. */
   release(): void {
     if (!this.prepared) return;
     this.root = { state: 'open' };
@@ -66,7 +66,7 @@ export class Quiescence {
   /** Advances the protocol. Returns the proof once all masters have committed. Throws E_CONTROL. */
   step(): QuiescenceProof | null {
     const idle = this.context.idle();
-    // Fast path: a busy master with no probe to answer has nothing to do.
+    // Fast path: a busy master with no ballot to answer has nothing to do.
     const asked = this.context.rank !== 0 && this.context.peers.frame(0)?.probe !== null;
     if (!idle && !this.prepared && !asked) return null;
     const self: OwnState = { idle, ledger: this.context.ledger() };
@@ -85,8 +85,8 @@ export class Quiescence {
       const step = stepRoot(this.root, self, views, random.hex(32));
       this.root = step.gate;
       if (step.freeze !== undefined) this.context.setFrozen(step.freeze);
-      if (step.probe !== undefined) {
-        own.update({ probe: step.probe });
+      if (step.ballot !== undefined) {
+        own.update({ probe: step.ballot });
         own.flush();
       }
       if (step.gate.state === 'conflict') throw new FlockstepError('E_CONTROL', step.gate.text);
@@ -117,7 +117,7 @@ export class Quiescence {
   }
 }
 
-/** A peer's reported state is only a hint that a probe may succeed; its vote decides. */
+/** A peer's reported state is only a hint that a ballot may succeed; its vote decides. */
 const peerStateOf = (rank: number, frame: Frame | null, ledger: string): PeerState => ({
   rank,
   idle: frame?.work?.idle ?? false,

@@ -18,7 +18,7 @@ import { lastSelection } from '../ledger/selection/selections.ts';
 import type { RequestFollower } from '../steering/follower.ts';
 import { closePorts, enterView, isAskedToStop, type Entry } from './enter.ts';
 import { Session } from './session.ts';
-import { finishedSummary } from './final-report.ts';
+import { finalReportOfOthers } from './final-report.ts';
 
 type MasterEntry = Entry<MasterOptions, MasterPorts> & { readonly requests: RequestFollower };
 
@@ -114,7 +114,7 @@ class Return {
     const end = endOfView(ports, latest);
     if (typeof end === 'string') throw refusal(end);
     if (end !== null) {
-      const summary = finishedSummary(latest, end, this.dropped.summary);
+      const summary = finalReportOfOthers(latest, end, this.dropped.summary);
       const exitCode = summary.failed > 0 ? 1 : 0;
       this.finished = { ...this.dropped, exitCode, error: null, summary, othersGoOn: true };
       throw refusal('the job is finished');

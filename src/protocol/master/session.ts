@@ -35,7 +35,7 @@ import {
 } from '../members/events.ts';
 import { PeerRegister, peersOf } from '../members/peers.ts';
 import { isSeenEviction } from '../ledger/shard/errors.ts';
-import { statisticsOf, summaryOf, withRefusedInputs } from './final-report.ts';
+import { statisticsOf, finalReportOf, withRefusedInputs } from './final-report.ts';
 import { ViewRun } from './view-run.ts';
 
 /** Time allowed beyond the shutdown grace, within which the pool normally stops by itself. */
@@ -190,7 +190,7 @@ export class Session {
     await viewRun.prover.close();
     own.update({ lifecycle: 'left' });
     own.flush();
-    const summary = this.summary();
+    const summary = this.finalReport();
     const open = summary.items - summary.done - summary.failed;
     const left =
       this.isIncomplete && open === 0
@@ -308,7 +308,7 @@ export class Session {
       this.statistics = [
         statisticsOf(this.membership, lifecycle.job.work?.counters ?? null, false),
       ];
-    const ended = this.outcome(error, this.summary());
+    const ended = this.outcome(error, this.finalReport());
     return isSeenEviction(error) ? { ...ended, othersGoOn: true } : ended;
   }
 
@@ -324,9 +324,9 @@ export class Session {
     return this.membership.rank === 0 && this.lifecycle.job.isListing;
   }
 
-  private summary(): RunSummary {
+  private finalReport(): RunSummary {
     const { explorer } = this.lifecycle.job;
-    return summaryOf(this.membership, {
+    return finalReportOf(this.membership, {
       qualification: this.viewRun.prover.latest,
       ledger: this.lifecycle.job.ledger,
       isIncomplete: this.isIncomplete,

@@ -130,7 +130,7 @@ export class ViewRun implements ProvedView {
     }
   }
 
-  /** Discards this view's probe, waits for its sweep and renewal, and removes its nonce files. */
+  /** Discards this view's ballot, waits for its sweep and renewal, and removes its nonce files. */
   async end(): Promise<void> {
     const { membership } = this;
     this.loop?.release();

@@ -91,6 +91,6 @@ export class WorkPublisher {
     const now = membership.ports.clock.now();
     const silentMs = MISSED_BEATS * paceOf(membership).beatMs;
     const silent = peers.ranks.filter((each) => peers.get(each).silentForMs(now) > silentMs);
-    return { ...report, ...ledger.owners.summarize(report, mail, silent) };
+    return { ...report, ...ledger.owners.reportOfView(report, mail, silent) };
   }
 }

@@ -1,9 +1,9 @@
 /**
- * A generation is the replier's in-memory state during one life of its journal: recovered at the
- * start, and used until the journal fails or the replier stops.
+ * One life of a replier is its state in memory, from the recovery of its journal until the journal
+ * fails or the replier stops.
  *
  * Its first snapshot is durable before it is used. This settles the writes of an earlier life whose
- * durability was uncertain: each is now either durable or gone. Once a generation has ended,
+ * durability was uncertain: each is now either durable or gone. Once a life has ended,
  * nothing that it committed may be published.
  *
  * All changes from one turn of the event loop go into one line of the journal, in order. Snapshots
@@ -24,10 +24,10 @@ import type { ReplierRules, ReplierState } from './rules/replier/state.ts';
 import { emptyTable, type CallTable, type Change } from './rules/replier/table.ts';
 import type { ReplierContext } from './replier-options.ts';
 
-/** Called after a failed write of the journal. It must end the generation, if that is in use. */
+/** Called after a failed write of the journal. It must end the life, if that is in use. */
 type OnFailure = (error: unknown) => void;
 
-export class Generation {
+export class ReplierLife {
   readonly state: ReplierState;
   /** Counts of the lines and snapshots written so far. */
   lines = 0;
@@ -56,7 +56,7 @@ export class Generation {
     this.failed = failed;
   }
 
-  /** Aborted when the generation ends. Work that is still running for it is discarded. */
+  /** Aborted when the life ends. Work that is still running for it is discarded. */
   get signal(): AbortSignal {
     return this.ending.signal;
   }
@@ -177,19 +177,19 @@ export const beginReplierLife = async (
   context: ReplierContext,
   rules: ReplierRules,
   failed: OnFailure,
-): Promise<Generation> => {
+): Promise<ReplierLife> => {
   const { table, position } = await readJournal(context, rules);
   context.onPoint?.('recovery.read');
   // `restarted` has applied its changes to the table, so the snapshot below includes them.
   const { state } = restarted(table, rules, context.clock.now());
   const { journal } = context;
-  const generation = new Generation(state, journal, position, failed);
+  const life = new ReplierLife(state, journal, position, failed);
   try {
-    await generation.snapshot();
+    await life.snapshot();
   } catch (error) {
     journal?.close();
     throw error;
   }
   context.onPoint?.('recovery.durable');
-  return generation;
+  return life;
 };

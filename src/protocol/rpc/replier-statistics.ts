@@ -1,6 +1,6 @@
 /** A replier's counters and sizes, for diagnostics and for tests of its limits. */
 import type { ReplierCounters } from './rules/replier/state.ts';
-import type { Generation } from './replier-life.ts';
+import type { ReplierLife } from './replier-life.ts';
 import type { Inbox } from './inbox.ts';
 import type { Publisher } from './publisher.ts';
 
@@ -25,15 +25,15 @@ export interface ReplierStatistics {
 }
 
 export const statisticsOf = (
-  generation: Generation | null,
+  life: ReplierLife | null,
   publisher: Publisher,
   inbox: Inbox,
   reopened: number,
 ): ReplierStatistics => {
-  const table = generation?.state.table;
+  const table = life?.state.table;
   return {
     life: table?.life ?? 0,
-    counters: generation === null ? null : { ...generation.state.counters },
+    counters: life === null ? null : { ...life.state.counters },
     clients: table?.clients.size ?? 0,
     sessions: table?.sessions.size ?? 0,
     cachedBytes: table?.cachedBytes ?? 0,
@@ -42,8 +42,8 @@ export const statisticsOf = (
     refusals: publisher.count('refusal'),
     conflicts: publisher.conflicts,
     setAside: inbox.noise,
-    commits: generation?.lines ?? 0,
-    snapshots: generation?.snapshots ?? 0,
+    commits: life?.lines ?? 0,
+    snapshots: life?.snapshots ?? 0,
     reopened,
   };
 };

@@ -22,7 +22,7 @@ import { expire } from './rules/replier/leases.ts';
 import { enforce, setTarget } from './rules/replier/resize.ts';
 import type { Answer, GoneSession, ReplierRules, Run } from './rules/replier/state.ts';
 import type { Change, PendingEffect } from './rules/replier/table.ts';
-import { beginReplierLife, type Generation } from './replier-life.ts';
+import { beginReplierLife, type ReplierLife } from './replier-life.ts';
 import { Inbox, type Picked } from './inbox.ts';
 import { applyPending, pendingOf, runSteps, type RunEnd, type StepContext } from './run-steps.ts';
 import { Publisher } from './publisher.ts';
@@ -55,7 +55,7 @@ export class Replier {
   private readonly publisher: Publisher;
   private readonly tasks = new Set<Promise<void>>();
   private readonly stopping = new AbortController();
-  private generation: Generation | null = null;
+  private life: ReplierLife | null = null;
   private failure: unknown = null;
   private expiryAtMs = 0;
   private isDelaying = false;
@@ -74,7 +74,7 @@ export class Replier {
       now: () => clock.now(),
       onPoint: (point) => this.reach(point),
       refusalGone: (to, name) => {
-        if (this.generation !== null) refusalWithdrawn(this.generation.state, to, name);
+        if (this.life !== null) refusalWithdrawn(this.life.state, to, name);
       },
       failed: (error) => this.fail(error),
     });
@@ -124,14 +124,14 @@ export class Replier {
    * Does one round of work. Returns the time of the next round, unless a call is announced earlier.
    */
   poll(): number {
-    const { generation } = this;
+    const { life } = this;
     const nowMs = this.context.clock.now();
-    if (generation === null || this.stopping.signal.aborted) return nowMs + EXPIRY_MS_MAX;
+    if (life === null || this.stopping.signal.aborted) return nowMs + EXPIRY_MS_MAX;
     if (this.context.isPaused?.() === true) return nowMs + PAUSED_MS;
-    if (nowMs >= this.expiryAtMs) this.expire(generation, nowMs);
+    if (nowMs >= this.expiryAtMs) this.expire(life, nowMs);
     let pollAtMs = Infinity;
     try {
-      pollAtMs = this.inbox.poll(nowMs, (picked) => this.take(generation, picked, nowMs));
+      pollAtMs = this.inbox.poll(nowMs, (picked) => this.take(life, picked, nowMs));
     } catch (error) {
       // Retrying later is safe, because calls stay announced.
       if (!isTransient(error)) throw error;
@@ -145,12 +145,12 @@ export class Replier {
   async stop(): Promise<void> {
     const { clock, journal } = this.context;
     this.stopping.abort();
-    this.generation?.askToStop();
+    this.life?.askToStop();
     const drained = new AbortController();
     const settled = this.settled().finally(() => drained.abort());
     await Promise.race([settled, clock.sleep(this.settings.drainMs, drained.signal)]);
-    this.generation?.end();
-    this.generation = null;
+    this.life?.end();
+    this.life = null;
     journal?.close();
   }
 
@@ -166,44 +166,43 @@ export class Replier {
   /** While true, requests for new sessions get DELAY. */
   setDelaying(isDelaying: boolean): void {
     this.isDelaying = isDelaying;
-    if (this.generation !== null) this.generation.state.isDelaying = isDelaying;
+    if (this.life !== null) this.life.state.isDelaying = isDelaying;
   }
 
   /** Sets a session's target highest slot. */
   setTarget(session: string, target: number): void {
-    const { generation } = this;
-    if (generation !== null)
-      void this.commit(generation, setTarget(generation.state, session, target));
+    const { life } = this;
+    if (life !== null) void this.commit(life, setTarget(life.state, session, target));
   }
 
   enforce(session: string): void {
-    const { generation } = this;
-    if (generation !== null) void this.commit(generation, enforce(generation.state, session));
+    const { life } = this;
+    if (life !== null) void this.commit(life, enforce(life.state, session));
   }
 
   statistics(): ReplierStatistics {
-    return statisticsOf(this.generation, this.publisher, this.inbox, this.reopened);
+    return statisticsOf(this.life, this.publisher, this.inbox, this.reopened);
   }
 
   /**
-   * The current generation, or null if there is none. It is for diagnostics, tests and reading the
+   * The current life, or null if there is none. It is for diagnostics, tests and reading the
    * state of procedures, and must not be modified.
    */
-  get current(): Generation | null {
-    return this.generation;
+  get current(): ReplierLife | null {
+    return this.life;
   }
 
-  // --- Generations ---
+  // --- Lives ---
 
   private async begin(): Promise<void> {
-    const generation = await beginReplierLife(this.context, this.rules, (error) =>
+    const life = await beginReplierLife(this.context, this.rules, (error) =>
       this.journalFailed(error),
     );
-    generation.state.isDelaying = this.isDelaying;
+    life.state.isDelaying = this.isDelaying;
     // Retries of a request stay unanswered until its effect is applied.
-    for (const pending of generation.state.table.pending.values())
-      this.track(applyPending(this.stepContext(generation), pending));
-    this.generation = generation;
+    for (const pending of life.state.table.pending.values())
+      this.track(applyPending(this.stepContext(life), pending));
+    this.life = life;
     this.expiryAtMs = this.context.clock.now();
   }
 
@@ -225,10 +224,10 @@ export class Replier {
    * are simply judged again.
    */
   private journalFailed(error: unknown): void {
-    if (this.generation === null) return;
+    if (this.life === null) return;
     this.context.log.error({ error: messageOf(error) }, 'the journal failed; reopening it');
-    this.generation.end();
-    this.generation = null;
+    this.life.end();
+    this.life = null;
     this.inbox.clear();
     if (!isTransient(error)) this.fail(error);
     else if (!this.stopping.signal.aborted) this.track(this.reopen());
@@ -258,19 +257,19 @@ export class Replier {
    */
   private fail(error: unknown): void {
     this.failure ??= error ?? new FlockstepError('E_INVARIANT', 'a failure without a reason');
-    this.generation?.end();
-    this.generation = null;
+    this.life?.end();
+    this.life = null;
     this.wake?.();
   }
 
   // --- Requests ---
 
-  private take(generation: Generation, picked: Picked, nowMs: number): void {
+  private take(life: ReplierLife, picked: Picked, nowMs: number): void {
     const { from, name, mail, isStable } = picked;
-    // An earlier call in this round may have ended the generation.
-    if (generation.hasEnded) return;
+    // An earlier call in this round may have ended the life.
+    if (life.hasEnded) return;
     this.reach('pick');
-    const admission = admit(generation.state, { from, name, mail }, nowMs);
+    const admission = admit(life.state, { from, name, mail }, nowMs);
     switch (admission.kind) {
       case 'noise':
         return this.inbox.setAside(from, name);
@@ -278,61 +277,60 @@ export class Replier {
         return this.inbox.defer(from, name, nowMs);
       case 'answer':
         if (admission.answer.mayGrow && !isStable) {
-          refusalWithdrawn(generation.state, from, name);
+          refusalWithdrawn(life.state, from, name);
           return this.inbox.torn(from, name, nowMs);
         }
         if (admission.isCached === true) this.context.onReplayed?.();
-        return this.answer(generation, admission.answer, []);
+        return this.answer(life, admission.answer, []);
       case 'execute':
         this.inbox.began(from, name, nowMs);
-        return this.execute(generation, admission.run, admission.intent);
+        return this.execute(life, admission.run, admission.intent);
     }
   }
 
-  private stepContext(generation: Generation): StepContext {
+  private stepContext(life: ReplierLife): StepContext {
     return {
-      generation,
+      life,
       procedures: this.procedures,
       clock: this.context.clock,
       log: this.context.log,
       attemptsMax: this.settings.attemptsMax,
       threw: (run) => this.inbox.threw(run.from, run.name),
-      commit: (changes) => this.commit(generation, changes),
+      commit: (changes) => this.commit(life, changes),
       reach: (point) => this.reach(point),
     };
   }
 
-  private execute(generation: Generation, run: Run, intent: readonly Change[]): void {
-    if (intent.length > 0) return this.track(this.executeAfter(generation, run, intent));
+  private execute(life: ReplierLife, run: Run, intent: readonly Change[]): void {
+    if (intent.length > 0) return this.track(this.executeAfter(life, run, intent));
     try {
-      const ran = runSteps(this.stepContext(generation), run);
+      const ran = runSteps(this.stepContext(life), run);
       // A synchronous request is committed at once, so that no other request runs in between.
-      if (ran instanceof Promise) this.track(ran.then((end) => this.ended(generation, run, end)));
-      else this.ended(generation, run, ran);
+      if (ran instanceof Promise) this.track(ran.then((end) => this.ended(life, run, end)));
+      else this.ended(life, run, ran);
     } catch (error) {
       this.fail(error);
     }
   }
 
   private async executeAfter(
-    generation: Generation,
+    life: ReplierLife,
     run: Run,
     intent: readonly Change[],
   ): Promise<void> {
-    await this.commit(generation, intent);
-    if (generation.hasEnded) return;
+    await this.commit(life, intent);
+    if (life.hasEnded) return;
     this.reach('intent.durable');
-    this.ended(generation, run, await runSteps(this.stepContext(generation), run));
+    this.ended(life, run, await runSteps(this.stepContext(life), run));
   }
 
-  private ended(generation: Generation, run: Run, end: RunEnd): void {
-    if (generation.hasEnded) return;
+  private ended(life: ReplierLife, run: Run, end: RunEnd): void {
+    if (life.hasEnded) return;
     const { from, name } = run;
     this.inbox.ended(from, name);
-    if (end.kind === 'answer')
-      return this.answer(generation, end.answer, pendingOf(generation.state, run));
+    if (end.kind === 'answer') return this.answer(life, end.answer, pendingOf(life.state, run));
     if (end.kind === 'again') {
-      void this.commit(generation, end.changes);
+      void this.commit(life, end.changes);
       this.inbox.scheduleRetry(from, name, this.context.clock.now());
     } else this.inbox.defer(from, name, this.context.clock.now());
     // The retry is due earlier than the loop planned to wake.
@@ -340,23 +338,23 @@ export class Replier {
   }
 
   /** Commits an answer's changes, then applies its `marked` effects, then publishes it. */
-  private answer(generation: Generation, answer: Answer, pending: readonly PendingEffect[]): void {
+  private answer(life: ReplierLife, answer: Answer, pending: readonly PendingEffect[]): void {
     if (answer.changes.length > 0) this.reach('commit.begin');
-    const durable = this.commit(generation, answer.changes);
-    this.track(this.publishWhenDurable(generation, answer, pending, durable));
+    const durable = this.commit(life, answer.changes);
+    this.track(this.publishWhenDurable(life, answer, pending, durable));
   }
 
   private async publishWhenDurable(
-    generation: Generation,
+    life: ReplierLife,
     answer: Answer,
     pending: readonly PendingEffect[],
     durable: Promise<void>,
   ): Promise<void> {
     await durable;
-    if (generation.hasEnded) return;
+    if (life.hasEnded) return;
     if (answer.changes.length > 0) this.reach('commit.durable');
-    for (const each of pending) await applyPending(this.stepContext(generation), each);
-    if (!generation.hasEnded) this.publish(answer);
+    for (const each of pending) await applyPending(this.stepContext(life), each);
+    if (!life.hasEnded) this.publish(answer);
   }
 
   private publish(answer: Answer): void {
@@ -367,28 +365,27 @@ export class Replier {
     this.inbox.answered(to, name, as, this.context.clock.now());
   }
 
-  private commit(generation: Generation, changes: readonly Change[]): Promise<void> {
-    const done = generation.commit(changes);
-    generation.compactIfDue();
+  private commit(life: ReplierLife, changes: readonly Change[]): Promise<void> {
+    const done = life.commit(changes);
+    life.compactIfDue();
     return done;
   }
 
-  private expire(generation: Generation, nowMs: number): void {
+  private expire(life: ReplierLife, nowMs: number): void {
     const { leaseMs, graceMs } = this.settings;
-    for (const { clientId, principal } of generation.state.table.clients.values())
-      if (this.context.isAlive?.(principal.id) === true)
-        generation.state.leases.set(clientId, nowMs);
-    const { changes, gone } = expire(generation.state, nowMs);
+    for (const { clientId, principal } of life.state.table.clients.values())
+      if (this.context.isAlive?.(principal.id) === true) life.state.leases.set(clientId, nowMs);
+    const { changes, gone } = expire(life.state, nowMs);
     this.expiryAtMs = nowMs + EXPIRY_MS_MAX;
-    for (const renewedAtMs of generation.state.leases.values()) {
+    for (const renewedAtMs of life.state.leases.values()) {
       const endMs = Math.floor(renewedAtMs + leaseMs + graceMs) + 1;
       // An expired lease that remains belongs to a client with a running request.
       if (endMs > nowMs) this.expiryAtMs = Math.min(this.expiryAtMs, endMs);
     }
     if (gone.length === 0 && changes.length === 0) return;
     const clear = async (): Promise<void> => {
-      await this.commit(generation, changes);
-      if (generation.hasEnded) return;
+      await this.commit(life, changes);
+      if (life.hasEnded) return;
       this.reach('expire.durable');
       this.clear(gone);
     };

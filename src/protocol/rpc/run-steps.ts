@@ -22,14 +22,14 @@ import {
 } from './rules/replier/execution.ts';
 import type { Answer, ReplierState, Run, StepToRun } from './rules/replier/state.ts';
 import type { Change, PendingEffect } from './rules/replier/table.ts';
-import type { Generation } from './replier-life.ts';
+import type { ReplierLife } from './replier-life.ts';
 import type { ReplierPoint } from './replier-options.ts';
 
 const APPLY_MS_MIN = 100;
 const APPLY_MS_MAX = 5_000;
 
 export interface StepContext {
-  readonly generation: Generation;
+  readonly life: ReplierLife;
   readonly procedures: ReadonlyMap<string, Procedure>;
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
   readonly log: Log;
@@ -44,7 +44,7 @@ export type RunEnd =
   | { readonly kind: 'answer'; readonly answer: Answer }
   /** The request is to be retried. `changes` undo its intent record. */
   | { readonly kind: 'again'; readonly changes: readonly Change[] }
-  /** The session or the generation ended while the request ran. */
+  /** The session or the life ended while the request ran. */
   | { readonly kind: 'gone' };
 
 /** Validates a procedure's outcome. A result that violates its schema is a fault. */
@@ -79,13 +79,13 @@ const withDeadline = async <T>(
 };
 
 const begin = (work: StepContext, run: Run, step: StepToRun): Outcome | Promise<Outcome> => {
-  const { generation, procedures } = work;
+  const { life, procedures } = work;
   const procedure = procedures.get(step.procedure);
   if (procedure === undefined) return { kind: 'fault', text: `${step.procedure} is not there` };
-  const context = { from: run.from, mark: step.mark, signal: generation.stopSignal };
+  const context = { from: run.from, mark: step.mark, signal: life.stopSignal };
   switch (procedure.effect) {
     case 'journal': {
-      const state = generation.state.table.states.get(procedure.name) ?? procedure.initialState;
+      const state = life.state.table.states.get(procedure.name) ?? procedure.initialState;
       const { outcome, effect } = procedure.decide(state, step.args, context);
       return outcomeOf(procedure, outcome, effect);
     }
@@ -113,8 +113,8 @@ const afterThrow = (
   step: StepToRun,
   error: unknown,
 ): RunEnd | null => {
-  const { generation, log, attemptsMax } = work;
-  const { state } = generation;
+  const { life, log, attemptsMax } = work;
+  const { state } = life;
   const { from, name } = run;
   log.warn({ from, name, procedure: step.procedure, error: messageOf(error) }, 'a procedure threw');
   if (run.isOutside) {
@@ -134,13 +134,13 @@ const continueAfter = async (
   step: StepToRun,
   first: Promise<Outcome>,
 ): Promise<RunEnd> => {
-  const { generation } = work;
+  const { life } = work;
   try {
     const outcome = await first;
-    if (generation.hasEnded) return { kind: 'gone' };
-    feed(generation.state, run, step, outcome);
+    if (life.hasEnded) return { kind: 'gone' };
+    feed(life.state, run, step, outcome);
   } catch (error) {
-    if (generation.hasEnded) return { kind: 'gone' };
+    if (life.hasEnded) return { kind: 'gone' };
     const end = afterThrow(work, run, step, error);
     if (end !== null) return end;
   }
@@ -149,8 +149,8 @@ const continueAfter = async (
 
 /** Runs the remaining steps of a request. Returns synchronously if no step is asynchronous. */
 export const runSteps = (work: StepContext, run: Run): RunEnd | Promise<RunEnd> => {
-  const { generation, clock } = work;
-  const { state } = generation;
+  const { life, clock } = work;
+  const { state } = life;
   for (;;) {
     const step = nextStep(state, run, clock.now());
     if (step === null) {
@@ -181,25 +181,21 @@ export const pendingOf = (state: ReplierState, run: Run): readonly PendingEffect
  * afterwards.
  */
 export const applyPending = async (work: StepContext, pending: PendingEffect): Promise<void> => {
-  const { generation, procedures, clock, log, reach } = work;
+  const { life, procedures, clock, log, reach } = work;
   const { mark, procedure: name, effect } = pending;
   const procedure = procedures.get(name);
-  for (
-    let pauseMs = APPLY_MS_MIN;
-    !generation.hasEnded;
-    pauseMs = Math.min(2 * pauseMs, APPLY_MS_MAX)
-  ) {
+  for (let pauseMs = APPLY_MS_MIN; !life.hasEnded; pauseMs = Math.min(2 * pauseMs, APPLY_MS_MAX)) {
     try {
       if (procedure?.effect !== 'marked')
         throw new Error(`${name} is not registered as a procedure of class marked`);
       reach('apply.begin');
       if (!(await procedure.isApplied(effect, mark))) await procedure.apply(effect, mark);
       reach('apply.end');
-      if (!generation.hasEnded) void work.commit(applied(generation.state, mark));
+      if (!life.hasEnded) void work.commit(applied(life.state, mark));
       return;
     } catch (error) {
       log.warn({ mark, procedure: name, error: messageOf(error) }, 'an effect was not applied yet');
-      await clock.sleep(pauseMs, generation.signal);
+      await clock.sleep(pauseMs, life.signal);
     }
   }
 };

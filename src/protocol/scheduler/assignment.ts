@@ -25,10 +25,10 @@ export type AssignmentBuilder = (
 ) => Assignment | { readonly refusal: string };
 
 export const assignmentBuilder = (
-  { corpus, options, pool, versions, workload }: WorkContext,
+  { corpus, options, pool, dependencies, workload }: WorkContext,
   admission: Admission | null,
 ): AssignmentBuilder => {
-  const namesFile = versions?.port.namesFile ?? ((): boolean => false);
+  const namesFile = dependencies?.port.namesFile ?? ((): boolean => false);
   const expand = commandExpander(options, namesFile);
   const { outputBytesMax: bytesMax, here = '.' } = options;
   return (lease, { path, copy, shared }, out) => {

@@ -12,7 +12,7 @@ import {
   ABSENT_PROGRAM,
   SETUP_PROGRAM,
   UNKNOWN_VERSION,
-  type AttemptVersions,
+  type AttemptDependencies,
 } from '../../base/records/items/item.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
 import type { Mark } from '../ledger/selection/verdicts.ts';
@@ -23,7 +23,7 @@ export interface DependenciesContext {
   readonly port: DependenciesPort;
   /** The programs of the current round. */
   readonly programs: () => readonly Program[];
-  /** Durably tells later runs that attempts of this job have versions, or may be in doubt. */
+  /** Durably tells later runs that attempts of this job have dependencies, or may be in doubt. */
   readonly mark: (kind: Mark) => Promise<void>;
   /** Resolves when it is known which results are outdated, or when the signal is aborted. */
   readonly beforeScan?: (signal: AbortSignal) => Promise<void>;
@@ -36,14 +36,17 @@ export interface RecorderContext {
 }
 
 /** Call this when the command has ended. With `mayWait`, it may share a later look with others. */
-export type DependenciesAtEnd = (mayWait: boolean, hasFailed?: boolean) => Promise<AttemptVersions>;
+export type DependenciesAtEnd = (
+  mayWait: boolean,
+  hasFailed?: boolean,
+) => Promise<AttemptDependencies>;
 
 const LOOK_MS = 100;
 const INPUTS_NAMED_MAX = 3;
 
 export class DependencyRecorder {
   private readonly context: RecorderContext;
-  private readonly versions: DependenciesContext;
+  private readonly dependencies: DependenciesContext;
   private lookedAtMs = -Infinity;
   /** The commands that have ended since the last look. */
   private waiting: ((looked: Promise<void>) => void)[] = [];
@@ -54,15 +57,15 @@ export class DependencyRecorder {
   private afterSetup: readonly Program[] | undefined;
   private changedInputs = 0;
 
-  constructor(context: RecorderContext, versions: DependenciesContext) {
+  constructor(context: RecorderContext, dependencies: DependenciesContext) {
     this.context = context;
-    this.versions = versions;
+    this.dependencies = dependencies;
   }
 
   /** Await this before the command starts. */
   async begin(lease: Lease, opened: { readonly path: string }): Promise<DependenciesAtEnd> {
     const { clock, corpus } = this.context;
-    const { port } = this.versions;
+    const { port } = this.dependencies;
     if (clock.now() - this.lookedAtMs >= LOOK_MS) this.look();
     const programsRun = await port.beginCommand();
     const named = await port.beginFiles({ ...lease, id: contentOf(lease), path: opened.path });
@@ -77,7 +80,7 @@ export class DependencyRecorder {
       const programs = this.differing(await programsRun());
       const hasChanged = (await inputCheck) === true;
       if (hasChanged) this.reportInput(lease);
-      if (hasChanged || hasPaths || programs.length > 0) await this.mark('versions');
+      if (hasChanged || hasPaths || programs.length > 0) await this.mark('dependencies');
       if (
         paths.some(({ during, directory }) => during === 'changed' || directory?.unlisted === true)
       )
@@ -91,12 +94,12 @@ export class DependencyRecorder {
   }
 
   private mark(kind: Mark): Promise<void> {
-    return (this.marked[kind] ??= this.versions.mark(kind));
+    return (this.marked[kind] ??= this.dependencies.mark(kind));
   }
 
   private look(): void {
     this.lookedAtMs = this.context.clock.now();
-    const looked = this.versions.port.look();
+    const looked = this.dependencies.port.look();
     for (const resume of this.waiting.splice(0)) resume(looked);
   }
 
@@ -116,9 +119,9 @@ export class DependencyRecorder {
   }
 
   private differing(run: readonly Program[]): Program[] {
-    const recorded = this.versions.programs();
+    const recorded = this.dependencies.programs();
     // The round is recorded before the setup, which may provide and rebuild programs.
-    const hasSetup = this.versions.port.setUp !== undefined;
+    const hasSetup = this.dependencies.port.setUp !== undefined;
     if (hasSetup)
       this.afterSetup ??= run.filter(
         ({ name, sha256 }) => name !== SETUP_PROGRAM && sha256 !== UNKNOWN_VERSION,

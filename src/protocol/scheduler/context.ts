@@ -22,7 +22,7 @@ export interface WorkContext {
   readonly ledger: Ledger;
   readonly workload: Workload;
   readonly attempts?: AttemptListener | undefined;
-  readonly versions?: DependenciesContext | undefined;
+  readonly dependencies?: DependenciesContext | undefined;
   readonly emit: (event: MasterEvent) => void;
   /** Stores that the selection lacks an input. */
   readonly markRefused?: (text: string) => Promise<void>;

@@ -58,7 +58,7 @@ export interface ImportContext {
   readonly markRefused?: (text: string) => Promise<void>;
   readonly nudge: () => void;
   readonly warn?: (text: string) => void;
-  readonly versions?: Pick<DependenciesContext, 'beforeScan'> | undefined;
+  readonly dependencies?: Pick<DependenciesContext, 'beforeScan'> | undefined;
   /** True while the masters vote on the end of the job, which forbids new transactions. */
   readonly isFrozen: () => boolean;
 }
@@ -278,7 +278,7 @@ export class InputImport {
     const { ledger } = this.context;
     if (this.wanted !== null && this.wanted.rank < this.wanted.size) await ledger.recoverDeferred();
     try {
-      const beforeScan = this.context.versions?.beforeScan;
+      const beforeScan = this.context.dependencies?.beforeScan;
       if (beforeScan !== undefined) await beforeScan(signal);
       while (this.wanted !== null && !signal.aborted) {
         const { rank, size } = this.wanted;

@@ -81,7 +81,7 @@ export class Work {
   /** Null unless items have their own needs for resources. */
   readonly admission: Admission | null;
   private readonly interruptions: Interruptions;
-  private readonly versions: DependencyRecorder | undefined;
+  private readonly dependencies: DependencyRecorder | undefined;
   private gate: Gate = CLOSED_GATE;
   /** The number of leases between the queue and their command. */
   private starting = 0;
@@ -98,7 +98,7 @@ export class Work {
     this.awaitsDemand = context.startWorkers !== undefined;
     const { counters } = this;
     const watchIdleMs = context.options.watchIdleMs ?? null;
-    const isFrozen = (): boolean => this.isHeldBy('probe');
+    const isFrozen = (): boolean => this.isHeldBy('ballot');
     this.imports = new InputImport({ ...context, counters, watchIdleMs, isFrozen });
     this.contents = new PendingContents(context, contentTimeoutMs(context.options.memberTtlMs));
     this.failures = new TooManyFailures(context.ledger, context.options.maxFailures);
@@ -114,7 +114,8 @@ export class Work {
     this.assignmentOf = assignmentBuilder(context, this.admission);
     this.warnOfPipe = pipeNotice(context.warn);
     this.interruptions = new Interruptions(context);
-    this.versions = context.versions && new DependencyRecorder(context, context.versions);
+    this.dependencies =
+      context.dependencies && new DependencyRecorder(context, context.dependencies);
     const masters = (): number => context.ledger.owners.masters;
     // With needs, a free worker may lack the resources for an item that was chosen earlier.
     const mayTakeAhead = this.admission === null && !context.workload.claimsPerResult;
@@ -268,7 +269,7 @@ export class Work {
 
   setFrozen(frozen: boolean): void {
     invariant(!frozen || this.settled, 'a master freezes only when it has nothing in progress');
-    this.step({ kind: frozen ? 'hold' : 'lift', hold: 'probe' });
+    this.step({ kind: frozen ? 'hold' : 'lift', hold: 'ballot' });
     if (frozen) void this.context.ledger.freeze();
     else this.context.ledger.thaw();
   }
@@ -552,13 +553,13 @@ export class Work {
     this.contents.prefetch(this.queue.leases.slice(0, pool.size));
     // The file calls above may have hung for longer than the lease lives.
     // So may those of `begin`, or another item's between that check and this function's next step.
-    let versionsAtEnd: Running['versionsAtEnd'];
+    let dependenciesAtEnd: Running['dependenciesAtEnd'];
     const { turns } = this.slots;
     const isWanted = (): boolean => mayStart(this.gate) && !this.context.ledger.wasRevoked(lease);
     do {
       if (turns !== undefined) await this.awaitTurn(turns, isOver);
       await this.context.awaitMayStart();
-      versionsAtEnd = await this.versions?.begin(lease, opened);
+      dependenciesAtEnd = await this.dependencies?.begin(lease, opened);
       await this.context.awaitMayStart();
     } while (this.context.isSilent?.() === true || (isWanted() && turns?.take(lease) === false));
     if (!isWanted()) return this.cancelStart(worker, lease, out !== null);
@@ -574,7 +575,7 @@ export class Work {
     invariant(!this.running.has(key), 'a lease is assigned once');
     const findDamage = laidOut && 'findDamage' in laidOut ? laidOut.findDamage : undefined;
     const findMade = 'findMade' in input ? input.findMade : undefined;
-    this.running.set(key, { worker, lease, assignment, versionsAtEnd, findDamage, findMade });
+    this.running.set(key, { worker, lease, assignment, dependenciesAtEnd, findDamage, findMade });
     this.status.began(worker, lease);
     this.interruptions.noteStart(lease);
     pool.assign(worker, workload.equip(worker, assignment));
@@ -634,7 +635,7 @@ export class Work {
   }
 
   private endAttempt(
-    { worker, lease, assignment, versionsAtEnd, findDamage, findMade }: Running,
+    { worker, lease, assignment, dependenciesAtEnd, findDamage, findMade }: Running,
     result: CommandResult,
     judged?: Promise<CommandResult>,
   ): void {
@@ -653,7 +654,7 @@ export class Work {
       } else this.backlog.noteFailure(result.durationMs, this.outcome.isLastAttempt(lease, result));
     }
     const mayWait = this.hasSteadyQueue && result.exitStatus === 0;
-    const looked = hasRun ? versionsAtEnd?.(mayWait, result.exitStatus !== 0) : undefined;
+    const looked = hasRun ? dependenciesAtEnd?.(mayWait, result.exitStatus !== 0) : undefined;
     // `finish` reports the error, possibly after a wait in the backlog.
     looked?.catch(() => undefined);
     const finish = async (): Promise<void> => {

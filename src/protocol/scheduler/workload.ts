@@ -16,7 +16,7 @@ export interface Running {
   readonly worker: number;
   readonly lease: Lease;
   readonly assignment: Assignment;
-  readonly versionsAtEnd?: DependenciesAtEnd | undefined;
+  readonly dependenciesAtEnd?: DependenciesAtEnd | undefined;
   /** See `LaidOut`. */
   readonly findDamage?: (() => Promise<string | null>) | undefined;
   /** See `PreparedPaths`. */

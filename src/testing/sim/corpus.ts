@@ -79,7 +79,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
       results: options.results ?? 'files',
       budgets: {
         outputFilesMax: options.budgets?.outputFilesMax ?? OUTPUT_FILES_MAX_DEFAULT,
-        outputBytesMax: options.budgets?.outputBytesMax ?? Number.MAX_SAFE_INTEGER,
+        outBytesMax: options.budgets?.outputBytesMax ?? Number.MAX_SAFE_INTEGER,
         outputFileBytesMax: Number.MAX_SAFE_INTEGER,
       },
     });

@@ -25,7 +25,7 @@ await fsyncDirectory('.');
 const store = new ResultStore(new CrowdedFiles(resolve('out')), {
   epoch,
   results: 'files',
-  budgets: { outputFilesMax: 1, outputBytesMax: 1, outputFileBytesMax: 1 },
+  budgets: { outputFilesMax: 1, outBytesMax: 1, outputFileBytesMax: 1 },
 });
 writeFileSync('ran', 'crowded\n');
 

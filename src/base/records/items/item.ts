@@ -32,7 +32,7 @@ export type ComparedPath = NonNullable<AttemptResult['paths']>[number] & {
 };
 
 /** What an attempt has run on, beyond what its round and its item say. */
-export type AttemptVersions = Pick<
+export type AttemptDependencies = Pick<
   AttemptResult,
   'programs' | 'namedFiles' | 'paths' | 'made' | 'inputChanged'
 >;

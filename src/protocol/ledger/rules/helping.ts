@@ -13,7 +13,7 @@ const FULLEST_SHARE = 1 / 3;
 const CHOICES = 32;
 /** A shard takes one transaction at a time, so more new helpers would only wait for its lock. */
 const HELPERS_PER_SHARD = 8;
-/** A claim shows in root's summary after about this many poll intervals. */
+/** A claim shows in root's report after about this many poll intervals. */
 const POLLS_PER_TURN = 4;
 /** A turn is one poll interval longer for this many transactions that its helpers must read. */
 const READS_PER_POLL = 64;

@@ -90,7 +90,7 @@ const lastPartHashOf = ({ name, origin }: ItemState): number => {
 
 /** The checksum of the file was right, so its writer was at fault. */
 const malformed = (reason: string): FlockstepError =>
-  new FlockstepError('E_RECORD', `a summary of the job holds a malformed item: ${reason}`, {
+  new FlockstepError('E_RECORD', `a snapshot of the job holds a malformed item: ${reason}`, {
     details: { reason },
   });
 

@@ -10,7 +10,7 @@ import { identityOf, inputOf, type ItemInput } from '../../../base/records/items
 import type { ItemTable } from './item-table.ts';
 import { Draft, type Choice, type ShardState } from './ledger.ts';
 import type {
-  AttemptVersions,
+  AttemptDependencies,
   ItemState,
   Operation,
   OperationOf,
@@ -203,13 +203,18 @@ const costOf = (request: Request): { operations: number; bytes: number } => {
 
 const resultBytes = (request: Request): number =>
   'result' in request
-    ? RESULT_BYTES + inputBytes(request.result ?? {}) + versionBytes(request.result ?? {})
+    ? RESULT_BYTES + inputBytes(request.result ?? {}) + dependencyBytes(request.result ?? {})
     : 0;
 
 /** The keys, digest, size and time of one program or file in JSON. */
 const VERSION_BYTES = 96;
 
-const versionBytes = ({ programs = [], namedFiles = [], paths, made }: AttemptVersions): number =>
+const dependencyBytes = ({
+  programs = [],
+  namedFiles = [],
+  paths,
+  made,
+}: AttemptDependencies): number =>
   [...programs, ...namedFiles].reduce((sum, { name }) => sum + VERSION_BYTES + 6 * name.length, 0) +
   ((paths ?? made) === undefined ? 0 : Buffer.byteLength(JSON.stringify({ paths, made })));
 

@@ -14,8 +14,8 @@ export type WorkReport = NonNullable<Frame['work']>;
 export type OwnShardsReport = NonNullable<WorkReport['home']>;
 /** The part of a report that is only displayed. */
 export type StatusReport = NonNullable<WorkReport['shown']>;
-/** Root's summary of all members. */
-export type ViewSummary = NonNullable<WorkReport['all']>;
+/** Root's report on all members. */
+export type ViewReport = NonNullable<WorkReport['all']>;
 
 /** Ignores `shown`, because a change that is only displayed is not worth a write. */
 export const isSameReport = (a: WorkReport, b: WorkReport | null): boolean =>
@@ -130,10 +130,10 @@ const byBacklog = (homes: readonly OwnShardsReport[]): number[] => {
 };
 
 /** `reports` is indexed by rank, with null for a member that has not reported in this view. */
-export const summarizeReports = (
+export const combineReports = (
   reports: readonly (WorkReport | null)[],
-  mail: Pick<ViewSummary, 'calling' | 'mailed'>,
-): ViewSummary => {
+  mail: Pick<ViewReport, 'calling' | 'mailed'>,
+): ViewReport => {
   const sum = (of: (report: WorkReport) => number): number =>
     reports.reduce((total, report) => total + (report === null ? 0 : of(report)), 0);
   const homes = reports.flatMap((report) => report?.home ?? []);

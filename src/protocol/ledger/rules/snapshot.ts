@@ -1,5 +1,5 @@
 /**
- * A snapshot is the state of a shard after its transactions 1 .. n, in one file. A summary has the
+ * A snapshot is the state of a shard after its transactions 1 .. n, in one file. A delta has the
  * same format, but only the items that have changed `since` an earlier transaction. A checkpoint is
  * a snapshot in the binary form (base/records/items/snapshot-forms.ts), after any transaction.
  *
@@ -38,7 +38,7 @@ export const atOnce = <T>(steps: Generator<void, T>): T => {
   return step.value;
 };
 
-/** The state of a shard, captured for a snapshot or a summary. */
+/** The state of a shard, captured for a snapshot or a delta. */
 export interface CapturedShard extends CapturedLines {
   readonly header: Omit<Snapshot, 'schema' | 'incarnation' | 'bytes' | 'sha256' | 'digest'>;
 }
@@ -92,7 +92,7 @@ export const captureShard = (state: ShardState, isPacked = false): CapturedShard
   };
 };
 
-/** Captures a summary of the `changes` that followed the transaction with the digest `since`. */
+/** Captures a delta of the `changes` that followed the transaction with the digest `since`. */
 export const captureChanges = (
   state: ShardState,
   since: string,
@@ -111,7 +111,7 @@ export const captureChanges = (
   };
 };
 
-/** Encodes a snapshot or a summary in steps, and returns the bytes of its file. */
+/** Encodes a snapshot or a delta in steps, and returns the bytes of its file. */
 export function* encodeSnapshot(
   captured: CapturedShard,
   incarnation: string,
@@ -139,7 +139,7 @@ export interface ParsedSnapshot extends ParsedLines {
   readonly header: Snapshot;
 }
 
-/** Checks and parses a snapshot or a summary in steps. Returns the reason if it is invalid. */
+/** Checks and parses a snapshot or a delta in steps. Returns the reason if it is invalid. */
 export function* parseSnapshot(
   bytes: Uint8Array,
   { epoch, shard, shards }: Place,
@@ -170,7 +170,7 @@ export function* parseSnapshot(
   return reason === '' ? { ...lines, header } : reason;
 }
 
-/** Changes `state` in steps. It must be empty for a snapshot, and at `since` for a summary. */
+/** Changes `state` in steps. It must be empty for a snapshot, and at `since` for a delta. */
 export function* applySnapshot(state: ShardState, parsed: ParsedSnapshot): Generator<void, void> {
   const { number, last, segment, view, members, features = [] } = parsed.header;
   const { selection = 0, earlier = 0, failedBefore = 0, applied = 0 } = parsed.header;

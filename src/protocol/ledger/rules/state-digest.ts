@@ -46,7 +46,7 @@ const sumsOfDone = ({ items, selection }: ShardState): Record<keyof LedgerDigest
   const row = new DataView(new ArrayBuffer(STORED_ROW_BYTES + RECORD_BYTES));
   const sums = { attempts: new Sum(), items: new Sum() };
   for (let entry = 0; entry < done.count; entry++) {
-    // A summary omits superseded rows.
+    // A delta omits superseded rows.
     if (!done.isNewest(entry)) continue;
     rows.store(entry, row, 0);
     const end = rows.hasRecord(entry) ? row.byteLength : MARK_AT;

@@ -1,8 +1,8 @@
 /**
- * Compares the versions that attempts have recorded with the present ones (rules/dependencies.ts).
+ * Compares the dependencies that attempts have recorded with the present ones (rules/dependencies.ts).
  *
- * The versions are in the endings, which are long to read. So a master makes a mark before it stores
- * the first attempt with versions, and a job without the mark is not read.
+ * The dependencies are in the endings, which are long to read. So a master makes a mark before it stores
+ * the first attempt with dependencies, and a job without the mark is not read.
  */
 import { pacer } from '../../../base/ports/pacer.ts';
 import { withRetry } from '../../../base/ports/retry-policy.ts';
@@ -45,25 +45,25 @@ export interface Comparison extends PathsNow {
 }
 
 /** `doubts` says that a path has changed while a command ran, or was too large. */
-export type Mark = 'versions' | 'doubts';
+export type Mark = 'dependencies' | 'doubts';
 
 /** The results whose files are compared at the same time. */
 const BATCH = 32;
 
-export const markVersions = async (
+export const markDependencies = async (
   { directory }: Pick<Ports, 'directory'>,
   epoch: string,
   kind: Mark,
 ): Promise<void> =>
   withRetry(directory, async () => {
-    if (kind === 'versions') await directory.makeDirectory(capabilityMark('compared-paths'));
+    if (kind === 'dependencies') await directory.makeDirectory(capabilityMark('compared-paths'));
     await directory.makeDirectory(layout[`${kind}Mark`](epoch));
   });
 
 export const isMarked = async (
   { directory }: Ports,
   epoch: string,
-  kind: Mark = 'versions',
+  kind: Mark = 'dependencies',
 ): Promise<boolean> => {
   const folder = layout.rounds(epoch);
   const names = (await withRetry(directory, () => directory.listFresh(folder))) ?? [];

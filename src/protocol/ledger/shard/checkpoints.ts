@@ -1,6 +1,6 @@
 /**
  * The checkpoint of a large shard: its whole state after any transaction, in the binary form
- * (base/records/items/snapshot-forms.ts). A reader loads it in place of a snapshot and the summaries after that.
+ * (base/records/items/snapshot-forms.ts). A reader loads it in place of a snapshot and the deltas after that.
  *
  * Checkpoints are derived data. A reader ignores one that is damaged or not of this log.
  */
@@ -18,7 +18,7 @@ import { isInLog, unlessUnreadable } from './deltas.ts';
 const NAME = /^([1-9][0-9]{0,15})\.checkpoint$/;
 
 const listCheckpoints = ({ ports, epoch }: ReaderContext, shard: number): number[] =>
-  (unlessUnreadable(() => ports.directory.listFresh(layout.summaries(epoch, shard))) ?? [])
+  (unlessUnreadable(() => ports.directory.listFresh(layout.deltas(epoch, shard))) ?? [])
     .flatMap((name) => NAME.exec(name)?.[1] ?? [])
     .map(Number);
 
@@ -62,7 +62,7 @@ export const writeCheckpoint = async (
   try {
     const steps = encodeSnapshot(captureShard(state, true), incarnation, BINARY);
     const bytes = await snapshots.inSlices(steps);
-    await ports.directory.makeDirectory(layout.summaries(epoch, shard));
+    await ports.directory.makeDirectory(layout.deltas(epoch, shard));
     await ports.directory.createOnce(path, bytes, { durable: false, maxBytes: SNAPSHOT_BYTES_MAX });
     // One with a higher number may be left from before the log was put back from a copy.
     for (const other of listCheckpoints(context, shard))

@@ -140,7 +140,7 @@ export class Compaction {
     const captured = captureShard(state, this.#isPacked(state));
     this.#wantsRoll = false;
     this.#work(
-      'a summary of the job could not be written; the next one makes up for it',
+      'a snapshot of the job could not be written; the next one makes up for it',
       async () => {
         const { incarnation } = this.#context;
         if (!(await this.#snapshots.write(captured, incarnation))) return;

@@ -1,13 +1,13 @@
 /**
- * The summaries of one shard. Each holds the items that a stretch of transactions has changed
+ * The deltas of one shard. Each holds the items that a stretch of transactions has changed
  * (rules/snapshot.ts), so that a command need not replay the stretch. A snapshot costs as much as the
- * job is large, and so is rare; a summary costs only what has changed.
+ * job is large, and so is rare; a delta costs only what has changed.
  *
- * Summaries are derived data. A reader replays every stretch whose summary is missing, damaged or not
+ * Deltas are derived data. A reader replays every stretch whose delta is missing, damaged or not
  * of this log.
  *
- * Where a stretch ends depends on the log alone. So any writer continues the summaries of any other.
- * A stretch also ends with a `keep`, and then has no summary, which would hold every kept item.
+ * Where a stretch ends depends on the log alone. So any writer continues the deltas of any other.
+ * A stretch also ends with a `keep`, and then has no delta, which would hold every kept item.
  */
 import { sealedDigest } from '../../../base/records/envelope.ts';
 import { isFlockstepError, messageOf } from '../../../base/records/errors.ts';
@@ -52,7 +52,7 @@ export const unlessUnreadable = <T>(read: () => T | null): T | null => {
 
 /** In the order of the log. */
 export const listDeltas = ({ ports, epoch }: ReaderContext, shard: number): Stretch[] =>
-  (unlessUnreadable(() => ports.directory.listFresh(layout.summaries(epoch, shard))) ?? [])
+  (unlessUnreadable(() => ports.directory.listFresh(layout.deltas(epoch, shard))) ?? [])
     .flatMap((name) => {
       const found = NAME.exec(name);
       return found === null ? [] : [{ since: Number(found[1]), number: Number(found[2]) }];
@@ -73,9 +73,9 @@ export const isInLog = (
   return bytes !== null && sealedDigest(bytes) === last;
 };
 
-/** Moves `state` to the end of the stretch, if its summary is valid and follows the state. */
+/** Moves `state` to the end of the stretch, if its delta is valid and follows the state. */
 export const applyDelta = (context: ReaderContext, state: ShardState, stretch: Stretch): void => {
-  const path = layout.summary(state.epoch, state.shard, stretch);
+  const path = layout.delta(state.epoch, state.shard, stretch);
   const bytes = unlessUnreadable(() => context.ports.directory.readFresh(path, SNAPSHOT_BYTES_MAX));
   const parsed = bytes === null ? '' : atOnce(parseSnapshot(bytes, state));
   if (typeof parsed === 'string') return;
@@ -84,14 +84,14 @@ export const applyDelta = (context: ReaderContext, state: ShardState, stretch: S
   if (isInLog(context, state, header)) atOnce(applySnapshot(state, parsed));
 };
 
-/** Removes the summaries that a snapshot at `number` has made needless. */
+/** Removes the deltas that a snapshot at `number` has made needless. */
 export const removeDeltas = async (
   context: ReaderContext,
   { shard, number }: Pick<ShardState, 'shard' | 'number'>,
 ): Promise<void> => {
   for (const stretch of listDeltas(context, shard))
     if (stretch.number <= number && context.ended() === null)
-      await context.ports.directory.remove(layout.summary(context.epoch, shard, stretch));
+      await context.ports.directory.remove(layout.delta(context.epoch, shard, stretch));
 };
 
 interface OpenStretch {
@@ -107,7 +107,7 @@ export class DeltaWriter {
   readonly #context: LedgerContext;
   readonly #stretchBytes: number;
   #open: OpenStretch | null = null;
-  /** The paths of the summaries that existed when the first one was due. */
+  /** The paths of the deltas that existed when the first one was due. */
   #existing: ReadonlySet<string> | null = null;
   #writing = Promise.resolve();
 
@@ -117,14 +117,14 @@ export class DeltaWriter {
       context.stretchBytes ?? Math.max(STRETCH_BYTES_MIN, STRETCHES_BYTES / context.shards);
   }
 
-  /** Call this before each transaction is applied. A snapshot or a summary also begins a stretch. */
+  /** Call this before each transaction is applied. A snapshot or a delta also begins a stretch. */
   before({ number, last, items }: ShardState): void {
     if (this.#open?.number === number) return;
     const changes = items.trackChanges();
     this.#open = { since: number, sinceDigest: last, changes, number, bytes: 0 };
   }
 
-  /** Call this after each transaction. With `writes`, a summary that is due is written in the background. */
+  /** Call this after each transaction. With `writes`, a delta that is due is written in the background. */
   after({ operations }: Transaction, state: ShardState, bytes: number, writes: boolean): void {
     const open = this.#open;
     if (open === null) return;
@@ -136,7 +136,7 @@ export class DeltaWriter {
     this.#open = null;
     if (isDropped || !writes) return;
     const { epoch, shard } = state;
-    const pathOf = (stretch: Stretch): string => layout.summary(epoch, shard, stretch);
+    const pathOf = (stretch: Stretch): string => layout.delta(epoch, shard, stretch);
     this.#existing ??= new Set(listDeltas(this.#context, shard).map(pathOf));
     if (this.#existing.has(pathOf(open))) return;
     const captured = captureChanges(state, open.sinceDigest, open.changes);
@@ -152,11 +152,11 @@ export class DeltaWriter {
     if (this.#context.ended() !== null) return;
     try {
       const bytes = atOnce(encodeSnapshot(captured, incarnation));
-      await ports.directory.makeDirectory(layout.summaries(epoch, captured.header.shard));
+      await ports.directory.makeDirectory(layout.deltas(epoch, captured.header.shard));
       const options = { durable: false, maxBytes: SNAPSHOT_BYTES_MAX };
       await ports.directory.createOnce(path, bytes, options);
     } catch (error) {
-      ports.log.debug({ path, error: messageOf(error) }, 'a summary could not be written');
+      ports.log.debug({ path, error: messageOf(error) }, 'a delta could not be written');
     }
   }
 }

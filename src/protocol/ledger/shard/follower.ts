@@ -132,7 +132,7 @@ export class ShardFollower {
     this.#mentioning = mentioning;
     if (position.number === 0)
       this.#skipped = { before: emptyShard(context.epoch, shard, context.shards) };
-    // A summary hides the states before it, which are needed from the position on.
+    // A delta hides the states before it, which are needed from the position on.
     const deltasUntil = Math.min(context.deltasUntil ?? 0, position.number || Infinity);
     const listeners: Partial<ReaderContext> = {
       beforeApply: (transaction, state) => {

@@ -88,7 +88,7 @@ export class ShardReader {
     await this.readListed();
   }
 
-  /** Replays only the transactions between the summaries. */
+  /** Replays only the transactions between the deltas. */
   async #readDeltas(): Promise<void> {
     const { deltasUntil = 0 } = this.#context;
     if (deltasUntil <= this.state.number) return;

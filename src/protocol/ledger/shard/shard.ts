@@ -61,8 +61,8 @@ export class ShardLog {
   readonly #context: LedgerContext;
   readonly #reader: ShardReader;
   readonly #compaction: Compaction;
-  readonly #summaries: DeltaWriter;
-  /** True while this writer replays a log whose missing summaries it writes. */
+  readonly #deltas: DeltaWriter;
+  /** True while this writer replays a log whose missing deltas it writes. */
   #isMending = false;
   #queue: Submission[] = [];
   #writer: Writer;
@@ -82,10 +82,10 @@ export class ShardLog {
   constructor(context: LedgerContext, shard: number, writer: Writer) {
     this.#context = context;
     this.#writer = writer;
-    this.#summaries = new DeltaWriter(context);
+    this.#deltas = new DeltaWriter(context);
     const beforeApply = (transaction: Transaction, state: ShardState): void => {
       context.beforeApply?.(transaction, state);
-      this.#summaries.before(state);
+      this.#deltas.before(state);
     };
     this.#reader = new ShardReader({ ...context, beforeApply }, shard, (read, bytes) =>
       this.#onApplied(read, bytes),
@@ -125,7 +125,7 @@ export class ShardLog {
   }
 
   async compacted(): Promise<void> {
-    await Promise.all([this.#compaction.settled(), this.#summaries.settled()]);
+    await Promise.all([this.#compaction.settled(), this.#deltas.settled()]);
   }
 
   enterView(writer: Writer): void {
@@ -268,7 +268,7 @@ export class ShardLog {
           continue;
         }
         // A command may exit as soon as it has its answer.
-        if (this.#writer.outside === true) await this.#summaries.settled();
+        if (this.#writer.outside === true) await this.#deltas.settled();
         const answered = new Set(submissions.slice(0, prepared.outcomes.length));
         for (const [index, outcome] of prepared.outcomes.entries())
           submissions[index]?.resolve(outcome);
@@ -410,7 +410,7 @@ export class ShardLog {
     else this.#othersAtMs = now;
     // Capture the state now, because the next transaction may be applied in the same tick.
     if (isOwn && state.rolled === state.number) this.#compaction.writeSnapshot(state);
-    this.#summaries.after(transaction, state, bytes, isOwn || this.#isMending);
+    this.#deltas.after(transaction, state, bytes, isOwn || this.#isMending);
   }
 
   async recover(origin: string, isDeferred = false): Promise<void> {
@@ -418,7 +418,7 @@ export class ShardLog {
     await this.#reader.recover(origin, isDeferred);
     this.#isMending = false;
     this.#compaction.begin(this.state);
-    if (this.#writer.outside === true) await this.#summaries.settled();
+    if (this.#writer.outside === true) await this.#deltas.settled();
   }
 
   refresh(): Promise<void> {

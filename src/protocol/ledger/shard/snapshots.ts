@@ -89,7 +89,7 @@ export class Snapshots {
     if (isLackingReason(reason)) throw damagedRecord(ports.directory, path, reason);
     this.#damaged.set(name, reason);
     const fields = { path: ports.directory.hostPath(path), reason };
-    ports.log.warn(fields, 'a summary of the job is damaged; an older one is used');
+    ports.log.warn(fields, 'a snapshot of the job is damaged; an older one is used');
     return null;
   }
 
@@ -112,7 +112,7 @@ export class Snapshots {
       if (this.#context.ended() === null)
         ports.log.warn(
           { path: ports.directory.hostPath(path), error: messageOf(error) },
-          'a summary of the job could not be written; the next one makes up for it',
+          'a snapshot of the job could not be written; the next one makes up for it',
         );
       return false;
     }

@@ -1,11 +1,11 @@
 /**
  * Quiescence: a two-phase commit by which the masters agree that no work is left [P-60 to P-65].
  *
- * Root opens a probe when every master reports idle and all know the same ledger positions, that
+ * Root opens a ballot when every master reports idle and all know the same ledger positions, that
  * is, the highest transaction number in each shard. Each peer then stops writing transactions and
  * votes with the digest of its positions [P-69]. Root commits only if every vote is yes and carries
  * root's digest: then no master has written beyond those positions, and each shard's owner has read
- * that far and found no open item. Any no aborts the probe and unfreezes the masters. A commit is
+ * that far and found no open item. Any no aborts the ballot and unfreezes the masters. A commit is
  * irreversible, so a vote retracted after it is a control failure.
  *
  * Nothing here depends on a directory listing: positions come from registers and transactions. The
@@ -14,7 +14,8 @@
 import { check } from '../../../base/records/assert.ts';
 import type { Frame } from '../../../base/records/record-kinds.ts';
 
-export type Probe = NonNullable<Frame['probe']>;
+/** A frame stores it under the key `probe`. */
+export type Ballot = NonNullable<Frame['probe']>;
 export type Vote = NonNullable<Frame['vote']>;
 
 /** This master's own state. */
@@ -41,12 +42,12 @@ export type RootGate =
 
 export interface RootStep {
   readonly gate: RootGate;
-  /** The probe to write to root's register; undefined leaves it unchanged. */
-  readonly probe?: Probe;
+  /** The ballot to write to root's register; undefined leaves it unchanged. */
+  readonly ballot?: Ballot;
   readonly freeze?: boolean;
 }
 
-/** One step of root. `newToken` is 32 fresh random bytes, used only if a probe is opened. */
+/** One step of root. `newToken` is 32 fresh random bytes, used only if a ballot is opened. */
 export const stepRoot = (
   gate: RootGate,
   self: OwnState,
@@ -55,7 +56,7 @@ export const stepRoot = (
 ): RootStep => {
   switch (gate.state) {
     case 'open':
-      return openProbe(gate, self, peers, newToken);
+      return openBallot(gate, self, peers, newToken);
     case 'preparing':
       return countVotes(gate, self, peers);
     case 'committing':
@@ -66,7 +67,7 @@ export const stepRoot = (
   }
 };
 
-const openProbe = (
+const openBallot = (
   gate: RootGate,
   self: OwnState,
   peers: readonly PeerState[],
@@ -76,7 +77,7 @@ const openProbe = (
   if (!quiet) return { gate };
   return {
     gate: { state: 'preparing', token, ledger: self.ledger },
-    probe: { token, verdict: 'prepare' },
+    ballot: { token, verdict: 'prepare' },
     freeze: true,
   };
 };
@@ -93,13 +94,13 @@ const countVotes = (
   if (refused || !self.idle || self.ledger !== gate.ledger)
     return {
       gate: { state: 'open' },
-      probe: { token: gate.token, verdict: 'abort' },
+      ballot: { token: gate.token, verdict: 'abort' },
       freeze: false,
     };
   if (votes.includes(null)) return { gate };
   return {
     gate: { state: 'committing', token: gate.token, ledger: gate.ledger },
-    probe: { token: gate.token, verdict: 'commit' },
+    ballot: { token: gate.token, verdict: 'commit' },
   };
 };
 
@@ -133,15 +134,15 @@ export interface PeerStep {
   readonly freeze?: boolean;
 }
 
-/** One step of a peer, given the probe in root's register. */
-export const stepPeer = (gate: PeerGate, probe: Probe | null, self: OwnState): PeerStep => {
-  if (probe === null || gate.state === 'committed') return { gate };
-  if (gate.state === 'prepared') return stepPrepared(gate, probe, self);
-  if (probe.verdict !== 'prepare' || probe.token === gate.answered) return { gate };
-  const vote = { token: probe.token, idle: self.idle, ledger: self.ledger, committed: false };
-  if (!self.idle) return { gate: { state: 'open', answered: probe.token }, vote };
+/** One step of a peer, given the ballot in root's register. */
+export const stepPeer = (gate: PeerGate, ballot: Ballot | null, self: OwnState): PeerStep => {
+  if (ballot === null || gate.state === 'committed') return { gate };
+  if (gate.state === 'prepared') return stepPrepared(gate, ballot, self);
+  if (ballot.verdict !== 'prepare' || ballot.token === gate.answered) return { gate };
+  const vote = { token: ballot.token, idle: self.idle, ledger: self.ledger, committed: false };
+  if (!self.idle) return { gate: { state: 'open', answered: ballot.token }, vote };
   return {
-    gate: { state: 'prepared', token: probe.token, ledger: self.ledger },
+    gate: { state: 'prepared', token: ballot.token, ledger: self.ledger },
     vote,
     freeze: true,
   };
@@ -149,18 +150,18 @@ export const stepPeer = (gate: PeerGate, probe: Probe | null, self: OwnState): P
 
 const stepPrepared = (
   gate: Extract<PeerGate, { state: 'prepared' }>,
-  probe: Probe,
+  ballot: Ballot,
   self: OwnState,
 ): PeerStep => {
-  if (probe.token !== gate.token) {
-    // Root opened another probe, and overwrote the abort of the previous one before this peer read
+  if (ballot.token !== gate.token) {
+    // Root opened another ballot, and overwrote the abort of the previous one before this peer read
     // it.
     const thawed: PeerGate = { state: 'open', answered: gate.token };
-    return { freeze: false, ...stepPeer(thawed, probe, self) };
+    return { freeze: false, ...stepPeer(thawed, ballot, self) };
   }
-  if (probe.verdict === 'abort')
+  if (ballot.verdict === 'abort')
     return { gate: { state: 'open', answered: gate.token }, freeze: false };
-  if (probe.verdict === 'prepare') return { gate };
+  if (ballot.verdict === 'prepare') return { gate };
   check(self.ledger === gate.ledger, 'a prepared master has written no transaction');
   return {
     gate: { state: 'committed', token: gate.token, ledger: gate.ledger },

@@ -6,7 +6,7 @@
  *   running, no hold   yes     yes     yes
  *   draining           no      no      yes
  *   hold `view`        no      no      no
- *   hold `probe`       no      no      no
+ *   hold `ballot`      no      no      no
  *   hold `requests`    no      no      yes
  *   hold `user`        no      no      yes
  *
@@ -19,8 +19,8 @@ import { merged } from '../../../base/records/merged.ts';
 export type Hold =
   /** The ledger has not been read, or this master may have been evicted from its view. */
   | 'view'
-  /** This master has voted that it is idle, in a quiescence probe. */
-  | 'probe'
+  /** This master has voted that it is idle, in a quiescence ballot. */
+  | 'ballot'
   /** Stored requests may exist that this master has not followed. */
   | 'requests'
   /** A user has paused the job. */
@@ -55,7 +55,7 @@ export const isDraining = ({ phase }: Gate): boolean => phase === 'draining';
 export const isClaiming = ({ claim }: Gate): boolean => claim === 'in-flight';
 
 /** Whether new changes of the ledger may begin. Those of attempts in progress wait in the ledger. */
-export const mayWrite = ({ holds }: Gate): boolean => !holds.has('view') && !holds.has('probe');
+export const mayWrite = ({ holds }: Gate): boolean => !holds.has('view') && !holds.has('ballot');
 
 /** Whether new items and leases are accepted or exchanged. */
 export const mayTakeWork = (gate: Gate): boolean => mayWrite(gate) && !isDraining(gate);

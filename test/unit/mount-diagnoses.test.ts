@@ -5,11 +5,11 @@ import { moosefsOptions } from '../../src/host/fs/mount/mount-options.ts';
 import { parseMountInfo } from '../../src/host/fs/mount/mount.ts';
 import { TEXT_CHARACTERS_MAX } from '../../src/base/strings/error-text.ts';
 import {
-  FINDINGS,
+  DIAGNOSES,
   SEVERITIES,
   STATUS_OF_SEVERITY,
   worstSeverity,
-  type FindingCode,
+  type DiagnosisCode,
 } from '../../src/base/mounts/diagnoses.ts';
 import {
   type HostFacts,
@@ -30,7 +30,7 @@ const SMB =
   'username=work,uid=0,noforceuid,gid=0,noforcegid,addr=10.0.0.1,file_mode=0755,dir_mode=0755';
 
 /** [what the kernel lists after " - ", codes in order]. */
-const MOUNTS: readonly (readonly [string, readonly FindingCode[]])[] = [
+const MOUNTS: readonly (readonly [string, readonly DiagnosisCode[]])[] = [
   [
     `nfs4 10.0.0.1:/export rw,vers=4.2,${NFS},hard,${NFS_TIMES},clientaddr=10.0.0.2,local_lock=none,addr=10.0.0.1`,
     ['nfs-names-cached'],
@@ -142,7 +142,7 @@ describe('findings of a mount', () => {
 
   it('reach every code that the mount table can tell', () => {
     const told = new Set(MOUNTS.flatMap(([, codes]) => codes));
-    const bySight = (Object.keys(FINDINGS) as FindingCode[]).filter((code) =>
+    const bySight = (Object.keys(DIAGNOSES) as DiagnosisCode[]).filter((code) =>
       /^(nfs|smb|lustre|cluster|gpfs|beegfs|moosefs|gluster|ceph|afs|overlay|wsl|plan9|vm)/.test(
         code,
       ),
@@ -176,7 +176,7 @@ describe('findings of a mount', () => {
 });
 
 describe('the table of findings', () => {
-  const rows = Object.entries(FINDINGS);
+  const rows = Object.entries(DIAGNOSES);
 
   it('has a cause and a remedy of one sentence each, none twice as a cause', () => {
     for (const [code, { severity, cause, remedy }] of rows) {
@@ -191,7 +191,7 @@ describe('the table of findings', () => {
   });
 
   it('gives the worst one the say', () => {
-    const worst = (...codes: FindingCode[]): number =>
+    const worst = (...codes: DiagnosisCode[]): number =>
       STATUS_OF_SEVERITY[worstSeverity(codes.map((code) => ({ code, detail: '' })))];
     assert.equal(worst(), 0);
     assert.equal(worst('lock-unproven'), 0);

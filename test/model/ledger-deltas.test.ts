@@ -1,4 +1,4 @@
-/** Every answer from packs, summaries and checkpoints equals that of a replay of all transactions. */
+/** Every answer from packs, deltas and checkpoints equals that of a replay of all transactions. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { latestFailures } from '../../src/jobs/reader/latest-failures.ts';
@@ -28,11 +28,11 @@ const { FLOCKSTEP_FIRST_SEED = 1, FLOCKSTEP_SEEDS, FLOCKSTEP_TEST_LONG } = proce
 const SEEDS = Number(FLOCKSTEP_SEEDS ?? (FLOCKSTEP_TEST_LONG === '1' ? 500 : 6));
 const JOB = { epoch: EPOCH, shards: SHARDS, origin: ORIGIN, deltasUntil: Infinity };
 
-const summariesIn = ({ files }: World): string[] =>
+const deltasIn = ({ files }: World): string[] =>
   [...files.keys()].filter((path) => path.includes('/derived/'));
 
 const checkpointsIn = (world: World): string[] =>
-  summariesIn(world).filter((path) => path.endsWith('.checkpoint'));
+  deltasIn(world).filter((path) => path.endsWith('.checkpoint'));
 
 const read = async (world: World, options = {}) => {
   let replayed = 0;
@@ -44,7 +44,7 @@ const read = async (world: World, options = {}) => {
 /** Removes, cuts, changes and swaps derived files, and brings back those that were seen earlier. */
 const spoil = (history: History, seen: Map<string, Uint8Array>): void => {
   const { world } = history;
-  for (const path of summariesIn(world))
+  for (const path of deltasIn(world))
     if (!seen.has(path)) seen.set(path, world.files.get(path)?.bytes as Uint8Array);
   for (const [path, whole] of seen) {
     const at = history.below(whole.length);
@@ -130,7 +130,7 @@ const cancelFromOutside = async (history: History): Promise<void> => {
   await log?.submit({ kind: 'applied', position: view });
 };
 
-test('every fast answer equals a full replay, after crashes and with summaries removed, stale or damaged', async (t) => {
+test('every fast answer equals a full replay, after crashes and with deltas removed, stale or damaged', async (t) => {
   const totals = { deaths: 0, skipped: 0, retired: 0, checkpoints: 0 };
   const kept = { done: 0, failed: 0, shared: 0, except: 0 };
   const first = Number(FLOCKSTEP_FIRST_SEED);
@@ -167,7 +167,7 @@ test('every fast answer equals a full replay, after crashes and with summaries r
     for (const [name, count] of Object.entries({ ...totals, ...kept })) assert.ok(count > 0, name);
 });
 
-/** One run that adds each batch of items in a transaction, which gets a summary of its own. */
+/** One run that adds each batch of items in a transaction, which gets a delta of its own. */
 const added = async (world: World, view: number, batches: readonly number[][]): Promise<void> => {
   const ledger = world.ledger({
     incarnation: incarnationOf(view),
@@ -181,18 +181,18 @@ const added = async (world: World, view: number, batches: readonly number[][]): 
   await ledger.stop();
 };
 
-test('a reader replays only what no summary covers, and the next master writes the missing ones', async () => {
+test('a reader replays only what no delta covers, and the next master writes the missing ones', async () => {
   const world = new World(1);
   const replayed = async (): Promise<number> => (await read(world, { shards: 1 })).replayed;
   await added(world, 1, [[1], [2], [3], [4]]);
   assert.equal(await replayed(), 0);
-  for (const path of summariesIn(world).slice(1, 3)) world.files.delete(path);
+  for (const path of deltasIn(world).slice(1, 3)) world.files.delete(path);
   assert.equal(await replayed(), 2);
   await added(world, 2, []);
   assert.equal(await replayed(), 0);
 });
 
-test('a summary does not count once its last transaction was moved away or replaced', async () => {
+test('a delta does not count once its last transaction was moved away or replaced', async () => {
   const world = new World(1);
   const size = async () => (await read(world, { shards: 1 })).states[0]?.items.size;
   await added(world, 1, [[1], [2, 3, 4]]);
@@ -256,7 +256,7 @@ test('a master begins from the checkpoint, and writes none until many runs have 
   assert.ok(view > 50 && view < 100, `the next checkpoint came before run ${view}`);
 });
 
-test('only a snapshot with packs needs the capability, and it makes the summaries before it go', async () => {
+test('only a snapshot with packs needs the capability, and it makes the deltas before it go', async () => {
   for (const packedItemsMin of [10, 11]) {
     const world = new World(1);
     const files = { snapshotEvery: 1, stretchBytes: 1, packedItemsMin };
@@ -267,10 +267,10 @@ test('only a snapshot with packs needs the capability, and it makes the summarie
       for (let turn = 0; turn < 200; turn++) await world.clock.sleep(0);
     };
     await settle();
-    assert.equal(summariesIn(world).length, 11);
+    assert.equal(deltasIn(world).length, 11);
     ledger.compact();
     await settle();
-    assert.deepEqual([ledger.counters.snapshots, summariesIn(world)], [1, []]);
+    assert.deepEqual([ledger.counters.snapshots, deltasIn(world)], [1, []]);
     assert.equal(world.directories.has('requires.packed-items'), packedItemsMin === 10);
   }
 });
