@@ -13,7 +13,7 @@ import { delimiter, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { skip as sanitizersMissing } from './findings-helpers.ts';
 import { missingPrograms, repository } from './targets/support.ts';
-import { runConsolePage, stepsOf, type Mask } from '../support/console-page.ts';
+import { runConsolePage, stepsOf } from '../support/console-page.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { CLI } from '../support/processes.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
@@ -41,7 +41,6 @@ const withPackage = (place: string): string => {
   return place;
 };
 
-const REPORT_SIZE: Mask = [/\d+ kB\)$/, 'SIZE)'];
 const SLOW_ANSWER = /^flockstep: waiting for the masters to answer$/;
 const IN_TUTORIAL_TEST = new Set(['docs/tutorial.md', 'docs/how-to/install.md']);
 
@@ -63,7 +62,6 @@ for (const page of pages) {
   test(`${page} shows what its commands print`, { skip }, async (context) => {
     await runConsolePage(context, page, {
       directory: needsPackage ? withPackage(fixtures(context)) : fixtures(context),
-      masks: [REPORT_SIZE],
       optional: SLOW_ANSWER,
     });
   });

@@ -16,8 +16,8 @@ import { stepsOf } from '../support/console-page.ts';
 const together = { skip: missingSlurm(), concurrency: 6 };
 const ONE_JOB = 'docs/examples/slurm/one-job.sh cases flockstep-out ./solve {}';
 
-/** The Slurm pages, in which each console block is reduced to a shell block of its commands. */
-const PAGES = ['slurm.md', 'slurm-scripts.md']
+/** The pages with lines for Slurm, in which each console block is reduced to a shell block of its commands. */
+const PAGES = ['submit.md', 'slurm-scripts.md']
   .map((name) => readFileSync(join(repository, 'docs/how-to', name), 'utf8'))
   .join('')
   .replaceAll(/```console untested\n[\s\S]*?```/g, (block) => {
