@@ -5,15 +5,16 @@
 //   node test/run.mjs unit model      the kinds test/unit and test/model
 //   node test/run.mjs launcher        test files whose name contains "launcher"
 //   node test/run.mjs --update-golden …   rewrites the files' message texts in test/golden
-//   node test/run.mjs --test-name-pattern=… --test-concurrency=N …   passed through
+//   node test/run.mjs --test-name-pattern=… --test-concurrency=N --test-timeout=MS …   as in Node
 //
-// Exit status: the runner's; 2 when no file fits.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+// Exit status: 1 if a test has failed; 2 when no file fits.
+import { setMaxListeners } from 'node:events';
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { run } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const compiled = join(root, 'dist', 'test');
@@ -22,33 +23,21 @@ if (!existsSync(compiled)) {
   process.exit(2);
 }
 
-const { SETS, setOf, testFiles } = await import('../dist/test/support/sets.js');
+const { isLong } = await import('../dist/test/support/long.js');
+const { default: report } = await import('../dist/test/support/reporter.js');
+const { inStartingOrder, SETS, setOf, testFiles } = await import('../dist/test/support/sets.js');
 
-const NODE_FLAGS = [
-  // Test processes are too short to regain what inlining costs V8: a tenth of a simulation's time.
-  '--no-turbo-inlining',
-  `--import=${new URL('../dist/test/support/untracked-promises.js', import.meta.url).href}`,
-];
-
-const DEFAULTS = {
-  // Tests with real processes often wait, so two more files keep the processors busy.
-  '--test-concurrency': availableParallelism() + 2,
-  // This only ends a file that hangs.
-  '--test-timeout': process.env.FLOCKSTEP_TEST_LONG === '1' ? 14_400_000 : 1_200_000,
-  '--test-reporter': join(compiled, 'support', 'reporter.js'),
-};
-
-const words = process.argv.slice(2);
-if (words.includes('--update-golden')) process.env.FLOCKSTEP_TEST_UPDATE_GOLDEN = '1';
-// Extra certificates cost each start of Node a tenth of a second, and only npm needs them.
-if (process.env.NODE_EXTRA_CA_CERTS !== undefined) {
-  process.env.FLOCKSTEP_TEST_CERTIFICATES = process.env.NODE_EXTRA_CA_CERTS;
-  delete process.env.NODE_EXTRA_CA_CERTS;
-}
-const options = words.filter((word) => word.startsWith('-') && word !== '--update-golden');
-for (const [name, value] of Object.entries(DEFAULTS))
-  if (!options.some((option) => option.startsWith(name))) options.push(`${name}=${value}`);
-const names = words.filter((word) => !word.startsWith('-'));
+const { values: options, positionals: names } = parseArgs({
+  allowPositionals: true,
+  options: {
+    'update-golden': { type: 'boolean' },
+    'test-name-pattern': { type: 'string', multiple: true },
+    // Tests with real processes often wait, so two more files keep the processors busy.
+    'test-concurrency': { type: 'string', default: `${availableParallelism() + 2}` },
+    // This only ends a file that hangs.
+    'test-timeout': { type: 'string', default: `${isLong ? 14_400_000 : 1_200_000}` },
+  },
+});
 if (names.length === 0) names.push('quick');
 
 const fits = (file) =>
@@ -61,11 +50,30 @@ if (files.length === 0) {
   process.exit(2);
 }
 
-const paths = files.map((file) => join(compiled, `${file}.test.js`));
-const runner = spawn(process.execPath, [...NODE_FLAGS, '--test', ...options, ...paths], {
-  cwd: root,
-  stdio: 'inherit',
-});
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => runner.kill(signal));
-const [code] = await once(runner, 'close');
-process.exitCode = code ?? 1;
+if (options['update-golden']) process.env.FLOCKSTEP_TEST_UPDATE_GOLDEN = '1';
+// Extra certificates cost each start of Node a tenth of a second, and only npm needs them.
+if (process.env.NODE_EXTRA_CA_CERTS !== undefined) {
+  process.env.FLOCKSTEP_TEST_CERTIFICATES = process.env.NODE_EXTRA_CA_CERTS;
+  delete process.env.NODE_EXTRA_CA_CERTS;
+}
+// The process of each file inherits this flag, which changes no behaviour. A simulation ends before
+// inlining has paid for its compilation: model/group-histories takes a tenth less processor time.
+process.execArgv.push('--no-turbo-inlining');
+process.chdir(root);
+
+const stop = new AbortController();
+setMaxListeners(Infinity, stop.signal);
+process.stdout.on('error', () => stop.abort());
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => stop.abort());
+
+// `node --test` would sort the files by name.
+run({
+  files: inStartingOrder(files).map((file) => join(compiled, `${file}.test.js`)),
+  concurrency: Number(options['test-concurrency']),
+  timeout: Number(options['test-timeout']),
+  testNamePatterns: options['test-name-pattern'],
+  signal: stop.signal,
+})
+  .on('test:fail', () => (process.exitCode = 1))
+  .compose(report)
+  .pipe(process.stdout);

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { readmeBlocks, type BenchRecord } from '../../bench/page.ts';
 import type { ServerCost } from '../../bench/server.ts';
 import { temporaryDirectory } from '../support/fs.ts';
-import { isLong } from '../support/long.ts';
+import { skipUnlessLong } from '../support/long.ts';
 
 const main = resolve(import.meta.dirname, '../../bench/main.js');
 const run = promisify(execFile);
@@ -42,8 +42,10 @@ test('the shortest benchmark of items has a figure in every cell, or names what 
   assert.equal(stdout.split('\n').filter((line) => /^\| .* \d/.test(line)).length, rows.length + 1);
 });
 
-if (isLong)
-  test('the shortest benchmark of result files has its figures, or names what is skipped', async (t) => {
+test(
+  'the shortest benchmark of result files has its figures, or names what is skipped',
+  { skip: skipUnlessLong },
+  async (t) => {
     const json = join(temporaryDirectory(t), 'result.json');
     await run(process.execPath, [main, '--short', '--only', 'files', '--json', json]);
 
@@ -51,7 +53,8 @@ if (isLong)
     const { rows = [], skipped = [] } = files ?? {};
     if (skipped.length > 0) return t.skip(skipped.join());
     assert.equal(rows.filter(({ value }) => value > 0).length, 5);
-  });
+  },
+);
 
 test('the shortest benchmark of warm items has the start apart from the items', async (t) => {
   const json = join(temporaryDirectory(t), 'result.json');
@@ -81,8 +84,10 @@ test('the shortest benchmark of a slow server counts the waits of each tool, or 
   assert.match(readmeBlocks(record)['cost'] ?? '', /^\| flockstep \| [0-9.]+ \| [0-9.]+ \|$/m);
 });
 
-if (isLong)
-  test('the shortest benchmark of unchanged runs measures another build too, and keeps only its own', async (t) => {
+test(
+  'the shortest benchmark of unchanged runs measures another build too, and keeps only its own',
+  { skip: skipUnlessLong },
+  async (t) => {
     const json = join(temporaryDirectory(t), 'result.json');
     const beside = ['--beside', resolve(main, '../../..')];
     const words = [main, '--short', '--only', 'unchanged', ...beside, '--json', json];
@@ -93,11 +98,14 @@ if (isLong)
     if (skipped.length > 0) return t.skip(skipped.join());
     assert.equal(rows.filter((row) => row.processorSeconds * row.writtenKilobytes > 0).length, 4);
     assert.equal(stdout.match(/a further unchanged run/g)?.length, 2);
-  });
+  },
+);
 
 // This one needs four masters, each on a mount of its own.
-if (isLong)
-  test('the shortest benchmark of busy workers has both figures, or names what is skipped', async (t) => {
+test(
+  'the shortest benchmark of busy workers has both figures, or names what is skipped',
+  { skip: skipUnlessLong },
+  async (t) => {
     const scratch = temporaryDirectory(t);
     const json = join(scratch, 'result.json');
     await run(process.execPath, [main, '--short', '--only', 'busy', '--json', json]);
@@ -108,11 +116,14 @@ if (isLong)
     assert.equal(rows.length, 1);
     for (const { name, busyPercent, pauseSeconds } of rows)
       assert.ok(busyPercent > 0 && busyPercent <= 100 && pauseSeconds > 0, name);
-  });
+  },
+);
 
 // These measure 23 commands, each in a process of its own.
-if (isLong)
-  test('the shortest benchmarks of large jobs have a time and a memory for each command', async (t) => {
+test(
+  'the shortest benchmarks of large jobs have a time and a memory for each command',
+  { skip: skipUnlessLong },
+  async (t) => {
     const json = join(temporaryDirectory(t), 'result.json');
     await run(process.execPath, [main, '--short', '--only', 'open', 'done', '--json', json]);
 
@@ -123,7 +134,8 @@ if (isLong)
     assert.equal(costs.length, 23);
     for (const { name, processorSeconds, megabytes, firstRowSeconds = 1 } of costs)
       assert.ok(processorSeconds > 0 && megabytes > 0 && firstRowSeconds > 0, name);
-  });
+  },
+);
 
 test('the shortest benchmark of a group has a time for each operation, or names what is skipped', async (t) => {
   const json = join(temporaryDirectory(t), 'result.json');
@@ -150,8 +162,10 @@ test('the shortest benchmark of renewals has their cost, and the time until a br
 });
 
 // This one boots three kernels.
-if (isLong)
-  test('the benchmark of NFS requests counts each phase on both clients, or names what is skipped', async (t) => {
+test(
+  'the benchmark of NFS requests counts each phase on both clients, or names what is skipped',
+  { skip: skipUnlessLong },
+  async (t) => {
     const json = join(temporaryDirectory(t), 'result.json');
     await run(process.execPath, [main, '--only', 'operations', '--json', json]);
 
@@ -160,7 +174,8 @@ if (isLong)
     if (skipped.length > 0) return t.skip(skipped.join());
     const phases = members.flatMap((member) => Object.values(member));
     assert.equal(phases.filter(({ requests }) => (requests['WRITE'] ?? 0) > 0).length, 8);
-  });
+  },
+);
 
 test('a part that is not there is refused in one line that names those that are', async () => {
   await assert.rejects(run(process.execPath, [main, '--only', 'control']), (error: Error) => {

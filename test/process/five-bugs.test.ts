@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { test } from 'node:test';
-import { isLong } from '../support/long.ts';
+import { isLong, skipUnlessLong } from '../support/long.ts';
 import { masterOf, waitUntil } from './cli-helpers.ts';
 import { EXECUTE, lineOf, makeCampaign, skip, SOURCE } from './findings-helpers.ts';
 import type { Campaign, ListedBug } from './findings-helpers.ts';
@@ -82,11 +82,10 @@ test('five planted bugs', { skip }, async (t) => {
   await job.call(0, explore('one', 1), EXECUTE);
   const ids = await assertFive(job, 'one');
 
-  if (isLong)
-    await t.test('three masters find the same bugs', async () => {
-      await job.call(0, explore('three', 3), EXECUTE);
-      assert.deepEqual(await assertFive(job, 'three'), ids);
-    });
+  await t.test('three masters find the same bugs', { skip: skipUnlessLong }, async () => {
+    await job.call(0, explore('three', 3), EXECUTE);
+    assert.deepEqual(await assertFive(job, 'three'), ids);
+  });
 
   await t.test(
     'three masters find them after kill -9 of the one that keeps the findings',

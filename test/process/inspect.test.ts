@@ -32,7 +32,7 @@ const filesBelow = (root: string): string[] =>
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));
 
-test('every file that a job leaves is known, and holds', async (context) => {
+test('row 49: every file that a job leaves is known, and holds', async (context) => {
   const ground = makeGround(context, 2);
   const job = flockstep(context, [
     ...['run', '--input', ground.input, '--output', ground.output, '--masters', '2', '--quiet'],

@@ -17,7 +17,7 @@ import {
 import { missingPrograms, publishedResults, repository } from './targets/support.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { deadLinksOfPackage } from '../support/links.ts';
-import { inLongForm } from '../support/long.ts';
+import { skipUnlessLong } from '../support/long.ts';
 import { removeTree } from '../support/remove-tree.ts';
 
 const shared = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
@@ -40,12 +40,12 @@ const filesIn = (archive: string): string[] =>
  * Each of these treats git URLs and scripts in its own way. The short form has the two steps apart:
  * `npm ci` has built this checkout, and `npm pack` has packed it.
  */
-const NPM_VERSIONS = inLongForm('11', '12');
+const NPM_VERSIONS = ['11', '12'];
 
 for (const version of NPM_VERSIONS)
   test(
     `from a git URL, npm ${version} builds a package with the same files, which runs the main job`,
-    { skip: skip || missingPrograms({ git: 'git' }) },
+    { skip: skipUnlessLong || skip || missingPrograms({ git: 'git' }) },
     (context) => {
       const root = temporaryDirectory(context);
       const use = npmOfVersion(root, version);

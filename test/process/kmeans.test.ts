@@ -16,7 +16,7 @@ import { reasonToSkip, RIGS, UNSHARE } from '../rig/catalogue.ts';
 import { launchRig } from '../rig/launch.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { commandOf, expectedOutput, LANGUAGES, MEMBERS, writePreludes } from '../support/kmeans.ts';
-import { inLongForm } from '../support/long.ts';
+import { inLongForm, skipUnlessLong } from '../support/long.ts';
 import { removeTree } from '../support/remove-tree.ts';
 import { waitUntil } from '../support/wait.ts';
 import { isRoot } from './batch/ordinary-user.ts';
@@ -200,10 +200,10 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
     },
   );
 
-  for (const language of inLongForm(...LANGUAGES))
+  for (const language of LANGUAGES)
     test(
       `${language}: the example adds no sums of a member that joins late`,
-      { skip: missingSlurm() },
+      { skip: skipUnlessLong || missingSlurm() },
       async (context) => {
         const start = await withSlurm(context);
         const gate = temporaryDirectory(context);

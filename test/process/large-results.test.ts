@@ -9,7 +9,7 @@ import { openJob } from '../../src/jobs/reader/open.ts';
 import { STORED_ROWS_MIN } from '../../src/jobs/reader/results/job-listing.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { temporaryDirectory } from '../support/fs.ts';
-import { isLong } from '../support/long.ts';
+import { skipUnlessLong } from '../support/long.ts';
 import { capture, CLI } from '../support/processes.ts';
 import { command as inProcess } from '../support/command.ts';
 
@@ -44,8 +44,10 @@ test('results stores the listing of a large job, which gives the same rows until
 });
 
 // The line appears only after a second of reading. unit/reading-line.test.ts has its rules.
-if (isLong)
-  test('a terminal shows the progress of results, and keeps none of it', async (t) => {
+test(
+  'a terminal shows the progress of results, and keeps none of it',
+  { skip: skipUnlessLong },
+  async (t) => {
     const cwd = temporaryDirectory(t);
     await makeLargeJob(cwd, { items: 100_000 });
     const command = `"${process.execPath}" "${CLI}" results out --csv >rows.csv`;
@@ -55,4 +57,5 @@ if (isLong)
     const { stdout } = await capture(child).ended;
     assert.match(stdout, /reading the job: \d+ items \(\d+%\)/);
     assert.ok(stdout.endsWith('\r\u001b[K') && !stdout.includes('\n'));
-  });
+  },
+);

@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { linesIn, temporaryDirectory } from '../support/fs.ts';
-import { amount, isLong } from '../support/long.ts';
+import { amount, skipUnlessLong } from '../support/long.ts';
 import { capture, childrenOf, cleanEnvironment, CLI, type Running } from '../support/processes.ts';
 import { waitUntil } from '../support/wait.ts';
 import { isRoot, readableCopy } from './batch/ordinary-user.ts';
@@ -140,9 +140,8 @@ const ON_CONDOR = `export CONDOR_CONFIG=$PWD/pool/configuration
 test(
   'masters on HTCondor fill their slots, and an eviction lets their commands save',
   {
-    skip: isLong
-      ? missingRoot || missingPrograms({ condor_master: 'condor', ip: 'iproute2' })
-      : 'HTCondor runs in the long form',
+    skip:
+      skipUnlessLong || missingRoot || missingPrograms({ condor_master: 'condor', ip: 'iproute2' }),
   },
   async (t) => {
     let pool: Running | undefined = undefined;

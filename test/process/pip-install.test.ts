@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryDirectory } from '../support/fs.ts';
-import { isLong } from '../support/long.ts';
+import { skipUnlessLong } from '../support/long.ts';
 import { gitUrlOfWorkingTree, missingRegistry, run } from './installed-helpers.ts';
 import { repository } from './targets/support.ts';
 import { installCommand, PYTHON, whyNoWheel } from './wheel-helpers.ts';
@@ -26,12 +26,15 @@ test('without Node, pip says what the build needs', { skip }, (context) => {
   assert.match(stderr, /flockstep: PATH lacks node, npm.* Node >=\d+/);
 });
 
-if (isLong)
-  test('installed from a git URL, the package maps a function', { skip }, (context) => {
+test(
+  'installed from a git URL, the package maps a function',
+  { skip: skipUnlessLong || skip },
+  (context) => {
     const root = temporaryDirectory(context);
     const missing = missingRegistry(join(root, 'cache'));
     if (missing !== false) return context.skip(missing);
     const venv = join(root, 'venv');
     run(root, ...installCommand(gitUrlOfWorkingTree(root), venv));
     assert.equal(run(root, join(venv, 'bin/python'), '-I', '-c', SWEEP), '0 1 4 9\n');
-  });
+  },
+);

@@ -12,7 +12,7 @@ import { until } from './slurm-site.ts';
 import { publishedResults, repository } from './targets/support.ts';
 import { untilListed } from '../support/listed.ts';
 import { waitUntil } from '../support/wait.ts';
-import { isLong } from '../support/long.ts';
+import { skipUnlessLong } from '../support/long.ts';
 
 const NODES = 2;
 /** Positions of the puzzle of docs/demo that can be reached. */
@@ -160,8 +160,10 @@ describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => 
   });
 
   // slurm-events.test.ts also lets this script requeue itself.
-  if (isLong)
-    test('before its time limit the job puts itself back and goes on', async (context) => {
+  test(
+    'before its time limit the job puts itself back and goes on',
+    { skip: skipUnlessLong },
+    async (context) => {
       const site = await setUp(context);
       const { cluster } = site;
       writeFileSync(site.hold, '');
@@ -183,7 +185,8 @@ describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => 
         'the same run id, twice',
       );
       assert.equal(publishedResults(site.output).length, ITEMS);
-    });
+    },
+  );
 
   test('an array of three on one directory: elements join as they come', async (context) => {
     const site = await setUp(context);

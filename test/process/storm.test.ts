@@ -30,7 +30,8 @@ import {
   type Member,
 } from '../support/storm-processes.ts';
 import { ACTIONS, StormUser } from '../support/storm-user.ts';
-import { isLong, publishedResults, reportOf, startCli } from './targets/support.ts';
+import { publishedResults, reportOf, startCli } from './targets/support.ts';
+import { isLong, skipUnlessLong } from '../support/long.ts';
 
 const SEED = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 const SIZE = isLong
@@ -298,23 +299,22 @@ test('a steered storm: each request has its effect, and each result is published
   weather(context, 'honest', null));
 
 // In the short form, model/storm, process/ledger-claims and fault/renewal-locks have lying locks.
-if (isLong)
-  describe(
-    'locks that lie from the middle on, and are not proved again',
-    { skip: shimMissing },
-    () => {
-      const shim = shimForSuite();
-      const lie = (everywhere: boolean): Lie => ({
-        environment: shim.environment,
-        begin: () => shim.set([`flock grant - * ${everywhere ? '*' : '/locks/'}`]),
-        end: () => shim.set([]),
-        everywhere,
-      });
+describe(
+  'locks that lie from the middle on, and are not proved again',
+  { skip: skipUnlessLong || shimMissing },
+  () => {
+    const shim = shimForSuite();
+    const lie = (everywhere: boolean): Lie => ({
+      environment: shim.environment,
+      begin: () => shim.set([`flock grant - * ${everywhere ? '*' : '/locks/'}`]),
+      end: () => shim.set([]),
+      everywhere,
+    });
 
-      test('those of shards: no item is granted twice', (context) =>
-        weather(context, 'lying shards', lie(false)));
+    test('those of shards: no item is granted twice', (context) =>
+      weather(context, 'lying shards', lie(false)));
 
-      test('all: no item is granted twice, whether it is noticed or not', (context) =>
-        weather(context, 'lying', lie(true)));
-    },
-  );
+    test('all: no item is granted twice, whether it is noticed or not', (context) =>
+      weather(context, 'lying', lie(true)));
+  },
+);

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { SeededRandom } from '../../src/testing/sim/random.ts';
-import { isLong } from '../support/long.ts';
+import { isLong, skipUnlessLong } from '../support/long.ts';
 import { removeTree } from '../support/remove-tree.ts';
 import { PATIENCE_MS } from './batch/cluster.ts';
 import { isRoot, NOBODY, readableCopy } from './batch/ordinary-user.ts';
@@ -142,20 +142,19 @@ test(
   },
 );
 
-if (isLong)
-  test(
-    'after each change, the variants equal those of a plain script: on Slurm',
-    { skip: skip || missingSlurm() },
-    async (context) => {
-      const slurm = await SlurmCluster.start(context, 2, { isOrdinary: true });
-      const shell: Shell = async (lines) => {
-        const { status, stdout, stderr } = await slurm.shell(lines, PATIENCE_MS);
-        assert.equal(status, 0, `${lines}\n${stdout}${stderr}`);
-        return stdout;
-      };
-      await followChanges(
-        shell,
-        './steps.sh submit --batch-system slurm --nodes 2 --time 20m; flockstep wait merged',
-      );
-    },
-  );
+test(
+  'after each change, the variants equal those of a plain script: on Slurm',
+  { skip: skipUnlessLong || skip || missingSlurm() },
+  async (context) => {
+    const slurm = await SlurmCluster.start(context, 2, { isOrdinary: true });
+    const shell: Shell = async (lines) => {
+      const { status, stdout, stderr } = await slurm.shell(lines, PATIENCE_MS);
+      assert.equal(status, 0, `${lines}\n${stdout}${stderr}`);
+      return stdout;
+    };
+    await followChanges(
+      shell,
+      './steps.sh submit --batch-system slurm --nodes 2 --time 20m; flockstep wait merged',
+    );
+  },
+);

@@ -4,7 +4,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLong } from '../support/long.ts';
+import { isLong, skipUnlessLong } from '../support/long.ts';
 import { publishedResults, type Started } from './targets/support.ts';
 import { allExitWith, WitnessedJob } from './witnessed-job.ts';
 import { reportIn, waitUntil } from './cli-helpers.ts';
@@ -66,8 +66,10 @@ describe('views', { concurrency: 2 }, () => {
     });
 
   // model/views simulates the next two, and the storm has them with real processes.
-  if (isLong)
-    test('a root that sleeps for longer than the TTL joins again; the new root reports', async (context) => {
+  test(
+    'a root that sleeps for longer than the TTL joins again; the new root reports',
+    { skip: skipUnlessLong },
+    async (context) => {
       const job = new WitnessedJob(context, ITEMS);
       const [sleeper, peer] = job.startRun(2) as [Started, Started];
       await Promise.all([job.untilBusy('first/0'), job.untilBusy('first/1')]);
@@ -81,10 +83,13 @@ describe('views', { concurrency: 2 }, () => {
       const { view, items, published, failed } = reportIn(root!);
       assert.deepEqual([view, items, published, failed], [3, ITEMS, ITEMS, 0]);
       job.assertComplete();
-    });
+    },
+  );
 
-  if (isLong)
-    test('masters join, sleep for less than the TTL, and leave in the middle, root too', async (context) => {
+  test(
+    'masters join, sleep for less than the TTL, and leave in the middle, root too',
+    { skip: skipUnlessLong },
+    async (context) => {
       const job = new WitnessedJob(context, ITEMS);
       const flags = ['--join', '--member-ttl', '60'];
       const first = job.startMaster('a', flags);
@@ -107,7 +112,8 @@ describe('views', { concurrency: 2 }, () => {
       assert.ok(ends.some((end) => reportIn(end).masters === 2));
       assert.equal(job.starts().length, ITEMS, 'nothing ran twice');
       job.assertComplete();
-    });
+    },
+  );
 
   test('four masters join an empty directory at once', async (context) => {
     const job = new WitnessedJob(context, ITEMS);

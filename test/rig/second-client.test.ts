@@ -1,7 +1,7 @@
 /** Runs second-client.ts on imitated caches, and in the long form on real servers too. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isLong } from '../support/long.ts';
+import { isLong, skipUnlessLong } from '../support/long.ts';
 import { reasonToSkip, RIGS } from './catalogue.ts';
 import { launchRig } from './launch.ts';
 
@@ -17,10 +17,10 @@ for (const spec of RIGS.filter(({ name }) => NAMES.includes(name)))
     },
   );
 
-for (const spec of RIGS.filter(({ name }) => isLong && ['nfs4.2', 'nfs3'].includes(name)))
+for (const spec of RIGS.filter(({ name }) => ['nfs4.2', 'nfs3'].includes(name)))
   test(
     `${spec.name}: a run uses the script and the samples that another client has just replaced`,
-    { skip: reasonToSkip(spec) },
+    { skip: skipUnlessLong || reasonToSkip(spec) },
     async () => {
       const { status, record } = await launchRig(spec.name, 'replaced');
       assert.equal(status, 0, record?.failed);

@@ -7,3 +7,6 @@ export const amount = (variable: string, short: number, long: number): number =>
 
 /** Further variants of a case that the short form has. */
 export const inLongForm = <const T>(...variants: T[]): T[] => (isLong ? variants : []);
+
+/** The `skip` option of a test that has no short form. .ci/expected-skips.txt lists this reason. */
+export const skipUnlessLong = !isLong && 'runs only in the long form';

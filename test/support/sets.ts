@@ -42,3 +42,31 @@ export const testFiles = (): string[] =>
 
 export const setOf = (file: string): TestSet =>
   EXCEPTIONS[file] ?? (QUICK_FOLDERS.test(file) ? 'quick' : 'ci');
+
+/** The files that spend minutes waiting for a batch system, a file server or a timeout, longest first. */
+export const WAITING: readonly string[] = [
+  'process/slurm-events',
+  'process/manual',
+  'process/scenarios-slurm',
+  'rig/rigs',
+  'process/scenarios-grid-engine',
+  'process/afl-campaign',
+  'process/join',
+  'rig/second-client',
+  'fault/field-masters',
+];
+
+/**
+ * Spreads the waiting files evenly among the simulations, which never wait and do not depend on the
+ * speed of the machine. Side by side, waiting files would leave the processors idle. The rest follows.
+ */
+export const inStartingOrder = (files: readonly string[]): string[] => {
+  const waiting = WAITING.filter((file) => files.includes(file));
+  const simulations = files.filter((file) => file.startsWith('model/'));
+  const share = Math.ceil(simulations.length / waiting.length);
+  const mixed = waiting.flatMap((file, at) => [
+    file,
+    ...simulations.slice(at * share, (at + 1) * share),
+  ]);
+  return [...new Set([...mixed, ...files])];
+};

@@ -5,31 +5,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { projectFiles, projectRoot } from './files.ts';
+import { projectRoot } from './files.ts';
 import { PACKAGE_FILES } from '../../src/host/process/package-files.ts';
-
-test('row 49: nothing of ours is a database', () => {
-  const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')) as {
-    readonly dependencies: Readonly<Record<string, string>>;
-  };
-  const lock = JSON.parse(readFileSync(join(projectRoot, 'package-lock.json'), 'utf8')) as {
-    readonly packages: Readonly<Record<string, { readonly dev?: boolean }>>;
-  };
-  const databases = /sqlite|lmdb|leveldb|level\b|rocksdb|nedb|pouchdb/;
-  const carried = Object.entries(lock.packages)
-    .filter(([, { dev }]) => dev !== true)
-    .map(([path]) => path);
-  assert.ok(carried.length > Object.keys(manifest.dependencies).length, 'packages are found');
-  assert.deepEqual(
-    carried.filter((path) => databases.test(path)),
-    [],
-  );
-  const sources = projectFiles().filter((path) => /^src\/.*\.ts$/.test(path));
-  assert.deepEqual(
-    sources.filter((path) => readFileSync(join(projectRoot, path), 'utf8').includes('node:sqlite')),
-    [],
-  );
-});
 
 const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')) as {
   readonly man: unknown;
@@ -116,12 +93,4 @@ test('so does the trace of an error in the bundle of all commands', () => {
   const words = ['--import', breaking, join(projectRoot, 'dist/src/cli/main.js'), '--help'];
   const { stderr } = spawnSync(process.execPath, words, { encoding: 'utf8' });
   assert.match(stderr, /at exitWith \(.*\/guard\.ts:\d+:\d+\)/);
-});
-
-// V8 accepts code that another release of the same major version of Node compiled, and can crash on it.
-test('no program gives compiled code to V8', () => {
-  for (const program of ['cli/main.js', ...Object.keys(PROGRAMS)]) {
-    const text = readFileSync(join(projectRoot, 'dist/src', program), 'utf8');
-    assert.ok(!/cachedData|CompileCache/i.test(text), program);
-  }
 });

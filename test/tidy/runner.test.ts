@@ -5,16 +5,25 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryDirectory } from '../support/fs.ts';
-import { EXCEPTIONS, testFiles } from '../support/sets.ts';
+import { EXCEPTIONS, inStartingOrder, testFiles, WAITING } from '../support/sets.ts';
 
 const REPORTER = join(import.meta.dirname, '../support/reporter.js');
 
 test('every file that a set names exists', () => {
   const files = testFiles();
   assert.deepEqual(
-    Object.keys(EXCEPTIONS).filter((file) => !files.includes(file)),
+    [...Object.keys(EXCEPTIONS), ...WAITING].filter((file) => !files.includes(file)),
     [],
   );
+});
+
+test('each file starts once, and simulations come between the files that wait', () => {
+  const files = ['fault/a', 'model/a', 'model/b', 'model/c', 'process/manual', 'rig/rigs'];
+  assert.equal(
+    inStartingOrder(files).join(' '),
+    'process/manual model/a model/b rig/rigs model/c fault/a',
+  );
+  assert.deepEqual(inStartingOrder(testFiles()).toSorted(), testFiles());
 });
 
 test('a run lists its slowest files, and fails on each kind of unexpected skip', (context) => {
