@@ -433,7 +433,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'edited-export-is-named-only-once',
-    file: 'frontends/run/export.ts',
+    file: 'jobs/reader/export/export.ts',
     text: 'isClean ? rest : { ...rest, uncheckedSinceMs }',
     replacement: 'rest',
     tests: ['process/store'],
@@ -805,7 +805,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-removes-an-edited-file',
-    file: 'jobs/reader/results/export-guard.ts',
+    file: 'jobs/reader/export/guard.ts',
     text: 'if (this.belongsToUser(path)) this.kept.add(path);',
     replacement: 'if (!this.digests.has(path)) this.kept.add(path);',
     tests: ['process/export'],
@@ -814,7 +814,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'export-links-small-files-to-the-store',
     reverts: '8f67755d',
-    file: 'jobs/reader/results/export-tree.ts',
+    file: 'jobs/reader/export/tree.ts',
     text: 'status.size > COPIED_BYTES_MAX &&',
     replacement: '',
     tests: ['process/outputs'],
@@ -1471,7 +1471,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-prunes-after-a-refused-gather',
-    file: 'frontends/run/export-leftovers.ts',
+    file: 'jobs/reader/export/leftovers.ts',
     text: 'problems.length === 0 ?',
     replacement: 'true ?',
     tests: ['process/pipeline'],
@@ -1503,15 +1503,15 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-replaces-another-batch',
-    file: 'frontends/run/export.ts',
-    text: 'await run.makeWay();',
+    file: 'jobs/reader/export/export.ts',
+    text: 'await this.makeWay();',
     replacement: '',
     tests: ['process/export'],
     pattern: /plain name/,
   },
   {
     name: 'export-links-into-another-group',
-    file: 'jobs/reader/results/export-tree.ts',
+    file: 'jobs/reader/export/tree.ts',
     text: 'this.group !== null && ',
     replacement: 'false && ',
     tests: ['process/export'],

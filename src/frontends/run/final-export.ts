@@ -3,7 +3,7 @@ import { accessSync, constants, existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { findJob } from '../../jobs/reader/open.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
-import { readManifest } from '../../jobs/reader/results/export-manifest.ts';
+import { readManifest } from '../../jobs/reader/export/manifest.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { ResultRecords } from '../../jobs/reader/results/records.ts';
 import { readListing } from '../../jobs/reader/results/results.ts';
@@ -16,7 +16,8 @@ import {
   wrapFileError,
 } from '../../base/records/errors.ts';
 import { outputLayout, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
-import { exportResults, openItemsOfExport } from './export.ts';
+import { openItemsOfExport } from '../../jobs/reader/export/rivals.ts';
+import { exportResults } from './export.ts';
 
 /** Resolves the links of a path whose last components may not exist yet. */
 const canonical = (path: string): string =>

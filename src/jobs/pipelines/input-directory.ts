@@ -10,12 +10,7 @@ import { yieldIfDue } from '../../host/fs/listing.ts';
 import { removeGradually } from '../../host/fs/remove-gradually.ts';
 import { isCoordination } from '../reader/locate.ts';
 import { findJob } from '../reader/open.ts';
-import {
-  checked,
-  COPIED_BYTES_MAX,
-  fitsBelow,
-  type Content,
-} from '../reader/results/export-tree.ts';
+import { checked, COPIED_BYTES_MAX, fitsBelow, type Content } from '../reader/export/tree.ts';
 import { ResultRecords } from '../reader/results/records.ts';
 import type { LaidOut } from '../../base/ports/inputs.ts';
 import { storeError } from '../../base/records/errors.ts';

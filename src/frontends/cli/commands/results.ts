@@ -9,7 +9,8 @@ import { samplesOf } from '../../../jobs/reader/results/samples.ts';
 import { withProgress } from '../../../base/ports/reading-progress.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
-import { exportResults, openItemsOfExport } from '../../run/export.ts';
+import { openItemsOfExport } from '../../../jobs/reader/export/rivals.ts';
+import { exportResults } from '../../run/export.ts';
 import { findingsTable } from './results-findings.ts';
 import type { FlagValues } from '../../../library/options/flags.ts';
 import { placeOfResults } from '../../../jobs/reader/locate.ts';
@@ -23,7 +24,7 @@ import {
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedPlace } from '../place.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
-import { hasUnlisted, whyItemsLack } from '../../run/export-leftovers.ts';
+import { hasUnlisted, whyItemsLack } from '../../../jobs/reader/export/leftovers.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../../jobs/reader/results/fields.ts';
 import { builtInNamed, columnsOf, readingFor, type Column } from './results-columns.ts';
 import { ResultRecords } from '../../../jobs/reader/results/records.ts';

@@ -16,8 +16,8 @@ import {
 } from '../../../base/records/items/python-call.ts';
 import { DAMAGED_ENDING, outputLayout } from '../../../base/records/output-layout.ts';
 import { inlineBytesOf, type Result } from '../../../base/records/result.ts';
-import { digestOf, digestOfFile } from './export-guard.ts';
-import type { ItemFile, ItemLayout } from './item-layout.ts';
+import { digestOf, digestOfFile } from '../export/guard.ts';
+import type { ItemFile, ItemLayout } from '../export/item-layout.ts';
 import { InputPickles } from './input-pickles.ts';
 
 const RESULT_PICKLE = 'result.pickle';

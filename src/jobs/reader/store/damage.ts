@@ -9,8 +9,8 @@ import { freshStatus, isSameFile, modifiedUsOf } from '../../../host/fs/file-sta
 import { storeError } from '../../../base/records/errors.ts';
 import { isOfFileSystem } from '../../../base/records/file-failure.ts';
 import { DAMAGED_ENDING, outputLayout } from '../../../base/records/output-layout.ts';
-import { digestOfFile } from '../results/export-guard.ts';
-import { COPIED_BYTES_MAX } from '../results/export-tree.ts';
+import { digestOfFile } from '../export/guard.ts';
+import { COPIED_BYTES_MAX } from '../export/tree.ts';
 import type { KeptStream, Result } from '../../../base/records/result.ts';
 
 export const IS_DAMAGED = 'is damaged';

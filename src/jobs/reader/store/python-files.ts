@@ -30,7 +30,7 @@ import {
 import type { NamedFile } from '../../../base/records/items/item.ts';
 import { matchesStamp, parseStamp } from '../../../base/records/items/stamp.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
-import { shortDigest } from '../results/export-manifest.ts';
+import { shortDigest } from '../export/manifest.ts';
 import { outcomeFieldsOf } from '../results/pickles.ts';
 import { ResultRecords } from '../results/records.ts';
 

@@ -1,21 +1,21 @@
 /** Keeps an export from writing a result whose stored files are missing or damaged, and names those results. */
 import { join } from 'node:path';
-import { freshStatus } from '../../host/fs/file-stamp.ts';
-import { findJob, type JobReader } from '../../jobs/reader/open.ts';
-import type { ExportTree } from '../../jobs/reader/results/export-tree.ts';
-import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
-import { ContentIndex } from '../../jobs/reader/store/content-index.ts';
-import { contentsOf } from '../../jobs/reader/store/contents.ts';
-import { faultOfFile, hasStamp } from '../../jobs/reader/store/damage.ts';
-import { Losses, LOST_RECORD } from '../../jobs/reader/store/lost-results.ts';
-import { remakeAdvice } from '../../jobs/reader/store/remake-line.ts';
-import type { Loss } from '../../base/ports/store.ts';
-import type { ItemState } from '../../base/records/items/item.ts';
-import { parseInlineResult, type Result } from '../../base/records/result.ts';
-import { plural, printable } from '../../base/strings/words.ts';
-import { ResultRecords } from '../../jobs/reader/results/records.ts';
-import { shardOf } from '../../protocol/ledger/rules/ledger.ts';
-import type { ResultsPlace } from '../../jobs/reader/locate.ts';
+import { freshStatus } from '../../../host/fs/file-stamp.ts';
+import { findJob, type JobReader } from '../open.ts';
+import type { ExportTree } from './tree.ts';
+import type { ItemResult } from '../results/item-result.ts';
+import { ContentIndex } from '../store/content-index.ts';
+import { contentsOf } from '../store/contents.ts';
+import { faultOfFile, hasStamp } from '../store/damage.ts';
+import { Losses, LOST_RECORD } from '../store/lost-results.ts';
+import { remakeAdvice } from '../store/remake-line.ts';
+import type { Loss } from '../../../base/ports/store.ts';
+import type { ItemState } from '../../../base/records/items/item.ts';
+import { parseInlineResult, type Result } from '../../../base/records/result.ts';
+import { plural, printable } from '../../../base/strings/words.ts';
+import { ResultRecords } from '../results/records.ts';
+import { shardOf } from '../../../protocol/ledger/rules/ledger.ts';
+import type { ResultsPlace } from '../locate.ts';
 
 const NAMES_SHOWN = 10;
 

@@ -1,10 +1,10 @@
 /** What an export directory holds beside the present results: whether it may be removed, and how it is named. */
 import { dirname, relative } from 'node:path';
-import type { JobReader } from '../../jobs/reader/open.ts';
-import type { ManifestEntry } from '../../jobs/reader/results/export-manifest.ts';
-import { readStep } from '../../jobs/reader/step-record.ts';
-import { lastSelection, readRefusal } from '../../protocol/ledger/selection/selections.ts';
-import { shellWords } from '../../base/strings/words.ts';
+import type { JobReader } from '../open.ts';
+import type { ManifestEntry } from './manifest.ts';
+import { readStep } from '../step-record.ts';
+import { lastSelection, readRefusal } from '../../../protocol/ledger/selection/selections.ts';
+import { shellWords } from '../../../base/strings/words.ts';
 
 /** An item that the last run could not take is not current, but is still wanted. Null if none can be. */
 export const whyItemsLack = async ({ directory, view }: JobReader): Promise<string | null> => {

@@ -13,8 +13,8 @@ import { dirname } from 'node:path';
 import { errnoOf } from '../../../base/records/errors.ts';
 import type { Attributes } from '../../../base/ports/output-files.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
-import { shortDigest, type ManifestEntry } from './export-manifest.ts';
-import { checked, type Content, type ExportTree } from './export-tree.ts';
+import { shortDigest, type ManifestEntry } from './manifest.ts';
+import { checked, type Content, type ExportTree } from './tree.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 

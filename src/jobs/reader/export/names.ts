@@ -6,9 +6,9 @@
  * be changed is marked with "~".
  */
 import { createHash } from 'node:crypto';
-import { MANIFEST } from './export-manifest.ts';
-import type { ItemResult } from './item-result.ts';
-import type { Listing } from './listing.ts';
+import { MANIFEST } from './manifest.ts';
+import type { ItemResult } from '../results/item-result.ts';
+import type { Listing } from '../results/listing.ts';
 
 /** The limit of most file systems, less room for the "~" suffix. */
 const COMPONENT_BYTES_MAX = 255 - 24;

@@ -8,9 +8,9 @@ import { storeError } from '../../../base/records/errors.ts';
 import { outputLayout, STAGE_DIRECTORY, StageLayout } from '../../../base/records/output-layout.ts';
 import { inlineBytesOf, type Result } from '../../../base/records/result.ts';
 import type { Attributes } from '../../../base/ports/output-files.ts';
-import { digestOf } from './export-guard.ts';
-import { shortDigest } from './export-manifest.ts';
-import { exportPathOf, type Content } from './export-tree.ts';
+import { digestOf } from './guard.ts';
+import { shortDigest } from './manifest.ts';
+import { exportPathOf, type Content } from './tree.ts';
 
 export type ItemFile = Content & { readonly size: number; readonly digest: string };
 
