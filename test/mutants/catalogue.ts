@@ -689,8 +689,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'boundaries-explore-imports-the-file-system',
     file: 'protocol/explore/explorer.ts',
-    text: "import type { Lease } from '../ledger/ledger.ts';",
-    replacement: "import 'node:fs';\nimport type { Lease } from '../ledger/ledger.ts';",
+    text: 'export class Explorer ',
+    replacement: "import 'node:fs';\nexport class Explorer ",
     tests: ['tidy/boundaries'],
   },
   {

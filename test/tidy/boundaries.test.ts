@@ -98,7 +98,9 @@ const findCircle = (nodes: Iterable<string>, next: (node: string) => string[]): 
   return [...nodes].map((node) => visit(node, [])).find((circle) => circle.length > 0) ?? [];
 };
 
-const files = projectFiles().filter((path) => /^src\/.+\//.test(path));
+const files = projectFiles().filter(
+  (path) => /^src\/.+\//.test(path) && !path.includes('/generated/'),
+);
 const sources = files.filter((path) => path.endsWith('.ts'));
 
 const filesImportedBy = (path: string): string[] =>
