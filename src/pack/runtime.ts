@@ -37,8 +37,8 @@ const copy = (from: string, to: string): void =>
 export const checkedRequirements = (): Requirements => {
   try {
     process.dlopen({ exports: {} }, join(PROJECT, ADDON));
-  } catch {
-    throw new Error('fs-ext is not compiled for this Node; run `npm rebuild fs-ext`');
+  } catch (cause) {
+    throw new Error('fs-ext is not compiled for this Node; run `npm rebuild fs-ext`', { cause });
   }
   return requirementsOf([process.execPath, join(PROJECT, ADDON)]);
 };

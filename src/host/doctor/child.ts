@@ -42,6 +42,7 @@ import { lockProbes, lockProcessIn } from './locks.ts';
 import { PEER_PROBES, type PeerContext } from './peer.ts';
 import { fcntlLock } from './other-kinds.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';
+import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 
 mapUncaughtErrors();
 
@@ -55,11 +56,8 @@ export interface DoctorTask {
 const LOCK_FILE = 'probe.lock';
 
 const send = (line: Line): void => {
-  try {
-    writeSync(1, `${JSON.stringify(line)}\n`);
-  } catch {
-    // The parent is gone, but the probes' files must still be removed.
-  }
+  // The parent is gone, but the probes' files must still be removed.
+  unlessFailing(() => writeSync(1, `${JSON.stringify(line)}\n`));
 };
 
 const bounded = ({ code, detail }: Diagnosis): Diagnosis => ({ code, detail: boundedText(detail) });
@@ -88,6 +86,7 @@ class Examiner {
       this.#report(name, failed ? 'failed' : 'passed', figure, startedMs, diagnoses);
       return !failed;
     } catch (error) {
+      ignoreFailure(error);
       const known = error instanceof ProbeFailure ? error : null;
       const diagnoses = known?.diagnoses ?? [diagnosisOf(name, error)];
       const figure = known?.message ?? diagnoses[0]?.detail ?? messageOf(error);
@@ -177,6 +176,7 @@ const cleanUp = async (examiner: Examiner, own: string): Promise<void> => {
     try {
       await removeGradually(own);
     } catch (error) {
+      ignoreFailure(error);
       throw new ProbeFailure(messageOf(error), [found('left-behind', own)]);
     }
     return { figure: 'nothing left' };

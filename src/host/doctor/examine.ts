@@ -14,6 +14,7 @@ import { Child, type ChildEnd } from '../process/child.ts';
 import type { DoctorTask } from './child.ts';
 import type { Line, Reading } from './examination.ts';
 import { packageFile } from '../process/package-files.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 export interface Examination {
   readonly mount: MountFacts | null;
@@ -125,6 +126,7 @@ const removeAfter = async (session: Session): Promise<void> => {
     try {
       await removeGradually(path);
     } catch (error) {
+      ignoreFailure(error);
       session.diagnoses.push({ code: 'left-behind', detail: `${path}: ${messageOf(error)}` });
     }
 };

@@ -35,6 +35,7 @@ import {
 } from './examination.ts';
 import { inPlace, freshName, roundTrip, ROUND_DEADLINE_MS, toText } from './carriers.ts';
 import type { LocalOperation } from '../../base/ports/identity.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 export interface LocalContext extends ProbeContext {
   /** The directory under examination. */
@@ -138,6 +139,7 @@ const refusalOf = (act: () => void): string => {
     act();
     return '';
   } catch (error) {
+    ignoreFailure(error);
     return errnoOf(error) ?? messageOf(error);
   }
 };
@@ -276,6 +278,7 @@ const watching = async ({ left }: LocalContext): Promise<Measured> => {
     watcher = watch(left, { persistent: false }, (_, name) => (seen ||= name === 'watched'));
     watcher.on('error', () => undefined);
   } catch (error) {
+    ignoreFailure(error);
     const figure = errnoOf(error) ?? messageOf(error);
     return { figure, diagnoses: [found('watch-unavailable', figure)] };
   }

@@ -25,6 +25,7 @@ import { askUntilFree, type LockWitness, type WitnessAnswer } from '../fs/locks/
 import { closeQuietly } from '../fs/read.ts';
 import { found, ProbeFailure, milliseconds, type Measured } from './examination.ts';
 import type { LocalContext, Probe } from './local.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** Classifies a failed lock call by its message. */
 export const lockDiagnosis = (text: string): Diagnosis => {
@@ -117,7 +118,8 @@ const mayWrite = (descriptor: number): boolean => {
     writeSync(descriptor, '.', 0);
     fsyncSync(descriptor);
     return true;
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return false;
   }
 };

@@ -11,6 +11,7 @@ import { touch } from './carriers.ts';
 import { until, type Measured } from './examination.ts';
 import type { LocalContext } from './local.ts';
 import { answerText, isListed, lockProcessIn } from './locks.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 type TwoMounts = LocalContext & { readonly peer: string };
 
@@ -20,6 +21,7 @@ const measured = async (probe: () => Promise<string>): Promise<Measured> => {
   try {
     return { figure: await probe() };
   } catch (error) {
+    ignoreFailure(error);
     return { figure: messageOf(error), failed: true };
   }
 };

@@ -21,6 +21,7 @@ import { found, until, milliseconds, ProbeFailure, type Measured } from './exami
 import type { LocalContext } from './local.ts';
 import { lockDiagnosis, lockProcessIn, whileHeld } from './locks.ts';
 import { peerCreateOnce, peerFcntl } from './other-kinds.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 export interface PeerContext extends LocalContext {
   /** The path of `own` through the other mount. */
@@ -45,7 +46,8 @@ const sameDirectory = async ({ own, peer }: PeerContext): Promise<Measured> => {
   const isVisible = (): boolean => {
     try {
       return readdirSync(parentOf(peer)).includes(nameOf(peer)) && readdirSync(peer).includes(mark);
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       return false; // This client does not see the directory yet.
     }
   };
@@ -162,7 +164,8 @@ const names = async ({ own, peer }: PeerContext): Promise<Measured> => {
   const isNew = (): boolean => {
     try {
       return readFileSync(`${peer}/replaced`, 'latin1') === 'new!';
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       return false; // The old file is gone, but this client still has its handle cached.
     }
   };

@@ -23,6 +23,7 @@ import { retryBriefly } from '../../base/ports/retry-policy.ts';
 import { isMomentary } from '../../base/records/file-failure.ts';
 import { closeAsync, writeAllAsync } from './descriptors.ts';
 import { renewInputDirectory, renewInputLink } from './name-cache.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /**
  * An unreadable input is reported as refused, which must not happen because a server was busy for a
@@ -75,6 +76,7 @@ const openFile = async (path: string | Buffer, options: ContentOptions): Promise
 const closeFile = ({ calls, descriptor }: OpenFile): Promise<void> => closeWith(calls, descriptor);
 
 const refusalOf = (error: unknown): ContentRefusal => {
+  ignoreFailure(error);
   const errno = errnoOf(error) ?? 'unknown';
   if (isAbsent(error)) return { kind: 'absent', text: 'does not exist', errno };
   if (errno === 'ELOOP' || errno === 'EMLINK')
@@ -125,7 +127,8 @@ export const hashSmallFile = (
     const bytes = readSync(descriptor, quickBuffer, 0, QUICK_BYTES, 0);
     if (bytes === QUICK_BYTES || bytes > options.maxBytes) return null;
     return { kind: 'content', sha256: contentDigest(quickBuffer.subarray(0, bytes)), bytes };
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return null;
   } finally {
     if (descriptor !== null) closeQuietly(descriptor);
@@ -274,8 +277,6 @@ export const hashKnownFile = async (
     if (performance.now() >= deadline) return found;
     await sleep(pollMs);
     // The next attempt reports any error.
-    await callsFor(path)
-      .readdir(directoryOf(path))
-      .catch(() => undefined);
+    await callsFor(path).readdir(directoryOf(path)).catch(ignoreFailure);
   }
 };

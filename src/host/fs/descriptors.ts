@@ -4,6 +4,7 @@
  */
 import { close, fstat, fsync, open, write } from 'node:fs';
 import { promisify } from 'node:util';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 export const closeAsync = promisify(close);
 export const fstatAsync = promisify(fstat);
@@ -25,7 +26,7 @@ export const closeAfter = async (
   try {
     await use(descriptor);
   } catch (error) {
-    await closeAsync(descriptor).catch(() => undefined);
+    await closeAsync(descriptor).catch(ignoreFailure);
     throw error;
   }
   await closeAsync(descriptor);

@@ -35,6 +35,7 @@ import {
   isGone,
 } from './read.ts';
 import { closeAsync, fsyncAsync } from './descriptors.ts';
+import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 
 const DIRECTORY_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY;
 const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
@@ -87,17 +88,11 @@ export const fsyncDescriptor = async (descriptor: number, path: string): Promise
   }
 };
 
-/** Removes a name and ignores all errors. Garbage collection removes leftovers in tmp/. */
+/** Removes a name if that is possible. Garbage collection removes leftovers in tmp/. */
 export const unlinkQuietly = (path: string | Buffer): Promise<void> =>
-  unlink(path).catch(() => undefined);
+  unlink(path).catch(ignoreFailure);
 
-export const unlinkQuietlySync = (path: string): void => {
-  try {
-    unlinkSync(path);
-  } catch {
-    // As for `unlinkQuietly`.
-  }
-};
+export const unlinkQuietlySync = (path: string): void => void unlessFailing(() => unlinkSync(path));
 
 /**
  * Removes a small file, by default synchronously. An absent file is no error, because our own removal
@@ -315,13 +310,8 @@ export const makeDirectoryDurable = async (path: string): Promise<void> => {
   await fsyncDirectory(dirname(path));
 };
 
-const leadsToDirectory = (path: string): boolean => {
-  try {
-    return statSync(path).isDirectory();
-  } catch {
-    return false;
-  }
-};
+const leadsToDirectory = (path: string): boolean =>
+  unlessFailing(() => statSync(path).isDirectory()) ?? false;
 
 /**
  * Durably creates a directory and its missing parents, from the top down. Follows links in the

@@ -25,18 +25,14 @@ import {
   targetOf,
 } from './name-cache.ts';
 import { closeQuietly, closeWith, isGone, openFresh, openWith } from './read.ts';
+import { ignoreFailure, onFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 
 /**
  * Follows links, and returns null on any error. A network file system may answer from its cache, which
  * is at least as new as what a process on this host has last opened.
  */
-export const cachedStatus = (path: string | Buffer): BigIntStats | null => {
-  try {
-    return statSync(path, { bigint: true, throwIfNoEntry: false }) ?? null;
-  } catch {
-    return null;
-  }
-};
+export const cachedStatus = (path: string | Buffer): BigIntStats | null =>
+  unlessFailing(() => statSync(path, { bigint: true, throwIfNoEntry: false }) ?? null);
 
 /**
  * Like `cachedStatus`, but also finds a name that an NFS client has cached as absent. That client forgets
@@ -46,6 +42,7 @@ const foundStatus = (path: string | Buffer): BigIntStats | null => {
   try {
     return statSync(path, { bigint: true });
   } catch (error) {
+    ignoreFailure(error);
     // A circle of links ends here, with ELOOP.
     if (!isGone(error)) return null;
   }
@@ -74,7 +71,8 @@ export const freshStatus = (path: string | Buffer): BigIntStats | null => {
   try {
     descriptor = openFresh(path, constants.O_RDONLY | constants.O_NONBLOCK);
     return fstatSync(descriptor, { bigint: true });
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     // The file is unreadable, or the client has just learned that it is gone.
     return cachedStatus(path);
   } finally {
@@ -84,7 +82,7 @@ export const freshStatus = (path: string | Buffer): BigIntStats | null => {
 
 /** Like `cachedStatus`, for a file of an item. It blocks only on a local disk, as does the next. */
 export const cachedInputStatus = (path: string | Buffer): Promise<BigIntStats | null> =>
-  statInput(path).catch(() => null);
+  statInput(path).catch(onFailure(null));
 
 /** Like `statInput`, with the names on the way at least as new as this run. */
 export const statRenewedInput = async (path: string | Buffer): Promise<BigIntStats | null> => {
@@ -100,6 +98,7 @@ const foundInputStatus = async (path: string | Buffer): Promise<BigIntStats | nu
     const status = await statRenewedInput(path);
     if (status !== null) return status;
   } catch (error) {
+    ignoreFailure(error);
     if (!isGone(error)) return null;
   }
   const above = directoryOf(path);
@@ -117,7 +116,8 @@ export const freshInputStatus = async (path: string | Buffer): Promise<BigIntSta
   try {
     descriptor = await openWith(calls, path, constants.O_RDONLY | constants.O_NONBLOCK);
     return await calls.fstat(descriptor);
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return await cachedInputStatus(path);
   } finally {
     if (descriptor !== null) await closeWith(calls, descriptor);

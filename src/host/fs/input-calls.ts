@@ -10,6 +10,7 @@ import { blockingCalls, pooledCalls, type FileCalls } from './file-calls.ts';
 import { directoryOf } from './file-names.ts';
 import { isOnLocalMount } from './mount/mount.ts';
 import { limitTo } from './sync-slots.ts';
+import { onFailure } from '../../base/records/expected-failures.ts';
 
 type Path = string | Buffer;
 
@@ -44,7 +45,7 @@ const isLocalDirectory = (directory: Path): Promise<boolean> => {
   let isLocal = localDirectories.get(key);
   if (isLocal === undefined) {
     if (localDirectories.size >= DIRECTORIES_REMEMBERED) localDirectories.clear();
-    isLocal = withThread(() => realpath(directory)).then(isOnLocalMount, () => false);
+    isLocal = withThread(() => realpath(directory)).then(isOnLocalMount, onFailure(false));
     localDirectories.set(key, isLocal);
   }
   return isLocal;
@@ -59,7 +60,7 @@ export const callsInDirectory = async (directory: Path): Promise<FileCalls> =>
 /** The status if a blocking call can tell it, which is null for an absent name. Otherwise undefined. */
 const localStatus = async (path: Path): Promise<BigIntStats | null | undefined> => {
   if (!(await isInLocalDirectory(path))) return undefined;
-  const status = await blockingCalls.lstat(path).catch(() => undefined);
+  const status = await blockingCalls.lstat(path).catch(onFailure(undefined));
   return status?.isSymbolicLink() === true ? undefined : status;
 };
 

@@ -11,6 +11,7 @@ import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { textOrEmpty } from '../process/small-file.ts';
 import { FILE_MODE } from './durable.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** The name of the link file in each directory. */
 export const JOB_LINKS = { output: '.flockstep-dir', coordination: '.flockstep-output' } as const;
@@ -29,8 +30,9 @@ export const writeHint = (path: string, text: string): void => {
   try {
     writeFileSync(temporary, text, { flag: 'wx', mode: FILE_MODE });
     renameSync(temporary, path);
-  } catch {
+  } catch (error) {
     rmSync(temporary, { force: true });
+    ignoreFailure(error);
   }
 };
 

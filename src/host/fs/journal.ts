@@ -36,6 +36,7 @@ import { isSameFile } from './file-stamp.ts';
 import { createOnceAt } from './publish.ts';
 import { readRegularFile, listNames } from './read.ts';
 import { closeAsync, writeAllAsync } from './descriptors.ts';
+import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 
 const fdatasyncAsync = promisify(fdatasync);
 
@@ -53,13 +54,10 @@ const CREATE_FLAGS =
 
 const listOf = (path: string): string[] => listNames(path) ?? [];
 
-const isOpenAt = (descriptor: number, path: string): boolean => {
-  try {
-    return isSameFile(fstatSync(descriptor, { bigint: true }), lstatSync(path, { bigint: true }));
-  } catch {
-    return false;
-  }
-};
+const isOpenAt = (descriptor: number, path: string): boolean =>
+  unlessFailing(() =>
+    isSameFile(fstatSync(descriptor, { bigint: true }), lstatSync(path, { bigint: true })),
+  ) ?? false;
 
 /** Each preallocation is as large as the data written so far, within these bounds. */
 const PREALLOCATED_BYTES = { min: 256 * 1024, max: 4 * 1024 * 1024 };
@@ -150,7 +148,8 @@ class FileSegment implements SegmentHandle {
     try {
       for (let at = this.#end; at < size; at += ZEROS.length)
         writeAllAt(this.#descriptor, ZEROS.subarray(0, size - at), at);
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       return;
     }
     this.#size = size;
@@ -187,8 +186,9 @@ class FileSegment implements SegmentHandle {
       // Cut off the preallocated zeros, so that other tools can read the file.
       if (this.#size > this.#end) ftruncateSync(this.#descriptor, this.#end);
       await closeAsync(this.#descriptor);
-    } catch {
+    } catch (error) {
       // All data that had to be durable was synced earlier, and any error was reported then.
+      ignoreFailure(error);
     }
     if (!this.#isNamed) await unlinkQuietly(this.#path);
   }

@@ -1,6 +1,7 @@
 /** The files that a member's program reads and writes itself: those of its items and of large values. */
 import { mkdir, open, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { handledElsewhere, ignoreFailure } from '../../base/records/expected-failures.ts';
 
 const PART_BYTES = 4 * 1024 * 1024;
 
@@ -15,8 +16,8 @@ async function* readParts(path: string): AsyncGenerator<Uint8Array> {
       const { buffer, bytesRead } = await reading;
       if (bytesRead === 0) return;
       reading = file.read(spare);
-      // The caller may stop before this read is awaited.
-      reading.catch(() => undefined);
+      // The next turn awaits this read, unless the caller has stopped and needs no more parts.
+      reading.catch(handledElsewhere);
       spare = buffer;
       yield buffer.subarray(0, bytesRead);
     }
@@ -40,7 +41,10 @@ const writeParts = async (path: string, parts: Iterable<Uint8Array>): Promise<vo
     await writing;
     await file.close();
   } catch (error) {
-    await Promise.allSettled([file.close(), rm(path, { force: true })]);
+    await Promise.all([
+      file.close().catch(ignoreFailure),
+      rm(path, { force: true }).catch(ignoreFailure),
+    ]);
     throw error;
   }
 };

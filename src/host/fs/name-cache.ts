@@ -14,6 +14,7 @@ import { textOfBytes } from '../../base/strings/bytes.ts';
 import { directoryOf, pathBelow } from './file-names.ts';
 import { callsInDirectory } from './input-calls.ts';
 import { closeQuietly, closeWith, openFresh, openWith } from './read.ts';
+import { ignoreFailure, onFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 
 type Path = string | Buffer;
 
@@ -45,20 +46,14 @@ export const besideLink = (path: Path, target: Buffer): Path =>
   target.indexOf('/') === 0 ? target : pathBelow(directoryOf(path), target);
 
 /** Where a symbolic link leads, or null for any other name. */
-export const targetOf = (path: Path): Path | null => {
-  try {
-    return besideLink(path, readlinkSync(path, 'buffer'));
-  } catch {
-    return null;
-  }
-};
+export const targetOf = (path: Path): Path | null =>
+  unlessFailing(() => besideLink(path, readlinkSync(path, 'buffer')));
 
 /** Like `targetOf`. It blocks only on a local disk. */
 export const inputTargetOf = async (path: Path): Promise<Path | null> =>
-  (await callsInDirectory(directoryOf(path))).readlink(path).then(
-    (target) => besideLink(path, target),
-    () => null,
-  );
+  (await callsInDirectory(directoryOf(path)))
+    .readlink(path)
+    .then((target) => besideLink(path, target), onFailure(null));
 
 const renewDirectory = (directory: Path, links: number): void => {
   const key = keyOf(directory);
@@ -66,7 +61,8 @@ const renewDirectory = (directory: Path, links: number): void => {
   if (!isTop(directory)) renewDirectory(directoryOf(directory), links);
   try {
     closeQuietly(openFresh(directory, FLAGS));
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     const target = links < LINKS_MAX ? targetOf(directory) : null;
     if (target !== null) renewDirectory(target, links + 1);
   }
@@ -85,7 +81,8 @@ const openInputDirectory = async (directory: Path, links: number): Promise<void>
   const calls = await callsInDirectory(directory);
   try {
     await closeWith(calls, await openWith(calls, directory, FLAGS));
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     const target = links < LINKS_MAX ? await inputTargetOf(directory) : null;
     if (target !== null) await renewInputDirectory(target, links + 1);
   }

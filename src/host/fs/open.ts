@@ -30,6 +30,7 @@ import { createOnceAt } from './publish.ts';
 import { readRegularFile } from './read.ts';
 import { parseJson } from '../../base/strings/json.ts';
 import { checkCapabilities } from './capabilities.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 export interface OpenOptions {
   /** Creates the directory if only its last component is missing. */
@@ -141,7 +142,8 @@ const canonicalParent = (path: string): string => {
   if (path === '/') throw refuse(path, 'is the root of the file system; name a directory below it');
   try {
     return join(realpathSync(dirname(path)), basename(path));
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return path; // statusOf reports the error.
   }
 };

@@ -40,6 +40,7 @@ import { makeAccessible, removeGradually } from './remove-gradually.ts';
 import { limitTo, withSyncSlot } from './sync-slots.ts';
 import { walkTree, type WalkEntry } from './walk.ts';
 import { openAsync } from './descriptors.ts';
+import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
 
 const linkAsync = promisify(link);
 
@@ -78,6 +79,7 @@ const statusOf = async (path: FilePath): Promise<BigIntStats | null> => {
   try {
     return await callsFor(path).lstat(path);
   } catch (error) {
+    ignoreFailure(error);
     if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('look at', String(path), error);
     return null;
   }
@@ -110,7 +112,7 @@ const syncAndRead = async (path: FilePath, onRead: OnRead): Promise<void> => {
   });
   try {
     await fsyncDescriptor(descriptor, String(path));
-    await readIfSmall(calls, descriptor, onRead).catch(() => undefined);
+    await readIfSmall(calls, descriptor, onRead).catch(ignoreFailure);
   } finally {
     await closeWith(calls, descriptor);
   }
@@ -140,8 +142,9 @@ const removePartial = async (path: string, bytes: Uint8Array): Promise<void> => 
     const part = await readWholeFile(path, bytes.length - 1);
     if (part !== null && Buffer.compare(part, bytes.subarray(0, part.length)) === 0)
       await unlinkQuietly(path);
-  } catch {
+  } catch (error) {
     // The file is complete, or the next publication replaces it.
+    ignoreFailure(error);
   }
 };
 
@@ -150,7 +153,8 @@ const makesNewDirectory = async (path: string): Promise<boolean> => {
   try {
     await callsFor(path).mkdir(path, DIRECTORY_MODE);
     return true;
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return false;
   }
 };
@@ -184,7 +188,7 @@ export class RealOutputFiles implements OutputFiles {
   }
 
   async exists(path: string): Promise<boolean> {
-    return (await this.#calls.stat(this.hostPath(path)).catch(() => null)) !== null;
+    return (await this.#calls.stat(this.hostPath(path)).catch(onFailure(null))) !== null;
   }
 
   async isDirectory(path: string): Promise<boolean> {
@@ -213,6 +217,7 @@ export class RealOutputFiles implements OutputFiles {
     const entries = await walkTree(root, { entriesMax, tolerant: true, enter }).catch(
       (error: unknown): WalkEntry[] => {
         const errno = storeErrnoOf(error);
+        ignoreFailure(error);
         if (errno === '' || isOfFileSystem(errno)) throw error;
         return [{ name: '', kind: 'closed', utf8: true, errno }];
       },
@@ -237,6 +242,7 @@ export class RealOutputFiles implements OutputFiles {
     try {
       return await this.#calls.readlink(this.#exactPath(path));
     } catch (error) {
+      ignoreFailure(error);
       if (!isOfFileSystem(errnoOf(error) ?? '')) return null;
       throw storeError('read link', this.hostPath(String(path)), error);
     }

@@ -21,6 +21,7 @@ import {
 import type { FileReading } from '../../base/ports/directory.ts';
 import { readingProgress } from '../../base/ports/reading-progress.ts';
 import { callsFor, type FileCalls } from './file-calls.ts';
+import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 
 // With O_NONBLOCK, a FIFO under the name cannot hang the master. Regular files ignore the flag,
 // except that a delegation held by another client causes EAGAIN, which openForReading handles.
@@ -89,7 +90,7 @@ export const openWith = async (
 
 /** Like `closeQuietly`, by the given calls. */
 export const closeWith = (calls: FileCalls, descriptor: number): Promise<void> =>
-  calls.close(descriptor).catch(() => undefined);
+  calls.close(descriptor).catch(ignoreFailure);
 
 /** Reused by every read; its content never leaves this module. */
 const scratch = Buffer.allocUnsafeSlow(64 * 1024);
@@ -104,11 +105,8 @@ const openForReading = (path: string): number => {
 };
 
 export const closeQuietly = (descriptor: number): void => {
-  try {
-    closeSync(descriptor);
-  } catch {
-    // A close error is irrelevant: nothing was written, or the caller reports an earlier error.
-  }
+  // A close error is irrelevant: nothing was written, or the caller reports an earlier error.
+  unlessFailing(() => closeSync(descriptor));
 };
 
 const tooLarge = (path: string, maxBytes: number): FlockstepError =>
@@ -339,9 +337,6 @@ export const listNames = (path: string): string[] | null => {
 
 /** Makes the client forget which names of a directory it has cached as absent. */
 export const refreshNames = (directory: string | Buffer): void => {
-  try {
-    readdirSync(directory);
-  } catch {
-    // The read that follows reports the error.
-  }
+  // The read that follows reports the error.
+  unlessFailing(() => readdirSync(directory));
 };

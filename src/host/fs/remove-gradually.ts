@@ -13,6 +13,7 @@ import { callsFor, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { yieldIfDue } from './listing.ts';
 import { withSyncSlot } from './sync-slots.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** Removing the last name of a file frees its blocks, which takes seconds for gigabytes. */
 export const QUICK_REMOVAL_BYTES_MAX = 1024 * 1024;
@@ -39,8 +40,9 @@ export const makeAccessible = async (path: FilePath, status: BigIntStats): Promi
   const mode = Number(status.mode);
   try {
     if ((mode & 0o700) !== 0o700) await callsFor(path).chmod(path, (mode & 0o7777) | 0o700);
-  } catch {
+  } catch (error) {
     // The call that needs the permission reports the error.
+    ignoreFailure(error);
   }
 };
 
@@ -95,7 +97,8 @@ export class TreeRemoval {
     try {
       await this.#calls.rmdir(path);
       return true;
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       return false;
     }
   }
@@ -139,6 +142,7 @@ export class TreeRemoval {
   }
 
   #fail(path: FilePath, error: unknown): void {
+    ignoreFailure(error);
     if (errnoOf(error) === 'ENOENT') return;
     this.#failures += 1;
     this.#observer.noteFailure(path, error);

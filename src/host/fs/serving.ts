@@ -8,6 +8,7 @@ import { errnoOf } from '../../base/records/errors.ts';
 import { endWithPeer } from './locks/flock.ts';
 import { forEachLine } from '../../base/strings/lines.ts';
 import { writeAllAt } from './durable.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 const REQUESTS = 0;
 const ANSWERS = 1;
@@ -51,6 +52,7 @@ export const requestReader = (): (() => string | null) => {
       try {
         count = readSync(REQUESTS, chunk);
       } catch (error) {
+        ignoreFailure(error);
         if (errnoOf(error) === 'EINTR') continue;
         return null;
       }

@@ -2,6 +2,7 @@
 import { copyFile, mkdir, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { callsFor } from './file-calls.ts';
+import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
 
 /** A failure is ignored, because no result depends on a log. `logs` then reports the bytes as missing. */
 export const moveBesideLog = async (spool: string, target: string): Promise<void> => {
@@ -9,8 +10,10 @@ export const moveBesideLog = async (spool: string, target: string): Promise<void
     if ((await callsFor(spool).lstat(spool))?.isFile() !== true) return;
     await mkdir(dirname(target), { recursive: true });
     // With --dir the logs may be on another file system.
-    await rename(spool, target).catch(() => copyFile(spool, target));
-  } catch {
+    const isMoved = await rename(spool, target).then(() => true, onFailure(false));
+    if (!isMoved) await copyFile(spool, target);
+  } catch (error) {
     // The stage is removed all the same.
+    ignoreFailure(error);
   }
 };

@@ -15,6 +15,7 @@ import { errnoOf } from '../../base/records/errors.ts';
 import { renameOver, unlinkQuietly } from './durable.ts';
 import { directoryOf, pathBelow } from './file-names.ts';
 import { closeAfter, fstatAsync, fsyncAsync, openAsync, writeAsync } from './descriptors.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 const ftruncateAsync = promisify(ftruncate);
 
@@ -106,7 +107,7 @@ export const appendLines = (path: string, header: string, lines: string): Promis
       await writeAll(descriptor, Buffer.from(text));
       await syncData(descriptor);
     } catch (error) {
-      await ftruncateAsync(descriptor, size).catch(() => undefined);
+      await ftruncateAsync(descriptor, size).catch(ignoreFailure);
       throw error;
     }
   });

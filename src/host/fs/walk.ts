@@ -10,6 +10,7 @@ import { fileName, pathBelow } from './file-names.ts';
 import { listEntries, type Listed } from './listing.ts';
 import { isAbsent } from './read.ts';
 import type { TreeEntry } from '../../base/ports/output-files.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 export interface WalkEntry extends TreeEntry {
   /** The real path, if the name was escaped. Set only with `tolerant`. */
@@ -80,6 +81,7 @@ const listFolder = async (
   try {
     return await listEntries(path);
   } catch (error) {
+    ignoreFailure(error);
     if (!tolerant) throw storeError('list', String(path), error);
     const place = { name, utf8: true, ...(typeof path === 'string' ? {} : { path }) };
     // The directory was removed or replaced. The caller finds out which when it opens the entry.

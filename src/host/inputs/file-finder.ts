@@ -9,6 +9,7 @@ import { cachedInputStatus, freshInputStatus, touchedNs, versionKey } from '../f
 import { Batcher } from '../../base/ports/queues.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { FileClocks } from './files/file-clocks.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** A listing is made once it would have saved this many lookups, and one more for each KiB of it. */
 const LOOKUPS_PER_LISTING = 16;
@@ -55,7 +56,8 @@ export class FileFinder {
     if (this.clocks.waitMs({ device: status.dev, changedNs: touchedNs(status) }) > 0) return;
     try {
       this.names = new Set(await readdir('.', 'latin1'));
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       // The directory may be searched but not listed.
       this.misses = 0;
     }

@@ -33,6 +33,7 @@ import {
   stateAt,
   type PathState,
 } from './path-states.ts';
+import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
 
 interface Look extends PathState {
   /** Of the name itself, because `ln -sf` leaves the target of a link as it was. */
@@ -43,7 +44,7 @@ const clocks = new FileClocks();
 
 const lookAt = async (path: string): Promise<Look | null> => {
   const state = await stateAt(path, freshInputStatus);
-  const link = state && (await lstatInput(bytesOfText(path)).catch(() => null));
+  const link = state && (await lstatInput(bytesOfText(path)).catch(onFailure(null)));
   return state && { ...state, link: link ?? state.status };
 };
 
@@ -136,13 +137,16 @@ export const prepareDeclared = async (paths: readonly DeclaredPath[]): Promise<P
 const isDenied = (path: Buffer): Promise<boolean> =>
   lstatInput(path).then(
     () => false,
-    (error: unknown) => errnoOf(error) === 'EACCES',
+    (error: unknown) => {
+      ignoreFailure(error);
+      return errnoOf(error) === 'EACCES';
+    },
   );
 
 export const faultOfMade: FaultOfMade = async ({ name: path, file, directory }) => {
   const bytes = bytesOfText(path);
   // That a name exists needs no request for the file itself.
-  const found = (file ?? directory) ? null : await statRenewedInput(bytes).catch(() => null);
+  const found = (file ?? directory) ? null : await statRenewedInput(bytes).catch(onFailure(null));
   const status = found ?? (await freshInputStatus(bytes));
   if (status === null) return (await isDenied(bytes)) ? null : 'is missing';
   if (file !== undefined)

@@ -6,9 +6,15 @@ import { errnoOf } from '../../base/records/errors.ts';
 import { isOfFileSystem } from '../../base/records/file-failure.ts';
 import type { NamedFile } from '../../base/records/items/item.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 export const namedFileOf = (name: string, status: BigIntStats | null): NamedFile | null =>
   status?.isFile() === true ? { name, ...stampOf(status) } : null;
+
+const isOutage = (error: unknown): boolean => {
+  ignoreFailure(error);
+  return isOfFileSystem(errnoOf(error) ?? '');
+};
 
 /**
  * Directories and dangling links count too. So does a name that a failing server cannot look up,
@@ -18,7 +24,7 @@ export const namesFile = (value: string): boolean => {
   try {
     return lstatSync(bytesOfText(value), { throwIfNoEntry: false }) !== undefined;
   } catch (error) {
-    return isOfFileSystem(errnoOf(error) ?? '');
+    return isOutage(error);
   }
 };
 
@@ -49,7 +55,7 @@ export class PathValues {
     for (const value of asked) {
       const exists = await lstatInput(bytesOfText(value)).then(
         (status) => status !== null,
-        (error: unknown) => isOfFileSystem(errnoOf(error) ?? ''),
+        isOutage,
       );
       this.answers.set(value, exists);
     }

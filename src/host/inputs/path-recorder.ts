@@ -31,6 +31,7 @@ import {
   type Listing,
   type PathState,
 } from './path-states.ts';
+import { onFailure } from '../../base/records/expected-failures.ts';
 
 const CREATED_REMEMBERED = 65_536;
 /** Up to this many files in an item's own directory get entries, and more share one digest. */
@@ -109,7 +110,7 @@ export class PathRecorder {
 
   private async exists({ name, isLikePath }: NamedPath): Promise<boolean> {
     if (!isLikePath) return this.finder.exists(name);
-    return (await statRenewedInput(bytesOfText(name)).catch(() => null)) !== null;
+    return (await statRenewedInput(bytesOfText(name)).catch(onFailure(null))) !== null;
   }
 
   private look(path: NamedPath): Look {

@@ -18,6 +18,7 @@ import { layout } from '../../base/records/layout.ts';
 import { DIRECTORY_NAMES_MAX } from '../../base/records/limits.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
+import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
 
 const HEAD_BYTES = 64 * 1024;
 /** Each may hold a listing. */
@@ -61,7 +62,7 @@ const listBelow = async (
   for (const folder of folders) {
     await yieldIfDue();
     // What the user may not list, no command can.
-    const listed = await listEntries(bytesOfText(`${root}/${folder}`)).catch(() => []);
+    const listed = await listEntries(bytesOfText(`${root}/${folder}`)).catch(onFailure([]));
     const all = listed.map(({ bytes }) => textOfBytes(bytes));
     if (all.some((name) => OF_JOB.test(name) || name === layout.marker)) continue;
     const names = all.filter((name) => !IGNORED.test(name) && !name.startsWith('.flockstep'));
@@ -97,7 +98,8 @@ const readHead = async (path: Buffer, bytes: number): Promise<string | undefined
     descriptor = await openWith(calls, path, constants.O_RDONLY | constants.O_NONBLOCK);
     const count = await calls.read(descriptor, head, 0);
     return count === head.length ? hash('sha256', head).slice(0, 32) : undefined;
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return undefined;
   } finally {
     if (descriptor !== null) await closeWith(calls, descriptor);

@@ -18,6 +18,7 @@ import { Batcher } from '../../base/ports/queues.ts';
 import { ABSENT_PROGRAM, UNKNOWN_VERSION } from '../../base/records/items/item.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
 import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** One period in which the file of a program did not change. */
 export interface ProgramVersion {
@@ -31,7 +32,10 @@ export interface ProgramVersion {
 
 /** An outage of the file system is no change, and a later look shows whether there was one. */
 const statusAt = (path: Buffer, last: BigIntStats | null): Promise<BigIntStats | null> =>
-  statInput(path).catch((error: unknown) => (isAbsent(error) ? null : last));
+  statInput(path).catch((error: unknown) => {
+    ignoreFailure(error);
+    return isAbsent(error) ? null : last;
+  });
 
 const digestOf = async (path: Buffer, status: BigIntStats | null): Promise<string | null> => {
   if (path.length === 0) return ABSENT_PROGRAM;

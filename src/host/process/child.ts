@@ -10,6 +10,7 @@ import type { Socket } from 'node:net';
 import { NO_DEBUGGER } from './no-debugger.ts';
 import { forEachLine } from '../../base/strings/lines.ts';
 import { exactEnvironment, spawnable } from './raw-bytes.ts';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 
 export interface ChildOptions extends Pick<SpawnOptions, 'cwd' | 'detached' | 'env' | 'stdio'> {
   /** How many characters of standard error `stderrTail` keeps. Default: the stream is not read. */
@@ -97,11 +98,8 @@ export class Child {
     const { pid } = this.process;
     if (pid === undefined) return;
     if (!this.#signalsGroup) return void this.process.kill(signal);
-    try {
-      process.kill(-pid, signal);
-    } catch {
-      // The group is already empty.
-    }
+    // The group is already empty.
+    unlessFailing(() => process.kill(-pid, signal));
   }
 
   /**

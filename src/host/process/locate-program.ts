@@ -3,6 +3,12 @@ import { delimiter } from 'node:path';
 import { errnoOf } from '../../base/records/errors.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { exactEnvironment } from './raw-bytes.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
+
+/** The first bytes of every binary program and library. */
+export const ELF_MAGIC = '\x7fELF';
+
+const ABSENT = 'does not exist';
 
 /** Returns null if `path` is an executable regular file, otherwise the reason. */
 const whyNotExecutable = (path: string): string | null => {
@@ -11,8 +17,9 @@ const whyNotExecutable = (path: string): string | null => {
     accessSync(bytesOfText(path), constants.X_OK);
     return null;
   } catch (error) {
+    ignoreFailure(error);
     const errno = errnoOf(error);
-    if (errno === 'ENOENT' || errno === 'ENOTDIR') return 'does not exist';
+    if (errno === 'ENOENT' || errno === 'ENOTDIR') return ABSENT;
     return errno === 'EACCES' ? 'is not executable' : `cannot be looked at (${errno})`;
   }
 };
@@ -37,7 +44,7 @@ export const locateProgram = (program: string, path = PATH_DEFAULT): Located => 
     const file = directory === '' ? program : `${directory}/${program}`;
     const why = whyNotExecutable(file);
     if (why === null) return { file, refusal: null };
-    if (why !== 'does not exist') refusal = `${program} in ${directory} ${why}`;
+    if (why !== ABSENT) refusal = `${program} in ${directory} ${why}`;
   }
   return { file: null, refusal };
 };

@@ -2,6 +2,7 @@
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { refuseUsage } from '../../base/records/errors.ts';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 
 /** Batch scripts and the running masters of an earlier release use these paths, so they stay. */
 export const PACKAGE_FILES = {
@@ -19,11 +20,11 @@ export const PACKAGE_FILES = {
 const findRoot = (): string | null => {
   // In a CommonJS bundle of another program, `import.meta` is empty.
   const here = (import.meta as Partial<ImportMeta>).url ?? __filename;
-  try {
-    return dirname(createRequire(here).resolve('flockstep/package.json'));
-  } catch {
-    return null;
-  }
+  // A bundler may also replace these calls by `undefined`, or by the number of a module.
+  const manifest: unknown = unlessFailing(() =>
+    (createRequire(here) as NodeJS.Require | undefined)?.resolve('flockstep/package.json'),
+  );
+  return typeof manifest === 'string' ? dirname(manifest) : null;
 };
 
 /** Found at once, because an upgrade may take the package away for a moment while a job runs. */

@@ -11,6 +11,7 @@ import { constants } from 'node:os';
 import { errnoOf } from '../../base/records/errors.ts';
 import { textOfBytes } from '../../base/strings/bytes.ts';
 import { listPids, processState, readProcessTable } from './process-table.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** The environment variable that marks every process started by a worker host. */
 const MARK_VARIABLE = 'FLOCKSTEP_HOST';
@@ -41,6 +42,7 @@ export const signalGroup = (leader: number, signal: NodeJS.Signals | 0): boolean
     process.kill(-leader, signal);
     return true;
   } catch (error) {
+    ignoreFailure(error);
     // EPERM: a member exists, but runs as another user (setuid).
     return errnoOf(error) === 'EPERM';
   }
@@ -53,7 +55,8 @@ export const isChildless = (leader: number): boolean => {
     return threads.every(
       (thread) => readFileSync(`/proc/${leader}/task/${thread}/children`, 'latin1') === '',
     );
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return false;
   }
 };
@@ -92,8 +95,9 @@ export const killMarked = (mark: string, more: Readonly<Record<string, string>> 
     try {
       process.kill(pid, 'SIGKILL');
       found++;
-    } catch {
+    } catch (error) {
       // The process has ended in the meantime.
+      ignoreFailure(error);
     }
   }
   return found;
@@ -102,7 +106,8 @@ export const killMarked = (mark: string, more: Readonly<Record<string, string>> 
 export const variablesOf = (pid: number): string[] => {
   try {
     return textOfBytes(readFileSync(`/proc/${pid}/environ`)).split('\0');
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     // The process is gone, or belongs to another user.
     return [];
   }
@@ -139,8 +144,9 @@ export const closeInherited = (kept: number): void => {
         readFileSync(`/proc/self/fdinfo/${entry}`, 'latin1'),
       )?.[1];
       if (flags !== undefined && (parseInt(flags, 8) & closeOnExec) === 0) closeSync(descriptor);
-    } catch {
+    } catch (error) {
       // This was the descriptor of the directory listing, which is closed by now.
+      ignoreFailure(error);
     }
   }
 };

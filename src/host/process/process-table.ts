@@ -1,5 +1,6 @@
 /** The one reader of /proc/PID/stat. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 
 /** The unit of the times in /proc, which is the same on all architectures that Node supports. */
 export const TICK_MS = 10;
@@ -34,12 +35,8 @@ export interface ProcessState {
 
 /** Returns null if the process is gone or hidden. */
 export const processState = (pid: number): ProcessState | null => {
-  let text: string;
-  try {
-    text = readFileSync(`/proc/${pid}/stat`, 'latin1');
-  } catch {
-    return null;
-  }
+  const text = unlessFailing(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
+  if (text === null) return null;
   // The format is "pid (name) state parent group …". The name may contain any character, so search
   // from the end.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');

@@ -7,6 +7,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { recentProcessTable, stateNow } from './process-table.ts';
 import { textOrEmpty } from './small-file.ts';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 
 let listsChildren: boolean | undefined;
 
@@ -14,13 +15,8 @@ let listsChildren: boolean | undefined;
 export const readOfProcess = (pid: number, name: string): string =>
   textOrEmpty(`/proc/${pid}/${name}`);
 
-export const threadsOf = (pid: number): string[] => {
-  try {
-    return readdirSync(`/proc/${pid}/task`);
-  } catch {
-    return [];
-  }
-};
+export const threadsOf = (pid: number): string[] =>
+  unlessFailing(() => readdirSync(`/proc/${pid}/task`)) ?? [];
 
 export const childrenOf = (pid: number): number[] => {
   // The file exists only in kernels with CONFIG_PROC_CHILDREN.
@@ -43,10 +39,7 @@ export const treeOf = (...roots: readonly number[]): number[] => {
 
 export const signalEach = (pids: readonly number[], signal: NodeJS.Signals): void => {
   for (const pid of pids) {
-    try {
-      process.kill(pid, signal);
-    } catch {
-      // The process has ended in the meantime.
-    }
+    // The process has ended in the meantime.
+    unlessFailing(() => process.kill(pid, signal));
   }
 };

@@ -13,21 +13,19 @@ import {
   replaceRawBytes,
   textOfBytes,
 } from '../../base/strings/bytes.ts';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 
 const REPLACEMENT = '\ufffd';
 
 const asNodeDecodes = (text: string): string => bytesOfText(text).toString();
 
 /** Empty without /proc, where only the commands that read a job can run. */
-const stringsIn = (file: 'cmdline' | 'environ'): string[] => {
-  try {
-    return textOfBytes(readFileSync(`/proc/self/${file}`))
+const stringsIn = (file: 'cmdline' | 'environ'): string[] =>
+  unlessFailing(() =>
+    textOfBytes(readFileSync(`/proc/self/${file}`))
       .split('\0')
-      .slice(0, -1);
-  } catch {
-    return [];
-  }
-};
+      .slice(0, -1),
+  ) ?? [];
 
 /** `words` are the last arguments of this process, as process.argv has them. */
 export const exactArguments = (words: readonly string[]): readonly string[] => {

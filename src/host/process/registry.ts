@@ -2,6 +2,7 @@
 import { accessSync, constants, lstatSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /**
  * The candidates for the registry's parent. TMPDIR comes last, because it may differ between
@@ -29,6 +30,7 @@ export const openRegistry = (parents: readonly string[] = parentsHere()): string
       if (isPrivate(path)) return path;
       cause = `${path} is not a private directory of this user`;
     } catch (error) {
+      ignoreFailure(error);
       cause = messageOf(error);
     }
   }

@@ -1,10 +1,6 @@
 import { readFileSync } from 'node:fs';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 
 /** The content of a small text file, or '' if it cannot be read. */
-export const textOrEmpty = (path: string): string => {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
-};
+export const textOrEmpty = (path: string): string =>
+  unlessFailing(() => readFileSync(path, 'utf8')) ?? '';

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { fileURLToPath } from 'node:url';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 const POSITION = /(file:\/\/\S+\.js):(\d+):(\d+)/g;
 
@@ -12,7 +13,8 @@ const readSourceMap = (url: string): SourceMap | null => {
   try {
     const text = readFileSync(new URL(`${url}.map`), 'utf8');
     return new SourceMap(JSON.parse(text) as SourceMapPayload);
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return null;
   }
 };

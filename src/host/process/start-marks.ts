@@ -15,6 +15,7 @@ import {
 } from './process-table.ts';
 import { openRegistry } from './registry.ts';
 import { threadsOf, treeOf } from './process-tree.ts';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 
 /** A mark is a symbolic link, so that it appears with its content. */
 const MARK_NAME = /^run\.(\d+)\.(\d+)\./;
@@ -29,33 +30,25 @@ export interface MarkedRun extends ProcessState {
   readonly dir: string;
 }
 
-/** Marks only order the steps of a script, so a host without a usable registry still runs jobs. */
-const orNull = <T>(step: () => T): T | null => {
-  try {
-    return step();
-  } catch {
-    return null;
-  }
-};
-
 /** Also removes the marks of killed processes. */
 const markedRuns = (): MarkedRun[] => {
-  const registry = orNull(openRegistry);
+  const registry = unlessFailing(openRegistry);
   if (registry === null) return [];
-  return (orNull(() => readdirSync(registry)) ?? []).flatMap((name) => {
+  return (unlessFailing(() => readdirSync(registry)) ?? []).flatMap((name) => {
     const [, pid, startTicks] = MARK_NAME.exec(name) ?? [];
     if (pid === undefined) return [];
     const state = stateNow({ pid: Number(pid), startTicks: Number(startTicks) });
-    if (state === null) orNull(() => unlinkSync(join(registry, name)));
-    const dir = orNull(() => readlinkSync(join(registry, name)));
+    if (state === null) unlessFailing(() => unlinkSync(join(registry, name)));
+    const dir = unlessFailing(() => readlinkSync(join(registry, name)));
     return state === null || dir === null ? [] : [{ ...state, dir }];
   });
 };
 
+/** Marks only order the steps of a script, so a host without a usable registry still runs jobs. */
 export const withStartMark = async <T>(dir: string, run: () => Promise<T>): Promise<T> => {
   // Killed runs must not pile up marks on a host where no step ever reads them.
   markedRuns();
-  const mark = orNull(() => {
+  const mark = unlessFailing(() => {
     const name = [
       'run',
       process.pid,
@@ -69,7 +62,7 @@ export const withStartMark = async <T>(dir: string, run: () => Promise<T>): Prom
   try {
     return await run();
   } finally {
-    if (mark !== null) orNull(() => unlinkSync(mark));
+    if (mark !== null) unlessFailing(() => unlinkSync(mark));
   }
 };
 
@@ -87,7 +80,7 @@ const olderAmong = <T extends ProcessState>(processes: readonly T[]): T[] => {
 export const olderRuns = (): MarkedRun[] => olderAmong(markedRuns());
 
 const sharesDirectory = (pid: number): boolean =>
-  orNull(() => readlinkSync(`/proc/${pid}/cwd`) === readlinkSync('/proc/self/cwd')) === true;
+  unlessFailing(() => readlinkSync(`/proc/${pid}/cwd`) === readlinkSync('/proc/self/cwd')) === true;
 
 /**
  * The processes that the script of this one may have started just before it, except marked runs and

@@ -6,6 +6,7 @@
  * commands. A user's own setting counts and stays. A program that uses the library keeps its own pool.
  */
 import { access, readFileSync } from 'node:fs';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 
 const SIZE = 'UV_THREADPOOL_SIZE';
 /** Says that the user has not set the size. */
@@ -32,13 +33,8 @@ export const SIZE_POOL_IN_SHELL =
   `[ -n "\${${SIZE}+set}" ] || grep -Eqs '${TIGHT_LIMIT}' ${LIMIT_FILES.join(' ')} 2>/dev/null || ` +
   `export ${SIZE}=${THREADS_OF_MASTER} ${MARK}=1`;
 
-const hasTightLimit = (path: string): boolean => {
-  try {
-    return new RegExp(TIGHT_LIMIT, 'm').test(readFileSync(path, 'latin1'));
-  } catch {
-    return false;
-  }
-};
+const hasTightLimit = (path: string): boolean =>
+  unlessFailing(() => new RegExp(TIGHT_LIMIT, 'm').test(readFileSync(path, 'latin1'))) ?? false;
 
 /** The variables to add for each of `masters` masters that this process starts. */
 export const poolVariables = (masters = 1): Record<string, string> => {

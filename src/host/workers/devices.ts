@@ -7,6 +7,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import type { Environment } from '../../base/records/environment.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** Each variable lists devices. The first one that names any determines the set. */
 const VARIABLES = [
@@ -138,7 +139,8 @@ const listing = (): string => {
       timeout: LISTING_MS_MAX,
       stdio: ['ignore', 'pipe', 'ignore'],
     });
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return ''; // The driver is not installed.
   }
 };

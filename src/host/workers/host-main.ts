@@ -52,6 +52,7 @@ import { ThreadStarter } from './command/thread-starter.ts';
 import { withChanges } from './setup-shell.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 mapUncaughtErrors();
 
@@ -165,7 +166,7 @@ class Host {
       this.workers.push(new Worker(index + 1, stdout, stderr));
     }
     // If the launch fails or is slow, the fallback starts the commands.
-    const launched = this.starter.launch(pipes[0] as CapturePipe).catch(() => undefined);
+    const launched = this.starter.launch(pipes[0] as CapturePipe).catch(ignoreFailure);
     void Promise.race([launched, sleep(STARTER_WAIT_MS_MAX)]).then(() => {
       for (const worker of this.workers) this.ready(worker);
     });

@@ -31,6 +31,7 @@ import {
 import { threadVariables } from './thread-variables.ts';
 import type { CommandSource } from '../../base/template/template.ts';
 import { merged } from '../../base/records/merged.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** Interval of the checks whether another master has freed devices or finished `--setup`. */
 const POLL_MS = 250;
@@ -168,6 +169,7 @@ export class HostResources {
       this.neighbours = this.equipment.neighbours?.() ?? new Neighbours();
       this.reserve();
     } catch (error) {
+      ignoreFailure(error);
       const { devices, setup, pin } = this.equipment;
       if ((devices ?? setup ?? pin) !== undefined) throw error;
       this.pool.onNotice('neighbours-unknown', messageOf(error));
@@ -267,6 +269,7 @@ export class HostResources {
     try {
       update();
     } catch (error) {
+      ignoreFailure(error);
       if (this.admitsAll) clearInterval(this.devicePoll);
       this.pool.onNotice('neighbours-unknown', messageOf(error));
     }
@@ -417,7 +420,7 @@ export class HostResources {
     if (scratch === undefined) return;
     this.scratches.delete(leaseKey(result));
     // If this fails, `close` removes the directory together with its parent.
-    removeGradually(scratch).catch(() => undefined);
+    removeGradually(scratch).catch(ignoreFailure);
   }
 
   private warnOfUnusedTmpdir(what: string): void {

@@ -21,6 +21,7 @@ import type { LogIndex } from '../../base/records/generated/log-index.ts';
 import type { LogRecord } from '../../base/records/generated/log-record.ts';
 import type { Note } from '../../base/records/generated/note.ts';
 import { indexOf, indexPathOf, type IndexedLine } from '../../base/records/log-index.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 const writeFile = promisify(write);
 
@@ -168,6 +169,7 @@ export class LogWriter {
   }
 
   private reportFailure(error: unknown): void {
+    ignoreFailure(error);
     const errno = errnoOf(error) ?? 'unknown';
     if (this.reportedErrnos.has(errno)) return;
     this.reportedErrnos.add(errno);

@@ -33,6 +33,7 @@ import { isWorkerStop, whyWorkerStop } from '../../base/records/generated/worker
 import type { WorkerStop } from '../../base/records/generated/worker-stop.ts';
 import { isWorkerStopAck, whyWorkerStopAck } from '../../base/records/generated/worker-stop-ack.ts';
 import type { WorkerStopAck } from '../../base/records/generated/worker-stop-ack.ts';
+import { parseJson } from '../../base/strings/json.ts';
 
 export type ToHost = WorkerAssign | WorkerStop | WorkerRelease | WorkerKill | WorkerEnvironment;
 export type FromHost = WorkerReady | WorkerStarted | WorkerResult | WorkerStopAck | WorkerNotice;
@@ -70,12 +71,8 @@ const FROM_HOST: Readonly<Record<string, Kind>> = {
 };
 
 const parse = <T>(line: string, kinds: Readonly<Record<string, Kind>>): Parsed<T> => {
-  let value: unknown;
-  try {
-    value = JSON.parse(line);
-  } catch {
-    return { ok: false, reason: 'not JSON', schema: null, worker: null };
-  }
+  const value = parseJson(line);
+  if (value === undefined) return { ok: false, reason: 'not JSON', schema: null, worker: null };
   const fields = (typeof value === 'object' && value !== null ? value : {}) as {
     schema?: unknown;
     worker?: unknown;
@@ -117,13 +114,7 @@ export const refusedResult = (
 
 /** The result for a malformed assignment. Null if the line is no assignment or names no lease. */
 export const answerToRefused = (line: string, reason: string): WorkerResult | null => {
-  let fields: unknown;
-  try {
-    fields = JSON.parse(line);
-  } catch {
-    return null;
-  }
-  const { schema, worker, item, token } = (fields ?? {}) as Record<string, unknown>;
+  const { schema, worker, item, token } = (parseJson(line) ?? {}) as Record<string, unknown>;
   if (schema !== 'flockstep-worker-assign-v1') return null;
   const lease = { worker, item, token } as { worker: number; item: string; token: number };
   const answer = refusedResult(lease, `refused by the worker host: ${reason}`);

@@ -10,15 +10,7 @@
  * between masters that do not share /tmp, such as batch jobs with a private one.
  */
 import { randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  ftruncateSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  unlinkSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, ftruncateSync, openSync, readdirSync, unlinkSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlockstepError, errnoOf } from '../../base/records/errors.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
@@ -27,6 +19,9 @@ import { returnAllMovedFiles } from './target-directory.ts';
 import type { EnvironmentChanges } from './setup-shell.ts';
 import { processState } from '../process/process-table.ts';
 import { openRegistry } from '../process/registry.ts';
+import { parseJson } from '../../base/strings/json.ts';
+import { textOrEmpty } from '../process/small-file.ts';
+import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 
 const GUARD = 'guard';
 const GUARD_MS_MAX = 5_000;
@@ -83,13 +78,11 @@ const isScratch = (path: string): boolean => /^\/.*\/flockstep-scratch-[0-9a-f]{
 export const newScratch = (parent: string): string =>
   join(parent, `flockstep-scratch-${randomBytes(6).toString('hex')}`);
 
+/** A file that a crash has left incomplete lists nothing. */
 const read = (path: string): Holding => {
-  try {
-    const holding = { ...NOTHING, ...(JSON.parse(readFileSync(path, 'utf8')) as Partial<Holding>) };
-    return { ...holding, directories: holding.directories.filter(isScratch) };
-  } catch {
-    return NOTHING; // A crash left the file incomplete, so it lists nothing.
-  }
+  const holding = { ...NOTHING, ...(parseJson(textOrEmpty(path)) as Partial<Holding> | undefined) };
+  if (!Array.isArray(holding.directories)) return NOTHING;
+  return { ...holding, directories: holding.directories.filter(isScratch) };
 };
 
 const write = (descriptor: number, holding: Holding): void => {
@@ -174,8 +167,9 @@ export class Neighbours {
         left = directories.filter((directory) => !named.has(directory));
         return { ...NOTHING, directories: left };
       });
-    } catch {
+    } catch (error) {
       // A cleaner of /tmp has removed the registry, so no other master knows these directories.
+      ignoreFailure(error);
     }
     await this.removal;
     await removeDead({ path: this.path, descriptor: this.descriptor, directories: left });
@@ -200,6 +194,16 @@ export class Neighbours {
   }
 }
 
+/**
+ * Lists a scratch directory in the registry, so that the next master removes it after a crash. An
+ * unusable registry is no error here, because the pool warns of it.
+ */
+export const registerScratch = (directory: string): Neighbours | null => {
+  const neighbours = unlessFailing(() => new Neighbours());
+  unlessFailing(() => neighbours?.change((_, own) => ({ ...own, directories: [directory] })));
+  return neighbours;
+};
+
 const openIfThere = (path: string): number | null => {
   try {
     return openSync(path, 'r+');
@@ -219,8 +223,10 @@ const removeDead = async ({ path, descriptor, directories }: Dead): Promise<void
       await removeGradually(directory);
     }
     unlinkSync(path);
-  } catch {
+  } catch (error) {
     // A process still writes there, or the file is gone. The next master retries.
+    ignoreFailure(error);
+  } finally {
+    closeSync(descriptor);
   }
-  closeSync(descriptor);
 };

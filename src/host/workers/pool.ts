@@ -54,6 +54,7 @@ import { withChanges, type EnvironmentChanges } from './setup-shell.ts';
 import { HostTurns } from './start-turns.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
 import { rawVariables } from '../process/raw-bytes.ts';
+import { handledElsewhere, isProgrammingError } from '../../base/records/expected-failures.ts';
 
 export const KILL_GRACE_MS = 2000;
 const LEFTOVER_WAIT_MS = 5000;
@@ -193,7 +194,7 @@ export class HostedWorkerPool implements WorkerPool {
     this.events = events;
     const started = new Promise<void>((resolve, reject) => (this.starting = { resolve, reject }));
     // `open` may throw before this promise is awaited.
-    started.catch(() => undefined);
+    started.catch(handledElsewhere);
     const timer = setTimeout(() => {
       if (this.starting !== null) this.fail(`worker host was not ready within ${START_MS_MAX} ms`);
     }, START_MS_MAX);
@@ -434,7 +435,7 @@ export class HostedWorkerPool implements WorkerPool {
     try {
       this.report(result);
     } catch (error) {
-      if (!draining || (isFlockstepError(error) && error.code === 'E_INVARIANT')) throw error;
+      if (!draining || isProgrammingError(error)) throw error;
       accepted = false;
       this.options.onNotice('result-refused', messageOf(error));
     }

@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { textOfBytes } from '../../base/strings/bytes.ts';
 import { locateProgram } from '../process/locate-program.ts';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 
 /** Null removes a variable. */
 export type EnvironmentChanges = Readonly<Record<string, string | null>>;
@@ -82,13 +83,8 @@ export const setupArguments = (command: string, directory: string, path?: string
     : [bash, '--norc', '-c', RUNNING, 'bash', command, directory, `${SAVING}\n${OF_BASH}`];
 };
 
-const readTexts = (file: string): string[] => {
-  try {
-    return textOfBytes(readFileSync(file)).split('\0').slice(0, -1);
-  } catch {
-    return [];
-  }
-};
+const readTexts = (file: string): string[] =>
+  unlessFailing(() => textOfBytes(readFileSync(file)).split('\0').slice(0, -1)) ?? [];
 
 const SHELL_WORD = /(?:"(?:\\.|[^"\\])*"|'[^']*'|\$\([^)]*\)|\\.|\S)+/gs;
 

@@ -18,6 +18,7 @@ import { workingDirectory } from '../process/raw-bytes.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import { errnoOf, storeError } from '../../base/records/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
+import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 
 /** Each worker makes the links, at about 20 µs each. */
 const ENTRIES_MAX = 10_000;
@@ -34,7 +35,8 @@ const namesIn = (directory: string): string[] | null => {
     } finally {
       listing.closeSync();
     }
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return null;
   }
   return names;
@@ -104,13 +106,17 @@ const entriesOf = (directory: string | Buffer): string[] =>
   readdirSync(directory, 'latin1').filter((name) => name !== LEVEL);
 
 /** A move keeps the time of birth, or between file systems that of the last change. */
-const holdsOlder = (path: Buffer, thanMs: number): boolean => {
-  const found = lstatSync(path);
-  if (found.isSymbolicLink()) return false;
-  if (Math.min(found.birthtimeMs || Infinity, found.mtimeMs) < thanMs) return true;
-  return (
-    found.isDirectory() && entriesOf(path).some((name) => holdsOlder(below(path, name), thanMs))
-  );
+const holdsOlder = (top: Buffer, thanMs: number): boolean => {
+  // A target may have made a tree that is too deep for recursion.
+  const paths = [top];
+  for (let path = paths.pop(); path !== undefined; path = paths.pop()) {
+    const found = lstatSync(path);
+    if (found.isSymbolicLink()) continue;
+    if (Math.min(found.birthtimeMs || Infinity, found.mtimeMs) < thanMs) return true;
+    if (found.isDirectory())
+      for (const name of entriesOf(path).toReversed()) paths.push(below(path, name));
+  }
+  return false;
 };
 
 /** Returns the new path. */
@@ -120,7 +126,8 @@ const moveWithoutReplacing = (from: Buffer, wanted: Buffer): Buffer => {
   const to = Buffer.concat([wanted, Buffer.from(suffix)]);
   try {
     renameSync(from, to);
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     const options = { recursive: true, preserveTimestamps: true, verbatimSymlinks: true };
     cpSync(from.toString(), to.toString(), options);
     rmSync(from, { recursive: true });
@@ -140,31 +147,25 @@ const giveBack = (scratch: string, level: string, name: string): void => {
   let to: Buffer;
   try {
     to = moveWithoutReplacing(entry, below(level, name));
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     to = moveWithoutReplacing(entry, refugeOf(scratch, name));
   }
   // A later run of the target may look for the file where it has put it.
   symlinkSync(to, entry);
 };
 
-const ignoringErrors = (step: () => void): void => {
-  try {
-    step();
-  } catch {
-    // The target has made this entry unreadable, or has removed it meanwhile.
-  }
-};
-
 /**
  * Through a link, the target can move a file of the user's into its own directory. This puts each
- * such file where the target would have put it in the user's directory.
+ * such file where the target would have put it in the user's directory. It skips an entry that
+ * the target has made unreadable, or has removed meanwhile.
  */
 export const returnMovedFiles = (scratch: string, source = workingDirectory()): void => {
-  ignoringErrors(() => {
+  unlessFailing(() => {
     for (const path of changedLevels(scratch, source)) {
       const { mtimeMs } = statSync(stampOf(scratch));
       for (const name of entriesOf(copyOf(path, scratch)))
-        ignoringErrors(() => {
+        unlessFailing(() => {
           if (holdsOlder(below(copyOf(path, scratch), name), mtimeMs))
             giveBack(scratch, path, name);
         });
@@ -177,9 +178,11 @@ const SCRATCH_DEPTH_MAX = 3;
 
 /** The same for all targets below the directory of a process that was killed. */
 export const returnAllMovedFiles = (root: string, depth = 0): void => {
-  ignoringErrors(() => returnMovedFiles(root, textOfBytes(readFileSync(stampOf(root)))));
+  const source = unlessFailing(() => textOfBytes(readFileSync(stampOf(root))));
+  // The stamp is empty if the process was killed while it wrote it, before any target had run.
+  if (source?.startsWith('/') === true) returnMovedFiles(root, source);
   if (depth === SCRATCH_DEPTH_MAX) return;
-  ignoringErrors(() => {
+  unlessFailing(() => {
     for (const entry of readdirSync(root, { withFileTypes: true }))
       if (entry.isDirectory() && entry.name !== LEVEL)
         returnAllMovedFiles(`${root}/${entry.name}`, depth + 1);

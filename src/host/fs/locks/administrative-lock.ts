@@ -9,6 +9,7 @@ import {
   messageOf,
   NO_SPACE_ERRNOS,
 } from '../../../base/records/errors.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 /** The lock of a killed holder can be taken over after this time. */
 const STALE_MS = 10_000;
@@ -45,6 +46,6 @@ export const underAdministrativeLock = async <T>(
   try {
     return await part();
   } finally {
-    await release().catch(() => undefined);
+    await release().catch(ignoreFailure);
   }
 };

@@ -16,6 +16,7 @@ import {
 } from '../../../base/records/errors.ts';
 import type { LockOutcome } from '../../../base/ports/locks.ts';
 import { requireDependency } from '../../process/package-files.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 
 type FlockSync = (descriptor: number, flags: 'exnb' | 'un') => void;
 
@@ -84,6 +85,7 @@ const withoutStacks = <T>(call: () => T): T => {
 const sameErrno = (errno: string): string => (errno === 'ENOTSUP' ? 'EOPNOTSUPP' : errno);
 
 const lockFailure = (error: unknown, call = 'flock'): LockOutcome => {
+  ignoreFailure(error);
   const errno = sameErrno(errnoOf(error) ?? 'unknown');
   const meaning = FLOCK_ERRNOS[errno]?.replace('no flock', `no ${call}`) ?? messageOf(error);
   return { kind: 'failed', errno, text: boundedText(`${call} failed with ${errno}: ${meaning}`) };
@@ -120,11 +122,8 @@ export const unlockFlock = (descriptor: number): void => loadFlock()(descriptor,
  * case.
  */
 export const releaseFlock = (descriptor: number): void => {
-  try {
-    unlockFlock(descriptor);
-  } catch {
-    // The close that follows reports the error.
-  }
+  // The close that follows reports the error.
+  unlessFailing(() => unlockFlock(descriptor));
 };
 
 /** The Linux values, on every architecture that Node supports. */

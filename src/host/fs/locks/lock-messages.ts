@@ -13,6 +13,7 @@ import {
 } from '../../../base/records/errors.ts';
 import type { FileIdentity, LockOutcome } from '../../../base/ports/locks.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
+import { isProgrammingError } from '../../../base/records/expected-failures.ts';
 
 /** Identifies an open lock file or anchor within one lock process. A handle is never reused. */
 export type Handle = number;
@@ -69,7 +70,10 @@ export const lineOf = (message: LockRequest | LockAnswer): string => `${JSON.str
 const PLAIN: ReadonlySet<string> = new Set(['string', 'number', 'boolean']);
 
 export const wireError = (error: unknown): WireError => {
-  if (!isFlockstepError(error)) return { code: 'E_LOCK', message: messageOf(error), details: {} };
+  if (!isFlockstepError(error)) {
+    const code = isProgrammingError(error) ? 'E_INVARIANT' : 'E_LOCK';
+    return { code, message: messageOf(error), details: {} };
+  }
   const details = Object.entries(error.details).filter(([, value]) => PLAIN.has(typeof value));
   return { code: error.code, message: error.message, details: Object.fromEntries(details) };
 };

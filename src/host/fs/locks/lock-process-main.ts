@@ -22,6 +22,7 @@ import {
 import { FileLocks } from './locks.ts';
 import { answerLine, exitWithMaster, requestReader } from '../serving.ts';
 import { mapUncaughtErrors } from '../../process/stack-traces.ts';
+import { unlessFailing } from '../../../base/records/expected-failures.ts';
 
 mapUncaughtErrors();
 
@@ -102,10 +103,7 @@ invariant(root !== undefined, 'usage: lock-process-child ROOT');
 try {
   await serve(root);
 } catch (error) {
-  try {
-    answer({ kind: 'error', error: wireError(error) });
-  } catch {
-    // The master has exited, so the error cannot be reported.
-  }
+  // If the master has exited, the error cannot be reported.
+  unlessFailing(() => answer({ kind: 'error', error: wireError(error) }));
 }
 process.exit();

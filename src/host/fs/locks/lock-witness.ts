@@ -11,6 +11,7 @@ import type { SharedPath } from '../../../base/ports/directory.ts';
 import type { LockDescriptor } from '../../../base/ports/locks.ts';
 import { LockProcess } from './lock-process.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 export type WitnessAnswer = 'acquired' | 'contended' | { readonly failed: string };
 
@@ -47,6 +48,7 @@ export const witnessBy = (
       locks.giveUp(`was ended: ${text}`);
       return { failed: text };
     } catch (error) {
+      ignoreFailure(error);
       return { failed: boundedText(messageOf(error)) };
     } finally {
       answered.abort();

@@ -27,6 +27,7 @@ import { closeQuietly, notRegular, openError, openFresh } from '../read.ts';
 import { LOCK_KINDS, type LockKind } from '../../../base/records/lock-kinds.ts';
 import { FcntlLock } from './fcntl-lock.ts';
 import { NameLock } from './name-lock.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 const LOCK_FLAGS = constants.O_RDWR | constants.O_NOFOLLOW;
 const ANCHOR_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
@@ -213,7 +214,7 @@ class OpenAnchor implements DirectoryAnchor {
       await lock.close();
     } catch (error) {
       // The first error is the one to report.
-      await lock.close().catch(() => undefined);
+      await lock.close().catch(ignoreFailure);
       throw storeError('prepare lock file', file.name, error);
     }
     if (answer === 'wrote') await fsyncDescriptor(this.#directory.descriptor, this.#directory.path);

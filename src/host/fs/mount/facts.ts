@@ -16,6 +16,7 @@ import { errnoOf, messageOf } from '../../../base/records/errors.ts';
 import { tryFlock } from '../locks/flock.ts';
 import { mountOf, type MountFacts } from './mount.ts';
 import { closeQuietly } from '../read.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 export interface SpaceFacts {
   readonly bytesFree: number;
@@ -71,6 +72,7 @@ const lockAnswers = (path: string, flags: number): { first: string; again: strin
   try {
     descriptor = openSync(path, flags | constants.O_NOFOLLOW);
   } catch (error) {
+    ignoreFailure(error);
     const errno = errnoOf(error) ?? messageOf(error);
     return { first: errno, again: errno };
   }
@@ -85,7 +87,8 @@ const linkCountOf = (path: string): number | null => {
   const second = `${path}.second`;
   try {
     linkSync(path, second);
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return null;
   }
   try {
@@ -116,7 +119,8 @@ const mtimeStepOf = (path: string): number | null => {
     } finally {
       closeSync(descriptor);
     }
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return null;
   }
 };

@@ -1,5 +1,6 @@
 /** Detects a file system that is nearly full. */
-import { statfsSync, type StatsFs } from 'node:fs';
+import { statfsSync } from 'node:fs';
+import { unlessFailing } from '../../../base/records/expected-failures.ts';
 
 /**
  * A file system is nearly full if its free bytes or inodes are below both this minimum and this
@@ -11,12 +12,8 @@ const FREE_FRACTION_MIN = 1 / 4;
 
 /** Returns a message if the file system is nearly full or lacks `wantedBytes`, and '' otherwise. */
 export const whyNoRoom = (path: string, wantedBytes = 0): string => {
-  let found: StatsFs;
-  try {
-    found = statfsSync(path);
-  } catch {
-    return ''; // The next use of the directory reports the error.
-  }
+  const found = unlessFailing(() => statfsSync(path));
+  if (found === null) return ''; // The next use of the directory reports the error.
   const { bavail, blocks, bsize, ffree, files } = found;
   const leastBytes = Math.min(FREE_BYTES_MIN, blocks * bsize * FREE_FRACTION_MIN);
   if (bavail * bsize < Math.max(leastBytes, wantedBytes))

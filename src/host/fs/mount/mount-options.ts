@@ -7,6 +7,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { mountOf, type MountFacts } from './mount.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 const isFuse = (type: string): boolean => type === 'fuse' || type.startsWith('fuse.');
 
@@ -29,7 +30,8 @@ export const mountWithFuseOptions = (directory: string): MountFacts => {
   try {
     const reported = moosefsOptions(readFileSync(`${mount.mountPoint}/.params`, 'utf8'));
     return reported === '' ? mount : { ...mount, options: `${mount.options},${reported}` };
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return mount; // The file system is not MooseFS.
   }
 };

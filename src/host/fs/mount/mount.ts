@@ -6,6 +6,7 @@
  */
 import { closeSync, constants, openSync, readFileSync, realpathSync } from 'node:fs';
 import { unescaped } from '../../../base/mounts/mount-diagnoses.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 
 export interface MountFacts {
   readonly type: string;
@@ -83,7 +84,8 @@ const mountIdOf = (directory: string): string | null => {
     } finally {
       closeSync(descriptor);
     }
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return null;
   }
 };
@@ -98,7 +100,8 @@ export const mountOf = (directory: string): MountFacts => {
     if (!found) return UNKNOWN_MOUNT;
     const { id: _, ...facts } = found;
     return facts;
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return UNKNOWN_MOUNT;
   }
 };
@@ -116,13 +119,11 @@ let kept = { entries: [] as MountEntry[], atMs: -Infinity };
 
 /** Like `keepsOwnTime`, for a path without links. It makes no call on that path, which could wait. */
 export const isOnLocalMount = (realPath: string): boolean => {
-  if (performance.now() - kept.atMs > MOUNTS_KEPT_MS)
-    try {
-      const entries = parseMountInfo(readFileSync('/proc/self/mountinfo', 'utf8'));
-      kept = { entries, atMs: performance.now() };
-    } catch {
-      return false;
-    }
+  if (performance.now() - kept.atMs > MOUNTS_KEPT_MS) {
+    const text = unlessFailing(() => readFileSync('/proc/self/mountinfo', 'utf8'));
+    if (text === null) return false;
+    kept = { entries: parseMountInfo(text), atMs: performance.now() };
+  }
   return LOCAL_TYPES.has(deepestMount(kept.entries, realPath)?.type ?? '');
 };
 

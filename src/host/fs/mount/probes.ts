@@ -50,6 +50,7 @@ import { isDistributed } from './mount.ts';
 import { closeQuietly, readRegularFile } from '../read.ts';
 import { operationsFor, type LocalOperation } from '../../../base/ports/identity.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 export interface ProbeOptions {
   /** The host path of the epoch's state root. Created if missing. */
@@ -101,6 +102,7 @@ export interface ProbeContext {
 type Stage = LocalOperation | 'setup' | 'facts';
 
 const failure = (stage: Stage, error: unknown): FlockstepError => {
+  ignoreFailure(error);
   const remedy = (REMEDIES as Readonly<Record<string, string>>)[stage] ?? null;
   const cause = isFlockstepError(error) ? error.details.errno : errnoOf(error);
   const errno = typeof cause === 'string' ? cause : undefined;
@@ -228,10 +230,7 @@ const runSteps = async (context: ProbeContext): Promise<Record<LocalOperation, t
 
 /** A directory that stays is small and hidden, and says nothing about the operations of a master. */
 const cleanUp = async (paths: readonly string[]): Promise<void> => {
-  for (const path of paths)
-    await removeGradually(path).catch((error: unknown) => {
-      if (!isFlockstepError(error)) throw error;
-    });
+  for (const path of paths) await removeGradually(path).catch(ignoreFailure);
 };
 
 const clamp = (timeoutMs: number): number =>

@@ -7,16 +7,16 @@
  */
 import { constants, openSync } from 'node:fs';
 import { closeQuietly, readRegularFile } from '../read.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 
 export class HeldFolder {
   #descriptor: number | null = null;
 
   hold(path: string): void {
-    try {
-      this.#descriptor ??= openSync(path, constants.O_RDONLY | constants.O_DIRECTORY);
-    } catch {
-      // The files are then read by their paths.
-    }
+    // The files are then read by their paths.
+    unlessFailing(
+      () => (this.#descriptor ??= openSync(path, constants.O_RDONLY | constants.O_DIRECTORY)),
+    );
   }
 
   /**
@@ -26,7 +26,8 @@ export class HeldFolder {
     if (this.#descriptor === null) return null;
     try {
       return readRegularFile(`/proc/self/fd/${this.#descriptor}/${name}`, maxBytes, known);
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       this.release();
       return null;
     }

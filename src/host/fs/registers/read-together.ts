@@ -3,6 +3,7 @@ import { open } from 'node:fs/promises';
 import type { SharedPath } from '../../../base/ports/directory.ts';
 import { hostPathOf } from '../paths.ts';
 import { READ_FLAGS } from '../read.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 
 const BYTES_MAX = 64 * 1024;
 /** A register changes its length with every write, by less than this. */
@@ -35,9 +36,9 @@ export const readTogether = async (
 ): Promise<ReadonlyMap<SharedPath, Uint8Array>> => {
   const found = new Map<SharedPath, Uint8Array>();
   const reading = files.map(async ({ path, known }) => {
-    const bytes = await readOne(hostPathOf(root, path), known);
+    const bytes = await readOne(hostPathOf(root, path), known).catch(onFailure(null));
     if (bytes !== null && bytes.length <= maxBytes) found.set(path, bytes);
   });
-  await Promise.allSettled(reading);
+  await Promise.all(reading);
   return found;
 };

@@ -9,6 +9,7 @@ import { watch, type FSWatcher } from 'node:fs';
 import type { Clock } from '../../../base/ports/clock.ts';
 import type { Wakeup } from '../../../base/ports/wakeup.ts';
 import type { Pace } from '../mount/medium.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 export interface DirectoryWakeupOptions {
   readonly clock: Pick<Clock, 'now'>;
@@ -135,7 +136,8 @@ export class DirectoryWakeup implements Wakeup {
       });
       // Polling continues if the watcher fails later.
       this.#watcher.on('error', () => this.#unwatch());
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       this.#watcher = null; // ENOSPC or EMFILE: an inotify limit was reached.
     }
   }

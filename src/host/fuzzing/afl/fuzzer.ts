@@ -15,6 +15,7 @@ import { sanitizerVariables } from '../crashes/sanitizer-options.ts';
 import { isEntry, namesIn } from './names.ts';
 import { prepareInstance } from './resume.ts';
 import { KILL_MS, type Watchdog } from '../watchdog.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 export const FUZZER = 'afl-fuzz';
 
@@ -120,10 +121,10 @@ export class Fuzzer {
     let pauseMs = 0;
     for (let starts = 1; !this.#isStopped; starts++) {
       const beganMs = clock.now();
-      const end = await this.#run().catch((error: unknown) => ({
-        why: messageOf(error),
-        hasFuzzed: false,
-      }));
+      const end = await this.#run().catch((error: unknown) => {
+        ignoreFailure(error);
+        return { why: messageOf(error), hasFuzzed: false };
+      });
       if (end === null || this.#isStopped) return;
       hasFuzzed ||= end.hasFuzzed;
       const remedy = REMEDIES.find(([pattern]) => pattern.test(end.why))?.[1];

@@ -10,11 +10,12 @@ import { rm } from 'node:fs/promises';
 import type { HybridContext } from '../../../base/ports/hybrid.ts';
 import type { CoverageBuild, HybridOptions } from '../../../base/records/exploration/options.ts';
 import { scratchParent } from '../../workers/host-resources.ts';
-import { Neighbours, newScratch } from '../../workers/neighbours.ts';
+import { newScratch, registerScratch } from '../../workers/neighbours.ts';
 import { Fuzzer } from './fuzzer.ts';
 import { explorerName, fuzzerName } from './names.ts';
 import { Seats, type Seat, type SeatView } from './seats.ts';
 import { KILL_MS, Watchdog } from '../watchdog.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 /** Added to the watchdog's times before a lost seat is used. */
 const MARGIN_MS = 1_000;
@@ -49,7 +50,7 @@ export class Fuzzers {
   readonly #seats: Seats;
   readonly #scratch = newScratch(scratchParent());
   readonly #running: Fuzzer[] = [];
-  #neighbours: Neighbours | null = null;
+  readonly #neighbours = registerScratch(this.#scratch);
   #seat: (Seat & { readonly usableAtMs: number }) | null = null;
   /** The view in which this master has last looked for a seat. */
   #view: HostsView | null = null;
@@ -60,12 +61,6 @@ export class Fuzzers {
     this.#home = `${options.sync}/${explorerName(context.epoch)}`;
     this.#seats = new Seats(`${this.#home}/seats`, context.incarnation);
     this.watchdog = new Watchdog(options.memberTtlMs / 2);
-    try {
-      this.#neighbours = new Neighbours();
-      this.#neighbours.change((_, own) => ({ ...own, directories: [this.#scratch] }));
-    } catch {
-      // The pool warns of an unusable registry. Without it, only a crash leaves the directory.
-    }
   }
 
   /** Starts and stops fuzzers until the right ones run. Calls must not overlap. */
@@ -101,7 +96,7 @@ export class Fuzzers {
     // The next master must also wait for the fuzzers of a lost holder.
     if (seat === null || this.#view === null || this.#context.clock.now() < seat.usableAtMs) return;
     // A seat that is not freed costs its next holder only that wait.
-    await this.#seats.free(seat, this.#view).catch(() => undefined);
+    await this.#seats.free(seat, this.#view).catch(ignoreFailure);
   }
 
   #start(seat: number, index: number): Fuzzer {
@@ -121,7 +116,7 @@ export class Fuzzers {
   async close(): Promise<void> {
     await this.#leaveSeat();
     await this.watchdog.close();
-    await rm(this.#scratch, { recursive: true, force: true }).catch(() => undefined);
+    await rm(this.#scratch, { recursive: true, force: true }).catch(ignoreFailure);
     await this.#neighbours?.close();
   }
 }

@@ -12,6 +12,7 @@ import type { View } from '../../../base/records/record-kinds.ts';
 import { Exporter } from './exporter.ts';
 import { Fuzzers } from './fuzzers.ts';
 import { Importer } from './importer.ts';
+import { isProgrammingError } from '../../../base/records/expected-failures.ts';
 
 const PAUSE_MS = { fuzzers: 250, exporter: 500, importer: 1_000, afterError: 10_000 };
 /** The importer's pause grows with the number of masters, because their instances do. */
@@ -99,15 +100,16 @@ export class Hybrid implements HybridPort {
     this.#exporter = exporter;
   }
 
-  /** The exploration goes on while the sync directory fails, so an error is only a warning. */
+  /** The exploration goes on while the sync directory fails, so such a failure is only a warning. */
   async #repeat(pauseMs: () => number, step: () => Promise<void> | void): Promise<void> {
-    const { clock, warn } = this.#context;
+    const { clock, warn, fatal } = this.#context;
     let hasFailed = false;
     while (!this.#isStopping()) {
       try {
         await step();
         hasFailed = false;
       } catch (error) {
+        if (isProgrammingError(error)) return fatal(error);
         if (!hasFailed && !this.#isStopping())
           warn(`--afl-sync: ${messageOf(error)}; trying again`);
         hasFailed = true;
@@ -123,7 +125,10 @@ export class Hybrid implements HybridPort {
       await this.#fuzzers?.close();
       await this.#syncing;
       if (this.#isRoot && this.#context.hasValidProof()) await this.#importer.offerLastCrashes();
-    })().catch((error: unknown) => this.#context.warn(`--afl-sync: ${messageOf(error)}`));
+    })().catch((error: unknown) => {
+      if (isProgrammingError(error)) this.#context.fatal(error);
+      else this.#context.warn(`--afl-sync: ${messageOf(error)}`);
+    });
     return this.#stopped;
   }
 }

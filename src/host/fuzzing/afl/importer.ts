@@ -18,6 +18,7 @@ import type { Finding } from '../../../base/records/exploration/features.ts';
 import { messageOf } from '../../../base/records/errors.ts';
 import { signalName } from '../../workers/command/starter.ts';
 import { explorerName, isEntry, namesIn } from './names.ts';
+import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
 
 /** A resumed instance renames `crashes` to `crashes.DATE`, and `hangs` likewise. */
 const FOLDER = /^(?:queue$|crashes|hangs)/;
@@ -123,7 +124,7 @@ export class Importer {
     if (this.#offered === null) {
       await makeDirectoriesDurable(`${this.#sync}/${this.#own}`);
       const texts = await Promise.all(
-        Object.values(this.#lists).map((list) => readFile(list, 'latin1').catch(() => '')),
+        Object.values(this.#lists).map((list) => readFile(list, 'latin1').catch(onFailure(''))),
       );
       this.#offered = new Set(texts.join('\n').split('\n'));
     }
@@ -163,6 +164,7 @@ export class Importer {
     const changedAtMs = stamp === last?.stamp ? last.changedAtMs : now;
     this.#listings.set(name, { stamp, changedAtMs, listedAtMs: now });
     return namesIn(path).catch((error: unknown) => {
+      ignoreFailure(error);
       if (!this.#unreadable.has(name)) this.#context.warn(`--afl-sync: ${messageOf(error)}`);
       this.#unreadable.add(name);
       this.#listings.delete(name);

@@ -10,6 +10,7 @@ import { hash, randomBytes } from 'node:crypto';
 import { readFile, rm, stat } from 'node:fs/promises';
 import { renameIfPresent, unlinkIfPresent } from '../../fs/durable.ts';
 import { isEntry, namesIn } from './names.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 
 /** Without these lines `afl-fuzz` refuses to start. A kill while it rewrites the file loses them. */
 const STATS = /^start_time\s*:\s*\d+\s+last_update\s*:\s*\d+/;
@@ -51,6 +52,7 @@ export const prepareInstance = async (instance: string): Promise<boolean> => {
     await renameIfPresent(instance, `${instance}.${randomBytes(4).toString('hex')}`);
     return false;
   }
-  if (!STATS.test(await readFile(stats, 'latin1').catch(() => ''))) await unlinkIfPresent(stats);
+  if (!STATS.test(await readFile(stats, 'latin1').catch(onFailure(''))))
+    await unlinkIfPresent(stats);
   return true;
 };

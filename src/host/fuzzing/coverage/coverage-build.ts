@@ -13,7 +13,8 @@ import { withoutWrappers } from '../../process/wrappers.ts';
 import { crashVariables } from '../crashes/sanitizer-options.ts';
 import { harnessOf, impliedVariables, standaloneDriverWords } from './harness.ts';
 import { withScratch } from './scratch.ts';
-import { SHOWMAP, Showmap } from './showmap.ts';
+import { SHOWMAP, Showmap, causeOfFailure } from './showmap.ts';
+import { unlessFailing } from '../../../base/records/expected-failures.ts';
 
 const refuse = (why: string): never => {
   throw new FlockstepError('E_USAGE', `--coverage: ${why}`);
@@ -27,7 +28,7 @@ const probe = async (build: CoverageBuild, directory: string): Promise<string> =
     await mkdir(`${directory}/inputs`);
     writeFileSync(`${directory}/inputs/0`, '\n');
     const measured = await showmap.measure('inputs', 1);
-    if ('failed' in measured) return measured.failed.replace(/^[^:]*: /, '');
+    if ('failed' in measured) return causeOfFailure(measured);
     return (measured.get(0)?.features?.length ?? 0) > 0 ? '' : 'no edge was reached';
   } finally {
     await showmap.close();
@@ -41,13 +42,9 @@ export const absolute = (path: string): string =>
     : `${workingDirectory()}/${path.replace(/^(?:\.\/+)+/, '')}`;
 
 /** A plain word, such as a subcommand, may equal the name of a file by chance. */
-const namesFile = (word: string): boolean => {
-  try {
-    return /[./]/.test(word) && (statSync(word).isFile() || word.includes('/'));
-  } catch {
-    return false;
-  }
-};
+const namesFile = (word: string): boolean =>
+  unlessFailing(() => /[./]/.test(word) && (statSync(word).isFile() || word.includes('/'))) ??
+  false;
 
 export const anchoredWords = (words: readonly string[]): string[] =>
   words.map((word) => (namesFile(word) ? absolute(word) : word));

@@ -2,6 +2,7 @@
 import { createReadStream } from 'node:fs';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { asksForLeaks } from '../crashes/sanitizer-options.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 
 /** AFL++ replaces this word by the path of the input. */
 export const AFL_INPUT = '@@';
@@ -47,7 +48,7 @@ const marksIn = async (program: string): Promise<Set<string>> => {
 
 const read = async (program: string): Promise<Harness> => {
   // The tool that starts an unreadable program reports it.
-  const marks = await marksIn(program).catch(() => new Set<string>());
+  const marks = await marksIn(program).catch(onFailure(new Set<string>()));
   const seeksLeaks = marks.has(MARKS.asan) ? asksForLeaks(process.env) : marks.has(MARKS.lsan);
   const chosen = Number.parseInt(process.env['AFL_CRASH_EXITCODE'] ?? '', 10);
   // The persistent loop of cargo-afl aborts after a panic, so it needs no second run for the status.

@@ -30,11 +30,12 @@ import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { killMarked } from '../../process/process-group.ts';
 import { makePrivateDirectory, scratchParent } from '../../workers/host-resources.ts';
-import { Neighbours, newScratch } from '../../workers/neighbours.ts';
+import { type Neighbours, newScratch, registerScratch } from '../../workers/neighbours.ts';
 import { BuildWatch } from './build-watch.ts';
 import { equipped } from './engines.ts';
 import { TargetChecks } from './target-checks.ts';
 import { Workspace, type Source } from './workspace.ts';
+import { ignoreFailure, isProgrammingError } from '../../../base/records/expected-failures.ts';
 
 const FEATURES = '.features';
 
@@ -60,19 +61,14 @@ export class LocalChildren implements ChildrenPort {
   readonly #builds: BuildWatch;
   #made = 0;
   #isAborted = false;
-  #neighbours: Neighbours | null = null;
+  #neighbours: Neighbours | null;
 
   constructor(options: LocalChildrenOptions) {
     this.#options = options;
     const { extension, readsStdin } = options.explore;
     this.#checks = new TargetChecks(options.warn, extension !== undefined || readsStdin);
     this.#builds = new BuildWatch(options.explore.coverage, options.warn);
-    try {
-      this.#neighbours = new Neighbours();
-      this.#neighbours.change((_, own) => ({ ...own, directories: [this.#root] }));
-    } catch {
-      // The pool warns of an unusable registry. Without it, only a crash leaves the directory.
-    }
+    this.#neighbours = registerScratch(this.#root);
   }
 
   outOf(batch: string): string {
@@ -119,7 +115,7 @@ export class LocalChildren implements ChildrenPort {
     try {
       entries = await walkTree(out, { entriesMax: OUTPUT_FILES_MAX, tolerant: true });
     } catch (error) {
-      if (!isFlockstepError(error)) throw error;
+      if (!isFlockstepError(error) || isProgrammingError(error)) throw error;
       return { failed: `{out} cannot be listed: ${error.message}` };
     }
     if (entries === null) return { failed: `left more than ${OUTPUT_FILES_MAX} files in {out}` };
@@ -185,12 +181,12 @@ export class LocalChildren implements ChildrenPort {
   async remove(batch: string): Promise<void> {
     const workspace = this.#busy.get(batch);
     // If a removal fails, `close` removes the directory together with its parent.
-    await removeGradually(this.outOf(batch)).catch(() => undefined);
+    await removeGradually(this.outOf(batch)).catch(ignoreFailure);
     if (this.#originals.delete(batch))
-      await removeGradually(`${this.outOf(batch)}.input`).catch(() => undefined);
+      await removeGradually(`${this.outOf(batch)}.input`).catch(ignoreFailure);
     if (workspace === undefined) return;
     if (await workspace.clear()) this.#idle.push(workspace);
-    else await workspace.remove().catch(() => undefined);
+    else await workspace.remove().catch(ignoreFailure);
     this.#busy.delete(batch);
   }
 
@@ -209,7 +205,7 @@ export class LocalChildren implements ChildrenPort {
     this.#builds.check();
     await this.#stopAll();
     killMarked(this.#mark);
-    await removeGradually(this.#root).catch(() => undefined);
+    await removeGradually(this.#root).catch(ignoreFailure);
     await neighbours?.close();
   }
 }

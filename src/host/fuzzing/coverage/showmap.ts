@@ -28,6 +28,7 @@ import { runForStatuses } from './exit-statuses.ts';
 import { bareDriverArgv, harnessOf, withExtension } from './harness.ts';
 import { returnMovedFiles, targetDirectory } from '../../workers/target-directory.ts';
 import { GROWTH_MS_MAX, TargetMemory } from './target-memory.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 export const SHOWMAP = 'afl-showmap';
 
@@ -88,9 +89,16 @@ const faultOf = ({ status, signal, startError }: ChildEnd, messages: string): st
   return status === null || status > 3 ? `it ended with ${signal ?? `status ${status}`}` : '';
 };
 
-const failure = (error: unknown): Unmeasured => ({
-  failed: boundedText(`${SHOWMAP} could not measure with --coverage: ${messageOf(error)}`),
-});
+const NOT_MEASURED = `${SHOWMAP} could not measure with --coverage: `;
+
+/** Throws a programming error again. */
+const failure = (error: unknown): Unmeasured => {
+  ignoreFailure(error);
+  return { failed: boundedText(NOT_MEASURED + messageOf(error)) };
+};
+
+/** The cause alone, for a failure that `Showmap` has returned. */
+export const causeOfFailure = ({ failed }: Unmeasured): string => failed.slice(NOT_MEASURED.length);
 
 const environmentWith = (mark: string): NodeJS.ProcessEnv => {
   const inherited = Object.entries(withoutLauncher(exactEnvironment())).filter(

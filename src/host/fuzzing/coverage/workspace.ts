@@ -33,6 +33,7 @@ import { makePrivateDirectory } from '../../workers/host-resources.ts';
 import { harnessOf } from './harness.ts';
 import { fitsBatch, Showmap } from './showmap.ts';
 import type { MeasureAgain, TargetChecks } from './target-checks.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 
 export interface Source {
   readonly name: string;
@@ -58,6 +59,7 @@ export interface WorkspaceOptions {
 
 /** A file that cannot be read is left out, but a full disk is no fault of that file. */
 const throwIfFull = (error: unknown, target: string): false => {
+  ignoreFailure(error);
   if (NO_SPACE_ERRNOS.has(errnoOf(error) ?? '')) throw storeError('write', target, error);
   return false;
 };
@@ -79,11 +81,8 @@ const copy = (path: Source['path'], target: string): Promise<boolean> =>
   );
 
 const listedIn = (list: Source['list']): Measurement => {
-  try {
-    return list === undefined ? { features: null } : parseFeatures(readFileSync(list, 'latin1'));
-  } catch {
-    return { features: null };
-  }
+  const text = list === undefined ? null : unlessFailing(() => readFileSync(list, 'latin1'));
+  return text === null ? { features: null } : parseFeatures(text);
 };
 
 const isHang = (measurement?: Measurement): boolean => measurement?.finding?.kind === 'hang';
@@ -255,7 +254,8 @@ export class Workspace {
       await this.#crashes?.clear();
       await this.#sanitized?.clear();
       return !this.#isStopped;
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       return false;
     }
   }

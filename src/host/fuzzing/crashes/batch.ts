@@ -15,6 +15,7 @@ import { boundedText, messageOf } from '../../../base/records/errors.ts';
 import { LEAK } from './cause.ts';
 import { Examiner } from './examine.ts';
 import { Processes } from './processes.ts';
+import { handledElsewhere, ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 /** A batch is a flood once it has taken this long, and one bug has this many examined crashes. */
 const FLOOD = { afterMs: 30_000, crashes: 100 };
@@ -124,6 +125,7 @@ export class BatchExaminer {
       await examineBatch(files, examiner);
       return null;
     } catch (error) {
+      ignoreFailure(error);
       return { failed: boundedText(`a crash could not be run again: ${messageOf(error)}`) };
     } finally {
       await examiner.close();
@@ -147,6 +149,7 @@ export class BatchExaminer {
       }
       return crashes;
     } catch (error) {
+      ignoreFailure(error);
       return { failed: boundedText(`the sanitizer build cannot be started: ${messageOf(error)}`) };
     } finally {
       await examiner.close();
@@ -162,6 +165,6 @@ export class BatchExaminer {
   /** Ends a running examination, and fails all later ones. */
   async stop(): Promise<void> {
     this.#processes.stop();
-    await this.#running;
+    await this.#running?.catch(handledElsewhere);
   }
 }

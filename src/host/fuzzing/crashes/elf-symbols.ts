@@ -3,6 +3,8 @@
  * knows where a function ends, so it gives no name to code that was stripped.
  */
 import { open, type FileHandle } from 'node:fs/promises';
+import { ELF_MAGIC } from '../../process/locate-program.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 
 export interface ElfSymbols {
   /** The address in the file's own terms of the first byte that is mapped. */
@@ -12,7 +14,7 @@ export interface ElfSymbols {
 }
 
 /** 64 bits, with the least significant byte first. */
-const MAGIC = '\x7fELF\x02\x01';
+const MAGIC = `${ELF_MAGIC}\x02\x01`;
 const [PT_LOAD, SHT_SYMTAB, SHT_DYNSYM, STT_FUNC] = [1, 2, 11, 2];
 const [SEGMENT_BYTES, SECTION_BYTES, SYMBOL_BYTES] = [56, 64, 24];
 
@@ -55,11 +57,14 @@ const symbolsIn = async (file: FileHandle): Promise<ElfSymbols | null> => {
 
 /** Returns null for a file of another kind, or one that cannot be read. */
 export const readElfSymbols = async (path: string): Promise<ElfSymbols | null> => {
-  const file = await open(path).catch(() => null);
+  const file = await open(path).catch(onFailure(null));
   if (file === null) return null;
-  const symbols = await symbolsIn(file).catch(() => null);
-  await file.close();
-  return symbols;
+  try {
+    // A read beyond the end of a damaged table fails with a code of Node, so it counts as a failure.
+    return await symbolsIn(file).catch(onFailure(null));
+  } finally {
+    await file.close();
+  }
 };
 
 /** The scopes and the name at the start of a C++ or Rust symbol, for hosts without a tool. */

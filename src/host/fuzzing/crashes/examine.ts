@@ -15,6 +15,7 @@ import { memoryReport } from './out-of-memory.ts';
 import { Processes } from './processes.ts';
 import { Symbolizer } from './symbolizer.ts';
 import { Target, type Run } from './target.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 /** A crash that happens in every second run is missed once in 32 times. */
 const TRIES = 5;
@@ -140,6 +141,7 @@ export class Examiner {
     try {
       return await this.#crashOf(this.#target(kind), path);
     } catch (error) {
+      ignoreFailure(error);
       this.#processes.throwIfStopped();
       if (kind === 'coverage' || this.#onRefusal === undefined) throw error;
       this.#onRefusal(messageOf(error));

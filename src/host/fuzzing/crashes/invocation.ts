@@ -6,6 +6,7 @@ import type { CoverageBuild } from '../../../base/records/exploration/options.ts
 import { bytesOfText, replaceRawBytes } from '../../../base/strings/bytes.ts';
 import { shellWords } from '../../../base/strings/words.ts';
 import { AFL_INPUT, standaloneDriverWords, withExtension } from '../coverage/harness.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 /** Texts by which a program's file shows what it was linked with. */
 const SIGNS = {
@@ -65,7 +66,8 @@ const traitsOf = (program: string): ReadonlySet<Trait> => {
     if (found.isFile() && !traitsByVersion.has(version))
       traitsByVersion.set(version, scan(bytesOfText(program)));
     return traitsByVersion.get(version) ?? new Set();
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return new Set();
   }
 };

@@ -12,6 +12,7 @@ import { Examiner } from './examine.ts';
 import { Processes } from './processes.ts';
 import { removeBlocks } from './reduction.ts';
 import { runTmin } from './tmin.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 /** Each of the two runs of afl-tmin gets this share of the time, so that some is left to check them. */
 const TMIN_SHARE = 1 / 3;
@@ -137,6 +138,7 @@ const minimizeUntil = async (
     if (best === null) return { outcome: 'impossible', reason: reasonOf(runs) };
     await minimizer.shrink(best);
   } catch (error) {
+    ignoreFailure(error);
     if (!stop.aborted) throw error;
   } finally {
     stop.removeEventListener('abort', end);

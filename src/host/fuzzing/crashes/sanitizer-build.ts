@@ -16,6 +16,7 @@ import { locateProgram } from '../../process/locate-program.ts';
 import { withoutWrappers } from '../../process/wrappers.ts';
 import { Processes } from './processes.ts';
 import { Target } from './target.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 const refuse = (why: string): never => {
   throw new FlockstepError('E_USAGE', `--sanitizer-build: ${printable(why)}`);
@@ -31,6 +32,7 @@ const probe = async (build: CoverageBuild, directory: string): Promise<string> =
     const { ending, fault } = await target.run(`${directory}/newline`);
     return ending === null ? 'it does not end on an input of one byte' : fault;
   } catch (error) {
+    ignoreFailure(error);
     return messageOf(error);
   } finally {
     await target?.close();

@@ -9,6 +9,7 @@ import { locateHere } from '../../process/locate-program.ts';
 import { demangled, readElfSymbols, type ElfSymbols } from './elf-symbols.ts';
 import { KILL_WAIT_MS, type Processes } from './processes.ts';
 import { isRuntimeModule } from './stacks.ts';
+import { unlessFailing } from '../../../base/records/expected-failures.ts';
 
 /** The value of the sanitizers' option stack_trace_format that `symbolized` reads. */
 export const RAW_FORMAT = '    #%n %p (%m+%o)';
@@ -39,15 +40,12 @@ export const moduleAt = async (path: string): Promise<Module | null> => {
   return modules.get(path) ?? null;
 };
 
-const toolsIn = (directory: string): string[] => {
-  try {
-    return readdirSync(directory)
+const toolsIn = (directory: string): string[] =>
+  unlessFailing(() =>
+    readdirSync(directory)
       .filter((name) => /^(?:llvm-symbolizer(?:-\d+)?|addr2line)$/.test(name))
-      .map((name) => `${directory}/${name}`);
-  } catch {
-    return [];
-  }
-};
+      .map((name) => `${directory}/${name}`),
+  ) ?? [];
 
 /** The best first. */
 export const findSymbolizers = (

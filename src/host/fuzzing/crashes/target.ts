@@ -5,7 +5,7 @@
  *   input/      a copy of the input
  *   logs/       the reports of sanitizers, apart from what the program prints
  */
-import { closeSync, openSync, readdirSync, readSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, writeFileSync } from 'node:fs';
 import { chmod, copyFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { workingDirectory } from '../../process/raw-bytes.ts';
@@ -29,6 +29,7 @@ import { limitMemory, STACK_SIGNAL } from './out-of-memory.ts';
 import { KILL_WAIT_MS, type Processes } from './processes.ts';
 import { AFFECTS_CRASHES, sanitizerVariables } from './sanitizer-options.ts';
 import { RAW_FORMAT } from './symbolizer.ts';
+import { readHead } from '../../fs/tail.ts';
 
 /** A sanitizer or a debugger slows the program down, and its start is not left out as in AFL++. */
 const SLOWDOWN = 10;
@@ -70,16 +71,6 @@ const shortLines = (bytes: Buffer): string =>
     .split('\n')
     .map((line) => line.slice(0, LINE_CHARACTERS_MAX))
     .join('\n');
-
-const headOf = (path: string): string => {
-  const buffer = Buffer.allocUnsafe(LOG_BYTES_MAX);
-  const descriptor = openSync(path, 'r');
-  try {
-    return shortLines(buffer.subarray(0, readSync(descriptor, buffer)));
-  } finally {
-    closeSync(descriptor);
-  }
-};
 
 /** libFuzzer ignores log_path, and so does UBSan of gcc beside another sanitizer. */
 const takeReport = (log: string, messages: string): Pick<Run, 'report' | 'messages'> => {
@@ -195,7 +186,9 @@ export class Target {
       [];
     if (refusal !== undefined) throw new Error(refusal.trim());
     const logs = `${this.#directory}/logs`;
-    const texts = readdirSync(logs).map((name) => headOf(`${logs}/${name}`));
+    const texts = readdirSync(logs).map((name) =>
+      shortLines(readHead(`${logs}/${name}`, LOG_BYTES_MAX)),
+    );
     const log = texts.find((text) => HEADING.test(text)) ?? texts[0] ?? '';
     // Any other program prints such a text only if it is in the input.
     const isTrusted = hasRuntime && status !== 0 && !timedOut;

@@ -12,6 +12,7 @@ import { makePrivateDirectory } from '../../workers/host-resources.ts';
 import { invocationOf } from './invocation.ts';
 import { KILL_WAIT_MS, Processes } from './processes.ts';
 import { sanitizerVariables } from './sanitizer-options.ts';
+import { unlessFailing } from '../../../base/records/expected-failures.ts';
 
 export const TMIN = 'afl-tmin';
 
@@ -88,10 +89,6 @@ export const runTmin = async (
   memory.stop();
   returnMovedFiles(directory, options.build.directory);
   stop.removeEventListener('abort', end);
-  try {
-    const bytes = readFileSync(`${directory}/after`);
-    return { bytes, sawCrash: messages.includes(SAW_CRASH), isFinished: status === 0 };
-  } catch {
-    return null;
-  }
+  const bytes = unlessFailing(() => readFileSync(`${directory}/after`));
+  return bytes && { bytes, sawCrash: messages.includes(SAW_CRASH), isFinished: status === 0 };
 };

@@ -24,6 +24,7 @@ import { cachedInputStatus, identityKey, touchedNs, versionKey } from '../../fs/
 import { overlapping } from './overlapping-reads.ts';
 import { Rechecks } from './rechecks.ts';
 import type { WalkEntry } from '../../fs/walk.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 /** After a directory changes, it is listed in this many polls. */
 const LISTINGS_AFTER_CHANGE = 4;
@@ -96,6 +97,7 @@ const fingerprintOf = async (path: string | Buffer): Promise<string> => {
     const later = touchedNs(file) > touchedNs(own) ? file : own;
     return `${versionKey(file)} ${touchedNs(later)}`;
   } catch (error) {
+    ignoreFailure(error);
     return errnoOf(error) ?? 'unknown';
   }
 };
@@ -199,6 +201,7 @@ export class InputCursor {
       this.closed.delete(name);
       return known;
     } catch (error) {
+      ignoreFailure(error);
       if (name === '') throw storeError('list', this.root, error);
       if (!this.closed.has(name) && rankOfName(name, share.size) === share.rank)
         found.push({
@@ -342,7 +345,8 @@ const numberOf = (leaf: string): number => {
  * Replaces seen AFL++ names by their highest number, as far as no lower number is still unsettled.
  */
 const compact = (known: DirectoryState): void => {
-  const lowest = Math.min(...[...known.waiting.keys()].map(numberOf));
+  let lowest = Infinity;
+  for (const leaf of known.waiting.keys()) lowest = Math.min(lowest, numberOf(leaf));
   for (const leaf of known.seen) {
     const number = numberOf(leaf);
     if (number === Infinity || number >= lowest) continue;

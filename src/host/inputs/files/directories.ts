@@ -16,6 +16,7 @@ import type { InputSource } from './source.ts';
 import { isJobDirectory } from './job-places.ts';
 import { listEntries } from '../../fs/listing.ts';
 import { walkTree, type WalkEntry } from '../../fs/walk.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 export type DirectorySource = Extract<InputSource, { kind: 'directory' }>;
 
@@ -133,7 +134,8 @@ export const stillListed = async (inputs: readonly ListedInput[]): Promise<Liste
   const namesIn = async (path: string): Promise<ReadonlySet<string>> => {
     try {
       return new Set((await listEntries(path)).map(({ bytes }) => bytes.toString('utf8')));
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       return new Set();
     }
   };

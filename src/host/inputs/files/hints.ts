@@ -8,6 +8,7 @@
  */
 import { lstatSync } from 'node:fs';
 import type { FSWatcher } from 'chokidar';
+import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 
 const NAMES_MAX = 4_096;
 const DEPTH_MAX = 16;
@@ -15,13 +16,8 @@ const DEPTH_MAX = 16;
 const DEBOUNCE_MS = 250;
 
 /** False also if lstat fails, as for a removed directory or some paths in /proc. */
-const isDirectory = (path: string): boolean => {
-  try {
-    return lstatSync(path).isDirectory();
-  } catch {
-    return false;
-  }
-};
+const isDirectory = (path: string): boolean =>
+  unlessFailing(() => lstatSync(path).isDirectory()) ?? false;
 
 export class InputHints {
   readonly #roots: readonly string[];
@@ -71,7 +67,7 @@ export class InputHints {
     this.#isClosed = true;
     const watcher = this.#watcher;
     this.#watcher = null;
-    await watcher?.close().catch(() => undefined);
+    await watcher?.close().catch(ignoreFailure);
   }
 
   /** Waits for `ms`, for an abort, or for a hint and the debounce time after it. */

@@ -12,6 +12,7 @@ import { JOB_LINKS } from '../../fs/job-links.ts';
 import type { Listed } from '../../fs/listing.ts';
 import { READ_FLAGS } from '../../fs/read.ts';
 import { readHead } from '../../fs/tail.ts';
+import { unlessFailing } from '../../../base/records/expected-failures.ts';
 
 /** The default coordination directory, inside the output directory. */
 export const COORDINATION_DIRECTORY = '.flockstep';
@@ -29,21 +30,10 @@ const HEAD_BYTES = 4096;
 const FAN = /^[0-9a-f]{2}$/;
 const RESULT = /^[0-9a-f]{64}\.json$/;
 
-const headOf = (path: string | Buffer): string => {
-  try {
-    return readHead(path, HEAD_BYTES, READ_FLAGS).toString('latin1');
-  } catch {
-    return '';
-  }
-};
+const headOf = (path: string | Buffer): string =>
+  unlessFailing(() => readHead(path, HEAD_BYTES, READ_FLAGS).toString('latin1')) ?? '';
 
-const namesIn = (path: string | Buffer): string[] => {
-  try {
-    return readdirSync(path);
-  } catch {
-    return [];
-  }
-};
+const namesIn = (path: string | Buffer): string[] => unlessFailing(() => readdirSync(path)) ?? [];
 
 const isCoordination = (path: string | Buffer): boolean =>
   headOf(pathBelow(path, layout.marker)).includes('"flockstep-directory-');

@@ -27,6 +27,7 @@ import type { InputRoots } from './roots.ts';
 import type { InputStore } from './store.ts';
 import { isJobDirectory } from './job-places.ts';
 import { listEntries } from '../../fs/listing.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 export interface ReaderOptions extends IdentifierOptions {
   /** The coordination directory. */
@@ -136,7 +137,8 @@ export class InputReader {
       const size = (await statInput(path))?.size ?? 0n;
       if (size < LONG_READ_BYTES || size > this.options.bytesMax) return false;
       await access(path, constants.R_OK);
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       return false;
     }
     if (typeof path !== 'string') return false;
@@ -152,7 +154,8 @@ export class InputReader {
     if (!outsideOwnDirectories(directory, output)(path)) return true;
     try {
       return isJobDirectory(path, await listEntries(path));
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       return false; // The item's command will report the error.
     }
   }
@@ -171,7 +174,8 @@ export class InputReader {
       const target = status?.isSymbolicLink() === true ? await statInput(path) : status;
       if (status === null || target === null) return true;
       return status.dev === this.device && target.dev === this.device;
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       return true; // The read that follows reports the error.
     }
   }

@@ -12,6 +12,7 @@ import { shortened } from './entry.ts';
 import { matchRoots, type Match, type NamedDirectory } from './matching.ts';
 import { joinPath, resolvePath, type PlacedRoot } from './origins.ts';
 import { SerialQueue } from '../../../base/ports/queues.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 export interface RootsOptions {
   readonly catalog: SourceCatalog;
@@ -33,7 +34,8 @@ const textOf = (path: string | Buffer): string =>
 const realPathOf = (path: string): string => {
   try {
     return realpathSync.native(path);
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     const { dir, base } = posix.parse(path);
     return base === '' ? path : posix.join(realPathOf(dir), base);
   }
@@ -99,9 +101,11 @@ export class InputRoots {
   private update(): Promise<void> {
     const next = this.updates.run(() => this.record());
     this.latest = next;
-    next.catch(() => {
+    const forget = (): void => {
       if (this.latest === next) this.latest = null;
-    });
+    };
+    // The caller gets the error, and the next caller tries again.
+    next.catch(forget);
     return next;
   }
 

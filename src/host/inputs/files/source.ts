@@ -9,6 +9,7 @@ import { shortened } from './entry.ts';
 import { LINE_BYTES_MAX, whyNoList } from '../lists/lines.ts';
 import { readHead } from '../../fs/tail.ts';
 import { renewName } from '../../fs/name-cache.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 interface Named {
   readonly path: string;
@@ -38,6 +39,7 @@ const checkList = (typed: string, path: string, isNull: boolean, copy?: Copy): v
   try {
     head ??= readHead(path, LINE_BYTES_MAX + 1);
   } catch (error) {
+    ignoreFailure(error);
     return refuse(typed, messageOf(error));
   }
   const why = whyNoList(head, isNull);
@@ -49,6 +51,7 @@ const statusOf = (typed: string, path: string): Stats => {
   try {
     return statSync(path);
   } catch (error) {
+    ignoreFailure(error);
     return refuse(typed, errnoOf(error) === 'ENOENT' ? 'does not exist' : messageOf(error));
   }
 };
@@ -118,7 +121,8 @@ export const sourcesOf = (paths: readonly string[], options: object): string | n
     const found = paths.map((path) => statSync(path, { bigint: true }));
     if (!found.every((status) => status.isFile() || status.isDirectory())) return null;
     return JSON.stringify([options, found.map(keyAcrossMounts)]);
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return null; // The scan reports the error.
   }
 };

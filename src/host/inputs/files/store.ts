@@ -18,6 +18,7 @@ import { unlinkQuietly } from '../../fs/durable.ts';
 import { callsFor } from '../../fs/file-calls.ts';
 import { RealOutputFiles } from '../../fs/output-files.ts';
 import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
+import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
 
 /** A content that another host has just stored is usually visible after this time. */
 const FIRST_WAIT_MS = 100;
@@ -79,11 +80,7 @@ export class InputStore {
   /** Whether this content is stored. `open` checks that it is intact. */
   async exists(id: string, name: string | null): Promise<boolean> {
     const path = `${this.root}/${this.pathOf(id, name)}`;
-    return (
-      (await callsFor(path)
-        .stat(path)
-        .catch(() => null)) !== null
-    );
+    return (await callsFor(path).stat(path).catch(onFailure(null))) !== null;
   }
 
   /** Whether this content is stored and intact. */
@@ -115,9 +112,7 @@ export class InputStore {
 /** A client may cache a directory as absent until it lists the parent. */
 const refreshNames = (path: string): Promise<unknown> =>
   // The next attempt to open the file reports any error.
-  callsFor(path)
-    .readdir(path)
-    .catch(() => undefined);
+  callsFor(path).readdir(path).catch(ignoreFailure);
 
 /**
  * The last component of a name. Escaping can make it too long for a file name, and then its end is

@@ -9,6 +9,7 @@ import type { Readable } from 'node:stream';
 import { FlockstepError, storeError } from '../../../base/records/errors.ts';
 import { shortened } from '../files/entry.ts';
 import { markedEncoding, toUtf8 } from '../encoding.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 const LIST_BYTES_MAX = 1024 * 1024 * 1024;
 /** Sixteen times the longest path that any file system allows. */
@@ -130,6 +131,7 @@ export const readListText = async (
   try {
     return decoded(await readText(stream, about), about.isNull);
   } catch (error) {
+    ignoreFailure(error);
     if (about.signal?.aborted === true) return Buffer.alloc(0);
     throw storeError('read', about.what, error);
   }

@@ -29,6 +29,7 @@ import { overlapping } from '../files/overlapping-reads.ts';
 import { rankOfName } from '../../../base/records/items/input-share.ts';
 import { cachedInputStatus } from '../../fs/file-stamp.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 
 /** The scan yields to the event loop after this many lines. A file read counts as LINES_PER_READ lines. */
 const LINES_PER_TURN = 512;
@@ -155,9 +156,10 @@ export class ListedInputs {
 
   /** Whether this master can read the lists, and its share of them has a large file. */
   private async hasLongRead(share: ScanShare): Promise<boolean> {
+    // Root reports what is wrong with a list, which may exist on its host alone.
     const lists = await Promise.all(
       this.sources.map(async (source) => [source, await this.textOf(source, share)] as const),
-    ).catch(() => []); // Root reports what is wrong with a list, which may exist on its host alone.
+    ).catch(onFailure([]));
     let passed = 0;
     for (const [source, text] of lists) {
       const bases = basesOf(source);

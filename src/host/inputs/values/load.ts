@@ -10,6 +10,7 @@ import type { Entry, Line, Loaded } from './loaded.ts';
 import { BINARY_TABLE, readTable, type TableOptions, type TableRow } from './table.ts';
 import { ITEMS_MAX, decode, readBytes, shownAs, withNewlines, type Access } from './text.ts';
 import { isWorkbook } from './workbook.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 type TableSpec = { readonly kind: 'table'; readonly file: string } & TableOptions;
 
@@ -213,6 +214,7 @@ const loadTable = async (
       ],
     };
   } catch (error) {
+    ignoreFailure(error);
     if (!(error instanceof FlockstepError)) throw error;
     return refuseUsage(`${shownAs(file)}: ${error.message}`);
   }

@@ -16,6 +16,7 @@ import { wellFormed, withNewlines } from './text.ts';
 import { readSheet } from './workbook.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { checkSpaces } from './spaces.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 export interface TableOptions {
   /** The line that has the names of the columns, or 'none'. It is detected if this is left out. */
@@ -202,6 +203,7 @@ const separatedTableOf: typeof tableOf = (rows, options, command) => {
   try {
     return tableOf(rows, options, command);
   } catch (error) {
+    ignoreFailure(error);
     // Advice about the header would not help a table whose columns are separated by spaces.
     if (rows.every(({ cells }) => cells.length === 1))
       checkSpaces(rows[0]?.cells ?? [], rows.slice(1), command);

@@ -17,6 +17,7 @@ import { openPipe } from '../lists/list.ts';
 import { copyOf, streamOf, type Copies } from '../copies.ts';
 import { decodeWindows1252, markedEncoding, toUtf8 } from '../encoding.ts';
 import { renewName } from '../../fs/name-cache.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 const TEXT_BYTES_MAX = Math.min(512 * 1024 * 1024, constants.MAX_STRING_LENGTH - 1);
 /** Far above the limit of an item, so that one overlong row is refused alone and the others run. */
@@ -75,6 +76,7 @@ export const isRegular = (path: string): boolean => {
     if (status.isDirectory()) return refuse(path, 'is a directory, not a file');
     return status.isFile() || path === NULL_DEVICE;
   } catch (error) {
+    ignoreFailure(error);
     if (error instanceof FlockstepError) throw error;
     return refuse(path, errnoOf(error) === 'ENOENT' ? 'does not exist' : messageOf(error));
   }
@@ -161,6 +163,7 @@ export const readBytes = async (path: string, reading: Reading): Promise<Buffer>
   try {
     return await readChunks(stream, what, reading);
   } catch (error) {
+    ignoreFailure(error);
     // The caller has aborted and ignores the result.
     if (signal?.aborted === true && !isFile) return Buffer.alloc(0);
     if (error instanceof FlockstepError) throw error;

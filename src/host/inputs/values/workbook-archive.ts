@@ -144,6 +144,7 @@ export class Archive {
     try {
       return Object.values(this.libraries.unzipSync(this.bytes, { filter }));
     } catch (error) {
+      // fflate trusts the sizes in an archive, so a damaged one can also cause a RangeError.
       return refuseDamaged(shortened(messageOf(error)));
     }
   }

@@ -23,6 +23,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { errnoOf } from '../../../base/records/errors.ts';
 import { NO_BYTES } from './output-limit.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 const READ_BYTES = 64 * 1024;
 /**
@@ -224,6 +225,7 @@ const makePrivateDirectory = (): string => {
     try {
       return mkdtempSync(join(parent, 'flockstep-pipes-'));
     } catch (error) {
+      ignoreFailure(error);
       cause ??= error;
     }
   }

@@ -25,6 +25,7 @@ import type { CommandSource } from '../../../base/template/template.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { locateProgram, PATH_DEFAULT } from '../../process/locate-program.ts';
 import { renewName } from '../../fs/name-cache.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 const PAGE_SIZE_KEY = 6n;
 const PAGE_BYTES_USUAL = 4096;
@@ -35,7 +36,8 @@ const pageBytes = (): number => {
     const vector = new BigUint64Array(new Uint8Array(readFileSync('/proc/self/auxv')).buffer);
     const at = vector.findIndex((word, index) => index % 2 === 0 && word === PAGE_SIZE_KEY);
     return Number(vector[at + 1] ?? PAGE_BYTES_USUAL);
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return PAGE_BYTES_USUAL;
   }
 };

@@ -6,6 +6,7 @@
  * it.
  */
 import { readFileSync } from 'node:fs';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 /**
  * A kill counts for this long, because commands that are killed together are reported one by one.
@@ -48,8 +49,9 @@ export class MemoryKills {
       try {
         const found = /^oom_kill ([0-9]+)$/m.exec(readFileSync(file, 'utf8'))?.[1];
         if (found !== undefined) return Number(found);
-      } catch {
+      } catch (error) {
         // The file belongs to another cgroup version or namespace.
+        ignoreFailure(error);
       }
     }
     return 0;

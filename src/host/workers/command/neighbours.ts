@@ -6,6 +6,7 @@ import type { Neighbour } from '../../../base/ports/inputs.ts';
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { SCRIPT_EXTENSION } from './programs.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 
 /** Leaves out the `programs` themselves, the `named` paths, and the files to which this process prints. */
 export const besideScripts = async (
@@ -19,7 +20,7 @@ export const besideScripts = async (
   const streams = ['/dev/stdout', '/dev/stderr'].map((path) => cachedStatus(path));
   const found: Neighbour[] = [];
   for (const [directory, script] of new Map(scripts)) {
-    const listed = await listEntries(bytesOfText(directory)).catch(() => []);
+    const listed = await listEntries(bytesOfText(directory)).catch(onFailure([]));
     const look = async (base: string): Promise<void> => {
       const [name, isSource] = [join(directory, base), SCRIPT_EXTENSION.test(base)];
       const isWanted = isSource || listed.length <= DIRECTORY_NAMES_MAX;

@@ -14,12 +14,13 @@ import { ABSENT_PROGRAM, SETUP_PROGRAM } from '../../../base/records/items/item.
 import { hashFile } from '../../fs/content.ts';
 import { pooledInputCalls } from '../../fs/input-calls.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
-import { locateProgram } from '../../process/locate-program.ts';
+import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
 import { INTERPRETER, scriptCommands } from '../../../base/template/shell/script-commands.ts';
 import { freshInputStatus } from '../../fs/file-stamp.ts';
 import { renewName } from '../../fs/name-cache.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 
 const PROGRAMS_MAX = 64;
 const WORDS_MAX = 1024;
@@ -33,17 +34,12 @@ const OF_SHELL: ReadonlySet<string> = new Set([
 export const SCRIPT_EXTENSION =
   /\.(?:sh|bash|zsh|py|r|pl|rb|[cm]?[jt]s|jl|lua|awk|tcl|php|jar|m)$/i;
 
-const isRegularFile = (path: string): boolean => {
-  try {
-    return statSync(bytesOfText(path)).isFile();
-  } catch {
-    return false;
-  }
-};
+const isRegularFile = (path: string): boolean =>
+  unlessFailing(() => statSync(bytesOfText(path)).isFile()) ?? false;
 
 /** The read may start the recall of a data file. */
 const beginsAsProgram = async (path: string): Promise<boolean> => {
-  const head = Buffer.alloc(4);
+  const head = Buffer.alloc(ELF_MAGIC.length);
   try {
     const descriptor = await pooledInputCalls.open(bytesOfText(path), 'r');
     try {
@@ -51,11 +47,12 @@ const beginsAsProgram = async (path: string): Promise<boolean> => {
     } finally {
       await pooledInputCalls.close(descriptor);
     }
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return false;
   }
   const text = head.toString('latin1');
-  return text.startsWith('#!') || text === '\x7fELF';
+  return text.startsWith('#!') || text === ELF_MAGIC;
 };
 
 /** Returns the file of the program that `word` names, or null. */

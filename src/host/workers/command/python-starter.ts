@@ -10,14 +10,14 @@
  * whose start it had not reported, and reported as ended by SIGKILL. A command that had just
  * succeeded may therefore be repeated, but a success is never invented.
  */
-import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { below } from '../../../base/template/working-directory.ts';
 import { Child } from '../../process/child.ts';
 import type { Usage } from '../../../base/records/items/item.ts';
 import type { CapturePipe } from './capture-pipe.ts';
-import { locateProgram } from '../../process/locate-program.ts';
+import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
 import { killMarked, signalGroup } from '../../process/process-group.ts';
 import {
   endingOf,
@@ -28,6 +28,8 @@ import {
 } from './starter.ts';
 import { bytesOfText, hasRawBytes } from '../../../base/strings/bytes.ts';
 import { packageFile } from '../../process/package-files.ts';
+import { readHead } from '../../fs/tail.ts';
+import { unlessFailing } from '../../../base/records/expected-failures.ts';
 
 /**
  * A child between fork and exec gets its own environment, by which it is found, within this time.
@@ -208,17 +210,5 @@ function* interpretersIn(path: string): Generator<string> {
   }
 }
 
-const isBinary = (file: string): boolean => {
-  try {
-    const descriptor = openSync(file, 'r');
-    try {
-      const beginning = Buffer.alloc(4);
-      readSync(descriptor, beginning);
-      return beginning.toString('latin1') === '\x7fELF';
-    } finally {
-      closeSync(descriptor);
-    }
-  } catch {
-    return false;
-  }
-};
+const isBinary = (file: string): boolean =>
+  unlessFailing(() => readHead(file, ELF_MAGIC.length))?.toString('latin1') === ELF_MAGIC;

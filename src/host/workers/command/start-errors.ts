@@ -1,9 +1,10 @@
 /** Says why a command has not started, where the errno alone would mislead. */
-import { closeSync, openSync, readSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
-import { locateProgram } from '../../process/locate-program.ts';
+import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
 import { errnoOf, messageOf } from '../../../base/records/errors.ts';
 import { bytesOfText, escapeRawBytes, textOfBytes } from '../../../base/strings/bytes.ts';
+import { readHead } from '../../fs/tail.ts';
+import { unlessFailing } from '../../../base/records/expected-failures.ts';
 
 /** Rejects with a message for the user. */
 export const makeWorkingDirectory = async (directory: string): Promise<void> => {
@@ -23,26 +24,12 @@ export const makeWorkingDirectory = async (directory: string): Promise<void> => 
 /** The kernel reads no more of a script's first line. */
 const FIRST_LINE_BYTES = 256;
 
-const beginningOf = (file: string): string => {
-  const bytes = Buffer.alloc(FIRST_LINE_BYTES);
-  const descriptor = openSync(bytesOfText(file), 'r');
-  try {
-    return textOfBytes(bytes.subarray(0, readSync(descriptor, bytes)));
-  } finally {
-    closeSync(descriptor);
-  }
-};
-
 /** For a program that exists, ENOENT is about what the kernel starts in its place. */
 const whatIsMissing = (file: string): string | null => {
-  let text: string;
-  try {
-    text = beginningOf(file);
-  } catch (error) {
-    if (errnoOf(error) === undefined) throw error;
-    return null;
-  }
-  if (text.startsWith('\x7fELF')) return 'it was built for another system, whose loader is missing';
+  const head = unlessFailing(() => readHead(bytesOfText(file), FIRST_LINE_BYTES));
+  if (head === null) return null;
+  const text = textOfBytes(head);
+  if (text.startsWith(ELF_MAGIC)) return 'it was built for another system, whose loader is missing';
   const interpreter = /^#![ \t]*([^ \t\n]+)/.exec(text)?.[1];
   if (interpreter === undefined) return null;
   return interpreter.endsWith('\r')

@@ -119,7 +119,7 @@ def start(number: bytes, stdout: bytes, stderr: bytes, count: bytes, directory: 
         if directory:
             posix.chdir(directory)
         pid = spawn(file, fields[:int(count)], environment, stdout, stderr)
-    except Exception:
+    except (OSError, ValueError):
         replies.append('failed %d' % int(number))
         return flush()
     finally:
