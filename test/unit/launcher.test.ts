@@ -19,6 +19,7 @@ import { processorsGiven, processorsHere } from '../../src/jobs/site/processors.
 import { placeOfMaster } from '../../src/library/options/settings.ts';
 import { isRunId } from '../../src/base/records/ids.ts';
 import { golden, goldenError } from '../support/golden.ts';
+import { Notifier } from '../../src/display/monitoring/notify.ts';
 
 const SLURM = { SLURM_JOB_ID: '77', SLURM_STEP_ID: '0', SLURM_PROCID: '2', SLURM_NTASKS: '4' };
 
@@ -384,6 +385,17 @@ test('a command is no task of any launcher that a master knows, and keeps the se
   const { SLURM_NTASKS, SLURM_CPU_BIND } = withoutLauncher(step);
   assert.deepEqual([SLURM_NTASKS, SLURM_CPU_BIND], ['1', undefined]);
   assert.equal(withoutLauncher({ ...step, SLURM_PTY_PORT: '1' })['SLURM_NTASKS'], '8');
+});
+
+test('the command of --notify is no task of the launcher either', async (t) => {
+  Object.assign(process.env, { PMIX_RANK: '3', OMPI_MCA_btl: 'self' });
+  t.after(() => ['PMIX_RANK', 'OMPI_MCA_btl'].forEach((name) => delete process.env[name]));
+  const said: string[] = [];
+  const command = 'echo "rank=$PMIX_RANK btl=$OMPI_MCA_btl" >&2; exit 1';
+  const notifier = new Notifier(command, { output: 'out', dir: 'dir' }, (line) => said.push(line));
+  const counts = { done: 0, failed: 0, left: 0 };
+  await notifier.send({ event: 'done', message: '', counts, exitStatus: 0 });
+  assert.match(said.join(), /rank= btl=self/);
 });
 
 test('the options that place masters or format their output do not reach a command', () => {

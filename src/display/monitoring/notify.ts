@@ -6,6 +6,7 @@
  * A command that fails or times out causes a one-line warning.
  */
 import { Child } from '../../host/process/child.ts';
+import { withoutLauncher } from '../../host/workers/launcher-variables.ts';
 import { boundedText, messageOf } from '../../base/records/errors.ts';
 import { duration, printable } from '../../base/strings/words.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
@@ -78,7 +79,7 @@ const environmentOf = (
   { output, dir }: JobDirectories,
 ): NodeJS.ProcessEnv => {
   const environment: NodeJS.ProcessEnv = {
-    ...exactEnvironment(),
+    ...withoutLauncher(exactEnvironment()),
     FLOCKSTEP_EVENT: event,
     FLOCKSTEP_MESSAGE: boundedText(message.split('\n')[0] ?? ''),
     FLOCKSTEP_DONE: `${counts.done}`,
