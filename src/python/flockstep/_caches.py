@@ -66,7 +66,7 @@ class Holder:
         try:
             return outline_of(objects_in(self._scope.get(self.name))) != self._outline
         except Exception:
-            return True
+            return True  # The user's objects may raise anything, and True only adds a dependency.
 
 
 def holders_of(frame: types.FrameType) -> list[Holder]:

@@ -51,6 +51,8 @@ CAUTIONS = {
     "name the files that a call needs with flockstep.reads(path)",
     "changed": "files in {} have changed while a call ran, and count as output; if you have edited "
     'one, give rerun="all", and name the inputs of a call with flockstep.reads(path)',
+    "failure": "a file of a call could not be observed ({}), so a change of it may go unnoticed; "
+    'after such a change, give rerun="all"',
 }
 DEFAULT_OUTPUT = "flockstep-out"
 

@@ -12,16 +12,16 @@ import importlib.util
 import os
 import sys
 import threading
+import traceback
 from collections.abc import Iterable
 from typing import Any, ClassVar
 
 from ._caches import Caches
 from ._directories import DIRECTORY_ENDING, Directories
 from ._file_events import EVENTS, add_missing_events, files_in_event, links_in, may_be_path
-from ._file_stamp import (
-    ABSENT, OwnPath, Role, UsedFile, fresh_status, is_made_after, is_safe_to_open, stamp_of,
-)
+from ._file_stamp import ABSENT, OwnPath, Role, UsedFile, fresh_status, is_safe_to_open, stamp_of
 from ._reads import READS_EVENT
+from ._sources import remove_if_stale
 from ._store import Store, name_of
 from ._user_code import calling_frames, imports_library, is_library
 
@@ -48,7 +48,7 @@ def foreign_folders(project: str) -> tuple[str, ...]:
 
 
 def listing_of(path: str) -> str:
-    """As store/python-files.ts computes it. The last name of the path may have one `*`."""
+    """As jobs/reader/store/python-files.ts computes it. The last name may have one `*`."""
     start, star, end = os.path.basename(path).partition("*")
     try:
         entries = os.listdir(OwnPath(os.path.dirname(path) if star else path))
@@ -78,6 +78,14 @@ def absolute_path(name: str) -> str:
     return os.path.abspath(name)
 
 
+def names_in_event(event: str, args: tuple[Any, ...]) -> list[tuple[str, Role]]:
+    """Empty if an argument of the operation is no path, as in `ctypes.CDLL(None)`."""
+    try:
+        return [(os.fsdecode(name), role) for name, role in files_in_event(event, args)]
+    except TypeError:
+        return []
+
+
 class FileWatch:
     """Observes while it is entered."""
 
@@ -93,6 +101,13 @@ class FileWatch:
         self.is_incomplete = False
         self._store = store
         self._files: dict[str, UsedFile] = {}
+        self._failure: str | None = None
+
+    @property
+    def cautions(self) -> dict[str, str]:
+        """What the user must be told, by the keys of CAUTIONS in _executor.py."""
+        failure = {} if self._failure is None else {"failure": self._failure}
+        return {**self.directories.cautions, **failure}
 
     def __enter__(self) -> FileWatch:
         listen_to_audit_events()
@@ -133,10 +148,13 @@ class FileWatch:
         try:
             if event == READS_EVENT:
                 return self._declare(os.fsdecode(args[0]))
-            for name, role in files_in_event(event, args):
-                self._observe(os.fsdecode(name), role)
-        except Exception:
-            pass  # An exception would fail the function's own operation, as for a bad path.
+            for name, role in names_in_event(event, args):
+                self._observe(name, role)
+        except (OSError, ValueError):
+            pass  # The path is invalid or unreadable, which the call's own operation finds too.
+        except Exception as error:
+            # An exception from this hook would fail the call's own operation, so it is reported.
+            self._failure = traceback.format_exception_only(type(error), error)[-1].strip()[:200]
         finally:
             self._thread.is_busy = False
 
@@ -153,7 +171,11 @@ class FileWatch:
             if role != "read":
                 return
             if name.endswith(".pyc"):
-                return self._observe(source_of_bytecode(name), "module")
+                source = importlib.util.source_from_cache(name)
+                if not is_library(source):
+                    # The event comes before the open, so Python then compiles the source instead.
+                    remove_if_stale(name, source)
+                return self._observe(source, "module")
         elif "/__pycache__/" in path or imports_library(frames):
             return
         elif "linecache" in callers:
@@ -255,15 +277,6 @@ class FileWatch:
         except OSError:
             return False
         return not is_local and is_safe_to_open(path, status)
-
-
-def source_of_bytecode(path: str) -> str:
-    """Removes byte code that Python would accept, because it compares only whole seconds."""
-    source = importlib.util.source_from_cache(path)
-    with contextlib.suppress(OSError):
-        if not is_library(source) and not is_made_after(path, source):
-            os.unlink(path)
-    return source
 
 
 @functools.cache

@@ -101,7 +101,7 @@ def digest_of_data(value: object) -> bytes | None:
     """None for code, which belongs to the globals that it was loaded with."""
     if isinstance(value, DEFINITIONS) or hasattr(type(value), "__get__"):
         return None
-    with contextlib.suppress(Exception):
+    with contextlib.suppress(Exception):  # Pickling runs the user's code, which may raise anything.
         return Fingerprint().of(value)
     return None
 

@@ -49,6 +49,7 @@ class PartFingerprint(Fingerprint):
         self.weight = 0
         self.is_reused = False
         self.digest: bytes | None = None
+        # Pickling runs the user's code, which may raise anything.
         with contextlib.suppress(Exception):
             self.digest = combine("part", [self.of(value), self.version()])
         self._known.clear()

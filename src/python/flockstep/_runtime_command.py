@@ -50,7 +50,7 @@ def flags_of(options: Mapping[str, object]) -> list[str]:
 
 
 def error_in(stderr: str) -> FlockstepError:
-    """The error that the command has printed."""
+    """The error that the command has printed, in its documented form `flockstep: TEXT [CODE]`."""
     found = re.search(r"^flockstep: (.*) \[(E_[A-Z_]+)[^\]]*\]", stderr, re.MULTILINE)
     if found is None:
         return FlockstepError("E_CONTROL", stderr.strip() or "flockstep has ended without a word")

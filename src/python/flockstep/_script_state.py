@@ -150,7 +150,7 @@ class StateReader:
         self._notices.say(f"{label_of(place)} differs at each import, so {effect}")
 
     def _add_settings(self, state: ScriptState) -> None:
-        for name, value in changed_settings(also=self.initial.settings).items():
+        for name, value in changed_settings(self.initial.settings, self._notices.say).items():
             if decisive := SETTINGS[name].decisive(value):
                 state.digests[name] = Fingerprint().of(decisive)
             if value != self.initial.settings.get(name, UNSET):

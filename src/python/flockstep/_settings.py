@@ -9,6 +9,7 @@ from collections.abc import Callable, Container
 from typing import Any, NamedTuple
 
 from ._errors import ResumeWarning
+from ._user_code import file_of, is_library
 
 DECIMAL_FIELDS = ("prec", "rounding", "Emin", "Emax", "capitals", "clamp")
 PANDAS_OPTIONS = (
@@ -149,16 +150,25 @@ SETTINGS = {
 }
 
 
-def changed_settings(also: Container[str]) -> dict[str, object]:
-    """The settings that do not have their defaults, and those that `also` names."""
+def changed_settings(also: Container[str], say: Callable[[str], None]) -> dict[str, object]:
+    """The settings that do not have their defaults, and those that `also` names.
+
+    `say` gets a notice for each setting that the installed version of its library does not reveal.
+    """
     changed = {}
     for name, setting in SETTINGS.items():
         if (module := sys.modules.get(setting.module)) is not None:
-            # A module of the user, or another version of the library, may lack the setting.
-            with contextlib.suppress(AttributeError, KeyError):
+            try:
                 value = setting.read(module)
                 if name in also or value != setting.default(module):
                     changed[name] = value
+            except (AttributeError, KeyError):
+                # A module of the user's may have the name of a library, and has no such setting.
+                if is_library(file_of(setting.module) or ""):
+                    say(
+                        f"{name} cannot be read in this version of {setting.module}, so workers "
+                        "do not get the script's value; set it in the initializer"
+                    )
     return changed
 
 

@@ -76,12 +76,19 @@ def source_digests(modules: Iterable[str]) -> dict[str, str]:
 
 
 def drop_stale_bytecode(modules: Iterable[str]) -> None:
-    """Python compares only the size and whole seconds, so it can miss a quick edit."""
     for spec in filter(None, map(find, modules)):
         if spec.origin and spec.cached and spec.cached != spec.origin:
-            with contextlib.suppress(OSError):
-                if not is_made_after(spec.cached, spec.origin):
-                    os.unlink(spec.cached)
+            remove_if_stale(spec.cached, spec.origin)
+
+
+def remove_if_stale(bytecode: str, source: str) -> None:
+    """Deletes a .pyc file of the user's that may be older than its source.
+
+    Python compares only the size and whole seconds, so it can miss a quick edit.
+    """
+    with contextlib.suppress(OSError):
+        if not is_made_after(bytecode, source):
+            os.unlink(bytecode)
 
 
 def absolute(module: str, package: str | None) -> str:

@@ -58,7 +58,7 @@ class UsedFiles:
         self._is_incomplete |= watch.is_incomplete
         for path, file in watch.used_files().items():
             self._hold(path, file, {holder, *keepers.get(path, ())})
-        self._cautions.update(watch.directories.cautions)
+        self._cautions.update(watch.cautions)
 
     def _hold(self, path: str, file: UsedFile, holders: set[str]) -> None:
         if file.role in ("written", "filled"):
@@ -92,7 +92,7 @@ class UsedFiles:
         fields = self._fields_of(files)
         if watch.is_incomplete or self._is_incomplete:
             fields["unwatched"] = True
-        cautions = {**self._cautions, **watch.directories.cautions}
+        cautions = {**self._cautions, **watch.cautions}
         if not FileWatch.has_declarations and (libraries := unobserved_libraries()):
             cautions["library"] = " and ".join(libraries)
         return {**fields, "cautions": list(cautions.items())} if cautions else fields

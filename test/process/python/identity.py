@@ -1,12 +1,18 @@
 """Which calls are the same in another process, and which edits give them another version."""
+import ctypes
 import enum
 import json
 import os
+import sys
 import types
 import unittest
+from unittest import mock
 
 import flockstep
+from flockstep._file_watch import FileWatch
 from flockstep._fingerprint import Fingerprint
+from flockstep._settings import changed_settings
+from flockstep._store import Store
 from support import lines, python, until, write
 
 SCRIPT = """
@@ -121,6 +127,24 @@ class Identity(unittest.TestCase):
         for make in (module, kind, enumeration):
             first, same, other = (Fingerprint().of(make(rate)) for rate in (1, 1, 2))
             self.assertEqual((first == same, first == other), (True, False))
+
+    def test_a_setting_that_an_installed_library_no_longer_has_is_named(self):
+        for folder, count in (("/venv/site-packages", 1), ("/project", 0)):
+            module, said = types.ModuleType("mpmath"), []
+            module.__file__ = f"{folder}/mpmath.py"
+            with mock.patch.dict(sys.modules, mpmath=module):
+                changed_settings((), said.append)
+            self.assertEqual(["precision of mpmath cannot" in it for it in said], [True] * count)
+
+    def test_a_failure_to_observe_a_file_is_reported_and_a_bad_path_is_not(self):
+        with FileWatch(Store(os.path.abspath("out"))) as watch:
+            ctypes.CDLL(None)
+            os.path.exists("a\0b.txt")
+            self.assertEqual(watch.cautions, {})
+            with mock.patch.object(watch, "_add", side_effect=TypeError("a bug")):
+                write("made.txt", "text")
+        self.assertEqual(watch.cautions, {"failure": "TypeError: a bug"})
+        self.assertEqual(lines("made.txt"), ["text"])
 
     def test_an_interrupted_rerun_goes_on_and_another_directory_is_a_change(self):
         output = os.path.abspath("out")
