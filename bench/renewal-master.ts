@@ -8,7 +8,7 @@
  */
 import { join } from 'node:path';
 import { openHost, runMaster } from '../src/index.ts';
-import { RealIdentity, syntheticIdentity } from '../src/host/fs/mount/identity.ts';
+import { syntheticIdentity } from '../test/support/synthetic-client.ts';
 import type { LockDescriptor, LockPort } from '../src/base/ports/locks.ts';
 import { overriding } from '../test/support/overriding.ts';
 
@@ -63,7 +63,7 @@ const options = {
 const dir = join(root, 'job');
 const host = { dir, output: join(root, 'out'), input: join(root, 'in'), create: true };
 const ports = await openHost(host, options);
-const identity = syntheticIdentity(new RealIdentity(dir), `client-${rank}`);
+const identity = syntheticIdentity(dir, `client-${rank}`);
 const { exitCode, error } = await runMaster(
   options,
   { ...ports, identity, locks: breakable(ports.locks) },

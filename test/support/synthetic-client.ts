@@ -1,14 +1,21 @@
 import { openHost, runMaster } from 'flockstep';
-import { RealIdentity, syntheticIdentity } from '../../src/host/fs/mount/identity.ts';
+import { RealIdentity } from '../../src/host/fs/mount/identity.ts';
 import type { MasterOutcome } from '../../src/protocol/members/events.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../src/protocol/master/options.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
+import type { IdentityPort } from '../../src/base/ports/identity.ts';
 
 export interface Places {
   readonly dir: string;
   readonly output: string;
   readonly input: string;
 }
+
+/** Makes this process appear as another client of `dir`, which every record marks as synthetic. */
+export const syntheticIdentity = (dir: string, client: string): IdentityPort => {
+  const real = new RealIdentity(dir);
+  return { observe: () => ({ ...real.observe(), client, synthetic: true }) };
+};
 
 /** Runs a master on real files under the identity `client`, so that masters of one host prove the lock. */
 export const runAsClient = async (
@@ -47,7 +54,7 @@ export const runAsClient = async (
     log: silentLog,
   };
   const ports = await openHost(host, options);
-  const identity = syntheticIdentity(new RealIdentity(dir), client);
+  const identity = syntheticIdentity(dir, client);
   const never = new AbortController().signal;
   return runMaster(
     options,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import { deviceText, RealIdentity, syntheticIdentity } from '../../src/host/fs/mount/identity.ts';
+import { deviceText, RealIdentity } from '../../src/host/fs/mount/identity.ts';
 import {
   deepestMount,
   isDistributed,
@@ -110,14 +110,6 @@ describe('client identity', () => {
       () => new RealIdentity(`${root}/absent`).observe(),
       failsWith('E_STORE', /absent.*ENOENT/),
     );
-  });
-
-  it('can be injected, and then says so', (test) => {
-    const real = new RealIdentity(temporaryDirectory(test));
-    const injected = syntheticIdentity(real, 'host-7').observe();
-    assert.deepEqual(injected, { ...real.observe(), client: 'host-7', synthetic: true });
-    for (const name of ['', 'x'.repeat(256), 'a\0b'])
-      assert.throws(() => syntheticIdentity(real, name), failsWith('E_INVARIANT', /255/));
   });
 
   it('writes device numbers as the kernel does', () => {

@@ -36,6 +36,7 @@ import {
 import { inPlace, freshName, roundTrip, ROUND_DEADLINE_MS, toText } from './carriers.ts';
 import type { LocalOperation } from '../../base/ports/identity.ts';
 import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { sizeText } from '../../base/strings/words.ts';
 
 export interface LocalContext extends ProbeContext {
   /** The directory under examination. */
@@ -98,7 +99,7 @@ const INODES_LOW = 10_000;
 const size = (bytes: number): string =>
   bytes < 1024 * BYTES_PER_MEBIBYTE
     ? `${Math.round(bytes / BYTES_PER_MEBIBYTE)} MiB`
-    : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
+    : sizeText(bytes);
 
 export const spaceReading = (facts: SpaceFacts): Measured => {
   const { bytesFree, bytesTotal, inodesFree, inodesTotal } = facts;

@@ -7,10 +7,20 @@
  */
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
 import type { Socket } from 'node:net';
-import { NO_DEBUGGER } from './no-debugger.ts';
 import { forEachLine } from '../../base/strings/lines.ts';
 import { exactEnvironment, spawnable } from './raw-bytes.ts';
 import { unlessFailing } from '../../base/records/expected-failures.ts';
+
+/**
+ * The option that flockstep passes to every Node process that it starts.
+ *
+ * On SIGUSR1 Node opens a debugger on a loopback port, through which every user of the host can run
+ * code. A signal listener prevents that only once the program's first line has run, and Node resets
+ * an inherited signal mask before it installs its handler. With this option the debugger cannot
+ * open at all, because Linux refuses to bind a TCP socket to a multicast address. Unlike
+ * `--disable-sigusr1`, the option exists in Node 20 and does not leave the signal blocked.
+ */
+const NO_DEBUGGER = '--inspect-port=[ff02::1]:0';
 
 export interface ChildOptions extends Pick<SpawnOptions, 'cwd' | 'detached' | 'env' | 'stdio'> {
   /** How many characters of standard error `stderrTail` keeps. Default: the stream is not read. */

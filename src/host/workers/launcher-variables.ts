@@ -57,7 +57,10 @@ const outsideStep = (environment: Environment): Environment => {
   const isShell = environment['SLURM_PTY_PORT'] !== undefined;
   return {
     ...kept,
-    ...{ SLURM_PROCID: '0', SLURM_LOCALID: '0', SLURM_NODEID: '0', SLURM_GTIDS: '0' },
+    SLURM_PROCID: '0',
+    SLURM_LOCALID: '0',
+    SLURM_NODEID: '0',
+    SLURM_GTIDS: '0',
     ...(isShell ? {} : { SLURM_NTASKS: '1', SLURM_NPROCS: '1' }),
   };
 };

@@ -17,7 +17,12 @@ export type EnvironmentChanges = Readonly<Record<string, string | null>>;
 const END = '__flockstep_end=1';
 /** These describe the setup's own shell. FLOCKSTEP_HOST marks its processes. */
 const NOT_PASSED: ReadonlySet<string> = new Set([
-  ...['_', 'PWD', 'OLDPWD', 'SHLVL', 'SHELLOPTS', 'BASHOPTS'],
+  '_',
+  'PWD',
+  'OLDPWD',
+  'SHLVL',
+  'SHELLOPTS',
+  'BASHOPTS',
   'FLOCKSTEP_HOST',
 ]);
 

@@ -73,15 +73,3 @@ export class RealIdentity implements IdentityPort {
     };
   }
 }
-
-/**
- * For tests only. Makes the process appear as another client, which every record marks as
- * synthetic.
- */
-export const syntheticIdentity = (real: IdentityPort, name: string): IdentityPort => {
-  invariant(
-    name.length > 0 && name.length <= CLIENT_CHARACTERS_MAX && !name.includes('\0'),
-    'a client identity is 1 to 255 characters without NUL',
-  );
-  return { observe: () => ({ ...real.observe(), client: name, synthetic: true }) };
-};

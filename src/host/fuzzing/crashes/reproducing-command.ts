@@ -15,9 +15,20 @@ import { sanitizerVariables } from './sanitizer-options.ts';
  * recorded changes what uninitialised memory holds.
  */
 const LEFT_OUT = [
-  ...['symbolize', 'log_path', 'color', 'print_summary', 'print_suppressions'],
-  ...['stack_trace_format', 'symbolize_vs_style', 'strip_path_prefix'],
-  ...['abort_on_error', 'exitcode', 'exit_code', 'handle_segv', 'handle_sigbus', 'handle_sigfpe'],
+  'symbolize',
+  'log_path',
+  'color',
+  'print_summary',
+  'print_suppressions',
+  'stack_trace_format',
+  'symbolize_vs_style',
+  'strip_path_prefix',
+  'abort_on_error',
+  'exitcode',
+  'exit_code',
+  'handle_segv',
+  'handle_sigbus',
+  'handle_sigfpe',
 ];
 const LEFT_OUT_OPTION = new RegExp(
   String.raw`(?<=^|[\s,:])(?:${LEFT_OUT.join('|')})=(?:"[^"]*"|'[^']*'|[^\s,:]*)[\s,:]*`,
