@@ -3,9 +3,13 @@
  * after a programming error, which would turn a bug into a wrong result. test/tidy/catches.test.ts
  * refuses a `catch` that does not look at its error.
  */
-import { isProgrammingError } from './errors.ts';
+import { isFlockstepError, isProgrammingError, type FlockstepError } from './errors.ts';
 
 export { isProgrammingError };
+
+/** Whether flockstep has thrown the error for a cause outside its own code, such as a damaged record. */
+export const isExpectedFailure = (error: unknown): error is FlockstepError =>
+  isFlockstepError(error) && !isProgrammingError(error);
 
 /** Throws a programming error again, and ignores any other: `await unlink(path).catch(ignoreFailure)`. */
 export const ignoreFailure = (error: unknown): void => {

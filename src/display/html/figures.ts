@@ -181,7 +181,15 @@ const SLOWEST = 10;
 const [SECOND, MINUTE, HOUR] = [1000, 60_000, 3_600_000];
 /** Round durations for the boundaries of the histogram. */
 const STEPS = [
-  ...[1, 2, 5, 10, 20, 50, 100, 200, 500],
+  1,
+  2,
+  5,
+  10,
+  20,
+  50,
+  100,
+  200,
+  500,
   ...[1, 2, 5, 10, 20].map((seconds) => seconds * SECOND),
   ...[1, 2, 5, 10, 20].map((minutes) => minutes * MINUTE),
   ...[1, 2, 5, 10, 24, 48, 120, 240].map((hours) => hours * HOUR),

@@ -10,6 +10,7 @@ import { constants, copyFileSync, existsSync, linkSync, mkdirSync } from 'node:f
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { storeError } from '../../base/records/errors.ts';
+import { handledElsewhere, ignoreFailure } from '../../base/records/expected-failures.ts';
 import { shellWords } from '../../base/strings/words.ts';
 import type {
   Assignment,
@@ -159,7 +160,8 @@ export class EndedItems implements AttemptListener {
     const path = keepForPrinting(output, (target) => {
       try {
         linkSync(staged, target);
-      } catch {
+      } catch (error) {
+        ignoreFailure(error);
         copyFileSync(staged, target, constants.COPYFILE_FICLONE);
       }
     });
@@ -169,7 +171,7 @@ export class EndedItems implements AttemptListener {
   /** Call this when the master has ended. Reports `complete` unless a stored result may be unreported. */
   async end(): Promise<void> {
     // A failure of `begin` has ended the master, which reports it.
-    await this.beginning.catch(() => undefined);
+    await this.beginning.catch(handledElsewhere);
     this.reportComplete();
   }
 

@@ -9,6 +9,7 @@ import type { LogRecord } from '../../base/records/generated/log-record.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { layout } from '../../base/records/layout.ts';
 import { LogWriter } from '../../host/workers/log-writer.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** Below the limit of one record. */
 const PART_BYTES = 48 * 1024;
@@ -68,6 +69,6 @@ export const failureLog = (dir: string): AttemptListener & { close(): Promise<vo
       for (const record of recordsOf(assignment, result)) writer.append(record);
     },
     settled: () => {},
-    close: async () => writer?.close().catch(() => undefined),
+    close: async () => writer?.close().catch(ignoreFailure),
   };
 };

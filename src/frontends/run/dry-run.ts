@@ -25,6 +25,7 @@ import { tidy } from '../../base/strings/paths.ts';
 import { programFiles } from '../../host/workers/command/programs.ts';
 import { declaredPathsOf } from '../../base/template/declared-paths.ts';
 import { NOT_RUN } from '../../base/ports/store.ts';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 
 /** How many commands are listed, and how many done and failed items. `--verbose` lists all. */
 const SHOWN = 10;
@@ -100,12 +101,9 @@ const summaryLines = ({ items, first, job }: RunPreview, notices: readonly strin
 
 /** A dry run only reads, so it accepts directories that masters refuse, such as a symbolic link. */
 const warnOfDirectory = (path: string): void => {
-  try {
-    const problem = problemOf(path, lstatSync(path));
-    if (problem !== null) printWarning(`a run would be refused: ${path} ${problem}`);
-  } catch {
-    // A run makes the directory.
-  }
+  // A run makes a directory that is absent.
+  const problem = unlessFailing(() => problemOf(path, lstatSync(path)));
+  if (problem !== null) printWarning(`a run would be refused: ${path} ${problem}`);
 };
 
 const recordOf = (

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { isDirectoryAt, removeEmptyDirectory } from '../../host/fs/durable.ts';
 import { callsFor } from '../../host/fs/file-calls.ts';
 import { listNames } from '../../host/fs/read.ts';
-import { isFlockstepError } from '../../base/records/errors.ts';
+import { ignoreFailure, isExpectedFailure } from '../../base/records/expected-failures.ts';
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 
 /** A master of another run that needs one of them makes it again (protocol/commit/stage.ts). */
@@ -13,10 +13,10 @@ export const removeEmptyStages = async (output: string): Promise<void> => {
     if (!isDirectoryAt(root)) return;
     const names = listNames(root) ?? [];
     const { rmdir } = callsFor(root);
-    await Promise.allSettled(names.map((name) => rmdir(join(root, name))));
+    await Promise.all(names.map((name) => rmdir(join(root, name)).catch(ignoreFailure)));
     removeEmptyDirectory(root);
   } catch (error) {
     // An empty directory is no reason to fail a job whose work is done.
-    if (!isFlockstepError(error)) throw error;
+    if (!isExpectedFailure(error)) throw error;
   }
 };

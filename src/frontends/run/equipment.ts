@@ -7,6 +7,7 @@ import { FlockstepError } from '../../base/records/errors.ts';
 import type { MasterOptions } from '../../protocol/master/options.ts';
 import { commandsOn, isFraction } from '../../base/records/items/device-shares.ts';
 import { timeText } from '../../base/strings/error-text.ts';
+import { sizeText } from '../../base/strings/words.ts';
 import { devicesHere, type Devices } from '../../host/workers/devices.ts';
 import { allowedProcessors, tasksetHere, type PinOptions } from '../../host/workers/pinning.ts';
 import { WORKERS_MAX, type FlagValues } from '../../library/options/flags.ts';
@@ -19,8 +20,6 @@ import { memoryHere } from '../../jobs/site/memory.ts';
 import { tasksHere } from '../../jobs/site/processors.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { isResident } from '../../base/template/resident.ts';
-
-const gibibytes = (bytes: number): string => `${(bytes / 2 ** 30).toFixed(1)} GiB`;
 
 const refuse = (message: string): never => {
   throw new FlockstepError('E_RESOURCES', message);
@@ -52,8 +51,8 @@ export const workersThatFit = (
   const among = (masters: number): string => (masters === 1 ? '' : ` for ${masters} masters`);
   if (memory !== undefined) {
     const cause =
-      `each needs ${gibibytes(memory)} of memory, ` +
-      `and ${gibibytes(capacity.memory)} are available here${among(capacity.masters)}`;
+      `each needs ${sizeText(memory)} of memory, ` +
+      `and ${sizeText(capacity.memory)} are available here${among(capacity.masters)}`;
     const count = Math.floor(capacity.memory / memory / capacity.masters);
     if (count === 0) refuse(`no command can run: ${cause}`);
     lower(count, cause);

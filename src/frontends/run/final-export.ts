@@ -8,13 +8,8 @@ import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { ResultRecords } from '../../jobs/reader/results/records.ts';
 import { readListing } from '../../jobs/reader/results/results.ts';
 import type { Settings } from '../../library/options/settings.ts';
-import {
-  ERRORS,
-  isFlockstepError,
-  refuseUsage,
-  storeError,
-  wrapFileError,
-} from '../../base/records/errors.ts';
+import { ERRORS, refuseUsage, storeError, wrapFileError } from '../../base/records/errors.ts';
+import { isExpectedFailure } from '../../base/records/expected-failures.ts';
 import { outputLayout, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import { openItemsOfExport } from '../../jobs/reader/export/rivals.ts';
 import { exportResults } from './export.ts';
@@ -96,7 +91,7 @@ export const exportAtEnd = async (
     return failure(`${typed} lacks results that could not be exported`);
   } catch (thrown) {
     const error = wrapFileError(thrown);
-    if (!isFlockstepError(error)) throw error;
+    if (!isExpectedFailure(error)) throw error;
     return failure(error.message);
   }
 };

@@ -17,6 +17,7 @@ import { layout } from '../../base/records/layout.ts';
 import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
 import { LogWriter } from '../../host/workers/log-writer.ts';
 import type { Settings } from '../../library/options/settings.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 const NOTES_MAX = 1_000;
 const TEXT_CHARACTERS_MAX = 1_000;
@@ -75,7 +76,7 @@ export class Notes {
     this.epoch = epoch;
     const { dir, watch, master } = this.settings;
     const path = join(dir, layout.notes(this.epoch, this.incarnation));
-    this.writer?.close().catch(() => undefined);
+    this.writer?.close().catch(ignoreFailure);
     this.count = 0;
     // Write errors are ignored: the master meets the same error in its other files.
     this.writer = new LogWriter(path, () => undefined);
@@ -93,6 +94,6 @@ export class Notes {
   async end({ error }: MasterOutcome): Promise<void> {
     if (this.writer === null) return;
     this.add('ended', error?.message ?? NOTHING_LEFT, { code: error?.code ?? '' });
-    await Promise.race([this.writer.close().catch(() => undefined), sleep(CLOSE_MS)]);
+    await Promise.race([this.writer.close().catch(ignoreFailure), sleep(CLOSE_MS)]);
   }
 }

@@ -10,6 +10,7 @@ import { createReadStream, writeFileSync } from 'node:fs';
 import { unlink } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { FlockstepError, storeError, refuseUsage } from '../../base/records/errors.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { RealDirectory } from '../../host/fs/directory.ts';
 import { LockProcess } from '../../host/fs/locks/lock-process.ts';
 import { plural, printable, shellWords } from '../../base/strings/words.ts';
@@ -207,7 +208,7 @@ export class Outputs {
       if (ended.stdout.bytes + ended.stderr.bytes > 0)
         await this.context.terminal.lend(() => this.print(ended));
       for (const { file } of [ended.stdout, ended.stderr])
-        if (file?.isOwn === true) await unlink(file.path).catch(() => undefined);
+        if (file?.isOwn === true) await unlink(file.path).catch(ignoreFailure);
       this.waitingBytes -= ended.stdout.base64.length + ended.stderr.base64.length;
     });
   }

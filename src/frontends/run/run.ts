@@ -260,6 +260,16 @@ const concludeOne = async (
   return conclude(settings, { ...report, ...failure }, { part, monitoring: run.monitoring });
 };
 
+/** Starts the batch jobs of the steps that wait for this job. Resolves to the messages for the user. */
+const handOver = async (
+  { dir, master }: Settings,
+  flags: FlagValues,
+  { error }: MasterOutcome,
+): Promise<string[]> => {
+  if (error === null) return handOverToLaterSteps(dir, master.memberTtlMs);
+  return flags.allocation === undefined ? handOverToLaterSteps(dir) : [];
+};
+
 const runOne = async (
   settings: Settings,
   { outputs: requested, flags, onJoined }: RequestedOutput,
@@ -323,12 +333,11 @@ const runOne = async (
   figures?.end(outcome.summary?.campaign);
   await notes.end(outcome);
   // An export may take long, and `wait` soon gives up on a step that has no batch job.
-  const handsOver = flags.allocation === undefined || outcome.error === null;
-  const ttlMs = outcome.error === null ? settings.master.memberTtlMs : undefined;
-  const handedOver = handsOver ? await handOverToLaterSteps(settings.dir, ttlMs) : [];
-  await endedItems?.end();
-  await outputs?.end(outcome.exitCode);
-  progress.finish();
+  const handedOver = await handOver(settings, flags, outcome).finally(async () => {
+    await endedItems?.end();
+    await outputs?.end(outcome.exitCode);
+    progress.finish();
+  });
   for (const message of handedOver) await printMessage(message);
   return concludeOne(settings, outcome, { startedMs, monitoring, hooks });
 };

@@ -6,6 +6,7 @@ import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { followLink, readStep } from '../reader/step-record.ts';
 import { olderRuns } from '../../host/process/start-marks.ts';
 import { FlockstepError } from '../../base/records/errors.ts';
+import { onFailure } from '../../base/records/expected-failures.ts';
 
 const reads = async (dir: string, earlier: string): Promise<boolean> => {
   const later = openCoordinationForReading(dir);
@@ -23,7 +24,7 @@ export const checkUnread = async (directory: RealDirectory): Promise<void> => {
   let [reader] = submitted;
   for (const { dir } of olderRuns())
     // A run that has only just begun has no records yet.
-    if (await reads(dir, realpathSync(directory.root)).catch(() => false)) reader = dir;
+    if (await reads(dir, realpathSync(directory.root)).catch(onFailure(false))) reader = dir;
   if (reader !== undefined)
     throw new FlockstepError(
       'E_IN_USE',

@@ -27,7 +27,8 @@ import { readFreedLines } from '../reader/store/freed.ts';
 import { endRemoval, IN_BIN } from '../reader/store/removal-fence.ts';
 import { noteItem } from '../../base/ports/reading-progress.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
-import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import { isExpectedFailure } from '../../base/records/expected-failures.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import {
   appendRequest,
@@ -131,7 +132,7 @@ export class Removal {
       this.checkBin();
     } finally {
       await endRemoval(output, clock, this.name).catch((error: unknown) => {
-        if (!isFlockstepError(error)) throw error;
+        if (!isExpectedFailure(error)) throw error;
         this.budget.noteFailure(output.hostPath(this.bin), error);
       });
     }
@@ -180,7 +181,7 @@ export class Removal {
       await output.move(path, target);
       return true;
     } catch (error) {
-      if (!isFlockstepError(error) || error.code === 'E_NO_SPACE') throw error;
+      if (!isExpectedFailure(error) || error.code === 'E_NO_SPACE') throw error;
       this.budget.noteFailure(output.hostPath(path), error);
       return false;
     }

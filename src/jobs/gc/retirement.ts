@@ -20,6 +20,7 @@ import { isRetirement, retirementAfter, type ViewBody } from '../../protocol/mem
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { layout } from '../../base/records/layout.ts';
 import { plural } from '../../base/strings/words.ts';
 import { appendRequest, type Entry } from '../../protocol/steering/log.ts';
@@ -101,6 +102,7 @@ export const planFence = (plan: Plan, found: Survey, isForced: boolean): ViewBod
       throw isFlockstepError(error) && error.code === 'E_UNANSWERED' ? overtaken : error;
     });
     const revoked = await revoke(found, leases).catch(async (error: unknown) => {
+      ignoreFailure(error);
       throw (await latestView(plan.ports))?.epoch === epoch ? error : overtaken;
     });
     if (revoked.size < leases.length) throw overtaken;

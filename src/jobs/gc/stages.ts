@@ -16,7 +16,7 @@ import { hasEnded } from '../../protocol/members/rules/register.ts';
 import { revokeLeases } from '../../protocol/ledger/leases.ts';
 import type { TakenLease } from '../../protocol/ledger/rules/lease.ts';
 import { shardOf } from '../../protocol/ledger/rules/ledger.ts';
-import { isFlockstepError } from '../../base/records/errors.ts';
+import { isExpectedFailure } from '../../base/records/expected-failures.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
   isOutFolder,
@@ -87,7 +87,7 @@ const planLeased = (plan: Plan, found: Survey, stages: readonly LeasedStage[]): 
     try {
       revoked = await revoke(found, stages);
     } catch (error) {
-      if (!isFlockstepError(error) || error.code === 'E_INVARIANT') throw error;
+      if (!isExpectedFailure(error)) throw error;
       if (error.code === 'E_NO_SPACE') revoked = await ofEndedHolders(found, stages);
       if (revoked.size === stages.length) return;
       const path = ports.directory.hostPath(layout.ledger(found.job?.view.epoch ?? ''));

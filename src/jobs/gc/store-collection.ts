@@ -7,12 +7,8 @@ import { JobReader } from '../reader/open.ts';
 import { readListing } from '../reader/results/results.ts';
 import { endRemoval } from '../reader/store/removal-fence.ts';
 import { retiredBytes } from '../reader/store/retired.ts';
-import {
-  FlockstepError,
-  isFlockstepError,
-  refuseUsage,
-  wrapFileError,
-} from '../../base/records/errors.ts';
+import { FlockstepError, refuseUsage, wrapFileError } from '../../base/records/errors.ts';
+import { isExpectedFailure } from '../../base/records/expected-failures.ts';
 import type { Collection } from '../../base/records/generated/collection.ts';
 import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX, VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
@@ -63,8 +59,7 @@ export class StoreCollection {
       (consequence: string) =>
       (thrown: unknown): void => {
         const error = wrapFileError(thrown);
-        if (!isFlockstepError(error) || ['E_NO_SPACE', 'E_INVARIANT'].includes(error.code))
-          throw error;
+        if (!isExpectedFailure(error) || error.code === 'E_NO_SPACE') throw error;
         warn(`${consequence}: ${error.message}`);
       };
     if (replaced || files) await this.free(found, budget);

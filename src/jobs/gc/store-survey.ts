@@ -235,8 +235,8 @@ export class StoreSurvey {
   private mayBeInput(name: string): boolean {
     if (this.epoch === undefined)
       return !this.named.files.has(name) && !this.named.replaced.has(name);
-    // Only such an item matches a name that no input can have.
-    return name.length === 64 && shardWith(this.states, name)?.items.isNamed(name, '\0') === true;
+    // The key of an adopted item is the SHA-256 of its content. Shorter names are those of pickles.
+    return name.length === 64 && shardWith(this.states, name)?.items.mayBeAdopted(name) === true;
   }
 
   private sortContent(path: string, status: Stats): void {

@@ -9,6 +9,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 export const REMEDY_FOR_CUT =
   'run the step that printed it again with --rerun changed and a higher --max-output, or let it write into {out}';
@@ -50,8 +51,9 @@ const makePlaceholder = (parent: string): string | null => {
     const recordsReads = statSync(path).atimeMs !== 0;
     markUnread(path);
     if (recordsReads) return directory;
-  } catch {
+  } catch (error) {
     // The caller tries another place, or refuses the item.
+    ignoreFailure(error);
   }
   if (directory !== null) remove(directory);
   return null;

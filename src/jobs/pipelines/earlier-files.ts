@@ -18,6 +18,7 @@ import { outputLayout } from '../../base/records/output-layout.ts';
 import { stagedOf, type Result } from '../../base/records/result.ts';
 import type { LinkTargets } from './output.ts';
 import type { EarlierJob } from './step.ts';
+import { onFailure } from '../../base/records/expected-failures.ts';
 
 /** A file of a result that ended so long ago is visible on every host, unless it is gone. */
 const SETTLED_MS = 600_000;
@@ -50,7 +51,9 @@ export const askForFreed = async (
 
 /** Null unless the stored file is intact and of at most `maxBytes`. `faultOfFile` then tells why. */
 export const readStored = async (path: string, maxBytes: number): Promise<Buffer | null> => {
-  const bytes = await readWholeFile(path, maxBytes, await callsForInput(path)).catch(() => null);
+  const bytes = await readWholeFile(path, maxBytes, await callsForInput(path)).catch(
+    onFailure(null),
+  );
   if (bytes === null || contentDigest(bytes) !== basename(path)) return null;
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 };

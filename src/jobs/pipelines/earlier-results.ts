@@ -13,6 +13,7 @@ import { LedgerFollower } from '../../protocol/ledger/follower.ts';
 import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
 import type { EndedItem, ItemChange } from '../../protocol/ledger/shard/follower.ts';
 import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import type { MadePath, Parameters } from '../../base/records/items/item.ts';
 import { placeOf } from '../../base/records/items/values.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
@@ -128,6 +129,7 @@ export class EarlierResults {
     try {
       await this.pollJob(signal);
     } catch (error) {
+      ignoreFailure(error);
       const gone = isFlockstepError(error) ? error.details.job : undefined;
       if (gone === 'replaced') throw goneError(name, 'was replaced by another job');
       throw gone === 'removed' || !isCoordination(directory.root) ? goneError(name) : error;

@@ -8,6 +8,7 @@ import { secondsOf } from '../../host/fs/user-files.ts';
 import { checked, ignoreRefusal } from '../reader/export/tree.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { onFailure } from '../../base/records/expected-failures.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 
 const CREATE_FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
@@ -41,7 +42,7 @@ export class InputTree {
         await this.make(dirname(path));
         return this.make(path, false);
       }
-      const found = await this.calls.lstat(bytesOfText(path)).catch(() => null);
+      const found = await this.calls.lstat(bytesOfText(path)).catch(onFailure(null));
       if (found?.isDirectory() !== true) throw storeError('make', path, error);
     }
   }

@@ -6,6 +6,7 @@ import { readWholeFile } from '../../host/fs/read.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { layout } from '../../base/records/layout.ts';
 import { linesOfTable } from '../../base/records/result.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 const LIST_BYTES_MAX = 2 ** 30;
 
@@ -46,9 +47,7 @@ export const readList = async <T>(
   for (const folder of [layout.inputs(epoch), dirname(path)].map((each) =>
     directory.hostPath(each),
   ))
-    await callsFor(folder)
-      .readdir(folder)
-      .catch(() => undefined);
+    await callsFor(folder).readdir(folder).catch(ignoreFailure);
   const bytes = await readWholeFile(directory.hostPath(path), LIST_BYTES_MAX);
   if (bytes === null || contentDigest(bytes) !== digest) return null;
   return (function* () {

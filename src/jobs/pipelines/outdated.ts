@@ -12,7 +12,7 @@ import type { JobReader } from '../reader/open.ts';
 import { mayBeStep, readStep, type Problem } from '../reader/step-record.ts';
 import { readItemStates } from '../reader/store/item-states.ts';
 import { editText } from '../../protocol/ledger/rules/finished.ts';
-import { isFlockstepError } from '../../base/records/errors.ts';
+import { isExpectedFailure } from '../../base/records/expected-failures.ts';
 import { doubtsTexts } from '../../base/records/items/doubts.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { plural, printable } from '../../base/strings/words.ts';
@@ -108,7 +108,7 @@ const outdatedIn = async (earlier: NamedJob, checksInputs: boolean): Promise<Not
 /** The results of a step can be read whatever has become of the jobs before it. */
 const orUnreadable = (notices: Promise<Notice[]>): Promise<Notice[]> =>
   notices.catch((error: unknown) => {
-    if (!isFlockstepError(error)) throw error;
+    if (!isExpectedFailure(error)) throw error;
     return [{ text: `an earlier step may be outdated, but cannot be read: ${error.message}` }];
   });
 

@@ -15,18 +15,15 @@ import {
   startedTogether,
   type MarkedRun,
 } from '../../host/process/start-marks.ts';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 
 const LOOK_AGAIN_MS = 250;
 const SILENT_MS = 2_000;
 
 /** The real path of the coordination directory, where it is or will be by default. */
-const coordinationOf = (output: string): string => {
-  try {
-    return realpathSync(placeOfJob(output).dir);
-  } catch {
-    return realPathOf(resolve(output, '.flockstep'));
-  }
-};
+const coordinationOf = (output: string): string =>
+  unlessFailing(() => realpathSync(placeOfJob(output).dir)) ??
+  realPathOf(resolve(output, '.flockstep'));
 
 const isStarting = async ({ pid, dir }: MarkedRun): Promise<boolean> => {
   if (!olderRuns().some((run) => run.pid === pid && run.dir === dir)) return false;

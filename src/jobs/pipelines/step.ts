@@ -23,6 +23,7 @@ import {
   isFlockstepError,
   refuseUsage,
 } from '../../base/records/errors.ts';
+import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
 import { cachedStatus, existsNow } from '../../host/fs/file-stamp.ts';
 import { listEntries } from '../../host/fs/listing.ts';
 import { isJobDirectory } from '../../host/inputs/files/job-places.ts';
@@ -174,7 +175,7 @@ const statusOfShared = (path: string): BigIntStats | null =>
 const mayBecomeJob = async (path: string): Promise<boolean> => {
   const status = statusOfShared(path);
   if (status?.isDirectory() !== true) return status === null;
-  const entries = await listEntries(path).catch(() => null);
+  const entries = await listEntries(path).catch(onFailure(null));
   return (
     entries?.every(({ bytes }) => bytes.toString().startsWith('.flockstep')) === true &&
     !holdsJob(path)
@@ -203,6 +204,7 @@ const openShared = async (
   try {
     accessSync(path, constants.R_OK);
   } catch (error) {
+    ignoreFailure(error);
     refuseUsage(`${option}: it cannot be read: ${errnoOf(error)}`);
   }
   const job = status.isDirectory() && holdsJob(given) ? earlierJobAt(given, given) : null;

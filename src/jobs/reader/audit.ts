@@ -62,6 +62,11 @@ export interface AuditSources {
   readonly output: Output | null;
 }
 
+interface ResultFinding extends Finding {
+  /** The record is not lost: any master writes it again, without running its item. */
+  readonly isUnfinished?: true;
+}
+
 export interface Audit {
   readonly epoch: string;
   readonly views: number;
@@ -80,7 +85,7 @@ export interface Audit {
   readonly kept?: KeptFiles;
   /** Null if the output directory was not checked. */
   readonly results: number | null;
-  readonly findings: readonly (Finding & { readonly root: 'dir' | 'output' })[];
+  readonly findings: readonly (ResultFinding & { readonly root: 'dir' | 'output' })[];
 }
 
 /** Returns the record, the reason why it is invalid, or null if it is absent. */
@@ -351,8 +356,8 @@ const resultsOf = (
   { epoch, retired }: { readonly epoch: string; readonly retired: ReadonlySet<string> },
   items: Items,
   kept: Iterable<string>,
-): { readonly count: number; readonly findings: readonly Finding[] } => {
-  const findings: Finding[] = [];
+): { readonly count: number; readonly findings: readonly ResultFinding[] } => {
+  const findings: ResultFinding[] = [];
   const visible = new Set<string>();
   const exists = existenceIn(output);
   const sizeOf: Expected['sizeOf'] = (sha256) => output.sizeOf?.(outputLayout.file(sha256));
@@ -381,14 +386,14 @@ const resultsOf = (
         findings.push({ path, text: 'is no result' });
         continue;
       }
-      const texts = resultTexts(
+      const found = resultFindings(
         output,
         path,
         { item, epoch, state: items.get(item), ...stored },
         retired,
       );
-      if (texts !== null) visible.add(item);
-      for (const text of texts ?? []) findings.push({ path, text });
+      if (found !== null) visible.add(item);
+      for (const finding of found ?? []) findings.push(finding);
     }
   for (const [item, state] of items) {
     pickles.noteItem(item, state);
@@ -419,23 +424,26 @@ interface Expected {
   readonly isFreed: (attempt: Attempt) => boolean;
 }
 
-/** Ends the finding about a record that any master writes again, without running its item. */
-export const UNFINISHED_RECORD = '; no master has finished writing it, and the next run does that';
-
 /** Null for the result of a retired job, which stays beside those of the next one. */
-const resultTexts = (
+const resultFindings = (
   output: Readable,
   path: string,
   known: Expected,
   retired: ReadonlySet<string>,
-): string[] | null => {
+): ResultFinding[] | null => {
   const result = openAt(output, path, RESULT, RESULT_BYTES_MAX);
   if (result === null) return [];
-  if (typeof result === 'string')
-    return [known.state?.phase === 'committing' ? `${result}${UNFINISHED_RECORD}` : result];
+  if (typeof result === 'string') {
+    if (known.state?.phase !== 'committing') return [{ path, text: result }];
+    const text = `${result}; no master has finished writing it, and the next run does that`;
+    return [{ path, text, isUnfinished: true }];
+  }
   if (result.epoch !== known.epoch)
-    return retired.has(result.epoch) ? null : [`is a result of epoch ${result.epoch}`];
-  return faultsOf(result, output.readFresh(path, RESULT_BYTES_MAX), known);
+    return retired.has(result.epoch)
+      ? null
+      : [{ path, text: `is a result of epoch ${result.epoch}` }];
+  const bytes = output.readFresh(path, RESULT_BYTES_MAX);
+  return faultsOf(result, bytes, known).map((text) => ({ path, text }));
 };
 
 const faultsOf = (result: Result, bytes: Uint8Array | null, known: Expected): string[] => {

@@ -7,6 +7,7 @@ import { accessSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { existsNow, freshStatus } from '../../host/fs/file-stamp.ts';
 import { errnoOf, FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 import { linkedFrom } from '../../host/fs/job-links.ts';
 import { layout } from '../../base/records/layout.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
@@ -46,21 +47,10 @@ export const hasResults = (output: string): boolean =>
   [outputLayout.results, outputLayout.failures].some((folder) => existsNow(join(output, folder)));
 
 /** The path itself if it leads nowhere. Whoever opens it then reports the cause. */
-const realPathOf = (path: string): string => {
-  try {
-    return realpathSync(path);
-  } catch {
-    return path;
-  }
-};
+const realPathOf = (path: string): string => unlessFailing(() => realpathSync(path)) ?? path;
 
-const isLink = (path: string): boolean => {
-  try {
-    return lstatSync(path).isSymbolicLink();
-  } catch {
-    return false;
-  }
-};
+const isLink = (path: string): boolean =>
+  unlessFailing(() => lstatSync(path))?.isSymbolicLink() === true;
 
 /** The absolute path, or the target if it is a symbolic link. Links above it keep their spelling. */
 export const followed = (typed: string): string => {
@@ -109,6 +99,7 @@ const deniedAt = (path: string): string | null => {
     try {
       accessSync(join(dir, layout.marker));
     } catch (error) {
+      ignoreFailure(error);
       if (errnoOf(error) === 'EACCES') return dir;
     }
   return null;
@@ -126,7 +117,8 @@ const examplesText = (): string => {
       .map(({ name }) => name)
       .filter((name) => isCoordination(join(name, WITHIN_OUTPUT)));
     return names.length === 0 ? '' : `, such as ${names.slice(0, JOBS_NAMED).join(' or ')}`;
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return '';
   }
 };

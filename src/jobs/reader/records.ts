@@ -1,6 +1,6 @@
 /** Reads a job's past views, proofs, aborts and commands for the HTML report. */
 import { statSync } from 'node:fs';
-import { isFlockstepError } from '../../base/records/errors.ts';
+import { isExpectedFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { evidenceName } from '../../protocol/proof/rules/evidence.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -17,13 +17,8 @@ import { auditEvidence } from '../../protocol/proof/evidence.ts';
 import { readRecordOnce } from '../../base/ports/record-reader.ts';
 
 /** Records have no timestamps, so this uses the file's, which is by the file system's clock. */
-const writtenAt = (directory: RealDirectory, path: string): number | null => {
-  try {
-    return Math.round(statSync(directory.hostPath(path)).mtimeMs);
-  } catch {
-    return null;
-  }
-};
+const writtenAt = (directory: RealDirectory, path: string): number | null =>
+  unlessFailing(() => Math.round(statSync(directory.hostPath(path)).mtimeMs));
 
 /** The readable records of one epoch in a folder, in numerical order. */
 const numbered = <T extends { digest: string; epoch: string }>(
@@ -51,7 +46,7 @@ const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] 
     });
   } catch (error) {
     // The evidence is missing or unreadable. Reporting that is the job of `verify`.
-    if (isFlockstepError(error)) return [];
+    if (isExpectedFailure(error)) return [];
     throw error;
   }
 };

@@ -8,18 +8,16 @@ import { COMMAND_LINE, type CommandLine } from '../../base/records/generated/com
 import { layout } from '../../base/records/layout.ts';
 import { highestNumber } from '../../base/records/segment.ts';
 import type { JobReader } from './open.ts';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 
 /** Linux allows 6 MiB of arguments, and quoting adds to them. */
 const BYTES_MAX = 64 * 2 ** 20;
 
 const readIn = (directory: RealDirectory, folder: string): CommandLine | null => {
-  try {
-    const bytes = readRegularFile(directory.hostPath(layout.commandLine(folder)), BYTES_MAX);
-    const opened = bytes === null ? null : openRecord(bytes, COMMAND_LINE);
-    return opened?.ok === true ? opened.value : null;
-  } catch {
-    return null;
-  }
+  const path = directory.hostPath(layout.commandLine(folder));
+  const bytes = unlessFailing(() => readRegularFile(path, BYTES_MAX));
+  const opened = bytes === null ? null : openRecord(bytes, COMMAND_LINE);
+  return opened?.ok === true ? opened.value : null;
 };
 
 /** `submission` is the number of the last one, or 0. */

@@ -14,6 +14,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from '../../../library/agent/agent.ts';
 import { AGENT_LINE_BYTES_MAX, type AgentMessage } from '../../../library/agent/messages.ts';
 import { FlockstepError, type ErrorCode } from '../../../base/records/errors.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { openHost } from '../../../library/api/host.ts';
 import { reportOf } from '../../../jobs/reader/report-record.ts';
@@ -69,7 +70,10 @@ class Output {
   send(message: AgentMessage): void {
     if (INFORMATIONAL.has(message.type) && this.stream.writableLength > EVENT_BACKLOG_BYTES_MAX)
       return;
-    printJson(message).catch(() => this.onFailure());
+    printJson(message).catch((error: unknown) => {
+      this.onFailure();
+      ignoreFailure(error);
+    });
   }
 
   flushed(): Promise<void> {
@@ -98,7 +102,7 @@ class Program {
     if (performance.now() - this.signalledAtMs < SIGNALLED_MS) return false;
     if (process.ppid !== this.parent) return true;
     const probe: AgentMessage = { type: 'stopping', why: 'the client is gone' };
-    await Promise.race([printJson(probe).catch(() => undefined), sleep(DYING_MS)]);
+    await Promise.race([printJson(probe).catch(ignoreFailure), sleep(DYING_MS)]);
     return DATA.stdout.isClosed;
   }
 }
@@ -130,16 +134,16 @@ const openAndRun = (
   log: typeof silentLog,
   flags: Parsed['values'],
 ): ConstructorParameters<typeof Agent>[0]['run'] => {
-  const hasMetrics = flags.metrics !== undefined;
+  const metrics = new MetricsAndNotify(flags, settings, (line) => void printMessage(line));
+  const figures =
+    flags.metrics === undefined
+      ? null
+      : new FiguresPublisher(settings.master.workers, (told) => metrics.onMessage(told));
   return async (pool, control) => {
     const notes = new Notes(settings);
     const host = hostOptions(settings, notes.wrap(log));
     const ports = await openHost(host, settings.master, pool);
     const attempts = failureLog(settings.dir);
-    const metrics = new MetricsAndNotify(flags, settings, (line) => void printMessage(line));
-    const figures = hasMetrics
-      ? new FiguresPublisher(settings.master.workers, (told) => metrics.onMessage(told))
-      : null;
     const outcome = await runMaster(settings.master, notes.follow(ports), {
       ...control,
       attempts,

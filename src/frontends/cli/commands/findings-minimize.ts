@@ -18,6 +18,7 @@ import {
   messageOf,
   storeError,
 } from '../../../base/records/errors.ts';
+import { isProgrammingError } from '../../../base/records/expected-failures.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { stateOf, type ListedBug } from '../../../display/text/findings.ts';
 import { withScratch } from '../../../host/fuzzing/coverage/scratch.ts';
@@ -80,7 +81,7 @@ const minimizeOne = async (
     return { outcome: 'impossible', bytesBefore, reason: 'its input is missing' };
   const starts = await Promise.all(paths.map((path) => readFile(path).catch(failed('read', path))));
   const result = await minimize(bug, starts, options).catch((error: unknown) => {
-    if (isFlockstepError(error) || error instanceof TypeError) throw error;
+    if (isFlockstepError(error) || isProgrammingError(error)) throw error;
     throw new FlockstepError('E_BUILD', `--minimize: ${messageOf(error)}`);
   });
   if (result.outcome === 'impossible') return { ...result, bytesBefore };

@@ -5,7 +5,12 @@ import { bugsOf, reportPathOf, type Bug } from '../../../jobs/reader/exploration
 import { placeOfResults, type ResultsPlace } from '../../../jobs/reader/locate.ts';
 import { reproducerOf } from '../../../jobs/reader/exploration/minimized.ts';
 import { buildBeside, missingPathsOf } from '../../../jobs/reader/exploration/moved-build.ts';
-import { errnoOf, isFlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import { errnoOf, refuseUsage } from '../../../base/records/errors.ts';
+import {
+  ignoreFailure,
+  isExpectedFailure,
+  unlessFailing,
+} from '../../../base/records/expected-failures.ts';
 import { splitType } from '../../../base/records/exploration/bugs.ts';
 import { NO_TOTALS } from '../../../base/records/exploration/entry.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
@@ -40,7 +45,7 @@ const holdsJob = (path: string): boolean => {
     placeOfResults(path, {});
     return true;
   } catch (error) {
-    if (!isFlockstepError(error)) throw error;
+    if (!isExpectedFailure(error)) throw error;
     return false;
   }
 };
@@ -65,11 +70,10 @@ const hintFor = (bug: Bug, output: string, build: CoverageBuild | null): string 
   if (build === null || stateOf(bug) !== 'open') return undefined;
   const { traits } = invocationOf(build, bug.smallest.isOfSanitizerBuild);
   const report = reportPathOf(bug);
-  try {
-    return hintOf(bug, report === null ? '' : readFileSync(join(output, report), 'utf8'), traits);
-  } catch {
-    return undefined; // The details of the bug say that its report cannot be read.
-  }
+  const text =
+    report === null ? '' : unlessFailing(() => readFileSync(join(output, report), 'utf8'));
+  // The details of the bug say if its report cannot be read.
+  return text === null ? undefined : hintOf(bug, text, traits);
 };
 
 const listed = (bug: Bug, output: string, build: CoverageBuild | null): ListedBug => {
@@ -79,16 +83,14 @@ const listed = (bug: Bug, output: string, build: CoverageBuild | null): ListedBu
   const own = build && withFormerVariables(build, smallest.variables);
   const hint = hintFor(bug, output, build);
   return {
-    ...{
-      id,
-      state: stateOf(bug),
-      ...splitType(type),
-      frames,
-      count,
-      kept: inputs.length,
-      foundAt,
-      fixedAt,
-    },
+    id,
+    state: stateOf(bug),
+    ...splitType(type),
+    frames,
+    count,
+    kept: inputs.length,
+    foundAt,
+    fixedAt,
     movedTo: [...bug.movedTo],
     lines: [...(bug.lines ?? [])],
     ...(hint && { hint }),
@@ -102,6 +104,7 @@ const withReport = (bug: ListedBug): ListedBug => {
   try {
     return bug.report === null ? bug : { ...bug, reportText: readFileSync(bug.report, 'utf8') };
   } catch (error) {
+    ignoreFailure(error);
     printWarning(`${bug.report} cannot be read: ${errnoOf(error)}`);
     return bug;
   }

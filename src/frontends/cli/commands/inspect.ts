@@ -15,6 +15,7 @@ import {
   isFlockstepError,
   storeError,
 } from '../../../base/records/errors.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { readClusterKey } from '../../../host/fs/cluster-key.ts';
 import { readRegularFile } from '../../../host/fs/read.ts';
 import {
@@ -64,6 +65,7 @@ const readFileAt = (path: string): Uint8Array | Inspection | string => {
     const known = inspectSize(status.size, readHead(real, BEGINNING_BYTES));
     return known ?? readRegularFile(real, INSPECT_BYTES_MAX) ?? 'is gone';
   } catch (error) {
+    ignoreFailure(error);
     const errno = errnoOf(error);
     if (errno === 'ENOENT') return 'does not exist';
     if (errno === 'ENOTDIR') return 'lies below something that is not a directory';
@@ -90,6 +92,7 @@ const readStandardInput = (): Uint8Array | Inspection | string => {
       const known = inspectSize(total, chunks[0] ?? chunk);
       if (known !== null) return known;
     } catch (error) {
+      ignoreFailure(error);
       const errno = errnoOf(error);
       if (errno === 'EOF') return Buffer.concat(chunks);
       if (errno === 'EISDIR') return 'is a directory';

@@ -8,6 +8,7 @@ import { writeSync } from 'node:fs';
 import type { Line, Size } from '../../../display/text/job-screen.ts';
 import { paint } from '../../../display/text/format.ts';
 import { endReadingLine } from '../../terminal/reading-line.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 /**
  * Switches to the alternate screen, hides the cursor and disables wrapping. `LEAVE` undoes that.
@@ -134,8 +135,9 @@ export class LiveScreen {
     try {
       writeSync(1, LEAVE);
       process.stdin.setRawMode(false);
-    } catch {
+    } catch (error) {
       // The terminal is gone, so there is nothing to restore.
+      ignoreFailure(error);
     }
   };
 

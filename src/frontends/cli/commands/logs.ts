@@ -5,12 +5,12 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { searchEnded } from '../../../protocol/ledger/ended-items.ts';
+import { FlockstepError, errnoOf, storeError } from '../../../base/records/errors.ts';
 import {
-  FlockstepError,
-  errnoOf,
-  isFlockstepError,
-  storeError,
-} from '../../../base/records/errors.ts';
+  isExpectedFailure,
+  onFailure,
+  unlessFailing,
+} from '../../../base/records/expected-failures.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { jsonText } from '../../../display/text/format.ts';
@@ -67,13 +67,8 @@ const names = (path: string): string[] => {
 
 /** The epoch whose logs changed last, if any command has written to them. */
 const lastLoggedEpoch = (dir: string): string | undefined => {
-  const changed = (epoch: string): number => {
-    try {
-      return statSync(join(dir, layout.logs(epoch))).mtimeMs;
-    } catch {
-      return 0;
-    }
-  };
+  const changed = (epoch: string): number =>
+    unlessFailing(() => statSync(join(dir, layout.logs(epoch))))?.mtimeMs ?? 0;
   const [latest] = names(join(dir, layout.epochs)).sort((a, b) => changed(b) - changed(a));
   if (latest === undefined) return undefined;
   const [entry] = extractLog(dir, latest, () => true);
@@ -89,7 +84,7 @@ const epochOf = async (dir: string, wanted: string | undefined): Promise<string>
   try {
     return (await openJob(dir, 'logs')).view.epoch;
   } catch (error) {
-    const logged = isFlockstepError(error) ? lastLoggedEpoch(dir) : undefined;
+    const logged = isExpectedFailure(error) ? lastLoggedEpoch(dir) : undefined;
     if (logged === undefined) throw error;
     return logged;
   }
@@ -239,7 +234,7 @@ const lastEndingOf = (
       if (found.ending.token >= (last?.token ?? 0)) last = found.ending;
     }
   } catch (error) {
-    if (!isFlockstepError(error)) throw error;
+    if (!isExpectedFailure(error)) throw error;
   }
   return last;
 };
@@ -281,7 +276,7 @@ const ledgerIfReadable = async (dir: string, epoch: string): Promise<JobLedger |
   try {
     return await readJobLedger(portsOf(openCoordinationForReading(dir)), epoch);
   } catch (error) {
-    if (!isFlockstepError(error)) throw error;
+    if (!isExpectedFailure(error)) throw error;
     return null;
   }
 };
@@ -421,7 +416,7 @@ const queryQueued = async (
   query: string | undefined,
 ): Promise<(LogQuery & { readonly ledger: null; readonly epoch: string }) | null> => {
   // The logs stay useful if the job's records are damaged.
-  const queued = await QueuedJob.open(openCoordinationForReading(dir)).catch(() => null);
+  const queued = await QueuedJob.open(openCoordinationForReading(dir)).catch(onFailure(null));
   if (queued === null) return null;
   const { epoch } = queued.end.state;
   const empty = { entries: [], remark: '', ledger: null, epoch };

@@ -2,6 +2,7 @@
 import { constants, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { FlockstepError, storeError } from '../../../base/records/errors.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 import { replaceFile } from '../../../host/fs/user-files.ts';
 import { lockText } from '../../../display/text/status-text.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
@@ -92,13 +93,8 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
 };
 
 /** The user may have removed or replaced a report, which must not cost the whole page. */
-const headOrNull = (path: string, bytesMax: number): Buffer | null => {
-  try {
-    return readHead(path, bytesMax, constants.O_RDONLY | constants.O_NONBLOCK);
-  } catch {
-    return null;
-  }
-};
+const headOrNull = (path: string, bytesMax: number): Buffer | null =>
+  unlessFailing(() => readHead(path, bytesMax, constants.O_RDONLY | constants.O_NONBLOCK));
 
 /** The path to write. An existing file must be a flockstep report, unless the user gave --yes. */
 const targetOf = (typed: string, mayReplace: boolean): string => {
@@ -142,6 +138,7 @@ export const report = async (parsed: Parsed): Promise<number> => {
     return 0;
   }
   await replaceFile(target, Buffer.from(text)).catch((error: unknown) => {
+    ignoreFailure(error);
     throw unwritable(typed, error);
   });
   const size = `${Math.ceil(Buffer.byteLength(text) / 1000)} kB`;

@@ -8,7 +8,7 @@ import {
   whyVerification,
   type Verification,
 } from '../../../base/records/generated/verification.ts';
-import { auditDirectory, UNFINISHED_RECORD, type Audit } from '../../../jobs/reader/audit.ts';
+import { auditDirectory, type Audit } from '../../../jobs/reader/audit.ts';
 import { auditKeptFiles, auditRetiredCopies } from '../../../jobs/reader/exploration/kept-files.ts';
 import { placeOfJob } from '../../../jobs/reader/locate.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
@@ -120,7 +120,7 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   const roots = { dir: directory.root, output: output?.root ?? '' };
   const status = await printRecord(record, parsed.values, () => textOf(record, roots));
   const hasLoss = checked.findings.some(
-    ({ root, text }) => root === 'output' && !text.endsWith(UNFINISHED_RECORD),
+    ({ root, isUnfinished = false }) => root === 'output' && !isUnfinished,
   );
   if (contents && hasLoss) {
     const advice = remakeAdvice(job, 'the job', 'lost');

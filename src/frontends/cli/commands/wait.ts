@@ -6,7 +6,7 @@ import { hasCalls } from '../../../jobs/reader/store/python-files.ts';
 import { readLostText } from '../../../jobs/reader/store/item-states.ts';
 import { remakeAdvice } from '../../../jobs/reader/store/remake-line.ts';
 import { withLostRemedy } from '../../../protocol/ledger/selection/lost-items.ts';
-import { isFlockstepError } from '../../../base/records/errors.ts';
+import { isExpectedFailure } from '../../../base/records/expected-failures.ts';
 import { campaignLines, findingsHint } from '../../../display/text/campaign.ts';
 import { printable, shellWords } from '../../../base/strings/words.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
@@ -25,7 +25,7 @@ const warnOfLosses = async ({ dir, output }: JobPlace): Promise<void> => {
     const advice = output !== null && hasCalls(output) && remakeAdvice(job, 'the job', 'lost');
     printWarning(advice ? `${text}; ${advice}` : withLostRemedy(text));
   } catch (error) {
-    if (!isFlockstepError(error)) throw error;
+    if (!isExpectedFailure(error)) throw error;
     printWarning(`the results could not be checked for losses: ${error.message}`);
   }
 };

@@ -15,6 +15,7 @@ import { listEntries, yieldIfDue } from '../../../host/fs/listing.ts';
 import { overlapping } from '../../../host/inputs/files/overlapping-reads.ts';
 import { IGNORED } from '../../../host/inputs/path-states.ts';
 import { errnoOf, storeError } from '../../../base/records/errors.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { isOfFileSystem } from '../../../base/records/file-failure.ts';
 import { matchesStamp, type Stamp } from '../../../base/records/items/stamp.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
@@ -32,6 +33,7 @@ const COMPANIONS_MAX = 32;
 
 /** What the user may not read, no command can. A failing file system says nothing about the files. */
 const throwIfOutage = (path: string, error: unknown): void => {
+  ignoreFailure(error);
   if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('read', path, error);
 };
 
@@ -155,8 +157,9 @@ export const companionsOf = (path: string): string[] => {
       .filter((name) => name.startsWith(`${basename(path)}.`))
       .slice(0, COMPANIONS_MAX)
       .map((name) => relative('.', join(dirname(path), name)));
-  } catch {
+  } catch (error) {
     // The directory may be searched but not listed.
+    ignoreFailure(error);
     return [];
   }
 };

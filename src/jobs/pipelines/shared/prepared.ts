@@ -19,6 +19,7 @@ import type { EarlierJob, Shared } from '../step.ts';
 import { firstAdded, firstChanged, listFiles, type SharedFile } from './files.ts';
 import { storedVersions, tagOf } from './versions.ts';
 import { NOT_RUN } from '../../../base/ports/store.ts';
+import { handledElsewhere, unlessFailing } from '../../../base/records/expected-failures.ts';
 
 const LOOK_MS = 100;
 const PAUSE_PER_LOOK = 9;
@@ -74,11 +75,8 @@ export class PreparedShared {
 
   close(): void {
     this.isClosed = true;
-    try {
-      rmSync(this.root, { recursive: true, force: true });
-    } catch {
-      // `gc` removes the rest.
-    }
+    // `gc` removes whatever stays.
+    unlessFailing(() => rmSync(this.root, { recursive: true, force: true }));
   }
 
   private async lookWhenDue(all: readonly Prepared[]): Promise<string | null> {
@@ -86,7 +84,7 @@ export class PreparedShared {
     await sleep(Math.max(0, this.lookDueAtMs - performance.now()));
     this.nextLook = null;
     const look = this.look(all);
-    this.lastLook = look.catch(() => undefined);
+    this.lastLook = look.catch(handledElsewhere);
     return look;
   }
 

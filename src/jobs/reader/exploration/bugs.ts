@@ -60,7 +60,11 @@ const bugOf = (
   const isMended = isGone && (state === undefined || isFixed(state, states));
   const { kind, type, frames, isCheck } = state ?? bySignal;
   const bug = {
-    ...{ id, kind, type, frames, ...(isCheck && { isCheck }) },
+    id,
+    kind,
+    type,
+    frames,
+    ...(isCheck && { isCheck }),
     count: inputs.length + (state?.discarded ?? 0),
     foundAt,
     fixedAt: isMended ? inputs.reduce((last, each) => Math.max(last, each.fixedAt ?? 0), 0) : null,

@@ -6,6 +6,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Status } from '../../../base/records/generated/status.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 
 /** `afl-fuzz` rewrites its statistics once a minute. */
 const ACTIVE_SECONDS = 120;
@@ -26,8 +27,8 @@ const instanceIn = (statistics: string): Instance => {
 /** Leaves out unreadable instances, because `afl-fuzz` lets no other user read its directory. */
 const instancesIn = async (sync: string): Promise<Instance[]> => {
   const instances: Instance[] = [];
-  for (const name of await readdir(sync).catch(() => [])) {
-    const text = await readFile(join(sync, name, 'fuzzer_stats'), 'latin1').catch(() => null);
+  for (const name of await readdir(sync).catch(onFailure([]))) {
+    const text = await readFile(join(sync, name, 'fuzzer_stats'), 'latin1').catch(onFailure(null));
     if (text !== null) instances.push(instanceIn(text));
   }
   return instances;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import type { Bug } from './bugs.ts';
+import { unlessFailing } from '../../../base/records/expected-failures.ts';
 
 export interface Reproducer {
   /** Absolute. */
@@ -32,14 +33,11 @@ export const reproducerOf = (output: string, bug: Bug, build: CoverageBuild | nu
   const { bytes } = bug.smallest;
   const kept = { input: keptPathOf(output, bug), bytes, isMinimized: false };
   const input = minimizedPath(output, bug, build);
-  try {
-    const status = lstatSync(input);
-    // A build that has mended only some of the kept inputs may have mended this one too.
-    const isDoubtful =
-      bug.fixedAt === null && bug.inputs.some(({ fixedAt }) => (fixedAt ?? 0) > status.mtimeMs);
-    const isBetter = status.isFile() && status.size < bytes && !isDoubtful;
-    return isBetter ? { input, bytes: status.size, isMinimized: true } : kept;
-  } catch {
-    return kept;
-  }
+  const status = unlessFailing(() => lstatSync(input));
+  if (status === null) return kept;
+  // A build that has mended only some of the kept inputs may have mended this one too.
+  const isDoubtful =
+    bug.fixedAt === null && bug.inputs.some(({ fixedAt }) => (fixedAt ?? 0) > status.mtimeMs);
+  const isBetter = status.isFile() && status.size < bytes && !isDoubtful;
+  return isBetter ? { input, bytes: status.size, isMinimized: true } : kept;
 };

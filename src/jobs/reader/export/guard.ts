@@ -10,7 +10,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readlinkSync, readSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { errnoOf } from '../../../base/records/errors.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import type { Attributes } from '../../../base/ports/output-files.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { shortDigest, type ManifestEntry } from './manifest.ts';
@@ -33,7 +33,7 @@ export const digestOfFile = (path: string | Buffer, size: number): string | null
     }
     return shortDigest(hash.digest('hex'));
   } catch (error) {
-    if (errnoOf(error) === undefined) throw error;
+    ignoreFailure(error);
     return null;
   } finally {
     if (descriptor !== undefined) closeSync(descriptor);

@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlockstepError, errnoOf, storeError } from '../../../base/records/errors.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { appendLines } from '../../../host/fs/user-files.ts';
 import { parseJsonLines } from '../../../base/strings/json.ts';
 
@@ -82,7 +83,8 @@ const holdsFiles = (path: string): boolean => {
     return readdirSync(path, { withFileTypes: true }).some(
       (entry) => !entry.isDirectory() || holdsFiles(join(path, entry.name)),
     );
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return true;
   }
 };

@@ -30,6 +30,7 @@ import { copyFile, link, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { FlockstepError, errnoOf, storeError } from '../../../base/records/errors.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { HOST_NAME_BYTES_MAX, HOST_PATH_BYTES_MAX } from '../../../base/records/limits.ts';
 import type { Attributes } from '../../../base/ports/output-files.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
@@ -138,7 +139,7 @@ export class ExportTree {
     try {
       linkSync(source, this.hostPath(temporary));
     } catch (error) {
-      if (errnoOf(error) === undefined) throw error;
+      ignoreFailure(error);
       return false;
     }
     this.remove(temporary);
@@ -193,6 +194,7 @@ export class ExportTree {
       try {
         return await link(source, target);
       } catch (error) {
+        ignoreFailure(error);
         if (errnoOf(error) === 'ENOENT') throw error;
         const fault = (await this.faultOf?.(source)) ?? null;
         if (fault !== null) throw new FlockstepError('E_RECORD', `${source} ${fault}`);
@@ -235,8 +237,9 @@ export class ExportTree {
         rmdirSync(this.hostPath(folder));
         this.made.delete(folder);
       }
-    } catch {
+    } catch (error) {
       // The file is already gone, or a directory has other entries.
+      ignoreFailure(error);
     }
   }
 

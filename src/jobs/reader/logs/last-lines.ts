@@ -9,7 +9,7 @@ import {
   lastLineOfTail,
   tailOf,
 } from '../../../base/records/output-cut.ts';
-import { isFlockstepError } from '../../../base/records/errors.ts';
+import { isExpectedFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 import { openForReading } from '../../../host/fs/open.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import {
@@ -40,12 +40,8 @@ interface End {
 
 /** Reads only the end of the file. Null if it cannot be opened. */
 const endOf = (path: string, bytesMax: number): End | null => {
-  let descriptor: number;
-  try {
-    descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
-  } catch {
-    return null;
-  }
+  const descriptor = unlessFailing(() => openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW));
+  if (descriptor === null) return null;
   try {
     const bytes = Buffer.alloc(bytesMax);
     const from = Math.max(0, fstatSync(descriptor).size - bytesMax);
@@ -175,7 +171,7 @@ export const lastLines = (failures: Failures): ReadonlyMap<string, string> => {
     for (const record of recordsOf(failures)) lines.set(record.item, reader.of(record));
   } catch (error) {
     // The final report must be printed even if the last lines cannot be read.
-    if (!isFlockstepError(error)) throw error;
+    if (!isExpectedFailure(error)) throw error;
   }
   return lines;
 };

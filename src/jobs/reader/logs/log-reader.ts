@@ -8,7 +8,9 @@
  * growing log is read to its last byte.
  */
 import { closeSync, constants, openSync, readSync, readdirSync, statSync } from 'node:fs';
-import { errnoOf, isFlockstepError, storeError } from '../../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../../base/records/errors.ts';
+import { parseJson } from '../../../base/strings/json.ts';
+import { isExpectedFailure } from '../../../base/records/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
 import {
   isLogRecord,
@@ -153,7 +155,7 @@ export const readIndex = (
   try {
     return parseIndex(lines, query);
   } catch (error) {
-    if (!isFlockstepError(error)) throw error;
+    if (!isExpectedFailure(error)) throw error;
     return parseIndex([], query);
   }
 };
@@ -314,12 +316,8 @@ function* readExecution(
 /** Returns the record, or the reason why the line is invalid. */
 export const parseRecord = (text: string | null): LogRecord | string => {
   if (text === null) return 'longer than any record';
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return text === '' ? 'empty' : 'not whole JSON';
-  }
+  const value = parseJson(text);
+  if (value === undefined) return text === '' ? 'empty' : 'not whole JSON';
   return isLogRecord(value) ? value : `malformed: ${whyLogRecord()}`;
 };
 

@@ -2,7 +2,7 @@
  * Resolves the query of `logs` from the indexes of the logs. The ledger is the complete source, but
  * it holds most results, so it is about as large as the logs.
  */
-import { isFlockstepError } from '../../../base/records/errors.ts';
+import { isExpectedFailure } from '../../../base/records/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { VIEW } from '../../../base/records/record-kinds.ts';
 import { readRecordOnce } from '../../../base/ports/record-reader.ts';
@@ -53,7 +53,7 @@ export const findStarted = async (
     // An item of an earlier run must not hide a current one of the same name that has not started.
     return (await isCurrent(directory, epoch, [item, state])) ? item : null;
   } catch (error) {
-    if (isFlockstepError(error)) return null;
+    if (isExpectedFailure(error)) return null;
     throw error;
   }
 };

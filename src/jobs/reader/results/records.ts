@@ -5,7 +5,7 @@ import { readWholeFile } from '../../../host/fs/read.ts';
 import { withResultSlot } from '../../../host/fs/sync-slots.ts';
 import type { EndedItem } from '../../../protocol/ledger/shard/follower.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { isFlockstepError } from '../../../base/records/errors.ts';
+import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
 import { outputLayout, StageLayout } from '../../../base/records/output-layout.ts';
 import {
   parseInlineResult,
@@ -21,11 +21,6 @@ import type { ItemResult } from './item-result.ts';
 type Output = TableFiles & Pick<SharedDirectory, 'examine' | 'hostPath'>;
 type Status = EndedItem['status'];
 type Attempt = Pick<EndedItem, 'epoch' | 'item' | 'token'>;
-
-const orNull = (error: unknown): null => {
-  if (isFlockstepError(error)) return null;
-  throw error;
-};
 
 const fileOf = ({ item }: Attempt, status: Status): string =>
   status === 'done' ? outputLayout.result(item) : outputLayout.failure(item);
@@ -103,7 +98,7 @@ export class ResultRecords {
 
   /** Makes the index of the tables without blocking. After an error, the next search of them reports it. */
   async indexTables(status: Status = 'done'): Promise<void> {
-    await this.#tables[status].updateWith(this.#reader).catch(orNull);
+    await this.#tables[status].updateWith(this.#reader).catch(ignoreFailure);
   }
 
   /**
@@ -117,14 +112,14 @@ export class ResultRecords {
     if (attempts.length === 0) return [];
     await this.indexTables(status);
     return Promise.all(
-      attempts.map((attempt) => this.#readPublished(attempt, status).catch(orNull)),
+      attempts.map((attempt) => this.#readPublished(attempt, status).catch(onFailure(null))),
     );
   }
 
   /** The record of a committing item from its stage, without blocking. Null once it has moved on. */
   async readStaged(attempt: Attempt): Promise<Result | null> {
     const sealed = new StageLayout(attempt.epoch).sealed(attempt.item, attempt.token);
-    return this.#readFile(attempt, sealed).catch(orNull);
+    return this.#readFile(attempt, sealed).catch(onFailure(null));
   }
 
   async #readPublished(attempt: Attempt, status: Status): Promise<Result | null> {

@@ -25,7 +25,11 @@ import { ShardReader } from '../../../protocol/ledger/shard/reader.ts';
 import { listInJob } from '../../../protocol/ledger/selection/selections.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import { openRecord, sealedDigest, sealRecord } from '../../../base/records/envelope.ts';
-import { isFlockstepError } from '../../../base/records/errors.ts';
+import {
+  ignoreFailure,
+  onFailure,
+  unlessFailing,
+} from '../../../base/records/expected-failures.ts';
 import {
   STORED_LISTING,
   type StoredListing,
@@ -60,15 +64,12 @@ export interface Scope extends Pick<StoredListing, 'fields' | 'unfinished'> {
  * change without a transaction, for example while the output directory is being copied.
  */
 export const outlineOf = (output: string): string => {
-  const entriesOf = (folder: string): unknown => {
-    try {
-      return readdirSync(join(output, folder))
+  const entriesOf = (folder: string): unknown =>
+    unlessFailing(() =>
+      readdirSync(join(output, folder))
         .toSorted()
-        .map((name) => [name, isTableName(name) ? statSync(join(output, folder, name)).size : 0]);
-    } catch {
-      return null;
-    }
-  };
+        .map((name) => [name, isTableName(name) ? statSync(join(output, folder, name)).size : 0]),
+    );
   return JSON.stringify([outputLayout.results, outputLayout.failures].map(entriesOf));
 };
 
@@ -103,11 +104,6 @@ const isLatest = (job: JobReader, shards: StoredListing['shards']): boolean =>
     const names = job.directory.listFresh(layout.segment(job.view.epoch, shard, segment));
     return names !== null && highestNumber(names, TRANSACTION_NAME) <= number;
   });
-
-const ignoreFailure = (error: unknown): null => {
-  if (isFlockstepError(error)) return null;
-  throw error;
-};
 
 /** Holds one shard at a time, because a whole ledger takes more memory than its listing. */
 const readDigests = async ({ ports, view: { epoch } }: JobReader): Promise<LedgerDigests> => {
@@ -176,7 +172,7 @@ const read = async (job: JobReader, needed: Scope): Promise<Listing | null> => {
 
 /** Null unless a listing is stored that is whole, up to date and has what is needed. */
 export const readStoredListing = (job: JobReader, needed: Scope): Promise<Listing | null> =>
-  read(job, needed).catch(ignoreFailure);
+  read(job, needed).catch(onFailure(null));
 
 type Basis = Scope & Pick<StoredListing, 'shards'> & { readonly digests: LedgerDigests };
 
@@ -228,5 +224,5 @@ const store = async (job: JobReader, listing: Listing, about: Basis): Promise<vo
 };
 
 /** `listing` must hold every item that had ended at `shards`. */
-export const storeListing = async (job: JobReader, listing: Listing, about: Basis): Promise<void> =>
-  void (await store(job, listing, about).catch(ignoreFailure));
+export const storeListing = (job: JobReader, listing: Listing, about: Basis): Promise<void> =>
+  store(job, listing, about).catch(ignoreFailure);

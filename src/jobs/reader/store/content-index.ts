@@ -12,7 +12,7 @@
 import { hash, randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { isFlockstepError } from '../../../base/records/errors.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { SNAPSHOT_BYTES_MAX } from '../../../base/records/limits.ts';
 import { linesOfTable, type Result } from '../../../base/records/result.ts';
@@ -28,10 +28,6 @@ const WHOLE = 'whole-';
 const CUT = 'cut/';
 
 const checksumOf = (text: string): string => shortKey(hash('sha256', text));
-
-const ignoreFailure = (error: unknown): void => {
-  if (!isFlockstepError(error)) throw error;
-};
 
 export interface IndexFiles {
   readonly parts: readonly string[];

@@ -7,6 +7,7 @@ import { basename, dirname, join } from 'node:path';
 import { hashFile } from '../../../host/fs/content.ts';
 import { freshStatus, isSameFile, modifiedUsOf } from '../../../host/fs/file-stamp.ts';
 import { storeError } from '../../../base/records/errors.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { isOfFileSystem } from '../../../base/records/file-failure.ts';
 import { DAMAGED_ENDING, outputLayout } from '../../../base/records/output-layout.ts';
 import { digestOfFile } from '../export/guard.ts';
@@ -28,8 +29,9 @@ const setAside = (path: string, read: BigIntStats | null): void => {
     // A rename goes by the name, which an NFS client may still have cached for a file that an export keeps.
     freshStatus(dirname(path));
     if (isSameFile(read, freshStatus(path))) renameSync(path, path + DAMAGED_ENDING);
-  } catch {
+  } catch (error) {
     // In another user's job, each reader finds the damage anew.
+    ignoreFailure(error);
   }
 };
 

@@ -14,6 +14,7 @@ import {
   type LostAttempts,
 } from '../../../base/ports/store.ts';
 import { isFlockstepError, storeErrnoOf } from '../../../base/records/errors.ts';
+import { isExpectedFailure } from '../../../base/records/expected-failures.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import type { Result } from '../../../base/records/result.ts';
 import { ResultRecords } from '../results/records.ts';
@@ -73,7 +74,7 @@ class Search {
       }
     } catch (error) {
       // The remaining records are read one by one, which reports a fault of the store.
-      if (!isFlockstepError(error)) throw error;
+      if (!isExpectedFailure(error)) throw error;
     }
   }
 
@@ -104,7 +105,7 @@ class Search {
       return this.#whole.has(key) && this.#hasRecord(attempt);
     } catch (error) {
       // `#judge` meets the same error, and decides what it means.
-      if (isFlockstepError(error)) return false;
+      if (isExpectedFailure(error)) return false;
       throw error;
     }
   }

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import { listInJob } from '../../../protocol/ledger/selection/selections.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { isFlockstepError } from '../../../base/records/errors.ts';
+import { isExpectedFailure } from '../../../base/records/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { TABLE_BYTES_MAX } from '../../../base/records/result.ts';
 import { ShortKeys } from './short-keys.ts';
@@ -28,7 +28,7 @@ export const noteNeeded = async (
     await directory.append(`${folder}/${OWN_NAME}`, Buffer.from(`\n${keys.join('\n')}\n`));
     return true;
   } catch (error) {
-    if (isFlockstepError(error)) return false;
+    if (isExpectedFailure(error)) return false;
     throw error;
   }
 };

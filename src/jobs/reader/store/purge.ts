@@ -6,7 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { RealDirectory } from '../../../host/fs/directory.ts';
 import { latestViewNumber } from '../../../protocol/members/rules/view.ts';
 import { PURGE_REMEDY, readRecordOnce } from '../../../base/ports/record-reader.ts';
-import { FlockstepError, isFlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { isExpectedFailure } from '../../../base/records/expected-failures.ts';
 import { isToken } from '../../../base/records/ids.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
@@ -44,7 +45,7 @@ export const purgeSeenIn = (dir: string): string | null => {
     return missing && `the job in ${dir} has lost its ${missing}, as after a purge of old files`;
   } catch (error) {
     // Whoever opens the directory reports why it cannot be read.
-    if (isFlockstepError(error)) return null;
+    if (isExpectedFailure(error)) return null;
     throw error;
   }
 };

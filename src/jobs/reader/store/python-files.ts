@@ -20,7 +20,12 @@ import {
 } from '../../../host/inputs/path-states.ts';
 import { shardOf, type ShardState } from '../../../protocol/ledger/rules/ledger.ts';
 import type { Verdict, Verdicts } from '../../../protocol/ledger/rules/dependencies.ts';
-import { errnoOf, isFlockstepError } from '../../../base/records/errors.ts';
+import { errnoOf } from '../../../base/records/errors.ts';
+import {
+  ignoreFailure,
+  isExpectedFailure,
+  onFailure,
+} from '../../../base/records/expected-failures.ts';
 import {
   identityIn,
   PYTHON_FOLDER,
@@ -76,11 +81,12 @@ const compareStamp = ([, stamp, , digest]: UsedFile, now: NamedFile): Comparison
 };
 
 const compareFile = async (path: string, file: UsedFile): Promise<Comparison> => {
+  const [, , , digest] = file;
   const name = bytesOfText(path);
   const seen: { now?: NamedFile | null } = {};
   // Mostly this one open is enough.
   const small = await hashFile(name, {
-    maxBytes: file[3] ? ALWAYS_READ_BYTES : 0,
+    maxBytes: digest ? ALWAYS_READ_BYTES : 0,
     follow: true,
     onStatus: (status) => (seen.now = namedFileOf(path, status)),
   });
@@ -90,7 +96,7 @@ const compareFile = async (path: string, file: UsedFile): Promise<Comparison> =>
   if (comparison !== null) return comparison;
   const content =
     small.kind === 'content' ? small : await hashFile(name, { maxBytes: now.bytes, follow: true });
-  return content.kind === 'content' && shortDigest(content.sha256) === file[3] ? 'same' : 'changed';
+  return content.kind === 'content' && shortDigest(content.sha256) === digest ? 'same' : 'changed';
 };
 
 const compareFolder = async (path: string, [, digest]: UsedFile): Promise<Comparison> => {
@@ -99,7 +105,7 @@ const compareFolder = async (path: string, [, digest]: UsedFile): Promise<Compar
     .toString('latin1')
     .split('*');
   const folder = bytesOfText(end === undefined ? path : dirname(path));
-  const all = await readdir(folder, 'latin1').catch(() => null);
+  const all = await readdir(folder, 'latin1').catch(onFailure(null));
   if (all === null) return 'absent';
   const names = all.filter(
     (name) => end === undefined || (name.startsWith(start) && name.endsWith(end)),
@@ -114,7 +120,10 @@ const compareLink = async (path: string, [, digest]: UsedFile): Promise<Comparis
   await freshInputStatus(bytesOfText(dirname(path)));
   return pooledInputCalls.readlink(bytesOfText(path)).then(
     (target) => (hash('sha256', target).startsWith(digest) ? 'same' : 'changed'),
-    (error: unknown) => (errnoOf(error) === 'EINVAL' ? 'changed' : 'absent'),
+    (error: unknown) => {
+      ignoreFailure(error);
+      return errnoOf(error) === 'EINVAL' ? 'changed' : 'absent';
+    },
   );
 };
 
@@ -206,7 +215,7 @@ export class PythonFiles {
           if (fields !== null) yield { item, token, selection, fields };
         } catch (error) {
           // loss-search.ts reports a record that cannot be read.
-          if (!isFlockstepError(error)) throw error;
+          if (!isExpectedFailure(error)) throw error;
         }
   }
 
@@ -216,15 +225,18 @@ export class PythonFiles {
     fields: OutcomeFields,
   ): Promise<Difference | null> {
     if (kind === 'filled' && isMade(file)) return null;
+    const [recordedPath, , relative] = file;
     const path = this.pathNow(file, fields);
     const here = await this.compare(kind, path, file);
     const isGone = kind === 'written' && here === 'absent';
-    const difference = { name: file[2] ?? file[0], path, isGone };
+    const difference = { name: relative ?? recordedPath, path, isGone };
     if (here === 'changed' || isGone) return difference;
-    // In a copy of the project, an input's absolute path may mean the original or the copy.
     const isInput = kind !== 'written' && kind !== 'filled';
-    if (!isInput || path === file[0] || (here === 'same' && file[2])) return null;
-    return (await this.compare(kind, file[0], file)) === 'changed' ? difference : null;
+    if (!isInput || path === recordedPath) return null;
+    // The project was copied or moved. An input that the call has named by a relative path, and that
+    // is here too, is the one here. Any other may be the original, so a change of that one counts too.
+    if (relative && here === 'same') return null;
+    return (await this.compare(kind, recordedPath, file)) === 'changed' ? difference : null;
   }
 
   private pathNow([path, , relative]: UsedFile, { project }: OutcomeFields): string {
@@ -234,7 +246,8 @@ export class PythonFiles {
   }
 
   private compare(kind: Kind, path: string, file: UsedFile): Promise<Comparison> {
-    return remembered(this.compared, `${kind} ${file[1]} ${file[3]} ${path}`, async () => {
+    const [, stamp, , digest] = file;
+    return remembered(this.compared, `${kind} ${stamp} ${digest} ${path}`, async () => {
       if (kind !== 'directories' && kind !== 'filled')
         return withInputSlot(() => COMPARE[kind](path, file));
       const look = (): Promise<PathState | null> =>

@@ -3,6 +3,7 @@ import { openForReading } from '../../../host/fs/open.ts';
 import type { Clock } from '../../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { FlockstepError } from '../../../base/records/errors.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import { listedPosition, readAt, type LogPorts } from '../../../protocol/steering/log.ts';
@@ -26,7 +27,7 @@ export const endRemoval = async (
   for (const untilMs = clock.now() + VISIBILITY_TIMEOUT_MS; clock.now() < untilMs;) {
     // NFS renames a removed file that is still open. Only another client can remove that name.
     for (const name of output.listFresh(bin) ?? [])
-      if (name.startsWith('.')) await output.remove(`${bin}/${name}`).catch(() => undefined);
+      if (name.startsWith('.')) await output.remove(`${bin}/${name}`).catch(ignoreFailure);
     await output.remove(`${bin}/${IN_BIN.file}`);
     await output.remove(`${bin}/${IN_BIN.list}`);
     await output.removeDirectory(`${bin}/${IN_BIN.folder}`);

@@ -19,6 +19,7 @@ import { isAlive, watchForLife, incarnationsIn } from '../liveness.ts';
 import type { JobReader } from '../open.ts';
 import type { JobState } from '../state.ts';
 import { hasEnded } from '../../../protocol/members/rules/register.ts';
+import { unlessFailing } from '../../../base/records/expected-failures.ts';
 
 /** A master is silent if root has not seen it for the longer of this time and `SILENT_BEATS`. */
 const SILENT_MS = 1_500;
@@ -78,11 +79,7 @@ const silenceOfFile = (path: string): number => {
 
 const lockFiles = (directory: RealDirectory, epoch: string): string[] => {
   const path = directory.hostPath(layout.locks(epoch));
-  try {
-    return readdirSync(path).map((name) => `${path}/${name}`);
-  } catch {
-    return [];
-  }
+  return (unlessFailing(() => readdirSync(path)) ?? []).map((name) => `${path}/${name}`);
 };
 
 const isFailing = (frames: readonly (Frame | null)[], rank: number): boolean =>

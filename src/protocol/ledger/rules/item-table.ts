@@ -110,6 +110,18 @@ export class ItemTable {
   }
 
   /**
+   * Whether the store may hold the only copy of the item's input, as for a file of `--feedback`. The row
+   * of a done item says only whether an input has named it, so any other done item counts.
+   */
+  mayBeAdopted(item: string): boolean {
+    const state = this.unlessDone(item);
+    if (state !== undefined) return state.adopted;
+    const entry = this.done.find(item);
+    const digests = [NO_IDENTITY, ADDED_BY_PROGRAM];
+    return entry >= 0 && digests.some((digest) => this.done.hasIdentity(entry, digest));
+  }
+
+  /**
    * Whether the item is the input with this identity. An adopted item matches every identity, and
    * so does one whose row has no identity digest.
    */
