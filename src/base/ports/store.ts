@@ -31,7 +31,10 @@ export interface StorePort {
   beginView(removal: string | undefined): Promise<void>;
 }
 
-/** Begins the reason of an item that has failed because a file of an earlier step was not to be had. */
+/**
+ * Begins the reason of an item that has failed because a file of an earlier step was not available.
+ * The ledger stores only the reason, so this text and the next two are part of the stored format.
+ */
 export const NOT_RUN = 'not run: ';
 /** Begins the reason of an item whose command has read a cut file, or one that changed meanwhile. */
 export const NOT_COUNTED = 'not counted: ';

@@ -94,7 +94,9 @@ const nameOf = ({ name, item }: ItemResult): string => name ?? item.slice(0, 12)
 const shortLine = (line: string): string =>
   line.length > LINE_CHARACTERS ? `${beginningOf(line, LINE_CHARACTERS)}…` : line;
 
-/** A Python call's values, and all of its last line but the result or error, are only for its executor. */
+/**
+ * A Python call's values, and all of its last line but the result or error, are only for its executor.
+ */
 const forPeople = (result: ItemResult): ItemResult => {
   if (callOf(result) === null) return result;
   const fields = (result.fields ?? []).filter(({ name }) => /^result(?:$|\.)/.test(name));

@@ -101,7 +101,10 @@ export interface ReportData {
   readonly bugs?: number;
 }
 
-/** The headings of the table of items. The page can use no other, so none is also a parameter's or field's. */
+/**
+ * The headings of the table of items. The page can use no other, so none is also a parameter's or
+ * field's.
+ */
 export const ITEM_HEADINGS = [
   'item',
   'status',

@@ -1,4 +1,7 @@
-/** Events of the masters of a job, in words: views, proofs of the lock, losses, ends by a failure. Pure. */
+/**
+ * Events of the masters of a job, in words: views, proofs of the lock, losses, ends by a failure.
+ * Pure.
+ */
 import { lockText } from '../text/status-text.ts';
 import { plural, printable } from '../../base/strings/words.ts';
 import type { Evidence, View } from '../../base/records/record-kinds.ts';

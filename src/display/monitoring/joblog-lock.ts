@@ -1,12 +1,12 @@
 /**
- * Makes one master at a time the writer of a job log. NFS does not append atomically: a client writes at
- * the size that it knows. It does promise that a client which opens a file sees all that another one wrote
- * before closing it, so each writer opens, appends and closes while it holds this lock.
+ * Makes one master at a time the writer of a job log. NFS does not append atomically: a client writes
+ * at the size that it knows. It does promise that a client which opens a file sees all that another
+ * one wrote before closing it, so each writer opens, appends and closes while it holds this lock.
  *
- * The lock file is in the coordination directory, where the job has proved that locks exclude. A dead or
- * suspended host can keep a lock for ever, so after one member TTL the waiting masters move on to a lock
- * file with the next number. Not guaranteed: exclusion from a master that wakes up in the middle of its
- * append after that, or from the masters of another job.
+ * The lock file is in the coordination directory, where the job has proved that locks exclude. A dead
+ * or suspended host can keep a lock for ever, so after one member TTL the waiting masters move on to a
+ * lock file with the next number. Not guaranteed: exclusion from a master that wakes up in the middle
+ * of its append after that, or from the masters of another job.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { FlockstepError } from '../../base/records/errors.ts';

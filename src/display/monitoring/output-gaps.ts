@@ -1,12 +1,13 @@
 /**
  * Reports items that have ended but may be missing from `--print` or `--joblog`.
  *
- * Before its first command a master creates a marker for each of the two flags. The process that writes
- * the output removes the marker when all of that master's items are written. A marker that outlives its
- * master therefore stands for a possible gap, and every run with the flag reports it until one of them
- * completes the job.
+ * Before its first command a master creates a marker for each of the two flags. The process that
+ * writes the output removes the marker when all of that master's items are written. A marker that
+ * outlives its master therefore stands for a possible gap, and every run with the flag reports it
+ * until one of them completes the job.
  *
- * Not guaranteed: that a reported gap is real. The master may have been killed with nothing left to write.
+ * Not guaranteed: that a reported gap is real. The master may have been killed with nothing left to
+ * write.
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

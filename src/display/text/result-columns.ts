@@ -34,7 +34,10 @@ export interface BuiltInColumn {
    * number, so they have only the columns that say 'always' here.
    */
   readonly inTable?: When;
-  /** When CSV and JSON lines have it. A test is given only the samples (jobs/reader/results/samples.ts). */
+  /**
+   * When CSV and JSON lines have it. A test is given only the samples
+   * (jobs/reader/results/samples.ts).
+   */
   readonly inData?: When;
   /** In the terminal table it stands after this column, instead of in the order of this list. */
   readonly follows?: string;

@@ -1,4 +1,6 @@
-/** Adds the earlier steps of a pipeline to the records of `status` and `why`, and renders them as text. */
+/**
+ * Adds the earlier steps of a pipeline to the records of `status` and `why`, and renders them as text.
+ */
 import { ERRORS } from '../../base/records/errors.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import type { Why } from '../../base/records/generated/why.ts';

@@ -108,7 +108,9 @@ const startsRun = ({ command, values }: Parsed): boolean =>
 
 const NEEDS_LINUX = /^(run|master|explore|submit|agent|qualify|doctor)$/;
 
-/** The `flockstep` command is never the first process itself (pack/launcher.ts), but `node main.js` is. */
+/**
+ * The `flockstep` command is never the first process itself (pack/launcher.ts), but `node main.js` is.
+ */
 const NO_INIT =
   'Node is the first process of this container, and cannot reap the processes that commands leave; ' +
   'start the `flockstep` command instead, or use an init process (docker run --init)';

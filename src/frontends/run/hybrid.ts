@@ -11,7 +11,10 @@ import { placementOf, type Launched } from '../../jobs/site/launcher.ts';
 import { tasksHere } from '../../jobs/site/processors.ts';
 import type { Settings } from '../../library/options/settings.ts';
 
-/** flockstep sets the paths and instance names itself. -N would trim the explorer's queue through its links. */
+/**
+ * flockstep sets the paths and instance names itself. -N would trim the explorer's queue through its
+ * links.
+ */
 const RESERVED = /^-(?:[iofMSN]|-$)/;
 
 const usage = (message: string): never => {

@@ -1,5 +1,6 @@
 /**
- * `--leave-idle`: a master leaves once it has run nothing, and no item has waited for a host, for that long.
+ * `--leave-idle`: a master leaves once it has run nothing, and no item has waited for a host, for that
+ * long.
  *
  * One master always stays: root leaves only while another master holds an item, and that master is not
  * idle. So root is the one that waits for the new files of `--watch`.

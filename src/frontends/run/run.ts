@@ -155,7 +155,10 @@ const finalText = (settings: Settings, report: Report, part: Part): string => {
   return render(shown, contextOf(settings, report));
 };
 
-/** What the process that reports the end of the job does first. Resolves to the export's failure, or null. */
+/**
+ * What the process that reports the end of the job does first. Resolves to the export's failure, or
+ * null.
+ */
 const finishJob = async (settings: Settings, report: Report): Promise<ExportFailure | null> => {
   if (settings.parent !== null || !hasJobEnded(report)) return null;
   await removeEmptyStages(settings.output);

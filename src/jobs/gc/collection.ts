@@ -34,7 +34,7 @@ const fill = (plan: Plan, found: Survey, { retire, unfinished }: CollectionOptio
   const retired = planRetired(plan, found, { fence, hasSubmissions: retire });
   if (found.live.length === 0) planStages(plan, found, retired);
   planLeftovers(plan, found, fence);
-  // Without a job, the same command still continues a retirement that was interrupted.
+  // If a retirement was interrupted, the job is gone already, and the same command removes the rest.
   const isBegun = found.views.length > 0 && plan.actions.length > 0;
   if (retire && !isBegun) throw noJobToRetire(plan.ports.directory);
 };

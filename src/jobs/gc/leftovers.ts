@@ -1,9 +1,10 @@
 /**
- * Plans the removal of the files that masters and their workers leave outside stages [P-141].
- * Their fence is a later view: it drops a master for good, and ends the use of earlier locks.
+ * Plans the removal of the files that masters and their workers leave outside stages [P-141]. Such a
+ * file may go once a later view exists, because that view drops the master for good, and ends the use
+ * of earlier locks.
  *
- * The mail of ranks and nonce files go only with their epoch, because a run that begins may use them at
- * once.
+ * The mail of ranks and the nonce files go only with their epoch, because a run that begins may use
+ * them at once.
  */
 import { incarnationsIn } from '../reader/liveness.ts';
 import { hasEnded } from '../../protocol/members/rules/register.ts';
@@ -18,7 +19,10 @@ import type { Survey } from './survey.ts';
 
 type Latest = Pick<View, 'view' | 'members'>;
 
-/** Candidates whose process is gone. Silence alone proves nothing: they may yet found a view. */
+/**
+ * The masters that have asked to join, and whose process is gone. One that is merely silent is not
+ * among them, because it may yet found a view.
+ */
 const missingCandidates = ({ directory, isMissing }: CollectionPorts): string[] =>
   (directory.listFresh(layout.rosters) ?? []).flatMap((run) =>
     incarnationsIn(directory, layout.roster(run)).filter((incarnation) => {
@@ -27,7 +31,10 @@ const missingCandidates = ({ directory, isMissing }: CollectionPorts): string[] 
     }),
   );
 
-/** Masters that no view can name again. The latest view's are kept: the next run judges by them. */
+/**
+ * The masters that no view can name again. The members of the latest view are left out, because the
+ * next run reads their files to learn whether they are alive.
+ */
 const formerMasters = (ports: CollectionPorts, found: Survey, latest: Latest): Set<string> => {
   const former = new Set(missingCandidates(ports));
   for (const { members } of found.views)
@@ -82,7 +89,10 @@ const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
   removeIn(layout.registers, (name) => name.endsWith('.json') && former.has(stemOf(name)));
 };
 
-/** Only a master that a newer view has dropped, or that is about to enter it, requests these. */
+/**
+ * Removes the lock files of older views. Only a master that a newer view has dropped, or that is about
+ * to enter that view, still asks for them.
+ */
 const planLocks = (plan: Plan, { epoch, view }: View): void => {
   for (const name of plan.ports.directory.listFresh(layout.locks(epoch)) ?? []) {
     const [, older] = /^(?:0|[1-9][0-9]*)\.([1-9][0-9]*)\.(?:lock|held)$/.exec(name) ?? [];
@@ -91,8 +101,9 @@ const planLocks = (plan: Plan, { epoch, view }: View): void => {
 };
 
 /**
- * Harmless at any time: a writer that misses its temporary file writes another. Hidden names are
- * those of a client, or the probes of a `qualify` that may be starting.
+ * Removing a temporary file is harmless at any time, because a writer that misses it writes another.
+ * Hidden names stay: they belong to a client of the file system, or are the probes of a `qualify` that
+ * may be starting.
  */
 const planTemporary = (plan: Plan): void => {
   for (const name of plan.ports.directory.listFresh(layout.temporary) ?? [])
@@ -100,8 +111,8 @@ const planTemporary = (plan: Plan): void => {
 };
 
 /**
- * The removal is the fence: a stalled writer can no longer give the file the name that a record would
- * hold, and writes another. Whole pickles need the fence of removal.ts: a later call may name one.
+ * A partial pickle can go at any time. A stalled writer then fails to give it its final name, and
+ * writes another. A whole pickle may be named by a later call, so only removal.ts removes those.
  */
 const planPartialPickles = (plan: Plan, { partialPickles }: Survey): void => {
   const { output, removeTree } = plan.ports;

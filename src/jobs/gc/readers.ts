@@ -1,4 +1,7 @@
-/** Keeps `gc --files` from freeing what a later step is about to read. A job knows only some of its readers. */
+/**
+ * Keeps `gc --files` from freeing what a later step is about to read. A job knows only some of its
+ * readers.
+ */
 import { realpathSync } from 'node:fs';
 import { laterSteps } from '../batch/later-steps.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';

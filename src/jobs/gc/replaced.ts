@@ -1,4 +1,7 @@
-/** Decides which items have been replaced by another item, so that `gc --replaced` may remove their results. */
+/**
+ * Decides which items have been replaced by another item, so that `gc --replaced` may remove their
+ * results.
+ */
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import type { JobReader } from '../reader/open.ts';
 import { readListing } from '../reader/results/results.ts';
@@ -39,7 +42,10 @@ const olderCalls = (job: JobReader, states: readonly ShardState[]): string[] => 
   return calls.filter((item) => generationIn(item) < (latest.get(rivalsOf(item)) ?? 0));
 };
 
-/** Each superseded item with its successor, if that is done. Until then the older result is the only one. */
+/**
+ * Each superseded item with its successor, if that is done. Until then the older result is the only
+ * one.
+ */
 const successorsIn = (listing: Listing): [item: string, successor: string][] => {
   const older = new Map<string | null, string[]>();
   for (const { item, name, origin, superseded } of listing.rows(['done']))
@@ -51,7 +57,10 @@ const successorsIn = (listing: Listing): [item: string, successor: string][] => 
   return pairs;
 };
 
-/** Returns a lookup of the jobs that a selection has read. Items of one name from other jobs are other batches. */
+/**
+ * Returns a lookup of the jobs that a selection has read. Items of one name from other jobs are other
+ * batches.
+ */
 const sourcesIn = ({ directory, view }: JobReader): ((selection: number) => Promise<string>) => {
   const known = new Map<number, string>();
   return async (selection) => {
@@ -63,7 +72,10 @@ const sourcesIn = ({ directory, view }: JobReader): ((selection: number) => Prom
   };
 };
 
-/** An item that the last run has merely not named is not replaced. Without a ledger, none is known to be. */
+/**
+ * An item that the last run has merely not named is not replaced. Without a ledger, none is known to
+ * be.
+ */
 export const replacedItems = async (
   job: JobReader | null,
   output: RealDirectory,

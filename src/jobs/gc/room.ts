@@ -1,4 +1,7 @@
-/** Makes room for the few files with which `gc` fences its removals, when the disk or the quota is full. */
+/**
+ * Makes room for the few files with which `gc` fences its removals, when the disk or the quota is
+ * full.
+ */
 import { CollectionBudget } from '../../host/fs/collect.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { CollectionPorts } from './plan.ts';

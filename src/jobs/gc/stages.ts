@@ -58,8 +58,9 @@ export const revoke = async (
 };
 
 /**
- * A full disk allows no revocation. Resolves to the items that need none: their holder has ended or
- * its process is gone from this host, and the ledger still shows them as leased afterwards.
+ * For a full disk, on which no lease can be revoked. Resolves to the items that need no revocation:
+ * their holder has ended or its process is gone from this host, and the ledger still shows them as
+ * leased afterwards.
  */
 const ofEndedHolders = async (
   { job, ledger, registers }: Survey,
@@ -105,8 +106,9 @@ const planLeased = (plan: Plan, found: Survey, stages: readonly LeasedStage[]): 
 };
 
 /**
- * A master that wakes may make another {out} in the folder. The mark goes first, so that such an
- * attempt runs again instead of losing files unnoticed [P-76].
+ * Removes a master's folder of stages once it holds no stage. A master that was only silent may still
+ * make another {out} there. The folder's mark is removed first: that master then misses the mark and
+ * runs the attempt again, instead of losing files unnoticed [P-76].
  */
 const planFolder = (plan: Plan, folder: string): void => {
   const { output, removeTree } = plan.ports;
@@ -135,9 +137,11 @@ export const planStages = (plan: Plan, found: Survey, retired: ReadonlySet<strin
     return owner === stageOwnerOf(epoch) || retiredOwners.has(owner);
   };
   const judge = (staged: string): Verdict => {
-    // No record shows that a process has stopped printing, which may outlast its master.
+    // A process may still print these files after its master has ended, and no record says when it is
+    // done. So they stay until the job is retired.
     if (dirname(staged) === PRINT_DIRECTORY) return isRetiring ? 'goes' : 'stays';
-    // A master that was only silent fails the attempts that have lost these files.
+    // These are copies for `--with`. If their master was only silent, it notices that they are gone
+    // and fails the attempts that used them.
     if (dirname(staged) === SHARED_DIRECTORY) return isOfThisDirectory(staged) ? 'goes' : 'stays';
     const name = parseStageName(basename(staged));
     if (name === null) return 'stays';

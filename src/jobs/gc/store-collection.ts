@@ -1,4 +1,7 @@
-/** The part of a collection that concerns results: it measures them, and frees those that an option names. */
+/**
+ * The part of a collection that concerns results: it measures them, and frees those that an option
+ * names.
+ */
 import { basename, dirname } from 'node:path';
 import type { CollectionBudget } from '../../host/fs/collect.ts';
 import { listNames } from '../../host/fs/read.ts';
@@ -37,7 +40,10 @@ interface StoreOptions {
   readonly warn: (text: string) => void;
 }
 
-/** No skew of this host's clock makes a run of the last seconds look so old. */
+/**
+ * The records of a run that is older than this are visible on every client. The margin is so wide that
+ * no skew of this host's clock makes a run of the last seconds look that old.
+ */
 const SURELY_VISIBLE_MS = 3_600_000;
 
 export class StoreCollection {
@@ -139,7 +145,10 @@ export class StoreCollection {
     await clock.sleep(VISIBILITY_TIMEOUT_MS);
   }
 
-  /** The runs of a job with another coordination directory do not read this job's fence. */
+  /**
+   * Refuses an output directory that a job with another coordination directory uses too. The runs of
+   * that job would not see the fence of removal.ts.
+   */
   private checkAlone({ views, staged }: Survey, store: StoreSurvey): void {
     const { directory, output } = this.ports;
     const own = new Set(views.map(({ epoch }) => stageOwnerOf(epoch)));

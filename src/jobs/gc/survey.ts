@@ -24,9 +24,15 @@ export interface Survey {
   readonly registers: readonly PeerRegister[];
   /** Incarnations whose register changed, or appeared, during the survey. */
   readonly live: readonly string[];
-  /** Masters' folders and the paths two levels below the directory of stages, relative to the output directory. */
+  /**
+   * Masters' folders and the paths two levels below the directory of stages, relative to the output
+   * directory.
+   */
   readonly staged: readonly string[];
-  /** The pickles that a Python script or worker had not finished writing, likewise. */
+  /**
+   * The pickles that a Python script or worker had not finished writing, relative to the output
+   * directory.
+   */
   readonly partialPickles: readonly string[];
   readonly epochs: readonly string[];
   /** The readable views in order, including the latest. */

@@ -1,4 +1,7 @@
-/** Checks the columns and names of a step before it begins a selection, which would set its results aside. */
+/**
+ * Checks the columns and names of a step before it begins a selection, which would set its results
+ * aside.
+ */
 import { QueuedJob } from '../batch/queued-job.ts';
 import { portsOf } from '../reader/open.ts';
 import { LedgerFollower } from '../../protocol/ledger/follower.ts';
@@ -11,7 +14,10 @@ import { itemSourcesOf, presentStep, type EarlierJob, type Step } from './step.t
 
 type Known = Pick<Row, 'name' | 'origin' | 'parameters'>;
 
-/** None while the job runs, or waits for the items of another, because its new run may have other columns. */
+/**
+ * None while the job runs, or waits for the items of another, because its new run may have other
+ * columns.
+ */
 const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<Known[]> => {
   const activity = await readActivity(directory);
   const known: Known[] = [];

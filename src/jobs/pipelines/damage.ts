@@ -1,10 +1,11 @@
 /**
  * Notices that a large stored file of an earlier job no longer has its content, before and after a
- * command gets it as a link. The file is read only if its size, times or mode give a reason.
+ * command gets it as a link. The file is read only if its size, times or mode have changed.
  *
- * Each link and each removal of one sets the status change time. So that time alone is no reason while
- * other attempts link the file, and otherwise a reason only once. A write is then missed only if the
- * command restores the size, the modification time and the mode; `verify --contents` finds it.
+ * Making or removing a link also sets the file's status change time. So if nothing but that time has
+ * changed, the file is not read while other attempts link it, and otherwise it is read only once. A
+ * write is therefore missed only if the command restores the size, the modification time and the mode;
+ * `verify --contents` finds such a write.
  */
 import type { BigIntStats } from 'node:fs';
 import { changeBetween, freshInputStatus } from '../../host/fs/file-stamp.ts';
@@ -59,7 +60,7 @@ interface Linked {
   readonly label: string;
   readonly before: BigIntStats | null;
   readonly history: FileHistory;
-  /** Those of the history, up to this one. */
+  /** The value of `history.links` just after this link was made. */
   readonly links: number;
 }
 

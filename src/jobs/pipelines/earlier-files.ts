@@ -1,4 +1,7 @@
-/** Finds the stored files of an earlier result, or says why an item cannot have them and how to remake them. */
+/**
+ * Finds the stored files of an earlier result, or says why an item cannot have them and how to remake
+ * them.
+ */
 import { basename, join } from 'node:path';
 import { cachedInputStatus } from '../../host/fs/file-stamp.ts';
 import { callsForInput } from '../../host/fs/input-calls.ts';
@@ -30,7 +33,10 @@ export const withRemakeAdvice = async (
 ): Promise<string> =>
   `${text}${TO_REMAKE}${remakeAdvice(await findJob(job.directory), job.name, state)}`;
 
-/** For a record whose files are not all visible. Null if they may still appear, and `mayWait`. */
+/**
+ * Says why a file of the record is not visible. With `mayWait`, returns null if the result is so
+ * recent that the file may still appear on this host.
+ */
 export const lossOf = (job: EarlierJob, record: Result, mayWait: boolean): Loss | null => {
   const loss = new Losses(job.output).ofRecord(record);
   const isRecent = Date.now() < (record.startedAt ?? 0) + record.durationMs + SETTLED_MS;
@@ -38,7 +44,11 @@ export const lossOf = (job: EarlierJob, record: Result, mayWait: boolean): Loss 
   return mayWait && mayAppear ? null : loss;
 };
 
-/** Makes those of the job's attempts lost that are freed. Resolves to false if they stay freed. */
+/**
+ * Notes in the earlier job that a step needs those of the attempts whose files `gc` has freed. They
+ * then count as lost, so that `--rerun changed` remakes them. Resolves to false if the note cannot be
+ * written.
+ */
 export const askForFreed = async (
   job: EarlierJob,
   attempts: readonly Attempt[],
@@ -74,7 +84,10 @@ export const readLinkTargets = async (
   return targets;
 };
 
-/** Like `isPublished` of the records, which blocks and is asked only about a file that seems absent. */
+/**
+ * Whether all stored files of the record exist. `records.isPublished` gives the same answer but
+ * blocks, so it is asked only if a file seems to be absent.
+ */
 export const hasItsFiles = async (
   records: ResultRecords,
   record: Result,

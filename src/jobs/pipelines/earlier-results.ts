@@ -58,7 +58,10 @@ export interface Conclusion {
   readonly missing: readonly Named[];
 }
 
-/** Its columns are unknown, so it may belong to any group. */
+/**
+ * Stands for an input that the earlier job has refused. Its columns are unknown, so it may belong to
+ * any group.
+ */
 const REFUSED_INPUT: Named = { name: 'a refused input', parameters: [] };
 
 export const rowOf = (ended: EndedItem): Row => {
@@ -146,7 +149,8 @@ export class EarlierResults {
     const wasCurrent = this.isCurrent;
     this.isCurrent =
       activity.isCurrent && this.follower.states().every((shard) => shard.selection >= selection);
-    // Another job's half of a pair may have come while this one could not be trusted.
+    // While this job's selection was not current, its results were not paired with those that other
+    // jobs have brought. So all of them count as new now.
     if (this.isCurrent && !wasCurrent) for (const key of this.keys) this.news.add(key);
     if (this.isCurrent) await this.readOutputs(goesOn(activity), signal);
     const after = goesOn(activity) ? activity : await readActivity(directory);
@@ -214,7 +218,11 @@ export class EarlierResults {
     return states[shardOf(item, states.length)]?.items.get(item)?.phase === 'done';
   }
 
-  /** It depends on the recorded digests, so a finished item of this step outlasts the files that it has read. */
+  /**
+   * The digest of the item's output, or null if its result is not wholly visible yet. It is computed
+   * from the digests in the record, so a finished item of this step stays finished when `gc` frees the
+   * files that it has read.
+   */
   private async outputOf(row: Row, isRunning: boolean): Promise<string | null> {
     const { name, output } = this.job;
     if (row.token === 0) return outputDigest(null, output);
@@ -283,7 +291,11 @@ export class EarlierResults {
       );
   }
 
-  /** No listing shows a damaged record, so the advised run finds one only without the job's index. */
+  /**
+   * A search for losses skips the records that the job's index of contents covers, so it would miss a
+   * damaged one. This discards the index if it may, and otherwise advises `verify --contents`, which
+   * does.
+   */
   private async adviceForLost(mayWrite: boolean): Promise<string> {
     const { name, directory } = this.job;
     const index = new ContentIndex(directory, this.follower.epoch ?? '');

@@ -1,8 +1,9 @@
 /**
  * Finds a file of `--input` that has another content than the job's current result was made from.
  *
- * A status for each file rules most of them out. A copy of the project makes all files look new, so only
- * as many bytes are read as of one input file, and those of the latest change first.
+ * Only files that were touched after their command began are read, the most recently touched first. In
+ * a copy of the project that holds for all files, so the reading stops after HASHED_BYTES_MAX bytes in
+ * total.
  */
 import { resolve } from 'node:path';
 import { hashFile } from '../../host/fs/content.ts';
@@ -59,7 +60,9 @@ const firstDiffering = async (files: readonly Touched[]): Promise<string | null>
   return null;
 };
 
-/** Resolves to the file's origin. A file that is gone does not count, because its item could only fail. */
+/**
+ * Resolves to the file's origin. A file that is gone does not count, because its item could only fail.
+ */
 export const editedInput = async (job: JobReader): Promise<string | null> => {
   const origins = await originsOf(job);
   if (origins === null) return null;
@@ -80,7 +83,9 @@ export const editedInput = async (job: JobReader): Promise<string | null> => {
     if (atNs < startedNs) continue;
     if (!isUnhashedContent(origin, content))
       touched.set(`${content}${origin}`, { origin, path, content, bytes, atNs });
-    // A copy by tar has another key, but an old time.
+    // A large file is identified by its size and time. tar can drop the fraction of that time, which
+    // changes the identity too, so the file counts as edited only if it was modified after its command
+    // began.
     else if (modifiedNs > startedNs && unhashedContent(origin, { bytes, modifiedNs }) !== content)
       return origin;
   }

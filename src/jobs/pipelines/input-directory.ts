@@ -124,7 +124,10 @@ const linkToPlaceholder = (
   return { target, size: 0 };
 };
 
-/** Only the last search blocks. It is for a record that has moved, or that this client hides. */
+/**
+ * Tries the usual places without blocking. The last search does block; it finds a record that has
+ * moved, or whose absence this client has cached.
+ */
 const findRecord = async (
   records: ResultRecords,
   attempt: Parameters<ResultRecords['ofAttempt']>[0],

@@ -36,7 +36,7 @@ export type StepItem = FoundInput & Named & { readonly origin: string };
 export const PARAMETERS_MAX = 256;
 const NAME_BYTES_MAX = 4000;
 
-/** One level and no hidden name, so that `*` in a shell finds every directory. */
+/** Makes a name without slashes or a leading dot, so that `*` in a shell finds every directory. */
 const flatName = (name: string): string => name.replaceAll('/', '%2F').replace(/^\./, '%2E');
 
 /** The subdirectory for each earlier job. A single job has none. */
@@ -59,7 +59,10 @@ export const parametersOf = (match: NamedMatch): Parameters => {
 export const referencesOf = (match: Match): References =>
   match.map(({ epoch, item, token }) => (token === 0 ? { epoch } : { epoch, item, token }));
 
-/** Covers all that the command gets, except `{#}`. The order of a table's columns does not count. */
+/**
+ * The digest that identifies an item. It covers all that the command gets, except `{#}`. The order of
+ * a table's columns does not count.
+ */
 const contentOf = ({ name, parameters }: Named, origin: string, outputs: unknown): string => {
   const values = valuesOf(parameters).map((each) => JSON.stringify([each.name, each.value]));
   return hash(

@@ -1,6 +1,6 @@
 /**
- * What has changed under the results that a step rests on. Only a new run of the step that has read the
- * file can mend that, so these are notices, and change no exit status.
+ * Finds the files and commands that have changed since the steps before a job ran. Only a new run of
+ * such a step can mend that, so these are notices, and change no exit status.
  */
 import { realpathSync } from 'node:fs';
 import { join, normalize, resolve } from 'node:path';
@@ -26,7 +26,10 @@ import { hashFile } from '../../host/fs/content.ts';
 
 type NamedJob = Pick<EarlierJob, 'name' | 'directory'>;
 
-/** A doubt makes no result outdated, and its text has its remedies. */
+/**
+ * `isDoubt` marks a notice about a path that is in doubt or gone. Such a path makes no result
+ * outdated, and the text names the remedies itself.
+ */
 interface Notice {
   readonly text: string;
   readonly isDoubt?: true;
@@ -127,13 +130,19 @@ const outdatedOfEach = async (
   return texts;
 };
 
-/** For a step that reads these jobs now. To look at their input files would cost each step a request for each. */
+/**
+ * The notices for a step that is about to read these jobs. Their input files are not checked, because
+ * that would cost every step one request for each file.
+ */
 export const outdatedAmong = async (jobs: readonly NamedJob[]): Promise<Notice[]> => {
   const before = await Promise.all(jobs.map(({ directory }) => jobsBefore(directory)));
   return outdatedOfEach([...jobs, ...before.flat()], { checksInputs: false });
 };
 
-/** For a reader of a job. Covers the job's own `--with` too. */
+/**
+ * The notices for a command that shows the job, such as `results`. They cover the input files of the
+ * earlier steps, and the job's own `--with`.
+ */
 export const outdatedBefore = async (directory: RealDirectory): Promise<Notice[]> => {
   if (!mayBeStep(directory)) return [];
   const job = await endedJobIn(directory);
@@ -154,7 +163,9 @@ interface EarlierNotices {
   readonly reason: string | undefined;
 }
 
-/** For a reader whose exit status says nothing of the earlier steps. */
+/**
+ * All that is wrong with the earlier steps, for a command such as `results` that can only warn of it.
+ */
 export const noticesBefore = async (job: JobReader | null): Promise<EarlierNotices> => {
   if (job === null || !mayBeStep(job.directory)) return { notices: [], reason: undefined };
   const unread = await textsOf(outdatedSteps(job.directory));

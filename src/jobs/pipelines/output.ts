@@ -49,6 +49,9 @@ export const outputDigest = (
   return digest.digest('base64');
 };
 
-/** Adds the paths of `--makes`. A command that has written one again may have changed what was not read of it. */
+/**
+ * Extends the digest of an output by the paths of `--makes`. A large file is not read whole, so one
+ * that the command has written again counts as another output.
+ */
 export const withMade = (digest: string | null, made?: readonly MadePath[]): string | null =>
   digest === null || made === undefined ? digest : hash('sha256', JSON.stringify([digest, made]));

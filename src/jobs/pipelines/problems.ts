@@ -36,13 +36,19 @@ export const namesText = (names: readonly string[], count = names.length): strin
 export const isUnfinished = (problems: readonly Problem[]): boolean =>
   problems.some(({ kind }) => kind === 'unfinished');
 
-/** In a diamond, the problems of the first step arrive twice. Unfinished work comes first. */
+/**
+ * Removes duplicates, which arise if two earlier steps both read one job. Problems of unfinished work
+ * come first.
+ */
 export const distinct = (problems: readonly Problem[]): Problem[] =>
   [...new Map(problems.map((each) => [each.text, each])).values()]
     .toSorted((a, b) => Number(isUnfinished([b])) - Number(isUnfinished([a])))
     .slice(0, PROBLEMS_MAX);
 
-/** Continues the name of a job. Null unless its latest inputs include one that it has refused. */
+/**
+ * The words that follow the job's name in a message. Null unless the job has refused one of its latest
+ * inputs.
+ */
 export const refusalIn = async ({ job, isCurrent }: Activity): Promise<string | null> => {
   const first =
     job === null || !isCurrent ? null : await readRefusal(job.directory, job.view.epoch);

@@ -13,7 +13,10 @@ import type { Step } from './step.ts';
 
 const numberOf = (column: string): number => (/^[1-9][0-9]*$/.test(column) ? Number(column) : 0);
 
-/** Last columns that are called 1, 2 and so on continue the earlier numbers, as another `:::` would. */
+/**
+ * Joins the values of an earlier item and of a row. Numbered columns continue the earlier numbers, as
+ * another `:::` would: if the earlier item has {1}, the row's {1} becomes {2}.
+ */
 const joinedValues = (earlier: Parameters, row: Parameters): Parameters => {
   const first = row.length - numberOf(row.at(-1)?.name ?? '');
   const isNumbered =
@@ -69,7 +72,10 @@ export class Product {
     });
   }
 
-  /** The items that a missing result would have become. One from a step further back lacks their columns. */
+  /**
+   * The items that a missing result would have become. A result without values is not multiplied: it
+   * may be missing from a step further back, and its columns are then unknown.
+   */
   missingOf({ name, parameters }: Named): Named[] {
     const base = { name, parameters, origin: name, id: '', bytes: 0 };
     const items = valuesOf(parameters).length === 0 ? null : this.rows;
@@ -87,7 +93,8 @@ export class Product {
       ...base,
       id: hash('sha256', `flockstep-product-v1\0${base.id}\0${row.id}\0${row.name}`),
       name: shortened(joined(base.name), NAME_CHARACTERS_MAX, 'beginning'),
-      // "a b" with "c" must not pass for a later content of "a" with "b c".
+      // Items with one origin count as versions of one input. The quotes keep the combination of "a b"
+      // and "c" apart from that of "a" and "b c".
       origin: joined(base.origin.includes(' ') ? JSON.stringify(base.origin) : base.origin),
       parameters: [
         ...(place === Infinity ? [] : [{ name: PLACE, value: `${place}` }]),

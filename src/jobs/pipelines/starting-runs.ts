@@ -37,7 +37,10 @@ const awaitBegin = async (run: MarkedRun): Promise<void> => {
   while (await isStarting(run)) await sleep(LOOK_AGAIN_MS);
 };
 
-/** Resolves once each older run of these jobs, and of the jobs before them, shows in its job or has ended. */
+/**
+ * Resolves once each older run of these jobs, and of the jobs before them, shows in its job or has
+ * ended.
+ */
 export const awaitStartingRuns = async (
   jobs: readonly string[],
   say: (text: string) => void,

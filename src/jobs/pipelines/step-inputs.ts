@@ -162,7 +162,10 @@ export class StepScan {
     return matches;
   }
 
-  /** From here on, `missing` has groups. A missing item without the column may belong to any group. */
+  /**
+   * Makes the groups that lack no result, and replaces the items in `missing` by their groups. A
+   * missing item without the column may belong to any group.
+   */
   private completeGroups(matches: Match[]): Group[] {
     const { groupBy, allowsFailed } = this.context.step;
     const lacking = allowsFailed ? [] : this.missing;

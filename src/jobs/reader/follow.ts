@@ -86,7 +86,10 @@ export class JobFollower {
     return this.hasSuspended && this.latest.phase !== 'running';
   }
 
-  /** Whether a master is stopped on this host, or silent for less than its TTL and not known to be gone. */
+  /**
+   * Whether a master is stopped on this host, or silent for less than its TTL and not known to be
+   * gone.
+   */
   private mayContinue(): boolean {
     const { phase, view, masters } = this.latest;
     if (phase === 'running' || phase === 'failed') return false;

@@ -55,7 +55,10 @@ const failuresIn = ({ directory }: Ports, shard: ShardState, nowMs: number): Fai
   return [...found.values()];
 };
 
-/** Newest last. Omits items that failed because their masters died, since no command of theirs has ended. */
+/**
+ * Newest last. Omits items that failed because their masters died, since no command of theirs has
+ * ended.
+ */
 export const latestFailures = (ports: Ports, states: readonly ShardState[]): Failure[] => {
   const nowMs = ports.clock.wall();
   return states

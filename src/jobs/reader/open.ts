@@ -63,7 +63,10 @@ const isStopped = ({ host, pid }: Member): boolean =>
 
 const followedLedgers = new Map<string, LedgerPorts['knownStates']>();
 
-/** For a process that follows one job all its life: its later readers of that job begin from these states. */
+/**
+ * For a process that follows one job all its life: its later readers of that job begin from these
+ * states.
+ */
 export const shareLedger = ({ root }: RealDirectory, states: LedgerPorts['knownStates']): void =>
   void followedLedgers.set(root, states);
 

@@ -44,7 +44,10 @@ export interface JobState extends JobProgress {
   readonly masters: readonly MasterState[];
   /** Newest first; none once the job is done. */
   readonly absent: readonly AbsentHost[];
-  /** Not all inputs have been listed, or a stored request waits, so the job may have more items than are counted. */
+  /**
+   * Not all inputs have been listed, or a stored request waits, so the job may have more items than
+   * are counted.
+   */
   readonly isIncomplete: boolean;
   /** No command starts, in this run or the next. */
   readonly isPaused?: boolean;

@@ -35,7 +35,10 @@ export const readStoredLine = (
   return ofRun;
 };
 
-/** Where the job's commands have run, or that place in a moved project. Null if it is unknown on this host. */
+/**
+ * Where the job's commands have run, or that place in a moved project. Null if it is unknown on this
+ * host.
+ */
 export const workingDirectoryOfJob = ({ directory, view }: JobReader): string | null => {
   const line = readStoredLine(directory, view.epoch)?.line;
   if (line === undefined) return null;

@@ -86,7 +86,10 @@ class Program {
   private parent: number | null = null;
   private signalledAtMs = Number.NEGATIVE_INFINITY;
 
-  /** Call this at the first line: a program such as setsid, which only starts the agent, is gone by then. */
+  /**
+   * Call this when the first line of input arrives. A wrapper such as setsid, which only starts the
+   * agent, has ended by then, so its end is not taken for that of the program.
+   */
   watch(onDeath: () => void): void {
     this.parent = process.ppid;
     // The program has got a stop signal (library/api/program-exit.ts), which is no fault of its items.
@@ -96,7 +99,10 @@ class Program {
     }, PARENT_POLL_MS).unref();
   }
 
-  /** A program that only closes the agent's input still reads. The parent may be a wrapper that lives on. */
+  /**
+   * Tells a program that has died from one that has only closed the agent's input. The agent's parent
+   * may be a wrapper that lives on, so this also tests whether anybody still reads the output.
+   */
   async hasDied(): Promise<boolean> {
     await sleep(DYING_MS);
     if (performance.now() - this.signalledAtMs < SIGNALLED_MS) return false;

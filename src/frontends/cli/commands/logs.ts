@@ -1,6 +1,7 @@
 /**
  * `logs`: prints the command's output for one item, or for the failed items, from the logs of all
- * masters. jobs/reader/logs/log-reader.ts reads the logs; this file resolves the query and formats the entries.
+ * masters. jobs/reader/logs/log-reader.ts reads the logs; this file resolves the query and formats the
+ * entries.
  */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -101,8 +102,8 @@ const ending = (end: End): string => {
 type Printed = Record<'stdout' | 'stderr', number>;
 
 /**
- * Notes on output that could not be shown. `printed` counts the bytes of each stream that were, and
- * `referred` is the size that its file should have.
+ * Notes on output that could not be shown. `printed` counts the bytes of each stream that were shown,
+ * and `referred` is the size that the stream's file should have.
  */
 const missing = (end: End, printed: Printed, referred: Printed): string[] =>
   (['stdout', 'stderr'] as const).flatMap((stream) => {

@@ -77,7 +77,10 @@ const textOf = (record: Verification, roots: Readonly<Record<string, string>>): 
 const inOutput = (findings: readonly Finding[]): Audit['findings'] =>
   findings.map((finding) => ({ root: 'output', ...finding }));
 
-/** Afterwards, whatever was found counts as lost for every reader. Leaves out the kept files. */
+/**
+ * Adds the findings from reading every stored file, except the kept files of an exploration. A damaged
+ * file is set aside, so that every later reader counts its result as lost.
+ */
 const withContents = async (
   audit: Audit,
   directory: RealDirectory,

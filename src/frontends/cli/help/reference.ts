@@ -1,6 +1,7 @@
 /**
- * Generates docs/reference/cli.md, docs/reference/errors.md and the manual page from the command table and the error
- * table. `npm run generate:docs` writes the files, and a test checks that they are current.
+ * Generates docs/reference/cli.md, docs/reference/errors.md and the manual page from the command table
+ * and the error table. `npm run generate:docs` writes the files, and a test checks that they are
+ * current.
  */
 import { ERRORS, type ErrorEntry } from '../../../base/records/errors.ts';
 import {

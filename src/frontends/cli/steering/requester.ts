@@ -1,4 +1,7 @@
-/** Makes a request as the command line does: as the job's owner, until a signal, and printing the answer. */
+/**
+ * Makes a request as the command line does: as the job's owner, until a signal, and printing the
+ * answer.
+ */
 import { resolve } from 'node:path';
 import {
   openSteerable,

@@ -31,7 +31,10 @@ export interface SharedFile {
 
 const COMPANIONS_MAX = 32;
 
-/** What the user may not read, no command can. A failing file system says nothing about the files. */
+/**
+ * Throws if the file system has failed, because that says nothing about the files. Other errors are
+ * ignored: a file that the user may not read is no input of a command either.
+ */
 const throwIfOutage = (path: string, error: unknown): void => {
   ignoreFailure(error);
   if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('read', path, error);
@@ -83,8 +86,8 @@ export const listFiles = async (root: string): Promise<SharedFile[]> => {
 };
 
 /**
- * Reads as many bytes as of one input file, from the smallest file up. The other files count by size
- * and time, in whole seconds, which any copy can keep.
+ * Hashes the files from the smallest up, until HASHED_BYTES_MAX bytes are read in total. The other
+ * files are identified by their size and their time in whole seconds, which any copy can keep.
  */
 export const readShared = async (
   root: string,
@@ -109,7 +112,9 @@ export const readShared = async (
   return { files, digest: hash('sha256', JSON.stringify([basename(root), lines])) };
 };
 
-/** The status of each file at this process's last look, which shows a `cp -p` that keeps size and time. */
+/**
+ * The status of each file at this process's last look, which shows a `cp -p` that keeps size and time.
+ */
 const lastSeen = new WeakMap<SharedFile, BigIntStats>();
 
 /** A file that was only touched gets its new stamp. */

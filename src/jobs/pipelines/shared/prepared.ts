@@ -2,8 +2,9 @@
  * Gives the commands of one master their `{NAME}`: the user's own path, or a directory with the
  * results of a job, which is made before the first command and removed with the master.
  *
- * Guarantee: an attempt counts only if a look after its end finds the files that its key stands for.
- * Commands share the looks, which take at most a tenth of the time.
+ * Guarantee: an attempt counts only if the files are checked after its end, and are still those that
+ * the item's key stands for. Commands that end close together share one check, and the checks take at
+ * most a tenth of the time.
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -119,7 +120,8 @@ export class PreparedShared {
     ];
     let looks = 0;
     const look = async (): Promise<string | null> => {
-      // The first command shows whether the program makes an index there.
+      // The second check follows the first command, so it shows whether the program adds files there,
+      // such as an index.
       const added = (looks += 1) === 2 ? await firstAdded(path, files) : null;
       if (added !== null)
         this.run.warn(

@@ -30,18 +30,26 @@ export interface SharedVersions extends Pick<StepRecord, 'end'> {
   readonly with?: readonly Pick<SharedLink, 'name' | 'version'>[];
 }
 
-/** A dry run counts on other results of a job that goes on. */
+/**
+ * A version that no item has. A dry run uses it for a job that is still running, whose results will
+ * differ from the present ones.
+ */
 const FUTURE: Version = { digest: '0'.repeat(64) };
 const TAG_DIGITS = 24;
 
-/** The end of the key of each item with these versions. Null if one is lacking. */
+/**
+ * The tag of these versions, with which the key of each item ends. Null if a `--with` has no version.
+ */
 export const tagOf = ({ with: shared = [] }: SharedVersions): string | null => {
   if (shared.some(({ version }) => version === undefined)) return null;
   const lines = shared.map(({ name, version }) => `${name} ${version?.digest}`).toSorted();
   return hash('sha256', lines.join()).slice(0, TAG_DIGITS);
 };
 
-/** An item of values gets an origin, by which its result supersedes those of other versions. */
+/**
+ * Gives the input a key that ends with the tag. An item of values also gets an origin, so that its
+ * result supersedes its results for other versions of `--with`.
+ */
 export const withTag = (input: FoundInput, tag: string, job: EnteredJob | null): FoundInput => {
   if (input.isFinished === true) return input;
   const origin = input.origin ?? input.name ?? input.id;
@@ -54,9 +62,12 @@ export const withTag = (input: FoundInput, tag: string, job: EnteredJob | null):
 };
 
 /**
- * An unchanged file is finished only if it has run with the present versions. The keys do not show
- * that a large file was never hashed, so such a file is identified anew. Only the search for the
- * original of a copy, which has no inode, finds it.
+ * Narrows what the job knows of its input files: an unchanged file counts as finished only if its key
+ * has the present tag.
+ *
+ * A key with a tag does not show that a file was too large to be hashed, so no stored version is
+ * offered for such a file, and it is identified anew. The exception is the search for the original of
+ * a copied file, whose stamp has no inode.
  */
 export const jobWithTag = (job: EnteredJob, tagNow: () => string | null): EnteredJob => ({
   ...job,

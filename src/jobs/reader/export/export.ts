@@ -80,7 +80,7 @@ export interface ExportSource {
   readonly records: ResultRecords;
   /** Has all ended items, including those that are not exported, and `openItemsOfExport`. */
   readonly listing: Listing;
-  /** No earlier result is chosen, so a current one need not avoid its name. */
+  /** Only current results are exported, so they need not avoid the names of earlier ones. */
   readonly isCurrentOnly: boolean;
   /** Removes what earlier exports of this job wrote for items that are not current. */
   readonly prunes: boolean;
@@ -151,7 +151,10 @@ export class Export {
     return job !== undefined && epoch !== null && job !== epoch;
   }
 
-  /** A file that has grown or kept its size may have been edited on purpose. */
+  /**
+   * Whether all files of the entry exist, and none is shorter than it was written. A file that has
+   * grown or kept its size counts as whole, because the user may have edited it on purpose.
+   */
   private isWhole({ paths, sizes, digests, directories = [] }: ManifestEntry): boolean {
     return (
       sizes !== undefined &&
@@ -186,7 +189,11 @@ export class Export {
     this.checked.add(entry.item);
   }
 
-  /** The manifest gets a new time, so an entry that needs another look keeps the old one. */
+  /**
+   * A file that is newer than the manifest is checked for the user's edits. The manifest is about to
+   * be rewritten, so an entry whose files were not checked, or were found edited, keeps the earlier
+   * time.
+   */
   private withCheckTime(entry: ManifestEntry): ManifestEntry {
     const { uncheckedSinceMs = this.exportedAtMs, ...rest } = entry;
     const isClean =
@@ -347,7 +354,10 @@ export class Export {
     return entries.filter((entry) => !retired.includes(entry.job ?? '')).length;
   }
 
-  /** The entries that this job's items no longer need. One of an earlier release names no job. */
+  /**
+   * The entries of this job whose items are not current. An entry that an earlier release has written
+   * names no job, so it counts as this job's only if it is of the item's present attempt.
+   */
   private unwanted(): ManifestEntry[] {
     const { epoch, prunes } = this.source;
     if (!prunes || epoch === null) return [];
@@ -359,7 +369,10 @@ export class Export {
     });
   }
 
-  /** A changed file that the new result lacks would pass for a part of it, so each export names it. */
+  /**
+   * Notes the edited files of an earlier result that stay beside the new one. They would pass for a
+   * part of the new result, so every later export names them too.
+   */
   private noteLeftFiles(listed: ReadonlySet<string>): void {
     const { tree, guard, written } = this;
     const isLeft = (path: string): boolean => !listed.has(path) && tree.has(path);

@@ -1,4 +1,7 @@
-/** What an export directory holds beside the present results: whether it may be removed, and how it is named. */
+/**
+ * What an export directory holds beside the present results: whether it may be removed, and how it is
+ * named.
+ */
 import { dirname, relative } from 'node:path';
 import type { JobReader } from '../open.ts';
 import type { ManifestEntry } from './manifest.ts';
@@ -6,14 +9,21 @@ import { readStep } from '../step-record.ts';
 import { lastSelection, readRefusal } from '../../../protocol/ledger/selection/selections.ts';
 import { shellWords } from '../../../base/strings/words.ts';
 
-/** An item that the last run could not take is not current, but is still wanted. Null if none can be. */
+/**
+ * Says why the last run may lack items that the user still wants, such as an input that it has
+ * refused. Such items are not current, but an export must keep their results. Null if there is no such
+ * reason.
+ */
 export const whyItemsLack = async ({ directory, view }: JobReader): Promise<string | null> => {
   if ((await readRefusal(directory, view.epoch)) !== null) return 'refused some inputs';
   const problems = (await readStep(directory))?.end?.problems ?? [];
   return problems.length === 0 ? null : 'lacked results of an earlier step';
 };
 
-/** A run begins with no current item, so `--current` omits those that it has not reached. */
+/**
+ * Whether a later run has not listed all its inputs yet. A run begins with no current item, so
+ * `--current` omits those that it has not reached.
+ */
 export const hasUnlisted = async ({ directory, view }: JobReader): Promise<boolean> => {
   const { selection, isIncomplete } = await lastSelection(directory, view.epoch);
   return isIncomplete && selection > 1;
@@ -41,7 +51,10 @@ export const leftoverKindOf = (
 
 export const folderOfEntry = ({ paths }: ManifestEntry): string => dirname(paths[0] ?? '');
 
-/** Names the line that removes such results only if that line would. */
+/**
+ * The warning about one kind of leftovers. It suggests a command only if that command would remove
+ * them.
+ */
 export const leftoverText = async (
   kind: LeftoverKind,
   job: JobReader | null,

@@ -1,4 +1,7 @@
-/** Keeps an export from writing a result whose stored files are missing or damaged, and names those results. */
+/**
+ * Keeps an export from writing a result whose stored files are missing or damaged, and names those
+ * results.
+ */
 import { join } from 'node:path';
 import { freshStatus } from '../../../host/fs/file-stamp.ts';
 import { findJob, type JobReader } from '../open.ts';
@@ -51,7 +54,9 @@ export class ExportLosses {
     return states[shardOf(item, shards)]?.items.get(item);
   }
 
-  /** The ledger holds a small record until a master has published it. Null unless its files are stored. */
+  /**
+   * The ledger holds a small record until a master has published it. Null unless its files are stored.
+   */
   async committedRecord({ item, status, startedAt }: ItemResult): Promise<Result | null> {
     const job = status === 'done' ? await this.job() : null;
     const sealed = job === null ? undefined : (await this.stateOf(job, item))?.sealed;

@@ -1,6 +1,6 @@
 /**
- * The note in an export directory: one line for each item, with the paths that were written for it.
- * An export appends a "begun" line before it writes an item, and rewrites the note at its end.
+ * The manifest of an export directory: one line for each item, with the paths that were written for
+ * it. An export appends a "begun" line before it writes an item, and rewrites the manifest at its end.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ export interface ManifestEntry {
   readonly directories?: readonly string[];
   /** The files of earlier results that stay beside this one, because the user has changed them. */
   readonly left?: readonly string[];
-  /** A file that was modified since this time may be the user's. Default: the time of the note. */
+  /** A file that was modified since this time may be the user's. Default: the time of the manifest. */
   readonly uncheckedSinceMs?: number;
 }
 
@@ -77,7 +77,10 @@ const isManifestEntry = (value: unknown): value is ManifestEntry => {
   );
 };
 
-/** A purge leaves the directories of an export. One that cannot be read may hold anything. */
+/**
+ * Empty directories do not count, because a purge of old files leaves those of an export behind. A
+ * directory that cannot be read may hold anything.
+ */
 const holdsFiles = (path: string): boolean => {
   try {
     return readdirSync(path, { withFileTypes: true }).some(

@@ -75,7 +75,10 @@ export class ExportNames {
   /** The directories of all items, and their ancestors. */
   private readonly directories = new Set<string>();
 
-  /** Takes all items near the wanted ones, so that a path does not depend on which items are exported. */
+  /**
+   * `items` must include all items that `nearnessTo` finds for the exported ones, so that a path does
+   * not depend on which items are exported.
+   */
   constructor(items: Iterable<Pick<ItemResult, 'item' | 'name'>>) {
     const taken = new Set<string>();
     for (const { item, name } of items) {

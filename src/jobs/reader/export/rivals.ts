@@ -15,7 +15,10 @@ export const openItemsOfExport: NonNullable<ListOptions['alsoOpen']> = (ended) =
   };
 };
 
-/** The items that decide the paths of `chosen`. Of two with one name, the current one gets the plain one. */
+/**
+ * The items that decide the paths of `chosen`. Of two with one name, the current one gets the plain
+ * one.
+ */
 export function* rivalsOf(
   chosen: Iterable<ItemResult>,
   listing: Listing,

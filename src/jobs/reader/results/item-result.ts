@@ -57,7 +57,10 @@ export interface ItemResult extends Measured {
   readonly stderrBytes: number | null;
   /** From standard output, or standard error if it failed. At most 200 characters; '' if none. */
   readonly lastLine: string;
-  /** Only with the option `fields`. Empty unless standard output ends with a line that is a JSON object. */
+  /**
+   * Only with the option `fields`. Empty unless standard output ends with a line that is a JSON
+   * object.
+   */
   readonly fields?: readonly ResultField[];
   /**
    * Path of its record, or of the table that holds it; null if it left neither output nor files.

@@ -42,7 +42,10 @@ export interface ListOptions extends ResultsPlace, Omit<ResultsOptions, keyof Re
   readonly alsoOpen?: (ended: Iterable<ItemResult>) => Choice;
   /** Called for each transaction after the newest snapshots. */
   readonly onTransaction?: (transaction: Transaction) => void;
-  /** A stored listing has every last line, so it is not used if some must be empty. */
+  /**
+   * Makes the listing anew. A stored one has every last line, and `lastLines: false` promises empty
+   * ones.
+   */
   readonly ignoresStored?: boolean;
   /** A listing with fewer rows is not stored. */
   readonly storedRowsMin?: number;
@@ -187,7 +190,7 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
     unfinished: unfinished || options.alsoOpen !== undefined,
   };
   const usesStored = options.ignoresStored !== true;
-  // These change without a transaction, which a stored listing would not notice.
+  // A name can be published again without a transaction, which a stored listing would not notice.
   const republished = await readRepublished(job.directory, job.view.epoch);
   const stored = usesStored && republished.size === 0 ? await readStoredListing(job, needed) : null;
   if (stored !== null) {

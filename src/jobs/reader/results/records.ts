@@ -96,7 +96,10 @@ export class ResultRecords {
     return this.#inTables(attempt, 'done');
   }
 
-  /** Makes the index of the tables without blocking. After an error, the next search of them reports it. */
+  /**
+   * Makes the index of the tables without blocking. After an error, the next search of them reports
+   * it.
+   */
   async indexTables(status: Status = 'done'): Promise<void> {
     await this.#tables[status].updateWith(this.#reader).catch(ignoreFailure);
   }

@@ -1,4 +1,7 @@
-/** Makes the row of `readResults` for one item, and reads its record only if the ledger says too little. */
+/**
+ * Makes the row of `readResults` for one item, and reads its record only if the ledger says too
+ * little.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Ending } from '../../../protocol/ledger/endings.ts';

@@ -6,8 +6,9 @@
  *   blocks        of all runs, as sorted-rows.ts makes them
  *
  * The file is used only while the log has these transactions, the items have the same states
- * (protocol/ledger/rules/state-digest.ts) and the output has the same names, and only if all its bytes fit
- * their digest. So it outlasts a run that has nothing to do. A failure to read or to write it is no error.
+ * (protocol/ledger/rules/state-digest.ts) and the output has the same names, and only if all its bytes
+ * fit their digest. So it outlasts a run that has nothing to do. A failure to read or to write it is no
+ * error.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
@@ -118,7 +119,10 @@ const readDigests = async ({ ports, view: { epoch } }: JobReader): Promise<Ledge
   return ledgerDigests(shards);
 };
 
-/** Parts of this size fit into the memory that the shards have left, and one buffer for all would not. */
+/**
+ * The file is read in parts of this size. They reuse the memory that reading the shards has freed,
+ * which one large buffer could not.
+ */
 const PART_BYTES = 1024 * 1024;
 
 /** Returns a function that gives the next bytes, or null if the bytes do not fit their digest. */

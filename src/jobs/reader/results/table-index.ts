@@ -30,7 +30,10 @@ const FIELD = { high: 0, low: 1, token: 2, table: 3, offset: 4, bytes: 5, previo
 const FIELDS = Object.keys(FIELD).length;
 const BUCKETS = 2 ** 18;
 
-/** 64 bits of an item's key, besides the bucket's 18. The keys of one function's calls all end alike. */
+/**
+ * Takes 64 bits of an item's key, in addition to the 18 bits that choose its bucket. Half of them are
+ * from its beginning, because the keys of all calls of one Python function have the same ending.
+ */
 const shortKeyOf = (item: string): number[] =>
   [item.slice(5, 13), item.slice(-8)].map((digits) => Number.parseInt(digits, 16));
 const bucketOf = (item: string): number => Number.parseInt(item.slice(0, 5), 16) % BUCKETS;

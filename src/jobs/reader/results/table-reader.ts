@@ -1,4 +1,7 @@
-/** Reads tables without blocking where the medium is not quick. Reads of nearby lines share one request. */
+/**
+ * Reads tables without blocking where the medium is not quick. Reads of nearby lines share one
+ * request.
+ */
 import { callsFor } from '../../../host/fs/file-calls.ts';
 import { readFilePartWith } from '../../../host/fs/read.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';

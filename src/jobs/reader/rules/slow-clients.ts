@@ -21,8 +21,9 @@ export interface SlowClients {
 }
 
 /**
- * Polling explains up to three sleeps: one of the reader, and two of root. By default a sleep is a
- * hundredth of the deadline, and the nine exchanges of a renewal miss it at eleven sleeps each.
+ * A client is slow if its delay exceeds this many sleeps between polls. Polling alone explains up to
+ * three: one of the reader, and two of root. By default a sleep is a hundredth of a renewal's
+ * deadline, so its nine exchanges miss the deadline at about eleven sleeps each.
  */
 const SLOW_SLEEPS = 4;
 const SLOW_MS_MIN = 250;

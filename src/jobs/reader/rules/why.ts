@@ -82,7 +82,7 @@ export interface DelayedItem {
 export interface ProofFacts {
   readonly elapsedMs: number;
   readonly clients: number;
-  /** It opened its view. Only renewals recur, so only they can slow the job down now. */
+  /** The proof is the first of its view. Only renewals recur, so only they can slow the job down now. */
   readonly isFirst?: boolean;
   readonly error: string;
 }

@@ -5,7 +5,10 @@ import type { Result } from '../../../base/records/result.ts';
 import { resultPicklesOf } from '../results/pickles.ts';
 
 export interface StoredContent extends Partial<Result['files'][number]> {
-  /** Relative to the output directory. It ends with the content's SHA-256, or a pickle's with half of it. */
+  /**
+   * Relative to the output directory. It ends with the content's SHA-256, or a pickle's with half of
+   * it.
+   */
   readonly path: string;
   /** Such as "its file calls.vcf". */
   readonly label: string;

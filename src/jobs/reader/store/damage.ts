@@ -26,7 +26,8 @@ export const hasStamp = (
 /** `read` is the status of the damaged file, which a run may have replaced since. */
 const setAside = (path: string, read: BigIntStats | null): void => {
   try {
-    // A rename goes by the name, which an NFS client may still have cached for a file that an export keeps.
+    // A rename goes by the name, which an NFS client may still have cached for a file that an export
+    // keeps.
     freshStatus(dirname(path));
     if (isSameFile(read, freshStatus(path))) renameSync(path, path + DAMAGED_ENDING);
   } catch (error) {
@@ -35,7 +36,10 @@ const setAside = (path: string, read: BigIntStats | null): void => {
   }
 };
 
-/** A client writes back its cache, and clocks differ, so a stream's time may follow its command's end by this much. */
+/**
+ * A client writes back its cache, and clocks differ, so a stream's time may follow its command's end
+ * by this much.
+ */
 const WRITTEN_WITHIN_MS = 60_000;
 
 /**

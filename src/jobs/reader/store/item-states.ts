@@ -75,7 +75,7 @@ const findLosses = async (
   const { ports, view } = job;
   const store = output === null ? null : realStore(ports, output, { extendsIndex });
   const stored = (await store?.findLosses(view.epoch, finishedItems(states))) ?? new Map();
-  // From a guessed directory, every declared path might seem to be missing.
+  // If the job's working directory is only a guess, every path of `--makes` might seem to be missing.
   if (rounds.at(-1)?.declared === undefined || workingDirectoryOfJob(job) === null) return stored;
   return withDeclaredLosses(stored, ports, states, {
     rounds,
@@ -113,8 +113,8 @@ const roundsNow = async (job: JobReader, pathOf: PathOf): Promise<RoundRequest[]
 };
 
 /**
- * The job must have a ledger. Without `output`, only a declared path can be lost. `workingDirectory` counts if
- * the job has not stored its own.
+ * The job must have a ledger. Without `output`, only a declared path can be lost. `workingDirectory`
+ * counts if the job has not stored its own.
  */
 export const readItemStates = async (
   job: JobReader,
@@ -154,7 +154,10 @@ export const readItemStates = async (
   };
 };
 
-/** Like a stored listing, the index is worth its files only for a large job, and only its owner writes it. */
+/**
+ * Like a stored listing, the index is worth its files only for a large job, and only its owner writes
+ * it.
+ */
 const INDEXED_ITEMS_MIN = 20_000;
 
 /**

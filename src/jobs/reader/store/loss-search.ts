@@ -31,7 +31,10 @@ interface Job {
   readonly output: string;
   readonly epoch: string;
   readonly index: ContentIndex;
-  /** The records that had to be read enter the index, and a search without losses leaves its mark. */
+  /**
+   * Adds the records that had to be read to the index, and notes there if the search has found no
+   * loss.
+   */
   readonly extendsIndex: boolean;
   readonly streamBytesMax: number;
   readonly needed: () => Promise<ShortKeys>;
@@ -41,7 +44,10 @@ interface Job {
 const ITEMS_PER_PAUSE = 256;
 
 class Search {
-  /** Whether the listings and tables alone hold every result that was checked. */
+  /**
+   * Whether every checked result was found in the listings and tables. Only then does it follow from
+   * unchanged listings that the next search would find no loss either.
+   */
   isConfirmed = true;
   readonly #job: Job;
   readonly #output: RealDirectory;
@@ -51,7 +57,10 @@ class Search {
   /** The indexed attempts whose files are all listed, and the other ones. */
   readonly #whole = new ShortKeys();
   readonly #lacking = new ShortKeys();
-  /** A mark would hide these attempts from a run with a higher `--max-output`. */
+  /**
+   * The attempts with cut output. They count as lost for a run with a higher `--max-output`, so a job
+   * that has one is never marked as whole.
+   */
   readonly #cut = new ShortKeys();
 
   constructor(job: Job, output: RealDirectory, listed: ReadonlyMap<string, ShortKeys>) {
@@ -140,7 +149,7 @@ class Search {
     const cutLimit = cutLimitOf(record);
     this.isConfirmed &&= cutLimit === Infinity;
     const isIndexed = this.#whole.has(key) || this.#lacking.has(key);
-    // A lost file may have named further ones, which the entry would lack.
+    // A missing file may have named further files, so an entry for this record could be incomplete.
     if (extendsIndex && !isIndexed && loss?.state !== 'lost') await index.note(record, root);
     const found = loss ?? (this.#job.streamBytesMax > cutLimit ? CUT : null);
     return found && { token, loss: found, name: record.name };

@@ -14,7 +14,7 @@ import { attemptKey, ShortKeys, type Attempt } from './short-keys.ts';
 import { readFreed, type Freed } from './freed.ts';
 
 export const LOST_RECORD: Loss = { state: 'lost', reason: 'its record is missing or damaged' };
-/** An item that a run names again after that is lost. Until then it counts as freed. */
+/** Readers show this as freed while the item is not current, and as lost once a run names it again. */
 export const REPLACED: Loss = { state: 'lost', reason: 'gc --replaced has removed it' };
 export const FREED: Loss = { state: 'freed', reason: 'gc --files has removed its files' };
 export const NEEDED: Loss = { state: 'lost', reason: `${FREED.reason}, which a later step needs` };

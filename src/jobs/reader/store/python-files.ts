@@ -84,7 +84,7 @@ const compareFile = async (path: string, file: UsedFile): Promise<Comparison> =>
   const [, , , digest] = file;
   const name = bytesOfText(path);
   const seen: { now?: NamedFile | null } = {};
-  // Mostly this one open is enough.
+  // For most files this one open gives both the status and the content.
   const small = await hashFile(name, {
     maxBytes: digest ? ALWAYS_READ_BYTES : 0,
     follow: true,
@@ -163,7 +163,10 @@ export class PythonFiles {
   private readonly compared = new Map<string, Promise<Comparison>>();
   private readonly directories = new Map<string, Promise<PathState | null>>();
   private readonly lastSelection: number | undefined;
-  /** The identities of the calls that have written a path, by selection or `made`, and that path. */
+  /**
+   * The identities of the calls that have written each path. The key is "SELECTION PATH" for the calls
+   * of one run, and "made PATH" for the calls that have made a directory.
+   */
   private writers: Map<string, Set<string>> | undefined;
   /** The outputs of the calls that the present run has made so far. */
   private readonly writtenInRun = new Set<string>();
@@ -257,8 +260,9 @@ export class PythonFiles {
   }
 
   /**
-   * A path that several calls of one run write, such as a database, is the result of none of them.
-   * Neither is a directory that an earlier result of this call has made, and to which others may add.
+   * Whether a change of this output is no reason to repeat the call. That holds for a path that
+   * several calls of one run write, such as a database. It also holds for a directory that an earlier
+   * result of this call has made, because others may add files to it.
    */
   private isShared(item: string, path: string): boolean {
     if (this.writtenInRun.has(path)) return true;
@@ -266,7 +270,8 @@ export class PythonFiles {
     if (writers.get(`made ${path}`)?.has(identityIn(item)) === true) return true;
     const states = this.states();
     const shard = states[shardOf(item, states.length)];
-    // The last run may have selected the other writers. A single one there has replaced the output.
+    // The writers are counted for each run: the one that last selected this call, the present one and
+    // the one before. If a run has only one writer, that call has replaced the output.
     return [shard?.items.get(item)?.selection, shard?.selection, this.lastSelection].some(
       (selection) => (writers.get(`${selection} ${path}`)?.size ?? 0) > 1,
     );

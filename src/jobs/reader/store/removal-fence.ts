@@ -1,4 +1,7 @@
-/** A run's half of the fence against `gc --replaced` and `gc --files`. jobs/gc/removal.ts explains both. */
+/**
+ * A run's half of the fence against `gc --replaced` and `gc --files`. jobs/gc/removal.ts explains
+ * both.
+ */
 import { openForReading } from '../../../host/fs/open.ts';
 import type { Clock } from '../../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
@@ -11,7 +14,10 @@ import { existsNow } from '../../../host/fs/file-stamp.ts';
 
 const PAUSE_MS = 20;
 
-/** The names under which `gc` puts something into its bin. They are fixed, because a listing may be stale. */
+/**
+ * The names under which `gc` puts something into its bin. They are fixed, because a listing may be
+ * stale.
+ */
 export const IN_BIN = { file: 'file', list: 'list', folder: 'folder' } as const;
 
 /** Removes the bin. A rename would not do: another client could still reach the bin by its handle. */

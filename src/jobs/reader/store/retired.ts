@@ -1,4 +1,7 @@
-/** What only the ledger knew about the results, which `gc --retire` leaves beside them. The next run removes it. */
+/**
+ * What only the ledger knew about the results, which `gc --retire` leaves beside them. The next run
+ * removes it.
+ */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { readRecordOnce } from '../../../base/ports/record-reader.ts';
 import { sealRecord } from '../../../base/records/envelope.ts';
