@@ -54,6 +54,28 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /lost for every reader/,
   },
   {
+    name: 'bug-refuses-an-input-as-unreadable',
+    file: 'host/fs/content.ts',
+    text: 'ContentRefusal => {\n  ignoreFailure(error);',
+    replacement: 'ContentRefusal => {',
+    tests: ['unit/host-bugs'],
+  },
+  {
+    name: 'empty-stamp-of-a-scratch-directory-is-used',
+    file: 'host/workers/target-directory.ts',
+    text: "source?.startsWith('/') === true",
+    replacement: 'source !== null',
+    tests: ['unit/host-bugs'],
+  },
+  {
+    name: 'notify-command-joins-the-launcher',
+    file: 'display/monitoring/notify.ts',
+    text: 'withoutLauncher(exactEnvironment())',
+    replacement: 'exactEnvironment()',
+    tests: ['unit/launcher'],
+    pattern: /--notify/,
+  },
+  {
     name: 'inodes-compared-as-doubles',
     file: 'host/fs/file-stamp.ts',
     text: '${inodeOf(status)}',
