@@ -27,7 +27,7 @@ const AS_FIRST_PROCESS = [
   'exit $status',
 ].join('; ');
 
-/** Runs `command`, which must hold no single quote, in the original environment and in place of the shell. */
+/** Runs `command` in the original environment, in place of the shell. It must hold no single quote. */
 const execute = (command: string): string =>
   `flockstep_start() { eval "exec /usr/bin/env -- ${DROPPED_VARIABLES}" '${command}'; }; ` +
   `[ $$ = 1 ] || flockstep_start "$@"; ${AS_FIRST_PROCESS}`;

@@ -178,7 +178,7 @@ export class RealDirectory implements SharedDirectory {
     const temporary = `${hostPathOf(this.root, layout.temporary)}/${randomBytes(16).toString('hex')}`;
     await writeNewFile(temporary, bytes, { durable: false, isOwn: true });
     await renameOver(temporary, hostPathOf(this.root, path)).catch((error: unknown) => {
-      // `gc` or root has taken the temporary file for that of a dead writer.
+      // `gc` or root has removed the temporary file, because it seemed to be left by a dead writer.
       if (storeErrnoOf(error) !== 'ENOENT' || triesLeft === 1) throw error;
       return this.replace(path, bytes, triesLeft - 1);
     });

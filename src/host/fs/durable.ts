@@ -215,7 +215,8 @@ export const writeNewFile = async (
   bytes: Uint8Array,
   options: NewFileOptions,
 ): Promise<void> => {
-  // The writer of an unsynced file has peers waiting, and that of a synced one waits for the pool anyway.
+  // Other masters wait for an unsynced file, so it takes the quickest calls. A synced file needs the
+  // thread pool for its sync in any case.
   const calls = options.durable ? callsFor(path) : blockingCalls;
   let descriptor: number;
   if (options.isOwn === true) descriptor = await createOwnFileWith(calls, path, WRITE_FLAGS);

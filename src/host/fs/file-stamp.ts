@@ -80,11 +80,11 @@ export const freshStatus = (path: string | Buffer): BigIntStats | null => {
   }
 };
 
-/** Like `cachedStatus`, for a file of an item. It blocks only on a local disk, as does the next. */
+/** Like `cachedStatus`, for a file of an item. The `…Input…` functions block only on a local disk. */
 export const cachedInputStatus = (path: string | Buffer): Promise<BigIntStats | null> =>
   statInput(path).catch(onFailure(null));
 
-/** Like `statInput`, with the names on the way at least as new as this run. */
+/** Like `statInput`, but it sees the names that other hosts have changed before this run began. */
 export const statRenewedInput = async (path: string | Buffer): Promise<BigIntStats | null> => {
   await renewInputDirectory(directoryOf(path));
   const status = await lstatInput(path);
@@ -163,8 +163,8 @@ export const changeBetween = (
 };
 
 /**
- * The live rule for a caller that cannot ask the content: a touch counts as a change, unless another
- * number of links or another mode explains it. Null stands for an absent file.
+ * The live rule for a caller that cannot compare the content. A 'touched' file counts as changed, unless
+ * a new hard link or a chmod explains its new time. Null stands for an absent file.
  */
 export const isUnchanged = (before: BigIntStats | null, now: BigIntStats | null): boolean => {
   if (before === null || now === null) return before === now;
@@ -178,7 +178,7 @@ export const stampOf = ({ size, mtimeNs }: BigIntStats): Stamp => ({
   modifiedNs: String(mtimeNs),
 });
 
-/** The modification time as a result file's record stores it: in microseconds, rounded through a double. */
+/** The modification time as a result's record stores it: in microseconds, rounded through a double. */
 export const modifiedUsOf = ({ mtimeNs }: BigIntStats): number => {
   const ms = Number(mtimeNs / 1_000_000_000n) * 1000 + Number(mtimeNs % 1_000_000_000n) / 1e6;
   const limit = Number.MAX_SAFE_INTEGER;

@@ -57,14 +57,20 @@ const isInLocalDirectory = (path: Path): Promise<boolean> => isLocalDirectory(di
 export const callsInDirectory = async (directory: Path): Promise<FileCalls> =>
   (await isLocalDirectory(directory)) ? blockingCalls : pooledInputCalls;
 
-/** The status if a blocking call can tell it, which is null for an absent name. Otherwise undefined. */
+/**
+ * The status of a file in a local directory, or null if it is absent. Undefined means that the caller
+ * must ask through the thread pool: the directory is remote, the name is a link, or the call failed.
+ */
 const localStatus = async (path: Path): Promise<BigIntStats | null | undefined> => {
   if (!(await isInLocalDirectory(path))) return undefined;
   const status = await blockingCalls.lstat(path).catch(onFailure(undefined));
   return status?.isSymbolicLink() === true ? undefined : status;
 };
 
-/** Blocking calls only for a file whose data is on a local disk. A released file has no blocks. */
+/**
+ * Returns the blocking calls only for a file whose data is on a local disk. Tiered storage may have moved
+ * ("released") the data to tape, which leaves a file with a size but no blocks.
+ */
 export const callsForInput = async (path: Path): Promise<FileCalls> => {
   const status = await localStatus(path);
   if (status === undefined) return pooledInputCalls;

@@ -26,7 +26,7 @@ async function* readParts(path: string): AsyncGenerator<Uint8Array> {
   }
 }
 
-/** Closing the file sends it to the server, and reports a full disk. A file that is not whole is removed. */
+/** Closing the file sends it to the server, and reports a full disk. An incomplete file is removed. */
 const writeParts = async (path: string, parts: Iterable<Uint8Array>): Promise<void> => {
   const file = await open(path, 'wx');
   const append = async (part: Uint8Array): Promise<void> => {

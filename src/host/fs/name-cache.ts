@@ -7,6 +7,10 @@
  * directory renews its attributes (`nfs_lookup_verify_inode`), even if the user may not read it. So each
  * directory on the way to a file is opened once in a run, the outermost first.
  *
+ * The work exists in two forms, which share the set of renewed directories. `renewName` blocks, for the
+ * checks of a command line and other synchronous callers. `renewInput…` serves the files of items, for
+ * which the master's thread must not wait for a server.
+ *
  * Not guaranteed: anything on a mount with `nocto`, or on FUSE, whose names expire by time alone.
  */
 import { constants, readlinkSync } from 'node:fs';
@@ -18,7 +22,7 @@ import { ignoreFailure, onFailure, unlessFailing } from '../../base/records/expe
 
 type Path = string | Buffer;
 
-/** A link fails with these flags, and the directories on the way to its target need renewing too. */
+/** With these flags a link fails to open, which shows that the way to its target needs renewing too. */
 const FLAGS = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 const DIRECTORIES_REMEMBERED = 65_536;
 /** The limit of Linux for the links in one path. */

@@ -55,7 +55,10 @@ const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
 /** Up to this size, a file is read while it is open for its sync, which holds a slot meanwhile. */
 const READ_AT_SYNC_BYTES_MAX = 64 * 1024;
 
-/** Purges count in days. Many items of one run may have equal output, which then costs no request. */
+/**
+ * `renewTime` leaves a file alone if its time is this recent. A site's purge of old files counts in days,
+ * and many items of one run may have equal output, each of which would cost a request.
+ */
 const RECENT_US = 3_600_000_000;
 
 const temporaryIn = (directory: string): string =>
@@ -148,7 +151,7 @@ const removePartial = async (path: string, bytes: Uint8Array): Promise<void> => 
   }
 };
 
-/** Most directories are new, and asking first would cost a request. The caller handles all other cases. */
+/** Calls mkdir without looking first, which saves a request. After any failure, the caller looks. */
 const makesNewDirectory = async (path: string): Promise<boolean> => {
   try {
     await callsFor(path).mkdir(path, DIRECTORY_MODE);

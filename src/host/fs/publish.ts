@@ -223,7 +223,7 @@ export const createOnceAt = async (request: CreateOnceRequest): Promise<CreateOn
   try {
     const outcome = await publishByLink(request, temporary);
     removal = discard(request, temporary);
-    // `gc` and root take the file of a writer that stalls for that of a dead one.
+    // This process has stalled for so long that `gc` or root removed its temporary file as a leftover.
     if (outcome === null) return await createOnceAt(request);
     if (isFaultInjected('no-name-sync')) return outcome;
     // Another writer's record must also be durable before we act on it.

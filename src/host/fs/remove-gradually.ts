@@ -24,7 +24,7 @@ export const QUICK_REMOVAL_BYTES_MAX = 1024 * 1024;
  */
 const ENTERED_PATH_BYTES_MAX = 2048;
 
-/** A listing of a file server may omit names, so a directory that is not empty after it is listed again. */
+/** A file server may omit names from a listing, so a directory that stays non-empty is listed again. */
 const LISTINGS_MAX = 4;
 
 export interface RemovalObserver {
@@ -90,7 +90,10 @@ export class TreeRemoval {
     }
   }
 
-  /** Saves the listing, which takes several requests. False if the directory is still there. */
+  /**
+   * Removes the expected entries and then the directory, without a listing, which takes several requests.
+   * Returns false if the directory is still there.
+   */
   async #removeUnlisted(path: FilePath): Promise<boolean> {
     if (this.#expected.size === 0) return false;
     for (const entry of this.#expected.get(path) ?? []) await this.#remove(entry);

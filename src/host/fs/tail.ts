@@ -49,7 +49,7 @@ export const lastLinesOf = (path: string, bytesMax: number): string[] => {
   }
 };
 
-/** Like `lastLinesOf` for a file of a known size. It blocks only on a quick medium. Null if it is absent. */
+/** Like `lastLinesOf` for a file of known size. Null if it is absent. It blocks only on a local disk. */
 export const readLastLines = async (
   path: string,
   size: number,

@@ -1,4 +1,7 @@
-/** Keeps the long output of an attempt without a record, to which its log only refers. */
+/**
+ * The log does not hold a long output, but refers to the file in the attempt's stage. If the attempt is
+ * not published, that file is moved beside the log before the stage is removed.
+ */
 import { copyFile, mkdir, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { callsFor } from './file-calls.ts';

@@ -5,7 +5,7 @@
  *   host/inputs/values/value-inputs.ts   inputs that are values
  *   host/inputs/files/multiplied.ts      each file with each of the values
  *   host/inputs/kept.ts                  inputs submitted while the job runs
- *   protocol/commit/result-store.ts          the output of commands
+ *   protocol/commit/result-store.ts      the output of commands
  *
  * No path of this host enters a record, unless the user named an input by that path.
  */
@@ -61,9 +61,9 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
   readonly values?: Values | null;
   /** The results of other jobs, and what all items share. */
   readonly step?: StepSource | undefined;
-  /** A step neither waits nor writes. */
+  /** For `--dry-run`: a step does not wait for its earlier job, and writes nothing. */
   readonly isPreview?: boolean;
-  /** An earlier incarnation of this master has had the pipes among the inputs. */
+  /** This master was restarted, and its earlier process has already read the pipes among the inputs. */
   readonly skipsPipes?: boolean;
   /** Default: no limit for an input that stays in place, and ITEM_BYTES_MAX_DEFAULT for a copy. */
   readonly itemBytesMax?: number | undefined;

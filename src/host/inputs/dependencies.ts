@@ -24,7 +24,7 @@ const withinLimits = (paths: readonly ComparedPath[]): ComparedPath[] => {
 };
 
 interface Watched {
-  /** They count as programs and have no file. */
+  /** Texts that are compared like programs although they have no file, such as the --setup command. */
   readonly constants?: readonly Program[];
   readonly fileWords?: (namesFile: NamesFile) => FileWords;
   readonly warn?: (text: string) => void;

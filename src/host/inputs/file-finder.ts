@@ -52,7 +52,8 @@ export class FileFinder {
     this.stamp = stamp;
     if (status === null || this.names !== null) return;
     if (this.misses < LOOKUPS_PER_LISTING + Number(status.size) / 1024) return;
-    // A name that is made within the same tick would leave the stamp unchanged.
+    // A file that is made in the same tick of the file system's clock would not change the directory's
+    // stamp, so a listing that is made now could become stale unnoticed.
     if (this.clocks.waitMs({ device: status.dev, changedNs: touchedNs(status) }) > 0) return;
     try {
       this.names = new Set(await readdir('.', 'latin1'));

@@ -36,7 +36,7 @@ import {
 import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
 
 interface Look extends PathState {
-  /** Of the name itself, because `ln -sf` leaves the target of a link as it was. */
+  /** The status of the name itself (lstat), because `ln -sf` leaves the target of a link as it was. */
   readonly link: BigIntStats;
 }
 
@@ -133,7 +133,7 @@ export const prepareDeclared = async (paths: readonly DeclaredPath[]): Promise<P
   return { findMade: () => findMade(paths, before) };
 };
 
-/** What this user may not look at is not lost. */
+/** A path that this user may not look at does not count as missing. */
 const isDenied = (path: Buffer): Promise<boolean> =>
   lstatInput(path).then(
     () => false,
@@ -145,7 +145,7 @@ const isDenied = (path: Buffer): Promise<boolean> =>
 
 export const faultOfMade: FaultOfMade = async ({ name: path, file, directory }) => {
   const bytes = bytesOfText(path);
-  // That a name exists needs no request for the file itself.
+  // If only the existence of the path was recorded, a stat suffices, which saves opening the file.
   const found = (file ?? directory) ? null : await statRenewedInput(bytes).catch(onFailure(null));
   const status = found ?? (await freshInputStatus(bytes));
   if (status === null) return (await isDenied(bytes)) ? null : 'is missing';

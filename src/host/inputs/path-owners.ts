@@ -51,7 +51,7 @@ export class PathOwners {
     const item = { identity: input.origin ?? name, name };
     const templates = new Set<string>();
     for (const { template, path, kind, refusal } of this.expand(input)) {
-      // A known item keeps its {#}, which its place in this scan need not be.
+      // A template with {#} cannot be expanded here: an item that the job knows keeps its old number.
       if (kind !== 'own' || refusal !== undefined || template.includes('{#}')) continue;
       if (templates.has(template)) continue;
       templates.add(template);

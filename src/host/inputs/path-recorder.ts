@@ -2,8 +2,9 @@
  * Records the paths that a command names, from a look before its start and one after its end.
  * protocol/ledger/rules/dependencies.ts says what the entries mean.
  *
- * Commands share the looks at a path that several of them name. A command's two looks then enclose
- * more than its own time, so a command that writes a file never seems to have only read it.
+ * If several commands name one path, they share one look at it until the next `expire`. A command's
+ * first look may then be older than its start, and its second later than its end. So a command may be
+ * taken for the writer of a file that it has only read, but never the other way round.
  */
 import type { BigIntStats } from 'node:fs';
 import type { NamedPath } from '../../base/template/file-words.ts';
@@ -45,11 +46,12 @@ type Status = BigIntStats | undefined;
 export class PathRecorder {
   private readonly finder = new FileFinder();
   private readonly clocks = new FileClocks();
-  /** The last look at each recent path, and the paths for which it is of the present period. */
+  /** The last look at each recent path. */
   private readonly looks = new Map<string, Look>();
+  /** The paths that were looked at since the last `expire`. */
   private readonly present = new Set<string>();
   private readonly digests = new WeakMap<Listing, ReturnType<typeof digestsOf>>();
-  /** What failed attempts have created. Only an item's last attempt has a record. */
+  /** The paths that failed attempts have created. Their retries must record them as output too. */
   private readonly created = new Set<string>();
 
   /** Call this at each look at the programs. */
@@ -97,7 +99,7 @@ export class PathRecorder {
           if (exists) return [{ ...entry, during: 'created' }];
           return path.isLikePath || hasFailed ? [{ name }] : [];
         }
-        // A path that is gone may come back with another content.
+        // A path that is gone keeps its earlier state, because it may come back with another content.
         const after = (await (atEnd ?? this.look(path))) ?? before;
         if (before.status.isFile())
           return [await this.fileEntry(entry, before.status, after.status)];
@@ -116,7 +118,7 @@ export class PathRecorder {
   private look(path: NamedPath): Look {
     const { name } = path;
     const last = this.looks.get(name);
-    // However many commands wait for a file, it occupies one thread.
+    // The looks at one path run in turn, so a slow file occupies one thread, however many commands wait.
     const next = this.present.has(name) ? last : last?.then((state) => this.lookAgain(path, state));
     const look = next ?? this.lookFirst(path);
     this.present.add(name);
@@ -129,7 +131,7 @@ export class PathRecorder {
     return stateAt(path.name, freshInputStatus, (below) => !path.outputs.includes(below));
   }
 
-  /** A command that has opened a file has refreshed what this host caches of it. */
+  /** A cached status suffices, because a command that has opened the file has refreshed the cache. */
   private async lookAgain(path: NamedPath, last: PathState | null): Look {
     if (last?.listing === null) return last;
     if (last === null && !(await this.exists(path))) return null;

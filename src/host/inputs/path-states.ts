@@ -1,8 +1,9 @@
 /**
  * Looks at the files and directories that commands name, and compares them with their records.
  *
- * Like an input file, a file is read again only if its status differs. Only its beginning is read,
- * because a reader of the job cannot store what it finds after a copy of the project.
+ * Like an input file, a file is read again only if its status differs. Only its beginning is read:
+ * after a copy of the project every status differs, and a command such as `results` cannot store the new
+ * ones, so it reads the files each time.
  */
 import { hash } from 'node:crypto';
 import { constants, type BigIntStats } from 'node:fs';
@@ -21,7 +22,7 @@ import { isAtOrBelow } from '../../base/strings/paths.ts';
 import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
 
 const HEAD_BYTES = 64 * 1024;
-/** Each may hold a listing. */
+/** Bounds the caches of paths. It is small, because each entry may hold the listing of a directory. */
 const NAMES_REMEMBERED = 512;
 /** Anybody may put files into a directory with this bit, such as /tmp. */
 const STICKY = 0o1000n;
@@ -61,7 +62,7 @@ const listBelow = async (
   const folders = [''];
   for (const folder of folders) {
     await yieldIfDue();
-    // What the user may not list, no command can.
+    // A folder that cannot be listed counts as empty, because the user's commands cannot list it either.
     const listed = await listEntries(bytesOfText(`${root}/${folder}`)).catch(onFailure([]));
     const all = listed.map(({ bytes }) => textOfBytes(bytes));
     if (all.some((name) => OF_JOB.test(name) || name === layout.marker)) continue;
@@ -158,7 +159,10 @@ export const hasDigests = (
   return now.digest === digest || (isCut && now.coarse === coarse);
 };
 
-/** The paths in a directory that have entries as its files. A word may name one of the others. */
+/**
+ * The files of an item's directory that were recorded with it, relative to that directory. A file below
+ * it that a word of the command names has an entry of its own, and is not among them.
+ */
 const membersOf = ({ name, place }: ComparedPath, all: readonly ComparedPath[]): string[] =>
   all
     .filter((each) => place !== undefined && each.place?.startsWith(`${place}/`) === true)
@@ -187,7 +191,7 @@ export class PathComparison {
     };
   }
 
-  /** The entries that differ, and one like that of an absent path for each file that was added. */
+  /** Returns the entries that differ. A file added to a directory gets an entry with only its name. */
   readonly differing = async (paths: readonly ComparedPath[]): Promise<ComparedPath[]> => {
     const found: ComparedPath[] = [];
     const listed = new Map<string, BigIntStats | null>();
@@ -203,7 +207,8 @@ export class PathComparison {
       if (directory !== undefined && state?.listing !== undefined)
         found.push(...this.inDirectory(path, state.listing, paths, listed));
       else if (now === undefined) {
-        // Without a path that it names an item could only fail, but its directory may lack a file.
+        // A named path that is gone causes no rerun, which could only fail. A file that is gone from the
+        // item's directory does count as a change.
         if (during !== undefined || (file ?? directory) === undefined) continue;
         if (isListed) found.push(path);
         else if (isOfEarlierRelease !== true) this.gone.add(path);

@@ -21,7 +21,7 @@ import { unlessFailing } from '../../base/records/expected-failures.ts';
 const MARK_NAME = /^run\.(\d+)\.(\d+)\./;
 /** A script starts its background commands within this time. */
 const TOGETHER_MS = 3_000;
-/** A run stores its mark long before it reaches any of these: processor time, one sleep, and time in all. */
+/** A run stores its mark long before any of these limits: processor time, one sleep, and total time. */
 const LOADING = { usedMs: 2_000, asleepMs: 1_000, totalMs: 60_000 };
 const LOOK_AGAIN_MS = 25;
 

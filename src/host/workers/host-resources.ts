@@ -248,7 +248,7 @@ export class HostResources {
     };
   }
 
-  /** Only for workers that have their devices, so that two masters never wait for each other. */
+  /** Processors are reserved only after the devices, so that two masters never wait for each other. */
   private reserveProcessors(
     others: readonly Holding[],
   ): Pick<Holding, 'processors' | 'lacksProcessors'> {

@@ -38,7 +38,7 @@ const RANKS = anyOf(
   'LSF_PM_TASKID|_CONDOR_PROCNO',
 );
 
-/** What a step has and a batch script has not (env.c). Open MPI 4 goes by SLURM_STEP_ID alone. */
+/** The variables that Slurm sets only in a step (env.c). SLURM_STEP_ID alone makes Open MPI 4 join it. */
 const OF_STEP = anyOf(
   'SLURM_STEP(_?ID|_NODELIST|_NUM_NODES|_NUM_TASKS|_TASKS_PER_NODE|_LAUNCHER_PORT|_RESV_PORTS)',
   'SLURM_(SRUN_COMM_(HOST|PORT)|LAUNCH_NODE_IPADDR|PTY_(PORT|WIN_COL|WIN_ROW))',
@@ -53,7 +53,7 @@ const outsideStep = (environment: Environment): Environment => {
   // srun reads SLURM_CPU_BIND as its option, and the processors of this step are not those of the next.
   const hasMask = /mask_|map_/.test(environment['SLURM_CPU_BIND'] ?? '');
   const kept = without(hasMask ? without(environment, /^SLURM_CPU_BIND/) : environment, OF_STEP);
-  // In a shell of `srun --pty`, the tasks are not masters, but what the user has asked for.
+  // In a shell of `srun --pty`, SLURM_NTASKS is the user's request and not a count of masters.
   const isShell = environment['SLURM_PTY_PORT'] !== undefined;
   return {
     ...kept,

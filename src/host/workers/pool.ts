@@ -67,7 +67,7 @@ const KILLED_MS_MAX = 1000;
 const KILL_ANSWER_MS_MAX = 10_000;
 /** The longest interval between two checks of the shutdown deadline. */
 const POLL_MS_MAX = 50;
-/** Longer than a busy turn of the event loop, and shorter than a full queue may wait at its worker. */
+/** The host returns an assignment that arrives later than this. A busy turn of the master is shorter. */
 const ASSIGNMENT_LIFE_MS = 250;
 const TIMEOUT_MS_MAX = 2_147_483_647;
 

@@ -29,7 +29,7 @@ const NUMEXPR_THREADS_MAX = 64;
  */
 const BINDINGS = ['OMPI_MCA_hwloc_base_binding_policy', 'PRTE_MCA_hwloc_default_binding_policy'];
 
-/** By a variable that shows a batch system, those in which it counts the processors of its job. */
+/** The key is a variable that shows a batch system. The values count the processors of its job. */
 const BATCH_COUNTS: Readonly<Record<string, readonly string[]>> = {
   SLURM_JOB_ID: ['SLURM_CPUS_PER_TASK', 'SLURM_CPUS_ON_NODE'],
   PBS_JOBID: ['NCPUS', 'PBS_NUM_PPN'],
@@ -49,7 +49,10 @@ const isOfBatchJob = (name: string, environment: Environment, cpus: number): boo
   return (isOfPbs || isOfCondor) && Number(value) > cpus;
 };
 
-/** Adds and raises none, because an `srun -n 4` in the command would take that many for each task. */
+/**
+ * Lowers the batch system's counts of processors to `cpus`. No count is added or raised, because an
+ * `srun -n 4` in the command would then take that many processors for each of its tasks.
+ */
 const loweredCounts = (cpus: number, environment: Environment): Record<string, string> => {
   const names = Object.entries(BATCH_COUNTS)
     .flatMap(([system, counts]) => (system in environment ? counts : []))

@@ -16,7 +16,7 @@ from ._store import Store, name_of
 
 # As DIRECTORY_NAMES_MAX in base/records/limits.ts.
 ENTRIES_MAX = 1000
-# Ends the key of a directory, because the call may also list its path.
+# The key of a watched directory has this ending, because the plain path is that of its listing.
 DIRECTORY_ENDING = "/."
 # Microseconds, which most copies keep, and the seconds that tar keeps.
 TIME_UNITS_NS = (10**3, 10**9)
@@ -38,7 +38,7 @@ def is_considered(entry: os.DirEntry[str]) -> bool:
 
 
 def entries_below(path: str) -> Entries | None:
-    """None unless the path is a directory. One like /tmp, to which anybody adds, is none."""
+    """None unless the path is a directory. A sticky one such as /tmp does not count as one."""
     if not os.path.isdir(path) or fresh_status(path).st_mode & stat.S_ISVTX:
         return None
     names: list[str] = []
@@ -100,7 +100,11 @@ class Directories:
                 self._too_large[path] = name
 
     def _is_own(self, path: str) -> bool:
-        """The script writes to its own folders, the job to its directory, and all to TMPDIR."""
+        """Whether the directory changes for other reasons, so that it must not cause reruns.
+
+        These are the job's directory with all below it, and the project, the working directory and
+        TMPDIR with all above them.
+        """
         folder = os.path.join(os.path.realpath(path) if os.path.isdir(path) else path, "")
         own = (self._project, os.getcwd(), os.environ.get("TMPDIR", "/tmp"))
         is_above_own = any(f"{each}/".startswith(folder) for each in own)

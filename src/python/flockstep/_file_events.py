@@ -93,7 +93,11 @@ def files_in_command(command: Iterable[Any], directory: Any) -> list[tuple[Any, 
 
 
 def with_event(function: Any, is_test: bool, event: str = "flockstep.examine") -> Any:
-    """A test counts only if it fails, because the file's content has no part in its answer."""
+    """Wraps a function so that it raises an audit event for its path.
+
+    A test such as `exists` raises it only for the answer False. True does not depend on the file's
+    content, so an edit of the file must not make the call outdated.
+    """
 
     @functools.wraps(function)
     def observed(*args: Any, **kwargs: Any) -> Any:

@@ -41,7 +41,7 @@ def bound_arguments(function: object) -> list[object]:
 
 @functools.cache
 def foreign_folders(project: str) -> tuple[str, ...]:
-    """Those of the system and of Python, and the hidden ones at home, which hold caches."""
+    """The folders that are not watched: the system's, Python's, and the caches in `~/.*`."""
     folders = [*SYSTEM_FOLDERS, f"{sys.prefix}/", f"{sys.base_prefix}/", os.path.expanduser("~/.")]
     own = (f"{project}/", f"{os.getcwd()}/")
     return tuple(it for it in folders if not any(place.startswith(it) for place in own))
@@ -203,7 +203,10 @@ class FileWatch:
             self.caches.note_read(path, frames)
 
     def _is_watched_listing(self, path: str) -> bool:
-        """The script writes to its own folders, so there only the names of a pattern count."""
+        """The script writes to the project and the working directory, so their listings change.
+
+        There only a pattern such as `*.csv` is watched, and elsewhere only a whole listing.
+        """
         own = (self._store.project, os.getcwd())
         folder, name = os.path.split(path)
         return folder in own and name != "*" if "*" in name else path not in own
@@ -269,7 +272,7 @@ class FileWatch:
         return {path: file for path, file in used.items() if path not in changed_folders}
 
     def _is_lasting_output(self, path: str) -> bool:
-        """A file that is still open will grow, and the script cannot see a host's scratch disk."""
+        """False for a file that is still open, and so may grow, or is on this host's scratch disk."""
         try:
             status = fresh_status(path)
             is_temporary = path.startswith(("/tmp/", os.environ.get("TMPDIR") or "/tmp/"))

@@ -25,7 +25,7 @@ FIELD_OF_ROLE = {
 
 
 class Reach(NamedTuple):
-    """What a function can get at in its worker."""
+    """The record, names and modules through which a function can use what its worker has loaded."""
 
     record: str
     names: frozenset[str]

@@ -228,7 +228,7 @@ const runSteps = async (context: ProbeContext): Promise<Record<LocalOperation, t
   return done as Record<LocalOperation, true>;
 };
 
-/** A directory that stays is small and hidden, and says nothing about the operations of a master. */
+/** A failed removal does not fail the probes: it leaves only a small hidden directory. */
 const cleanUp = async (paths: readonly string[]): Promise<void> => {
   for (const path of paths) await removeGradually(path).catch(ignoreFailure);
 };

@@ -24,11 +24,11 @@ const BACKOFF_MS = { least: 1_000, most: 300_000 };
 /** An instance that has never got as far as fuzzing ends its master after this many starts. */
 const STARTS_MAX = 3;
 const POLL_MS = 500;
-/** The first seeds are measured within seconds. */
+/** The wait for a seed causes a warning after this time. The first seeds are measured within seconds. */
 const SEEDLESS_MS = 60_000;
 /** The fork server may hold the pipe for a moment. */
 const PIPE_WAIT_MS = 500;
-/** Waits until the watchdog knows the pid, so that no death of the master leaves the process. */
+/** This shell starts the fuzzer once the watchdog knows its pid, so that it cannot outlive the master. */
 const GATE = 'read -r go && exec "$@" </dev/null 2>&1';
 
 /** The refusals of `afl-fuzz` that a restart would only repeat, each with its remedy. */
@@ -134,7 +134,7 @@ export class Fuzzer {
       }
       if (clock.now() - beganMs >= BACKOFF_MS.most) pauseMs = 0;
       pauseMs = Math.min(BACKOFF_MS.most, Math.max(BACKOFF_MS.least, 2 * pauseMs));
-      // The signal that has ended it may be about to stop the master too.
+      // The signal that has ended the fuzzer may be about to stop the master too, so the warning waits.
       await clock.sleep(POLL_MS, this.#stop.signal);
       if (hasFuzzed && !this.#isStopped)
         warn(`${name} has ended (${end.why}), and resumes in ${timeText(pauseMs)}`);

@@ -30,7 +30,7 @@ export class BuildWatch {
   check(): void {
     this.#checkedAtMs = performance.now();
     for (const [path, before] of this.#versions) {
-      // Each start of a missing build reports it.
+      // A missing build is no change here, because each attempt to start it reports an error.
       const now = cachedStatus(bytesOfText(path)) ?? before;
       this.#versions.set(path, now);
       if (isUnchanged(before, now)) continue;

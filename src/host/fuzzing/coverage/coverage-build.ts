@@ -77,7 +77,8 @@ export const openCoverageBuild = async (
   const file = absolute(located.file);
   const harness = await harnessOf({ argv: [file], digest: hash('sha256', JSON.stringify(parts)) });
   const { isLibFuzzer, crashStatuses } = harness;
-  // With other statuses a kept input may be a crash, and only a new digest has it measured again.
+  // If other exit statuses count as crashes, a kept input may be one now. The new digest makes the job
+  // measure its corpus again.
   const digest = hash('sha256', JSON.stringify([...parts, ...crashStatuses]));
   const own = anchoredWords(words);
   const argv = [file, ...(isLibFuzzer ? standaloneDriverWords(own) : own)];

@@ -37,7 +37,7 @@ const START_MS = 60_000;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 /** The time between TERM and KILL. */
 const STOP_MS = 2_000;
-/** A program that is slower than this is measured in the slower way, with the same results. */
+/** The time limit in `#endsByItself`. A slower program gets `#oneByOne`, with the same results. */
 const TRIAL_MS = 1_000;
 /** These variables change the messages or the maps. */
 const WITHHELD = /^AFL_(?:QUIET|DEBUG|DEBUG_CHILD|CMIN_\w+)$/;

@@ -62,14 +62,15 @@ export const examineBatch = async (
   for (const file of inOrder(files.filter(needsExamining))) {
     await yieldIfDue();
     const edges = new Set(edgesOf(file));
-    // A suspected file may be all that shows whether a bug is fixed.
+    // A file that has crashed before is never left out, because it shows whether its bug is fixed.
     const isOptional = file.suspected === undefined && edges.size > 0 && now() >= floodFrom;
     if (isOptional && [...groups.values()].some((group) => explains(group, file, edges))) {
       Object.assign(file, { examination: 'unexamined' });
       continue;
     }
     const { examined, isInDoubt } = await examiner.examine(file.path, file.variables);
-    // It has been above the memory limit twice already. This run may have missed a short peak.
+    // The file has exceeded the memory limit twice already. If this run finds no crash, or only a leak,
+    // it may have missed a short peak, so the file stays out of memory.
     if (file.examination === OUT_OF_MEMORY && (examined?.diagnosis.type ?? LEAK) === LEAK) continue;
     if (file.isStored === true && isInDoubt) {
       Object.assign(file, { examination: 'unexamined' });

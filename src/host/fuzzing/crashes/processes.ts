@@ -8,7 +8,7 @@ import { Watchdog } from '../watchdog.ts';
 
 /** The time for a killed process to go away. */
 export const KILL_WAIT_MS = 2_000;
-/** With the first, tools would ask a server for symbols. The target's start script sets preloads. */
+/** With DEBUGINFOD_URLS, tools would ask a server for symbols. The target's start.sh sets LD_PRELOAD. */
 const WITHHELD = /^(?:DEBUGINFOD_URLS|LLVM_SYMBOLIZER_OPTS|LD_PRELOAD|__AFL_\w+)$/;
 
 export class Processes {

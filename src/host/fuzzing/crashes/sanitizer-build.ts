@@ -51,7 +51,8 @@ export const withSanitizerBuild = async (
   const found = await hashFile(target, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
   if (found.kind !== 'content') return refuse(`${program} ${found.text}`);
   const own = words.length > 0 ? anchoredWords(words) : withoutWrappers(coverage.argv).slice(1);
-  // The first part has the corpus measured again if an earlier release has kept it without this build.
+  // The constant changes the digest of jobs of earlier releases, which did not run kept inputs with this
+  // build. Their corpus is therefore measured again.
   const parts = ['kept inputs', coverage.digest, found.sha256, portableWords(words)];
   const build = {
     ...coverage,

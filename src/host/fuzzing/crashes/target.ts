@@ -31,7 +31,7 @@ import { AFFECTS_CRASHES, sanitizerVariables } from './sanitizer-options.ts';
 import { RAW_FORMAT } from './symbolizer.ts';
 import { readHead } from '../../fs/tail.ts';
 
-/** A sanitizer or a debugger slows the program down, and its start is not left out as in AFL++. */
+/** A sanitizer or a debugger slows the program down. Unlike in AFL++, its start counts as run time. */
 const SLOWDOWN = 10;
 const START_MS = 20_000;
 /** For a sanitizer that must look up names itself, to apply suppressions. */
@@ -190,7 +190,8 @@ export class Target {
       shortLines(readHead(`${logs}/${name}`, LOG_BYTES_MAX)),
     );
     const log = texts.find((text) => HEADING.test(text)) ?? texts[0] ?? '';
-    // Any other program prints such a text only if it is in the input.
+    // A report on standard error counts only if the program has a sanitizer and has failed. Otherwise
+    // the program may merely have echoed its input.
     const isTrusted = hasRuntime && status !== 0 && !timedOut;
     const found = takeReport(log, isTrusted ? messages : '');
     const hasReport = HEADING.test(found.report);

@@ -2,8 +2,8 @@
  * Finds out which content a file has, and reads the file only if the job does not know that already.
  *
  * An item records the size, time and inode number that its file had before it was read. While they are
- * unchanged, the file has the item's content. A time that a later write could leave unchanged is not recorded
- * (file-clocks.ts), so such a file is read again.
+ * unchanged, the file has the item's content. A time that a later write could leave unchanged is not
+ * recorded (file-clocks.ts), so such a file is read again.
  *
  * A very large file is identified by size and modification time alone. A file that the job has ever
  * hashed is hashed again, because its finished item would otherwise run again under another key.
@@ -65,7 +65,7 @@ const stampOf = ({ changedNs, inode }: FileStatus): Stamp => ({
 
 /** A file of one block is always read, which costs no more than recording and comparing its time. */
 const BLOCK_BYTES = 4096;
-/** Files of this size are read one at a time, so that the first of them is known early, unless one stalls. */
+/** Files of this size are read one at a time, unless a read stalls, so that the first is known early. */
 export const SLOW_READ_BYTES = 1024 * 1024;
 /** For a file of this size it pays to avoid that two masters read it. */
 export const LONG_READ_BYTES = 16 * 1024 * 1024;
@@ -194,7 +194,10 @@ export class ContentIdentifier {
     return lacksCopy ? null : recalled(version, status);
   }
 
-  /** The unhashed version of which the file is a copy that has lost the fraction of its second. */
+  /**
+   * A copy, such as one by tar, may keep only the whole seconds of a file's time. If the file has such a
+   * time, this returns the unhashed version of the same size and second.
+   */
   private originalOf(file: InputFile, { bytes, modifiedNs }: FileStatus): KnownVersion | null {
     if (cutToSeconds(modifiedNs) !== modifiedNs) return null;
     const now = { bytes, modifiedNs: String(modifiedNs) };
@@ -209,7 +212,7 @@ export class ContentIdentifier {
 
   private async unhashed(file: InputFile, status: FileStatus): Promise<IdentifiedContent> {
     await this.reliableTime(status);
-    // The key has the exact time, so the item's own stamp is free to recognise a copy.
+    // The exact time is part of the item's key. The stamp gets whole seconds, for `originalOf`.
     const modifiedNs = String(cutToSeconds(status.modifiedNs));
     const sha256 = unhashedContent(this.identityOf(file), status);
     return { kind: 'content', sha256, bytes: status.bytes, unhashed: true, modifiedNs };
@@ -240,8 +243,8 @@ export class ContentIdentifier {
 }
 
 /**
- * Two contents have one size and time only if --rehash has found that. Then the later one counts,
- * and neither if their order is unknown.
+ * The version whose size and time the file still has. Two versions can share these if --rehash has found
+ * a changed content. Then the one of the later run counts, and neither if both are of the same run.
  */
 export const unchangedAmong = (versions: readonly KnownVersion[]): KnownVersion | null => {
   const [latest = null, other] = versions

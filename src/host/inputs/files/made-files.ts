@@ -18,7 +18,10 @@ import { FILE, PLACE } from '../../../base/records/items/values.ts';
 import type { DirectorySource, ListedInput } from './directories.ts';
 import type { InputRoots } from './roots.ts';
 
-/** The parts of an input that stands for all. */
+/**
+ * A declaration is expanded once for an imaginary input whose parts are these control characters.
+ * `patternOf` then replaces each by a wildcard, so that `{.}.bam` matches the .bam file of any input.
+ */
 const [FOLDER, STEM, EXTENSION, ID, NUMBER] = ['\u0001', '\u0002', '\u0003', '\u0004', '\u0005'];
 const ANY_NAME = `${FOLDER}/${STEM}.${EXTENSION}`;
 

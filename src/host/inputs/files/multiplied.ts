@@ -61,7 +61,7 @@ export class MultipliedFiles {
   private readonly names: ItemNames | null;
   private rows: readonly FoundInput[] = [];
   private isRoot = false;
-  /** The keys of the items of a file that need not be read, by its origin, until the scan yields them. */
+  /** By the origin of a file whose items are all done: their keys, until the scan has yielded them. */
   private readonly finished = new Map<string, readonly string[]>();
 
   constructor(inputs: Inputs, values: Values) {
@@ -70,7 +70,7 @@ export class MultipliedFiles {
     this.names = values.itemNames();
   }
 
-  /** The job as the files must see it. */
+  /** Returns the job for the scan of the files, which asks for versions by file and not by item. */
   enter(job: EnteredJob): EnteredJob {
     const versionsOf = (origin: string, now: SizeAndTime): KnownVersion[] =>
       this.versionsOf(job, origin, now);
@@ -149,7 +149,8 @@ export class MultipliedFiles {
 
   /**
    * A file need not be read if all its items are done with its present size and time, or if an open
-   * one has its digest. The keys do not show that a large file was never hashed, so it is identified anew.
+   * one has its digest. A very large file is always identified anew, because the keys of its items do not
+   * show whether it was hashed.
    */
   private versionsOf(job: EnteredJob, origin: string, now: SizeAndTime): KnownVersion[] {
     if (job.byName || now.bytes > HASHED_BYTES_MAX) return [];

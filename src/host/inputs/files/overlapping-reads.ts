@@ -4,7 +4,7 @@
  */
 import { randomInt } from 'node:crypto';
 
-/** Fewer than a master has threads for inputs, so that stalled reads leave some to the other items. */
+/** This is less than a master's threads for inputs, so that stalled reads leave some for other items. */
 const READS_MAX = 24;
 const STALL_MS = 2_000;
 
@@ -52,7 +52,10 @@ class OpenReads<Entry> {
     this.all.push(read);
   }
 
-  /** Removes the next read and settles as it has. If there is none yet, waits for a change and gives null. */
+  /**
+   * Takes the oldest read that has not stalled, and returns its entry or throws its error. If that read
+   * still runs, this waits until any read ends or all stall, and returns null.
+   */
   async take(): Promise<Entry | null> {
     const at = this.all.findIndex(({ hasEnded, isStalled }) => hasEnded || !isStalled);
     const read = this.all[at];
@@ -96,7 +99,7 @@ export async function* overlapping<File, Entry>(
       }
     }
     while (reads.all.length + long.length > 0) {
-      // Each long file waits for the last, unless that has stalled.
+      // Long files are read one at a time, unless all open reads have stalled.
       const file =
         reads.all.length < READS_MAX && reads.all.every(({ isStalled }) => isStalled)
           ? long.pop()

@@ -31,7 +31,7 @@ import { cachedInputStatus } from '../../fs/file-stamp.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
 import { onFailure } from '../../../base/records/expected-failures.ts';
 
-/** The scan yields to the event loop after this many lines. A file read counts as LINES_PER_READ lines. */
+/** The scan yields to the event loop after this many lines. A file read counts as LINES_PER_READ. */
 const LINES_PER_TURN = 512;
 const LINES_PER_READ = 16;
 const [LEAF_BYTES_MAX, PATH_BYTES_MAX] = [255, 4095];

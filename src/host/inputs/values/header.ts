@@ -121,7 +121,7 @@ const isBesideRowNumbers = (rows: readonly Row[]): boolean =>
   rows[0]?.cells.length === 2 &&
   rows.every(({ cells: [first = ''] }, at) => (at === 0 ? first === '' : /^\d+$/.test(first)));
 
-/** Nor is one name beside row names, if the row below it has values. */
+/** One name beside an unnamed column of row names is no title either, if the row below has values. */
 const isBesideRowNames = ({ above: [top, other], row, below }: Split): boolean =>
   other === undefined &&
   top?.cells.length === 2 &&

@@ -17,7 +17,7 @@ const TITLE = /^\[[\w -]+\]$/;
 export const isTitle = (row: Row): boolean =>
   TITLE.test(row.cells[0]?.trim() ?? '') && countOf(row) === 1;
 
-/** Good enough to find titles and names. Each section may have another shape, and its own errors. */
+/** Splits roughly, only to find titles and names. An exact split could fail in a section of no use. */
 export const roughRows = (text: string): Row[] =>
   /^[ "]*\[[\w -]+\]/m.test(text)
     ? text
@@ -51,7 +51,7 @@ const partsOf = (all: readonly Row[]): Part[] => {
 const namedIn = (row: Row | undefined, words: ReadonlySet<string>): number =>
   row?.cells.filter((cell) => words.has(cell.trim())).length ?? 0;
 
-/** Those with the most of the command's columns, and among them those whose title promises samples. */
+/** The sections with the most of the command's columns. A title such as [Data] decides a tie. */
 const likeliest = (parts: readonly Part[], words: ReadonlySet<string>): Part[] => {
   const scoreOf = ({ title, head }: Part): number =>
     head === undefined ? 0 : 2 * namedIn(head, words) + Number(/(?:data|samples)\]$/i.test(title));

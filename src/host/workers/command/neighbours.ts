@@ -1,4 +1,4 @@
-/** Lists the files beside a command's scripts, which are the most likely to be read without being named. */
+/** Lists the files beside a command's scripts, which a script most likely reads without naming them. */
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { cachedInputStatus, cachedStatus, isSameFile } from '../../fs/file-stamp.ts';
 import { listEntries } from '../../fs/listing.ts';
@@ -8,7 +8,7 @@ import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { SCRIPT_EXTENSION } from './programs.ts';
 import { onFailure } from '../../../base/records/expected-failures.ts';
 
-/** Leaves out the `programs` themselves, the `named` paths, and the files to which this process prints. */
+/** Leaves out the `programs` themselves, the `named` paths, and the files that this process prints to. */
 export const besideScripts = async (
   programs: ReadonlyMap<string, string>,
   named: readonly string[],

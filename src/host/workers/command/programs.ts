@@ -37,7 +37,7 @@ export const SCRIPT_EXTENSION =
 const isRegularFile = (path: string): boolean =>
   unlessFailing(() => statSync(bytesOfText(path)).isFile()) ?? false;
 
-/** The read may start the recall of a data file. */
+/** Reads in the thread pool, because the word may name a data file that must be recalled from tape. */
 const beginsAsProgram = async (path: string): Promise<boolean> => {
   const head = Buffer.alloc(ELF_MAGIC.length);
   try {
@@ -82,7 +82,7 @@ const filesIn = async (
     let awaitsScript = false;
     for (const [index, word] of words.slice(0, WORDS_MAX).entries()) {
       if (word === '' || word.startsWith('-') || Buffer.byteLength(word) > WORD_BYTES_MAX) continue;
-      // In another directory, such a word is compared like any file of the item.
+      // With --workdir, a relative word names a file in the item's directory, and is compared as one.
       const isElsewhere = workdir !== undefined && word !== command[0] && !word.startsWith('/');
       const how = {
         isElsewhere,
@@ -101,7 +101,8 @@ const filesIn = async (
   await add(split, true);
   const commands = [...scriptCommands(command, environment)].slice(0, WORDS_MAX);
   for (const { words } of commands) await add(words, false);
-  // A pipe hides that its first program is missing.
+  // A missing program is recorded too, because `missing | sort` succeeds, and must run again once
+  // the program is installed.
   for (const [word = ''] of commands.map(({ words }) => words))
     if (
       PROGRAM_NAME.test(word) &&

@@ -32,7 +32,7 @@ import { readHead } from '../../fs/tail.ts';
 import { unlessFailing } from '../../../base/records/expected-failures.ts';
 
 /**
- * A child between fork and exec gets its own environment, by which it is found, within this time.
+ * A child is found by its environment, which it has only after exec. That takes at most this time.
  */
 const EXEC_MS_MAX = 100;
 const REAP_MS_MAX = 500;
