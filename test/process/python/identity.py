@@ -141,7 +141,7 @@ class Identity(unittest.TestCase):
             ctypes.CDLL(None)
             os.path.exists("a\0b.txt")
             self.assertEqual(watch.cautions, {})
-            with mock.patch.object(watch, "_add", side_effect=TypeError("a bug")):
+            with mock.patch.object(watch, "_observe", side_effect=TypeError("a bug")):
                 write("made.txt", "text")
         self.assertEqual(watch.cautions, {"failure": "TypeError: a bug"})
         self.assertEqual(lines("made.txt"), ["text"])
