@@ -138,9 +138,7 @@ export class BatchWorld {
 
   private enqueue(options: readonly string[], { ticket, after = [] }: SubmitOptions): string {
     if (this.jobs.size >= this.jobsMax)
-      throw asRefusal(
-        new FlockstepError('E_BATCH', "qsub: would exceed queue workq's per-user limit"),
-      );
+      throw asRefusal(new FlockstepError('E_BATCH', 'sbatch: QOSMaxSubmitJobPerUserLimit'));
     const id = `${this.submissions}.${this.between(0, 1e6)}`;
     if (this.chance(this.weather.forgetting)) return id;
     const number = Number(ticket.split('-')[1]);
@@ -202,7 +200,7 @@ export class BatchWorld {
           ? Promise.reject(
               new FlockstepError(
                 'E_BATCH',
-                'qstat: denied: host "n1" is neither submit nor admin host',
+                'squeue: slurm_load_jobs error: Access/permission denied',
               ),
             )
           : this.request(ports, () => this.listing()),

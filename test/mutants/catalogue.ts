@@ -495,8 +495,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'slurm-cancel-is-missed-if-term-comes-first',
     reverts: '6394db55',
-    file: 'frontends/terminal/stop-requests.ts',
-    text: '!hasContinued() && isInSlurmStep(process.env)',
+    file: 'jobs/batch/systems/slurm-own-job.ts',
+    text: '!term.hasContinued() && isInSlurmStep(environment)',
     replacement: 'false',
     tests: ['process/batch-systems'],
     pattern: /delivers TERM first/,
@@ -1076,7 +1076,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'slurm-memory-counts-one-processor',
-    file: 'jobs/site/memory.ts',
+    file: 'jobs/batch/systems/slurm-own-job.ts',
     text: 'perProcessor && perProcessor * processors',
     replacement: 'perProcessor',
     tests: ['unit/equip'],
@@ -1163,7 +1163,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'denied-node-keeps-trying',
     file: 'jobs/batch/leaving.ts',
-    text: 'if (isHostDenied(message)) return 0;',
+    text: "if (kind === 'host-denied') return 0;",
     replacement: '',
     tests: ['model/batch-queue'],
     pattern: /given back at once/,
@@ -1589,7 +1589,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'preemption-is-taken-for-a-warning',
-    file: 'frontends/terminal/stop-requests.ts',
+    file: 'jobs/batch/systems/slurm-own-job.ts',
     text: '(await isPreempted())',
     replacement: 'false',
     tests: ['process/slurm-warning'],

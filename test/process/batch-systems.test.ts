@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { isSlurmWarning } from '../../src/jobs/batch/systems/slurm-own-job.ts';
+import { slurm } from '../../src/jobs/batch/systems/slurm.ts';
 import { isLong } from '../support/long.ts';
 import { PAST_SECOND_REQUEST_MS, untilDraining } from './batch/draining.ts';
 import {
@@ -157,10 +157,11 @@ describe('signals', { concurrency: 4 }, () => {
 
   it("the job's state identifies a warning, and without it the time that is left", async (t) => {
     const ground = makeGround(t, 0);
-    const isWarning = (squeue: string, leftSeconds: number): Promise<boolean> => {
+    const isWarning = async (squeue: string, leftSeconds: number): Promise<boolean> => {
       const SLURM_JOB_END_TIME = `${Math.round(Date.now() / 1000) + leftSeconds}`;
       const PATH = pathWith(ground, 'squeue', squeue);
-      return isSlurmWarning({ ...JOB, SLURM_JOB_END_TIME, PATH }, t.signal);
+      const term = { hasContinued: () => true, signal: t.signal };
+      return (await slurm.isEnding?.({ ...JOB, SLURM_JOB_END_TIME, PATH }, term)) === false;
     };
     assert.equal(await isWarning('echo 7 RUNNING', 7200), true);
     assert.equal(await isWarning('echo 8 RUNNING; echo 7 COMPLETING', 120), false);

@@ -15,6 +15,7 @@ import {
 } from '../../src/display/text/job-screen.ts';
 import { statusText } from '../../src/display/text/status-text.ts';
 import { golden } from '../support/golden.ts';
+import { excludeHostAdviceOf } from '../../src/jobs/batch/systems/known.ts';
 
 const SIZES = [
   { columns: 80, rows: 24 },
@@ -198,7 +199,12 @@ test('wait warns of the hosts that a running job has refused', (t) => {
     text: 'host beta may not join.',
   }));
   const allocations = { system: 'Slurm', running: 1, waiting: 0, reasons: [] };
-  assert.deepEqual(refusalWarnings({ ...STATUS, absent }), ['host beta may not join.']);
-  golden(t, refusalWarnings({ ...STATUS, absent, allocations }).join('\n'));
-  assert.deepEqual(refusalWarnings({ ...STATUS, absent, state: 'queued' }), []);
+  assert.deepEqual(refusalWarnings({ ...STATUS, absent }, excludeHostAdviceOf), [
+    'host beta may not join.',
+  ]);
+  golden(t, refusalWarnings({ ...STATUS, absent, allocations }, excludeHostAdviceOf).join('\n'));
+  assert.deepEqual(
+    refusalWarnings({ ...STATUS, absent, state: 'queued' }, excludeHostAdviceOf),
+    [],
+  );
 });

@@ -222,11 +222,13 @@ const CONTRADICTIONS = [
 
 for (const [name, environment, expected] of CONTRADICTIONS)
   test(`contradiction: ${name}`, () => {
-    assert.deepEqual(placementOf(environment), {
-      kind: 'refused',
-      reason: `${expected}: one was inherited from around; unset it, or give --size`,
-      run: 'SLURM_JOB_ID' in environment ? environment.SLURM_JOB_ID : null,
-    });
+    const answer = placementOf(environment);
+    assert.equal(answer.kind, 'refused');
+    assert.equal(
+      answer.reason('--size'),
+      `${expected}: one was inherited from around; unset it, or give --size`,
+    );
+    assert.equal(answer.run, 'SLURM_JOB_ID' in environment ? environment.SLURM_JOB_ID : null);
   });
 
 test('several families that agree are one launcher', () => {
@@ -445,9 +447,9 @@ for (const [name, environment] of REFUSED)
     const answer = placementOf(environment);
     assert.equal(answer.kind, 'refused');
     if (answer.kind === 'refused') {
-      golden(t, answer.reason);
-      assert.match(answer.reason, /give --size$/);
-      assert.ok(!answer.reason.includes('\n'));
+      golden(t, answer.reason('--size'));
+      assert.match(answer.reason('--masters'), /give --masters$/);
+      assert.ok(!answer.reason('--size').includes('\n'));
     }
   });
 

@@ -10,7 +10,6 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import type { AllocationRequest } from '../../src/jobs/batch/batch-system.ts';
 import { batchScript } from '../../src/jobs/batch/script.ts';
-import { pbsTimeLeftMs } from '../../src/jobs/batch/systems/pbs-own-job.ts';
 import { pbs } from '../../src/jobs/batch/systems/pbs.ts';
 import type { FlockstepError } from '../../src/base/records/errors.ts';
 import { jobEndIn } from '../../src/jobs/site/job-end.ts';
@@ -307,8 +306,7 @@ test('a master learns its wall time from the server, or else from submit', (t) =
   t.mock.method(Date, 'now', () => now);
   const leftSeconds = (qstat: string, variables: Record<string, string | undefined> = {}) => {
     standIns(t, { qstat }, { PBS_JOBID: '5.ctl', PBS_JOBCOOKIE: 'AB', ...variables });
-    const pbsLeftMs = (): number | null => pbsTimeLeftMs(process.env, () => 5_000);
-    const end = jobEndIn(process.env, { nowUnixMs: now, elapsedMs: () => 0, pbsLeftMs });
+    const end = jobEndIn(process.env, { nowUnixMs: now, elapsedMs: () => 5_000 });
     return end === null ? null : end.ms / 1000;
   };
   const since = (time: string, used: string): string =>

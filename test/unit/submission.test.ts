@@ -134,9 +134,12 @@ test('the script gives the master every byte of every word, and no word begins a
   );
 });
 
-test('Slurm is asked for the end of the job only if the environment lacks it', () => {
-  const facts = { nowUnixMs: 1000, elapsedMs: () => 0, slurmLeftMs: () => 60_000 };
-  assert.equal(jobEndIn({ SLURM_JOB_ID: '7' }, facts)?.ms, 60_000);
-  assert.equal(jobEndIn({ SLURM_JOB_ID: '7', SLURM_JOB_END_TIME: '6' }, facts)?.ms, 5000);
+test('Slurm is asked for the end of the job only if the environment lacks it', (t) => {
+  const PATH = temporaryDirectory(t);
+  writeFileSync(join(PATH, 'squeue'), '#!/bin/sh\necho 7 RUNNING 1:00\n', { mode: 0o755 });
+  const job = { SLURM_JOB_ID: '7', SLURMD_NODENAME: 'n1', PATH };
+  const facts = { nowUnixMs: 1000, elapsedMs: () => 0 };
+  assert.deepEqual(jobEndIn(job, facts), { ms: 60_000, why: 'the end of the Slurm job is near' });
+  assert.equal(jobEndIn({ ...job, SLURM_JOB_END_TIME: '6' }, facts)?.ms, 5000);
   assert.equal(jobEndIn({}, facts), null);
 });

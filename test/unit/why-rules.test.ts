@@ -13,6 +13,7 @@ import {
   type WhyFacts,
 } from '../../src/jobs/reader/rules/why.ts';
 import { golden } from '../support/golden.ts';
+import { excludeHostAdviceOf } from '../../src/jobs/batch/systems/known.ts';
 
 const master = (rank: number, more: Partial<MasterFacts> = {}): MasterFacts => ({
   rank,
@@ -447,6 +448,7 @@ test('a submitted job is not advised to start a master by hand', (t) => {
       causes,
     },
     { system: 'Slurm', running: 1, waiting: 0, reasons: [] },
+    excludeHostAdviceOf,
   );
   for (const { remedy } of why.causes) assert.doesNotMatch(remedy, /flockstep master/);
   golden(t, why.causes.map(({ remedy }) => remedy).join('\n'));

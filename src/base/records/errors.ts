@@ -298,6 +298,12 @@ export interface DeclaredDetails {
   readonly status?: number | null;
   /** For E_BATCH, the signal that ended that program, unless flockstep sent it. */
   readonly signal?: string | null;
+  /** For E_BATCH: that program gave no answer in time. */
+  readonly isTimedOut?: boolean;
+  /** For E_BATCH: this host does not have that program. */
+  readonly isNotInPath?: boolean;
+  /** For E_USAGE, what is wrong with an option of the batch system, without the flag that gave it. */
+  readonly batchOptionFault?: string;
 }
 
 /** Facts about an error. Keys that are not declared only inform a reader. */

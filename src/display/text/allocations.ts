@@ -85,15 +85,15 @@ export const statusWithAllocations = (status: Status, allocations: Allocations |
   return { ...status, state: 'queued', exitCode: areAllStuck(allocations) ? 1 : 0, allocations };
 };
 
-/** How batch jobs are kept off a host. PBS has no option for that. */
-const EXCLUDING: Readonly<Record<string, string>> = {
-  Slurm: '--batch-option=--exclude=HOST for the host at fault',
-  'Grid Engine': `--batch-option='-l h=!HOST' for the host at fault`,
-};
+/** Gives the option that keeps batch jobs off a host in the batch system of this name, if it has one. */
+type ExcludeHostAdvice = (system: string) => string | undefined;
 
-const afterRefusal = ({ system }: Allocations): string => {
+const afterRefusal = ({ system }: Allocations, adviceOf: ExcludeHostAdvice): string => {
+  const option = adviceOf(system);
   const how =
-    EXCLUDING[system] ?? 'a --partition or --batch-option that leaves out the host at fault';
+    option === undefined
+      ? 'a --partition or --batch-option that leaves out the host at fault'
+      : `${option} for the host at fault`;
   return `Its batch job is not replaced. Submit again with ${how}; if that host is at work, stop the job first.`;
 };
 
@@ -104,11 +104,13 @@ export const earlyRefusals = ({ absent = [], allocations }: Status): string[] =>
     : [allocations.refusal];
 
 /** One text for each host that a running job has refused. */
-export const refusalWarnings = (status: Status): string[] => {
+export const refusalWarnings = (status: Status, adviceOf: ExcludeHostAdvice): string[] => {
   const { state, absent = [], allocations } = status;
   const refused = absent.filter(({ cause }) => state === 'running' && cause === 'refused');
   return [...earlyRefusals(status), ...refused.map(({ text }) => text)].map((text) =>
-    allocations === undefined ? text : `${text.replace(/\.$/, '')}. ${afterRefusal(allocations)}`,
+    allocations === undefined
+      ? text
+      : `${text.replace(/\.$/, '')}. ${afterRefusal(allocations, adviceOf)}`,
   );
 };
 
@@ -147,9 +149,9 @@ const causeOf = (allocations: Allocations): Cause => {
 const NOBODY: ReadonlySet<Cause['cause']> = new Set(['nobody-works', 'finished']);
 
 /** Nobody starts the masters of a submitted job by hand. */
-const withRemedy = (cause: Cause, allocations: Allocations): Cause => {
+const withRemedy = (cause: Cause, allocations: Allocations, adviceOf: ExcludeHostAdvice): Cause => {
   const remedies: Partial<Record<Cause['cause'], string>> = {
-    'refused-hosts': afterRefusal(allocations),
+    'refused-hosts': afterRefusal(allocations, adviceOf),
     'lost-hosts':
       'The batch job of a failed node is replaced; the same submit line adds those that are missing.',
   };
@@ -197,10 +199,14 @@ const whyWithSuspension = (why: Why, allocations: Allocations): Why => {
     : { ...why, exitCode: 0, causes: [cause, ...others] };
 };
 
-export const whyWithAllocations = (given: Why, allocations: Allocations | null): Why => {
+export const whyWithAllocations = (
+  given: Why,
+  allocations: Allocations | null,
+  adviceOf: ExcludeHostAdvice,
+): Why => {
   if (allocations === null) return given;
   const causes = withRefusal(given.causes, allocations).map((each) =>
-    withRemedy(each, allocations),
+    withRemedy(each, allocations, adviceOf),
   );
   const why = { ...given, causes };
   if (allocations.suspended !== undefined) return whyWithSuspension(why, allocations);

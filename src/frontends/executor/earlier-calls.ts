@@ -33,9 +33,12 @@ export const takeOverCalls = async (directory: RealDirectory): Promise<string[]>
 };
 
 /**
- * Call this before a script begins a selection of its own. Later batch jobs of an open submission apply
- * its requests again, and a request that lists only exceptions no longer covers a call that this script
- * makes too. So this stores the keys of the calls that such requests cover now.
+ * Call this before a local script begins its selection while a submission is open.
+ *
+ * The submitting script may have stored a request of the form "keep all done calls of the last
+ * selection, except these", which each later batch job applies again. A call that the local script makes
+ * moves to a newer selection, where that request no longer finds it. So this function stores the keys
+ * of the calls that such requests cover now.
  */
 export const listKeptCalls = async (directory: RealDirectory): Promise<void> => {
   const submission = await openSubmission(directory);
@@ -44,7 +47,7 @@ export const listKeptCalls = async (directory: RealDirectory): Promise<void> => 
   const { ports, view } = job;
   const { selection } = await lastSelection(directory, view.epoch);
   const run = { epoch: view.epoch, selection };
-  // Otherwise the last selection is that of a script which has stored them already.
+  // If the last selection is not the submission's, an earlier local script has stored the keys.
   if (!(await belongsTo(directory, run))([submission.record.view + 1])) return;
   const end = await readLogEnd(ports, run.epoch);
   const keys = new Set<string>();

@@ -37,12 +37,12 @@ import { CALLS_AT_ONCE } from '../../jobs/reader/store/python-files.ts';
 /** A poll lists every shard, and a submitted job has many. */
 const POLL = { local: { leastMs: 25, mostMs: 1_000 }, nodes: { leastMs: 500, mostMs: 5_000 } };
 const ABANDON_DELAY_MS = 200;
-/** How long a program that leaves waits for its own master to select the calls that were done. */
+/** How long a program that leaves waits until its master has selected the calls with stored results. */
 const KEEPING_MS_MAX = 5_000;
 
 interface Opened {
   readonly directory: RealDirectory;
-  /** That of the last run, or 0. */
+  /** The number of the last run's selection, or 0 if the job is new. */
   readonly selection: number;
 }
 
@@ -58,7 +58,7 @@ class Session {
   private mayKeep = true;
   /** Requests that wait for the stored outcomes of earlier ones, in order. */
   private readonly inbox: Request[] = [];
-  /** Set only for the first poll. */
+  /** The ledger as the local master has read it, which saves the first poll a second reading. */
   private ofMaster: readonly ShardState[] = [];
   private failure: { readonly error: unknown } | null = null;
   private news = deferred();
@@ -104,7 +104,7 @@ class Session {
       while (!this.isOver) {
         runner.expect?.(calls.awaitsJob && !this.requests.isBusy);
         await this.pause();
-        // The last poll would only read that the done calls are selected.
+        // A session that is over with no open call has nothing to deliver, so it skips the poll.
         if (!this.isOver || !calls.isEmpty || this.failure !== null) await this.poll();
       }
     } catch (error) {

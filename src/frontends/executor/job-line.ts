@@ -6,7 +6,7 @@ import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes
 import { refuseUsage, storeError } from '../../base/records/errors.ts';
 import { ARGUMENTS, FUNCTION, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import { shellWords } from '../../base/strings/words.ts';
-import { JOB_FLAGS, type FlagValues } from '../../library/options/flags.ts';
+import { JOB_FLAGS, type FlagName, type FlagValues } from '../../library/options/flags.ts';
 import { readSpec, type Parsed } from '../../library/options/parse.ts';
 import { COMMANDS } from '../../library/options/table.ts';
 import { selfWords } from '../../host/process/spawn-self.ts';
@@ -27,23 +27,36 @@ const DEFAULTS: JobFlags = {
   'retry-on': `signal,timeout,memory,${HOST_FAILED},${RESIDENT_EXITED}`,
 };
 /** These choose the inputs, the command or the job, which is the executor's task. */
-const UNFIT = [
-  ...['input', 'each-line', 'table', 'from', 'gather', 'watch', 'feedback', 'once-per-content'],
-  ...[
-    'makes',
-    'workdir',
-    'placeholder',
-    'dry-run',
-    'accept-exit',
-    'epoch',
-    'cluster-key',
-    'size',
-    'rank',
-    'fail-fast',
-  ],
+const UNFIT: readonly FlagName[] = [
+  'input',
+  'each-line',
+  'table',
+  'from',
+  'gather',
+  'watch',
+  'feedback',
+  'once-per-content',
+  'makes',
+  'workdir',
+  'placeholder',
+  'dry-run',
+  'accept-exit',
+  'epoch',
+  'cluster-key',
+  'size',
+  'rank',
+  'fail-fast',
 ];
-/** A joining host decides these by itself. */
-const OF_HOST = ['workers', 'quiet', 'progress', 'json', 'print', 'keep-order', 'max-time'];
+/** A joining host decides these by itself, so join.sh leaves them out. */
+const OF_HOST: readonly FlagName[] = [
+  'workers',
+  'quiet',
+  'progress',
+  'json',
+  'print',
+  'keep-order',
+  'max-time',
+];
 
 const nameOf = (option: string): string => /^--([^=]*)/.exec(option)?.[1] ?? '';
 
@@ -64,7 +77,7 @@ export class JobLine {
     this.hasNodes = names.includes('nodes');
     for (const name of names) {
       const keyword = `${name.replaceAll('-', '_')}=`;
-      if (UNFIT.includes(name)) refuseUsage(`an executor does not take ${keyword}`);
+      if (UNFIT.some((each) => each === name)) refuseUsage(`an executor does not take ${keyword}`);
       if (!this.hasNodes && isFlagOf('submit', name) && !isFlagOf('master', name))
         refuseUsage(`${keyword} is for batch jobs: give nodes= too`);
     }
@@ -80,8 +93,9 @@ export class JobLine {
   }
 
   /**
-   * The job that begins a run. All its items are added by requests, so its list is empty. A new
-   * name of the list sets the calls of earlier runs aside, and that of `continuedList` keeps them.
+   * The job that begins a run. Requests add all its items, so its --each-line list is an empty file.
+   * A list with a new name sets the calls of earlier runs aside. A list with the name of
+   * `continuedList` keeps them selected.
    */
   async ofRun(more: JobFlags, continuedList?: string): Promise<Parsed & { list: string }> {
     const name = basename(continuedList ?? `run-${randomBytes(8).toString('hex')}.list`);

@@ -3,8 +3,9 @@
  * brings them all into the selection (protocol/steering/rules/kept.ts).
  *
  * That request is shortest when the script has made all its calls. But readers should see the calls
- * while the script waits for others, and after it was killed. So it is also due after a pause if it is
- * short, and otherwise after a wait that is long compared with writing it.
+ * while the script waits for others, and after it was killed. So the request is stored earlier in two
+ * cases: if no call has come for two seconds and the request is short, and after a wait (WAIT_MS) that
+ * is long compared with the time to write it.
  */
 import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
 import { KEPT_ITEMS_MIN } from '../../protocol/ledger/selection/selector.ts';
@@ -44,7 +45,7 @@ export class KeptCalls {
     this.named.add(item);
   }
 
-  /** False if the job is so small that the call must be listed, which needs no capability. */
+  /** False for a small job. Its calls are requested one by one, so that it needs no capability. */
   keep(item: string): boolean {
     this.named.add(item);
     const count = this.states().reduce((sum, { items }) => sum + items.size, 0);

@@ -12,9 +12,9 @@ import { withHold } from '../run/hold.ts';
 import type { JobLine } from './job-line.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 
-/** A job that has not ended this long after the program's last call has the work of others. */
+/** If the job goes on this long after the program's last call, its work is another's, and the master leaves. */
 const END_WAIT_MS = 5_000;
-/** A master that takes longer to begin to read the ledger must not keep the program from its results. */
+/** If the master has not begun to read the ledger in this time, the executor reads it by itself. */
 const OPENING_MS_MAX = 10_000;
 
 export class LocalMaster implements Runner {

@@ -160,7 +160,8 @@ export class OpenCalls {
     const open = this.byItem.get(change.item);
     if (open === undefined) return this.history.note(change);
     if (change.kind !== 'ended') return;
-    // The request that adds a call takes back an earlier failure or cancellation.
+    // The request that adds a call takes back an earlier failure or cancellation. Until a master has
+    // applied that request, the ledger still shows the earlier ending, which is not this call's outcome.
     const { cancelled = false, request = 0 } = change.state;
     if (cancelled ? request < (open.position ?? Infinity) : change.token === open.failedToken)
       return;

@@ -135,7 +135,10 @@ export class Outcomes {
     return loss === null ? this.judge(ended, call, reading) : { line: '', loss: loss.reason };
   }
 
-  /** Those that lie where they should. The ledger holds a short record until its item is done. */
+  /**
+   * Reads the records that are in their usual place, and leaves the search for the others to the caller.
+   * A short record needs no read, because the ledger holds it (`sealed`) until its item is done.
+   */
   private async readRecords(
     items: readonly EndedItem[],
     isStored: boolean,

@@ -30,7 +30,7 @@ type Target = NonNullable<Awaited<ReturnType<Runner['open']>>>;
 export class CallRequests {
   /** True while requests are being stored or announced. */
   isBusy = false;
-  /** True from the moment that done calls are due until they are announced. */
+  /** True from `flushKept` until the masters have been told of the calls with stored results. */
   isKeeping = false;
   private readonly ports: WritingPorts;
   private readonly runner: Runner;

@@ -6,7 +6,7 @@ import type { AddOptions } from '../../protocol/steering/store.ts';
 export interface RunnerEvents {
   /** The ledger may have changed. */
   readonly onNews: () => void;
-  /** The open calls will not end. */
+  /** The runner has failed, so the open calls will never end. */
   readonly onFailure: (error: unknown) => void;
 }
 

@@ -11,6 +11,7 @@ import { findJob } from '../../jobs/reader/open.ts';
 import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
 import { FlockstepError } from '../../base/records/errors.ts';
 import type { StoredRequest } from '../../base/records/record-kinds.ts';
+import { isProgrammingError } from '../../base/records/expected-failures.ts';
 import { printWarning } from '../terminal/output.ts';
 import { submit } from '../submit/command.ts';
 import { attachedPath } from '../run/hold.ts';
@@ -87,7 +88,9 @@ export class SubmittedNodes implements Runner {
     this.watch = isWaiting ? new AbortController() : null;
     if (this.watch === null) return;
     const { signal } = this.watch;
-    this.failAtEnd(signal).catch((error: unknown) => signal.aborted || this.onFailure(error));
+    this.failAtEnd(signal).catch((error: unknown) => {
+      if (!signal.aborted || isProgrammingError(error)) this.onFailure(error);
+    });
   }
 
   private async failAtEnd(signal: AbortSignal): Promise<never> {

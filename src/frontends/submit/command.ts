@@ -6,6 +6,7 @@ import { orderOf } from './order.ts';
 import { previewOrder, submitOrder } from './submit.ts';
 import { storeCommandLine } from '../../library/api/status/command-line.ts';
 import { layout } from '../../base/records/layout.ts';
+import { onFailure } from '../../base/records/expected-failures.ts';
 import { latestView } from '../../protocol/members/stored-view.ts';
 
 const SCHEMA = 'flockstep-submit-v1';
@@ -23,7 +24,7 @@ export const submit = async (parsed: Parsed, { expectsItems = false } = {}): Pro
     return refused > 0 ? 1 : 0;
   }
   const { submission, ids } = await submitOrder(order, { expectsItems });
-  const view = await latestView(submission).catch(() => null);
+  const view = await latestView(submission).catch(onFailure(null));
   const folder = layout.submission(submission.record.number);
   storeCommandLine(parsed, order.settings, { epoch: view?.epoch ?? null, folder });
   if (json) await printJson({ schema: SCHEMA, name: submission.record.name, submitted: ids });

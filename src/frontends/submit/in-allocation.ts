@@ -2,6 +2,8 @@
  * A master that the batch script of `submit` has started. Nothing runs on the login node, so this
  * process does what a server would: it checks that it is still wanted, records how it ended, and
  * then arranges its own replacement, or cancels the waiting batch jobs.
+ *
+ * Many steps here go on after a file error, because the master meets the same error and reports it.
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -18,6 +20,13 @@ import { ERRORS, messageOf } from '../../base/records/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { TASK_DEFAULTS } from '../../protocol/scheduler/options.ts';
 import { printable } from '../../base/strings/words.ts';
+import {
+  handledElsewhere,
+  ignoreFailure,
+  isProgrammingError,
+  onFailure,
+  unlessFailing,
+} from '../../base/records/expected-failures.ts';
 import { waitingForCalls } from '../run/hold.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import type { Parsed } from '../../library/options/parse.ts';
@@ -91,7 +100,7 @@ class Allocation {
   private async leavesForEarlierStep(): Promise<boolean> {
     const { submission, ticket } = this;
     // Without an answer the master runs, and follows the earlier step itself.
-    if ((await submission.awaited().catch(() => []))?.length === 0) return false;
+    if ((await submission.awaited().catch(onFailure([])))?.length === 0) return false;
     await say('an earlier step goes on: this node is given back until it has ended');
     await submission.mark(this.start, 'idle');
     await ticket.giveUp('due');
@@ -114,7 +123,7 @@ class Allocation {
       const release = new Release({
         idleMs,
         isPaused: () => this.ticket.isPaused(),
-        whyUnwanted: () => this.quietly(() => this.whyUnwanted) ?? '',
+        whyUnwanted: () => unlessFailing(() => this.whyUnwanted) ?? '',
       });
       const onEvent = (event: MasterEvent): void => {
         control.onEvent(event);
@@ -123,7 +132,7 @@ class Allocation {
           this.inBackground(submission.markFounded(event.view));
         if (event.kind === 'draining') isLeaving = true;
         if (event.kind === 'quiescent')
-          this.quietly(() =>
+          unlessFailing(() =>
             values.export === undefined ? submission.close() : submission.closeForExport(),
           );
         if (event.kind === 'progress') release.onProgress(event, ports.clock.now());
@@ -141,11 +150,13 @@ class Allocation {
         values['max-time'] !== undefined,
       );
       const leave = eitherSignal(control.leave, release.controller);
-      const outcome = await run(options, ports, { ...control, leave, onEvent, attempts, mayFound });
+      let isAllocationOver = false;
+      const onTimeUp = (): void => void (isAllocationOver = allocationEnd !== null);
+      const own = { leave, onEvent, onTimeUp, attempts, mayFound };
+      const outcome = await run(options, ports, { ...control, ...own });
       release.dispose();
       this.hasLeftForPause = release.isForPause;
-      const isTimeUp = allocationEnd !== null && outcome.error?.message.includes(allocationEnd.why);
-      this.wasToLeave = leave.aborted || control.now.aborted || isTimeUp === true;
+      this.wasToLeave = leave.aborted || control.now.aborted || isAllocationOver;
       await Promise.all([recall.settled(), ...this.marking]);
       return outcome;
     };
@@ -170,35 +181,27 @@ class Allocation {
   }
 
   private inBackground(marking: Promise<void>): void {
-    this.marking.push(marking.catch(() => undefined));
-  }
-
-  /** Null after a file error. The master meets the same error in its own files, and reports it. */
-  private quietly<T>(action: () => T): T | null {
-    try {
-      return action();
-    } catch {
-      return null;
-    }
+    const settled = marking.catch(ignoreFailure);
+    settled.catch(handledElsewhere);
+    this.marking.push(settled);
   }
 
   /** The end of a master is news if no other allocation follows it, and only the first time. */
   async mayNotify(outcome: MasterOutcome, event: string): Promise<boolean> {
     const { submission } = this;
     const ending = endingOf(outcome, this.wasToLeave);
-    const isClosed = this.quietly(() => submission.isClosed) === true;
+    const isClosed = unlessFailing(() => submission.isClosed) === true;
     if (isClosed && (outcome.rank === null || submission.isGone)) return false;
     const isGivenUp =
       ending === 'interrupted' &&
       !this.hasLeftForPause &&
-      Boolean(this.quietly(() => this.whyNoStart));
+      Boolean(unlessFailing(() => this.whyNoStart));
     if (ending !== 'job-ended' && ending !== 'unfit' && !isClosed && !isGivenUp) return false;
     const path = `${layout.submission(submission.record.number)}/notified.${event}`;
     // A full disk is worth a notice, even if each node sends one.
-    return submission.directory.createOnce(path, Buffer.from(`${randomUUID()}\n`)).then(
-      (created) => created.outcome === 'created',
-      () => true,
-    );
+    return submission.directory
+      .createOnce(path, Buffer.from(`${randomUUID()}\n`))
+      .then((created) => created.outcome === 'created', onFailure(true));
   }
 
   /** Resolves to the exit status of the batch job, or to null for that of the master. */
@@ -212,10 +215,10 @@ class Allocation {
       text: error?.message ?? 'nothing is left',
     };
     const ending = endingOf(outcome, this.wasToLeave);
-    const isClosed = this.quietly(() => submission.isClosed) === true;
+    const isClosed = unlessFailing(() => submission.isClosed) === true;
     const hasComeTooLate = isClosed && outcome.rank === null;
     if (hasComeTooLate) return 0;
-    if (this.quietly(() => submission.isGone) === true) {
+    if (unlessFailing(() => submission.isGone) === true) {
       await reconcile(submission);
       return null;
     }
@@ -228,7 +231,7 @@ class Allocation {
       await submission.mark(start, 'idle');
       await this.ticket.leaveForPause();
       return 0;
-    } else if (ending === 'idle' || this.quietly(() => this.ticket.isVoid) === true) {
+    } else if (ending === 'idle' || unlessFailing(() => this.ticket.isVoid) === true) {
       await submission.mark(start, 'idle');
       await this.ticket.giveUp('idle');
     } else return this.replace(end);
@@ -273,20 +276,20 @@ class Allocation {
   }
 
   private async markDueIfValid(): Promise<void> {
-    if (this.quietly(() => this.ticket.isVoid) === false) await this.ticket.markDue();
+    if (unlessFailing(() => this.ticket.isVoid) === false) await this.ticket.markDue();
   }
 
   private async replace(end: End): Promise<number | null> {
     const { submission, start } = this;
     const { system, record } = submission;
     setTimeout(() => void this.markDueIfValid(), SLOW_ANSWER_MS).unref();
-    const isCancelled = await system.isCancelled(record).catch(() => false);
+    const isCancelled = await system.isCancelled(record).catch(onFailure(false));
     // A file system that has failed on this node must not prevent the replacement.
     const why = isCancelled
       ? 'the batch job was cancelled'
-      : (this.quietly(() => this.whyNoStart) ?? '');
+      : (unlessFailing(() => this.whyNoStart) ?? '');
     const text = why === '' ? end.text : `${end.text}; ${why}`;
-    await submission.endStart(start, { ...end, text }).catch(() => undefined);
+    await submission.endStart(start, { ...end, text }).catch(ignoreFailure);
     await say(why === '' ? 'work is left: this allocation is replaced' : why);
     if (why === '') return this.ticket.arrangeReplacement();
     await this.ticket.giveUp(null);
@@ -331,6 +334,7 @@ const runIn = async (allocation: Allocation, parsed: Parsed): Promise<number> =>
   try {
     return (await allocation.end(outcome)) ?? exitCode;
   } catch (error) {
+    if (isProgrammingError(error)) return reportFailure(error, 'submit');
     await say(`warning: ${messageOf(error)}`);
     return exitCode;
   }

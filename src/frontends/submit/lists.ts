@@ -14,6 +14,7 @@ import { inputSources } from '../../host/inputs/files/source.ts';
 import { filesOf, type ValuesSpec } from '../../host/inputs/values/load.ts';
 import { isRegular, shownAs } from '../../host/inputs/values/text.ts';
 import { messageOf, refuseUsage, storeError } from '../../base/records/errors.ts';
+import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 import { STDIN, type Settings } from '../../library/options/settings.ts';
 import { renewName } from '../../host/fs/name-cache.ts';
 
@@ -24,11 +25,8 @@ const LISTS_MAX = 1024;
 /** Whether a name that the user gave as a list means something else, or nothing, in a batch job. */
 export const isStream = (path: string): boolean => {
   if (path === '-' || /^\/(dev\/(stdin|fd\/\d+)|proc\/self\/fd\/\d+)$/.test(path)) return true;
-  try {
-    return statSync(path).isFIFO();
-  } catch {
-    return false; // The check of the inputs reports the error.
-  }
+  // The check of the inputs reports a path that cannot be examined.
+  return unlessFailing(() => statSync(path).isFIFO()) === true;
 };
 
 /** Null if there are more than `bytesMax` bytes. */
@@ -53,7 +51,10 @@ const readFile = async (path: string): Promise<Buffer> => {
   renewName(path);
   const read = async (): Promise<Buffer | null> =>
     statSync(path).size > STORED_INPUT_BYTES_MAX ? null : readAll(path, STORED_INPUT_BYTES_MAX);
-  const bytes = await read().catch((error: unknown) => refuseUsage(`${path}: ${messageOf(error)}`));
+  const bytes = await read().catch((error: unknown) => {
+    ignoreFailure(error);
+    return refuseUsage(`${path}: ${messageOf(error)}`);
+  });
   return bytes ?? refuseUsage(`${path}: exceeds ${STORED_INPUT_BYTES_MAX} bytes`);
 };
 

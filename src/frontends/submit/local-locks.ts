@@ -9,6 +9,7 @@ import { FlockstepError } from '../../base/records/errors.ts';
 import { DIAGNOSES } from '../../base/mounts/diagnoses.ts';
 import { optionThatKeepsLocal } from '../../base/mounts/lock-advice.ts';
 import type { LockOption } from '../../base/records/lock-kinds.ts';
+import { onFailure } from '../../base/records/expected-failures.ts';
 
 interface Node {
   readonly identity: ClientIdentity;
@@ -19,7 +20,7 @@ interface Node {
 
 const hasOtherNodes = async (submission: StoredSubmission, node: Node): Promise<boolean> => {
   if (submission.marks.some((name) => !name.startsWith(`${node.start.slot}.`))) return true;
-  const jobs = await submission.system.queue(submission.record).catch(() => []);
+  const jobs = await submission.system.queue(submission.record).catch(onFailure([]));
   return jobs.some(({ id, state }) => id !== node.batchJob && state !== 'ending');
 };
 

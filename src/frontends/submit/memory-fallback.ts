@@ -1,8 +1,8 @@
 /** Asks for less memory at a site that refuses that of a whole node. */
 import type { BatchJobs } from '../../jobs/batch/batch-system.ts';
 import { isBatchError } from '../../jobs/batch/reconcile.ts';
-import { isJobLimit } from '../../jobs/batch/systems/refusals.ts';
 import type { Order } from './order.ts';
+import { onFailure } from '../../base/records/expected-failures.ts';
 
 type Options = BatchJobs['options'];
 
@@ -25,7 +25,7 @@ export const isAboveMemoryLimit = async (
   id: string | undefined,
 ): Promise<boolean> => {
   if (id === undefined || choicesOf(order).length === 1) return false;
-  return (await order.system.exceedsMemoryLimit?.(jobs, id).catch(() => false)) === true;
+  return (await order.system.exceedsMemoryLimit?.(jobs, id).catch(onFailure(false))) === true;
 };
 
 const warnOfLess = ({ jobs, warn }: Order, options: Options, cause: string): void => {
@@ -55,7 +55,8 @@ export const withAcceptedMemory = async (
       choices = others;
     } catch (error) {
       const isRefusal = isBatchError(error) && error.details.isRefusal === true;
-      if (!isRefusal || isJobLimit(error.message) || others.length === 0) throw error;
+      if (!isRefusal || others.length === 0) throw error;
+      if (order.system.refusalKind(error.message) === 'job-limit') throw error;
       cause ??= error.message;
       // A refusal that does not mention memory probably has another cause, which one more request shows.
       choices = /mem/i.test(error.message) ? others : others.slice(-1);

@@ -16,6 +16,7 @@ import type { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { addMissing } from '../../jobs/batch/version-1.ts';
 import { FlockstepError, messageOf } from '../../base/records/errors.ts';
 import { plural } from '../../base/strings/words.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import {
   choicesOf,
   isAboveMemoryLimit,
@@ -127,6 +128,7 @@ export const tryOptions = async (
     return { options, ids: [], isAboveLimit };
   };
   const accepted = await withAcceptedMemory(order, submitTrial).catch((error: unknown) => {
+    ignoreFailure(error);
     throw new FlockstepError('E_BATCH', `${messageOf(error)}; ${consequence}`, { cause: error });
   });
   return accepted.options;

@@ -63,7 +63,7 @@ export interface Order extends Pick<Submitter, 'warn'> {
   readonly inputs: readonly CheckedInput[];
   /** Equal for two command lines that differ only in their allocations. */
   readonly work: string;
-  /** The same, as a submission of version 1 has it: of the lists, it covers only standard input. */
+  /** `work` as a submission of version 1 has stored it. That digest covers no list but standard input. */
   readonly workOfVersion1: string;
 }
 

@@ -7,7 +7,7 @@ import type {
 import { shortageIn } from '../../jobs/batch/native-options.ts';
 import { previewHost } from '../../library/api/preview.ts';
 import { silentLog } from '../../base/ports/log.ts';
-import { FlockstepError, isFlockstepError, refuseUsage } from '../../base/records/errors.ts';
+import { isFlockstepError, refuseUsage } from '../../base/records/errors.ts';
 import { commandsOn, isFraction } from '../../base/records/items/device-shares.ts';
 import {
   NO_RESOURCES,
@@ -71,7 +71,7 @@ const needsOfItems = async (
   const { gpus = Infinity, workers = Infinity } = values;
   const isShared = hasFraction || isFraction(plainValue(values['gpus-per-item']) ?? 0);
   const byDevices = isShared ? commandsOn(gpus, usual.gpus) : gpus / usual.gpus;
-  // The default of one processor for each device would not do for the commands that share it.
+  // By default a batch job gets one processor for each GPU, but commands that share a GPU each need one.
   const ofSharers = Math.ceil(Math.min(byDevices, workers) * Math.max(1, usual.cpus));
   const { cpus = isShared && gpus < Infinity ? Math.max(least.cpus, ofSharers) : undefined } =
     values;
@@ -89,15 +89,16 @@ export const planOf = async (
 ): Promise<AllocationPlan> => {
   const { time: timeMs, partition, account, gpus } = values;
   const { sbatch = [], 'batch-option': native = [] } = values;
-  if (sbatch.length > 0 && system.name !== 'Slurm')
+  if (sbatch.length > 0 && system.submitProgram !== 'sbatch')
     refuseUsage(`--sbatch is for Slurm: give the options of ${system.name} with --batch-option`);
   const needs = await needsOfItems(settings, values);
   const more = [sbatch, native].flat();
   try {
     return await system.plan({ timeMs, partition, account, gpus, ...needs, more, logs });
   } catch (error) {
-    if (!isFlockstepError(error) || sbatch.length === 0) throw error;
+    const fault = isFlockstepError(error) ? error.details.batchOptionFault : undefined;
+    if (fault === undefined || sbatch.length === 0) throw error;
     const typed = native.length === 0 ? '--sbatch' : '--sbatch or --batch-option';
-    throw new FlockstepError(error.code, error.message.replace(/^--batch-option/, typed));
+    return refuseUsage(`${typed}: ${fault}`);
   }
 };

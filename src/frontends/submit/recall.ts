@@ -7,6 +7,7 @@ import { reconcile } from '../../jobs/batch/reconcile.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { recallGivenBack } from '../../jobs/batch/version-1.ts';
 import { messageOf } from '../../base/records/errors.ts';
+import { handledElsewhere, ignoreFailure } from '../../base/records/expected-failures.ts';
 import { hasBacklog, type ProgressEvent } from '../run/idle.ts';
 
 /** After a recall, or a refusal, the next one waits this many times as long as the first. */
@@ -39,10 +40,15 @@ export class Recall {
     if (this.dueMs === null || nowMs < this.dueMs || this.running !== null) return;
     this.dueMs = nowMs + LATER_FACTOR * backlogMs;
     this.running = this.recall(pending)
-      .catch((error: unknown) => say(`warning: no node could be added: ${messageOf(error)}`))
-      .finally(() => (this.running = null));
+      .catch((error: unknown) => {
+        ignoreFailure(error);
+        say(`warning: no node could be added: ${messageOf(error)}`);
+      })
+      .then(() => void (this.running = null));
+    this.running.catch(handledElsewhere);
   }
 
+  /** Rejects if a recall has met a programming error, after which there are no more. */
   async settled(): Promise<void> {
     await this.running;
   }

@@ -7,7 +7,7 @@ const UNWANTED_POLL_MS = 15_000;
 export interface ReleaseOptions {
   /** A paused job keeps a node for this long, because the pause may be short. 0 sets no limit. */
   readonly idleMs: number;
-  /** Never rejects. */
+  /** False if the job's files cannot be read. */
   readonly isPaused: () => Promise<boolean>;
   /** Returns '' while the batch job is wanted. */
   readonly whyUnwanted: () => string;

@@ -7,6 +7,7 @@ import type { RealDirectory } from '../../host/fs/directory.ts';
 import { readStep, storeStep } from '../../jobs/reader/step-record.ts';
 import { messageOf } from '../../base/records/errors.ts';
 import { layout } from '../../base/records/layout.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { goesOn, readActivity } from '../../jobs/pipelines/activity.ts';
 import { problemsBefore } from '../../jobs/pipelines/problems.ts';
 import { jobsOf, recordOf, type Step } from '../../jobs/pipelines/step.ts';
@@ -54,11 +55,12 @@ export const announceToEarlier = async (
   warn: (text: string) => void,
 ): Promise<void> => {
   for (const earlier of jobsOf(step))
-    await announceStep(earlier.directory, directory).catch((error: unknown) =>
+    await announceStep(earlier.directory, directory).catch((error: unknown) => {
+      ignoreFailure(error);
       warn(
         `warning: ${earlier.name} cannot start this step, so it may need \`flockstep resume\`: ${messageOf(error)}`,
-      ),
-    );
+      );
+    });
 };
 
 /** Whether the last run has read these jobs as they are now, and has found them complete. */

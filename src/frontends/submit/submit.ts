@@ -17,6 +17,7 @@ import { linkJobDirectories } from '../../host/fs/job-links.ts';
 import { isCoordination, OUTPUT_DEFAULT } from '../../jobs/reader/locate.ts';
 import { ERRORS, FlockstepError, messageOf } from '../../base/records/errors.ts';
 import { plural, shellWords } from '../../base/strings/words.ts';
+import { onFailure } from '../../base/records/expected-failures.ts';
 import {
   openCoordinationDirectory,
   openCoordinationForReading,
@@ -115,7 +116,7 @@ const warnOfOlder = async (
   { system, jobs, settings, warn }: Order,
   own: readonly string[],
 ): Promise<void> => {
-  const all = await system.queueOfUser(jobs).catch(() => []);
+  const all = await system.queueOfUser(jobs).catch(onFailure([]));
   const older = all.filter(({ name }) => areOfOneDirectory(name, jobs.name) && !own.includes(name));
   if (older.length === 0) return;
   const ids = older.slice(0, IDS_SHOWN).map(({ id }) => id);

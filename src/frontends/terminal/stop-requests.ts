@@ -8,45 +8,24 @@
  * `qsub -notify`. Both send XCPU at a limit of processor time (bsub -c; s_cpu in queue_conf(5)),
  * and the kernel repeats it each second (setrlimit(2)).
  *
- * Slurm ends a job with CONT, TERM, and KILL after KillWait (30 s by default). Commands may get no
- * signal from Slurm, so in that case a timer issues the second request, unless the signals were
- * Slurm's early warning.
+ * A batch system that ends a job sends TERM and soon KILL, often without a signal to the commands. If
+ * a BatchSystem recognises the first TERM as such (`isEnding`), this module makes the second request.
  *
- * PBS sends KILL 10 s after TERM by default, and no signal to commands, which have sessions of their
- * own. So its TERM counts as both requests.
+ * With a given --shutdown-grace, every TERM but an early warning of the time limit counts as both
+ * requests. Whoever evicts a master sends KILL soon after, and the commands need that time for a checkpoint.
  *
- * With a given --shutdown-grace, every TERM but Slurm's warning of its time limit counts as both requests.
- * Whoever evicts a master sends KILL soon after, and the commands need that time for a checkpoint.
- *
- * USR1 is a warning if Grid Engine has sent it at s_rt. Otherwise it is ignored, because Grid Engine
- * also sends it before it merely suspends a job.
+ * USR1 is ignored, unless a BatchSystem says that it is a warning.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  isGridEngineTimeUp,
-  isPastSoftLimit,
-} from '../../jobs/batch/systems/grid-engine-own-job.ts';
-import {
-  isInSlurmStep,
-  isPreempted,
-  isSlurmWarning,
-} from '../../jobs/batch/systems/slurm-own-job.ts';
-import { isPbsEnding } from '../../jobs/batch/systems/pbs-own-job.ts';
+import type { BatchSystem, Term } from '../../jobs/batch/batch-system.ts';
+import { SYSTEMS } from '../../jobs/batch/systems/known.ts';
 import { TimeUp } from '../../protocol/master/deadline.ts';
 import { listen, sinceContinuedMs, takeHeldSignals, type StopSignal } from './stop-signals.ts';
 
 const WARNINGS: ReadonlySet<StopSignal> = new Set(['SIGUSR1', 'SIGUSR2', 'SIGXCPU']);
 
 const PARENT_POLL_MS = 1000;
-/** A TERM this soon after a CONT comes from Slurm. */
+/** A CONT belongs to a TERM that follows it within this time. */
 const CONT_TO_TERM_MS = 5_000;
-/**
- * Linux delivers pending signals by their numbers, so a process that has not run between Slurm's CONT
- * and TERM gets TERM first. Its CONT follows within this time.
- */
-const TERM_TO_CONT_MS = 250;
-/** The delay of the second request. Commands that end within it need not run again. */
-const SECOND_REQUEST_MS = 10_000;
 
 const ignore = (): void => {};
 
@@ -66,32 +45,33 @@ export const onStopSignals = (
   let secondRequest: NodeJS.Timeout | undefined;
   const removed = new AbortController();
   const endCommands = (): void => {
-    clearTimeout(secondRequest);
     if (!removed.signal.aborted) onSignal('SIGTERM');
   };
-  const endIfKillFollows = async (): Promise<void> => {
-    const hasContinued = (): boolean => sinceContinuedMs() < CONT_TO_TERM_MS;
-    if (!hasContinued() && isInSlurmStep(process.env))
-      await sleep(TERM_TO_CONT_MS, undefined, { ref: false });
-    if (removed.signal.aborted) return;
-    if (!hasContinued()) return hasGrace ? endCommands() : undefined;
-    secondRequest = setTimeout(endCommands, SECOND_REQUEST_MS);
-    const isWarning = await isSlurmWarning(process.env, removed.signal);
-    if (isWarning) clearTimeout(secondRequest);
-    if (hasGrace && (!isWarning || (await isPreempted()))) endCommands();
+  const term: Term = {
+    hasContinued: () => sinceContinuedMs() < CONT_TO_TERM_MS,
+    signal: removed.signal,
   };
-  const endIfPbsDoes = async (): Promise<void> => {
-    if (await isPbsEnding(process.env, removed.signal)) endCommands();
+  const endIfKillFollows = async (system: BatchSystem): Promise<void> => {
+    const dueMs = performance.now() + (system.endingMs ?? 0);
+    if ((await system.isEnding?.(process.env, term)) !== true || removed.signal.aborted) return;
+    clearTimeout(secondRequest);
+    secondRequest = setTimeout(endCommands, Math.max(0, dueMs - performance.now()));
+  };
+  const endUnlessEarlyWarning = async (): Promise<void> => {
+    for (const system of SYSTEMS)
+      if ((await system.isEarlyWarning?.(process.env, term)) === true) return;
+    endCommands();
   };
   const handle = (signal: StopSignal): void => {
-    if (signal === 'SIGUSR1' && !isPastSoftLimit(process.env)) return;
+    if (signal === 'SIGUSR1' && !SYSTEMS.some((system) => system.warnsByUsr1?.(process.env)))
+      return;
     if (!isFirst && WARNINGS.has(signal)) return;
     const isFirstTerm = isFirst && signal === 'SIGTERM';
     isFirst = false;
     onSignal(signal);
     if (!isFirstTerm) return;
-    void endIfKillFollows();
-    void endIfPbsDoes();
+    if (hasGrace) void endUnlessEarlyWarning();
+    else for (const system of SYSTEMS) void endIfKillFollows(system);
   };
   const remove = listen(handle);
   // A warning that is repeated while the report is being written must not end the process.
@@ -108,10 +88,11 @@ export const stopRequests = (parent: number | null, hasGrace = false): StopReque
   const drain = new AbortController();
   const now = new AbortController();
   const request = (why: string): void => {
-    if (drain.signal.aborted) now.abort(`${why}, the second request`);
-    else if (isGridEngineTimeUp(process.env))
-      drain.abort(new TimeUp('the Grid Engine job has reached its time limit'));
-    else drain.abort(why);
+    if (drain.signal.aborted) return now.abort(`${why}, the second request`);
+    const name = SYSTEMS.find((system) => system.isTimeUp?.(process.env))?.name;
+    drain.abort(
+      name === undefined ? why : new TimeUp(`the ${name} job has reached its time limit`),
+    );
   };
   const remove = onStopSignals(request, hasGrace);
   // An orphaned process gets a new parent, so polling the parent's pid detects its death.

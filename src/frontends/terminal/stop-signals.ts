@@ -19,8 +19,9 @@ const isUnderNohup = (): boolean => {
   if (process.env['FLOCKSTEP_NOHUP'] === `${process.pid}`) return true;
   try {
     return /^flags:\s+[0-7]*1$/m.test(readFileSync('/proc/self/fdinfo/0', 'latin1'));
-  } catch {
-    return false;
+  } catch (error) {
+    if (error instanceof Error && 'syscall' in error) return false;
+    throw error;
   }
 };
 
@@ -33,6 +34,11 @@ export const honourNohup = (): void => {
   if (isHangupIgnored) process.on('SIGHUP', () => {});
 };
 
+let continuedAtMs = Number.NEGATIVE_INFINITY;
+
+/** The time since the last CONT that came while `listen` was in effect. */
+export const sinceContinuedMs = (): number => performance.now() - continuedAtMs;
+
 export const listen = (onSignal: (signal: StopSignal) => void): (() => void) => {
   const signals = SIGNALS.filter((signal) => signal !== 'SIGHUP' || !isHangupIgnored);
   const handlers = signals.map((signal) => {
@@ -40,7 +46,10 @@ export const listen = (onSignal: (signal: StopSignal) => void): (() => void) => 
     process.on(signal, handler);
     return { signal, handler };
   });
+  const onContinued = (): void => void (continuedAtMs = performance.now());
+  process.on('SIGCONT', onContinued);
   return () => {
+    process.off('SIGCONT', onContinued);
     for (const { signal, handler } of handlers) process.off(signal, handler);
   };
 };
@@ -74,10 +83,3 @@ export const takeHeldSignals = (): StopSignal[] => {
   stopHolding();
   return held.splice(0);
 };
-
-let continuedAtMs = Number.NEGATIVE_INFINITY;
-if (process.env['SLURM_JOB_ID'] !== undefined)
-  process.on('SIGCONT', () => void (continuedAtMs = performance.now()));
-
-/** The time since the last CONT within a Slurm job. */
-export const sinceContinuedMs = (): number => performance.now() - continuedAtMs;

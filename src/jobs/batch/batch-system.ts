@@ -1,4 +1,8 @@
-/** What `submit` needs from a batch system. Every request that fails throws E_BATCH with the cause. */
+/**
+ * What `submit`, and a master in any batch job, need from a batch system. Every request that fails
+ * throws E_BATCH with the cause.
+ */
+import type { Environment } from '../../base/records/environment.ts';
 import type { Resources } from '../../base/records/items/needs.ts';
 import type { Queue, Submission } from '../../base/records/record-kinds.ts';
 
@@ -78,9 +82,64 @@ export interface ScriptSyntax {
  */
 export type Requeue = 'requeued' | 'forbidden' | number;
 
-export interface BatchSystem {
-  readonly name: Submission['system'];
+/**
+ * The refusals that a repetition does not cure:
+ *
+ *   job-limit    the user has as many batch jobs as the site allows
+ *   host-denied  this host may not make the request
+ */
+export type RefusalKind = 'job-limit' | 'host-denied';
+
+export interface JobClock {
+  readonly nowUnixMs: number;
+  /** How long the batch job whose id is in `variable` has had processes on this host. */
+  readonly elapsedMs: (variable: string) => number;
+}
+
+/** The first TERM that this process has got. */
+export interface Term {
+  /** Whether a CONT has come in the last few seconds. */
+  readonly hasContinued: () => boolean;
+  /** Aborts when the answer is no longer needed. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * What a process can learn about the batch job in which it runs, also if `submit` has not made that job.
+ * Every system is asked in every run. Outside its own jobs it must answer null or false, and start no
+ * program for that. A system that gives no answer is no error here.
+ */
+interface EnclosingJob {
+  /** Null if no time limit is known. May block, because a master needs it before it starts a command. */
+  timeLeftMs(environment: Environment, clock: JobClock): number | null;
+  /** The memory of all the batch job's tasks on this host, or null if the environment does not say. */
+  memoryBytes?(environment: Environment): number | null;
+  /** Whether the system has sent this TERM to end the batch job, so that KILL follows. */
+  isEnding?(environment: Environment, term: Term): Promise<boolean>;
+  /** How long after such a TERM commands may still run before the master ends them. Default: 0. */
+  readonly endingMs?: number;
+  /** Whether this TERM only warns of the time limit. Only a master with --shutdown-grace asks. */
+  isEarlyWarning?(environment: Environment, term: Term): Promise<boolean>;
+  /** Whether a USR1 that has just come warns of the batch job's end. Otherwise USR1 is ignored. */
+  warnsByUsr1?(environment: Environment): boolean;
+  /** Whether a stop signal that has just come is that of the time limit. */
+  isTimeUp?(environment: Environment): boolean;
+}
+
+/** The names that a submission may store: the enum of `system` in schemas/submission.json. */
+export type SystemName = Submission['system'];
+
+export interface BatchSystem<Name extends SystemName = SystemName> extends EnclosingJob {
+  readonly name: Name;
+  /** The value of `--batch-system` that chooses it. */
+  readonly flagValue: string;
+  /** The program that gets the options of `--batch-option`. */
+  readonly submitProgram: string;
   readonly script: ScriptSyntax;
+  /** The option of `submit` that keeps batch jobs off the host HOST, if the system has one. */
+  readonly excludeHostAdvice?: string;
+  /** Variables with credentials that end with a login, and are therefore not stored with a submission. */
+  readonly loginVariables?: readonly string[];
   /** Cancelling a waiting batch job does not release those that wait for it. */
   readonly losesDependents?: true;
   /** A cancelled batch job on a dead node stays until the node returns, and so do those that wait for it. */
@@ -98,6 +157,8 @@ export interface BatchSystem {
    * `details.isRefusal` if it is certain that nothing was queued.
    */
   submit(jobs: BatchJobs, script: string, options: SubmitOptions): Promise<string>;
+  /** Reads the system's own words in the message of a failed request. Null for any other failure. */
+  refusalKind(message: string): RefusalKind | null;
   /** Whether the site has accepted this batch job, but will not start it with that much memory. */
   exceedsMemoryLimit?(jobs: BatchJobs, id: string): Promise<boolean>;
   /** Whether the batch system has killed processes of this ended batch job for their memory. Never asks a server. */

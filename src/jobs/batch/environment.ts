@@ -8,13 +8,19 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { errnoOf, storeError } from '../../base/records/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
+import { SYSTEMS } from './systems/known.ts';
 
 /** These name credentials that end with a login, so those of the present process count. */
-const OF_LOGIN = /^(KRB5CCNAME|SLURM_JWT|SSH_AUTH_SOCK|X509_USER_PROXY)$/;
+const OF_LOGIN = new Set([
+  'KRB5CCNAME',
+  'SSH_AUTH_SOCK',
+  'X509_USER_PROXY',
+  ...SYSTEMS.flatMap(({ loginVariables = [] }) => loginVariables),
+]);
 
 export const storeEnvironment = (path: string, environment: NodeJS.ProcessEnv): void => {
   const text = Object.entries(environment)
-    .filter(([name]) => !OF_LOGIN.test(name))
+    .filter(([name]) => !OF_LOGIN.has(name))
     .map(([name, value]) => `${name}=${value}\0`)
     .join('');
   const temporary = `${path}.${randomBytes(8).toString('hex')}`;
@@ -39,6 +45,6 @@ export const storedEnvironment = (path: string): NodeJS.ProcessEnv | undefined =
     const at = entry.indexOf('=');
     return at > 0 ? [[entry.slice(0, at), entry.slice(at + 1)]] : [];
   });
-  const present = Object.entries(exactEnvironment()).filter(([name]) => OF_LOGIN.test(name));
+  const present = Object.entries(exactEnvironment()).filter(([name]) => OF_LOGIN.has(name));
   return Object.fromEntries([...stored, ...present]);
 };

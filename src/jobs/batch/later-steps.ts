@@ -10,6 +10,7 @@ import { ERRORS, messageOf } from '../../base/records/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { plural, printable } from '../../base/strings/words.ts';
+import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
 import { forgetQueue } from './queue.ts';
 import { reconcile, type ReconcileOptions } from './reconcile.ts';
 import { validOf } from './rules/queue-plan.ts';
@@ -49,7 +50,7 @@ export const laterSteps = async (
   const steps: LaterStep[] = [];
   for (const file of directory.listFresh(layout.laterSteps) ?? []) {
     // A step that cannot be read must not keep this job or its other steps from being steered.
-    const step = await laterStepOf(directory, file).catch(() => null);
+    const step = await laterStepOf(directory, file).catch(onFailure(null));
     if (step === null || seen.has(step.submission.directory.root)) continue;
     seen.add(step.submission.directory.root);
     steps.unshift(step, ...(await laterSteps(step.submission.directory, seen)));
@@ -78,6 +79,7 @@ const reconcileEach = async (
       if (submitted.length > 0) say(`${plural(submitted.length, 'batch job')} submitted`);
       if (trouble !== null) throw trouble;
     } catch (error) {
+      ignoreFailure(error);
       say(`its batch jobs could not be changed: ${messageOf(error)}`);
     }
   }

@@ -2,9 +2,10 @@
  * How a master that ends with work left gets another allocation: its batch job is requeued, or a
  * successor is submitted. It keeps trying while the batch system does not answer.
  */
-import { messageOf } from '../../base/records/errors.ts';
+import { messageOf, type FlockstepError } from '../../base/records/errors.ts';
+import { ignoreFailure, onFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import type { RefusalKind } from './batch-system.ts';
 import { isBatchError, optionsDigest, reconcile, type Reconcilable } from './reconcile.ts';
-import { isHostDenied, isJobLimit } from './systems/refusals.ts';
 
 export interface Leaving {
   /** Null in a submission of version 1. */
@@ -35,13 +36,9 @@ const latestOf = async ({ tickets }: Reconcilable, ticket: number): Promise<numb
   return (await tickets.read()).open.findLast((each) => each.slot === slot)?.number ?? ticket;
 };
 
-const isKnownClosed = (submission: Reconcilable): boolean => {
-  try {
-    return submission.isClosed;
-  } catch {
-    return false; // The file system has failed on this node, and another node may do better.
-  }
-};
+/** False if the file system has failed on this node, because another node may do better. */
+const isKnownClosed = (submission: Reconcilable): boolean =>
+  unlessFailing(() => submission.isClosed) === true;
 
 class Replacement {
   private readonly submission: Reconcilable;
@@ -67,9 +64,9 @@ class Replacement {
         if (!isBatchError(error)) throw error;
         if (this.hasSubmitted || error.details.isRefusal === true) this.rounds += 1;
         // If the allocation ends first, root or the next `resume` submits the successor.
-        if (ticket !== null) await tickets.mark(ticket, 'due').catch(() => undefined);
-        if (this.rounds >= (await this.roundsAfter(error.message)) || clock.now() > untilMs) {
-          await this.noteRefusal(error.message).catch(() => undefined);
+        if (ticket !== null) await tickets.mark(ticket, 'due').catch(ignoreFailure);
+        if (this.rounds >= (await this.roundsAfter(error)) || clock.now() > untilMs) {
+          await this.noteRefusal(error).catch(ignoreFailure);
           throw error;
         }
         if (pauseMs === PAUSE_MS.first) say(`warning: ${messageOf(error)}; trying again`);
@@ -80,15 +77,22 @@ class Replacement {
     return null;
   }
 
+  private kindOf({ details, message }: FlockstepError): RefusalKind | null {
+    return details.isNotInPath === true
+      ? 'host-denied'
+      : this.submission.system.refusalKind(message);
+  }
+
   /**
    * A successor counts against a limit on jobs while its predecessor runs. So of the masters that leave
    * together, only the last to be refused tries again, and its successor asks for the other nodes.
    */
-  private async roundsAfter(message: string): Promise<number> {
+  private async roundsAfter(error: FlockstepError): Promise<number> {
     const { submission } = this;
     const { ticket } = this.leaving;
-    if (isHostDenied(message)) return 0;
-    if (ticket === null || !isJobLimit(message)) return ROUNDS_MAX;
+    const kind = this.kindOf(error);
+    if (kind === 'host-denied') return 0;
+    if (ticket === null || kind !== 'job-limit') return ROUNDS_MAX;
     const { last, open } = await submission.tickets.read();
     return open.length > 1 && (await latestOf(submission, ticket)) === last
       ? ROUNDS_AT_LIMIT_MAX
@@ -96,10 +100,10 @@ class Replacement {
   }
 
   /** A host that may not even read the queue has submitted nothing, so no refusal is stored yet. */
-  private async noteRefusal(message: string): Promise<void> {
+  private async noteRefusal(error: FlockstepError): Promise<void> {
     const { submission } = this;
-    if (this.leaving.ticket !== null && !this.hasSubmitted && isHostDenied(message))
-      await submission.noteRefusal?.((await submission.tickets.read()).last, message);
+    if (this.leaving.ticket !== null && !this.hasSubmitted && this.kindOf(error) === 'host-denied')
+      await submission.noteRefusal?.((await submission.tickets.read()).last, error.message);
   }
 
   private async attempt(): Promise<number | null> {
@@ -108,7 +112,7 @@ class Replacement {
     const { ticket, slot, say } = this.leaving;
     this.hasSubmitted = false;
     // A file system that has failed on this node must not prevent the requeue.
-    if (await mayRequeue(submission, ticket).catch(() => true)) {
+    if (await mayRequeue(submission, ticket).catch(onFailure(true))) {
       const requeue = await system.requeue(record);
       if (typeof requeue === 'number') return isKnownClosed(submission) ? null : requeue;
       // A stop has spared this batch job if it still ran then.

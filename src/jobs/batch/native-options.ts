@@ -1,10 +1,11 @@
 /** Options in a batch system's own syntax, as the user has typed them. */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError, type DeclaredDetails } from '../../base/records/errors.ts';
 import { RESOURCES, type Resources } from '../../base/records/items/needs.ts';
 import { plural, sizeText, splitWords } from '../../base/strings/words.ts';
 
 export const refuseOption = (text: string): never => {
-  throw new FlockstepError('E_USAGE', `--batch-option: ${text}`);
+  const details = { batchOptionFault: text } satisfies DeclaredDetails;
+  throw new FlockstepError('E_USAGE', `--batch-option: ${text}`, { details });
 };
 
 const AMOUNTS: Readonly<Record<keyof Resources, (amount: number) => string>> = {

@@ -2,6 +2,7 @@
 import { arrangeReplacement, type Leaving } from './leaving.ts';
 import { reconcile, type Reconcilable } from './reconcile.ts';
 import type { Return } from './rules/queue-plan.ts';
+import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
 
 export class OwnTicket {
   private readonly submission: Reconcilable;
@@ -36,7 +37,9 @@ export class OwnTicket {
 
   /** Without a ticket, `resume` could not ask for the node again, so a pause does not count. */
   async isPaused(): Promise<boolean> {
-    return this.leaving.ticket !== null && (await this.submission.isPaused().catch(() => false));
+    return (
+      this.leaving.ticket !== null && (await this.submission.isPaused().catch(onFailure(false)))
+    );
   }
 
   /** Whoever has made the ticket void before has also decided about its node. */
@@ -48,7 +51,7 @@ export class OwnTicket {
   /** If the allocation ends before its replacement is arranged, root or a `resume` asks for the node. */
   async markDue(): Promise<void> {
     const { ticket } = this.leaving;
-    if (ticket !== null) await this.submission.tickets.mark(ticket, 'due').catch(() => undefined);
+    if (ticket !== null) await this.submission.tickets.mark(ticket, 'due').catch(ignoreFailure);
   }
 
   /** A `resume` may have counted this batch job just now, so its successor may be due at once. */

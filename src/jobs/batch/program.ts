@@ -2,8 +2,15 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { Child } from '../../host/process/child.ts';
-import { boundedText, errnoOf, FlockstepError, messageOf } from '../../base/records/errors.ts';
+import {
+  boundedText,
+  errnoOf,
+  FlockstepError,
+  messageOf,
+  type DeclaredDetails,
+} from '../../base/records/errors.ts';
 import { printable } from '../../base/strings/words.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 const STDERR_CHARACTERS_MAX = 2_000;
 
@@ -16,17 +23,6 @@ export interface ProgramOptions {
   readonly stop?: AbortSignal;
 }
 
-/** The details of the error of a program. */
-export type ProgramFailure = {
-  readonly lines: readonly string[];
-  readonly stderr: string;
-  readonly status: number | null;
-  /** A signal that came from elsewhere. */
-  readonly signal: string | null;
-  /** True if the program did not start. */
-  readonly isRefusal: boolean;
-};
-
 const causeIn = (stderr: string, program: string): string =>
   stderr
     .split('\n')
@@ -34,7 +30,7 @@ const causeIn = (stderr: string, program: string): string =>
     .filter((line) => line !== '' && !/^Try .*--help/.test(line))
     .join('; ');
 
-/** Resolves to the lines of the output. Throws E_BATCH, whose details are a ProgramFailure. */
+/** Resolves to the lines of the output. Throws E_BATCH, whose details say how the program has ended. */
 export const runProgram = async (
   [program = '', ...words]: readonly string[],
   { environment, directory, timeoutMs, stop }: ProgramOptions,
@@ -54,6 +50,8 @@ export const runProgram = async (
   const { status, signal, startError, timedOut } = await child.ended;
   stop?.removeEventListener('abort', abandon);
   if (status === 0) return lines;
+  const lacksDirectory = startError !== null && directory !== undefined && !existsSync(directory);
+  const isNotInPath = !lacksDirectory && errnoOf(startError) === 'ENOENT';
   const failure = (cause: string): FlockstepError =>
     new FlockstepError('E_BATCH', boundedText(printable(`${program}: ${cause}`)), {
       details: {
@@ -62,12 +60,12 @@ export const runProgram = async (
         status,
         signal: timedOut ? null : signal,
         isRefusal: startError !== null,
-      } satisfies ProgramFailure,
+        isTimedOut: timedOut,
+        isNotInPath,
+      } satisfies DeclaredDetails,
     });
-  if (startError !== null && directory !== undefined && !existsSync(directory))
-    throw failure(`its working directory ${directory} does not exist`);
-  if (startError !== null)
-    throw failure(errnoOf(startError) === 'ENOENT' ? 'not found in PATH' : messageOf(startError));
+  if (lacksDirectory) throw failure(`its working directory ${directory} does not exist`);
+  if (startError !== null) throw failure(isNotInPath ? 'not found in PATH' : messageOf(startError));
   const said = causeIn(child.stderrTail, program);
   if (timedOut)
     throw failure(`no answer in ${timeoutMs / 1000} s${said === '' ? '' : `; ${said}`}`);
@@ -87,5 +85,8 @@ export const askBlocking = (
 };
 
 /** The same error of a submission, marked as one after which nothing is queued. */
-export const asRefusal = (error: FlockstepError): FlockstepError =>
-  new FlockstepError('E_BATCH', error.message, { details: { ...error.details, isRefusal: true } });
+export const asRefusal = (error: FlockstepError): FlockstepError => {
+  ignoreFailure(error);
+  const details = { ...error.details, isRefusal: true } satisfies DeclaredDetails;
+  return new FlockstepError('E_BATCH', error.message, { details });
+};

@@ -13,9 +13,9 @@ import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { QUEUE } from '../../base/records/record-kinds.ts';
 import { MEMORY_REMEDY } from '../../base/strings/error-text.ts';
 import { printable } from '../../base/strings/words.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { SUSPENDED, type BatchJob } from './batch-system.ts';
 import { ALLOCATION_LOGS, StoredSubmission } from './submission.ts';
-import { isJobLimit } from './systems/refusals.ts';
 
 type Allocations = NonNullable<Status['allocations']>;
 
@@ -45,13 +45,13 @@ export const queueOf = async (
   const jobs = await submission.system.queue(submission.record);
   await submission.directory
     .replace(submission.path('queue'), sealRecord({ schema: QUEUE.schema, jobs }))
-    .catch(() => undefined);
+    .catch(ignoreFailure);
   return jobs;
 };
 
 /** Makes the next reader ask, because the queue has just been changed. */
 export const forgetQueue = (submission: StoredSubmission): Promise<void> =>
-  submission.directory.remove(submission.path('queue')).catch(() => undefined);
+  submission.directory.remove(submission.path('queue')).catch(ignoreFailure);
 
 export const summaryOf = (system: string, jobs: readonly BatchJob[]): Allocations => {
   const waiting = jobs.filter(({ state }) => state === 'waiting');
@@ -75,11 +75,12 @@ export const summaryOf = (system: string, jobs: readonly BatchJob[]): Allocation
   };
 };
 
-const refusalText = (cause: string): string => {
-  const remedy = isJobLimit(cause)
-    ? '`flockstep resume` asks again. A successor is submitted while its batch job still runs, ' +
-      'so keep --nodes below that limit'
-    : '`flockstep resume` on a login node asks again';
+const refusalText = ({ system }: StoredSubmission, cause: string): string => {
+  const remedy =
+    system.refusalKind(cause) === 'job-limit'
+      ? '`flockstep resume` asks again. A successor is submitted while its batch job still runs, ' +
+        'so keep --nodes below that limit'
+      : '`flockstep resume` on a login node asks again';
   return `the last one was refused: ${printable(cause).slice(0, CAUSE_CHARACTERS_MAX)}; ${remedy}`;
 };
 
@@ -96,7 +97,7 @@ const lastEndText = async (submission: StoredSubmission): Promise<string> => {
   if (await submission.isPaused())
     return 'the job is paused, and `flockstep resume` asks for them again';
   const refusal = await submission.lastRefusal();
-  if (refusal !== null) return refusalText(refusal.text);
+  if (refusal !== null) return refusalText(submission, refusal.text);
   const end = await submission.lastEndOfStart();
   if (end !== null) return printable(`batch job ${end.batchJob}: ${end.text}`);
   return (

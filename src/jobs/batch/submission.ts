@@ -28,7 +28,6 @@ import { RealClock } from '../../host/process/clock.ts';
 import { latestView } from '../../protocol/members/stored-view.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { readRecord, readRecordOnce } from '../../base/ports/record-reader.ts';
-import { invariant } from '../../base/records/assert.ts';
 import { sealRecord, type RecordKind } from '../../base/records/envelope.ts';
 import { boundedText, ERRORS, FlockstepError } from '../../base/records/errors.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -50,12 +49,6 @@ import { markName, type Mark, type Start } from './rules/replacement.ts';
 import { systemNamed } from './systems/known.ts';
 import { awaitedBy, type AwaitedJobs } from './earlier-steps.ts';
 import { readStepIn, type StepRecord } from '../reader/step-record.ts';
-
-const systemOf = ({ system: name }: Submission): BatchSystem => {
-  const system = systemNamed(name);
-  invariant(system !== undefined, 'each batch system of the schema has a module');
-  return system;
-};
 
 export const SUBMISSION_FILES = {
   record: 'submission.json',
@@ -141,7 +134,7 @@ export class StoredSubmission implements Reconcilable {
   private constructor(directory: RealDirectory, record: Submission) {
     this.directory = directory;
     this.record = record;
-    this.system = systemOf(record);
+    this.system = systemNamed(record.system);
     this.device = deviceAt(directory.root);
     this.tickets = new TicketLog(directory, this.clock, this.path('tickets'), () => this.isGone);
   }

@@ -149,13 +149,16 @@ export interface Placement {
   readonly localSize: number | null;
 }
 
+/** Words a refusal for the command whose `flag` gives the number of masters. */
+type Reason = (flag: '--size' | '--masters') => string;
+
 export type Launched =
   /** `job` names the enclosing batch job. */
   | { readonly kind: 'task'; readonly placement: Placement; readonly job: string | null }
   /** Not a task with a rank. `run` names the batch job, if there is one. */
   | { readonly kind: 'none'; readonly run: string | null }
-  /** The environment is inconsistent. The refusal applies only if --size is not given. */
-  | { readonly kind: 'refused'; readonly reason: string; readonly run: string | null };
+  /** The environment is inconsistent. The refusal applies only if the number of masters is not given. */
+  | { readonly kind: 'refused'; readonly reason: Reason; readonly run: string | null };
 
 const count = (value: string | undefined): number | null =>
   value !== undefined && /^(0|[1-9][0-9]{0,8})$/.test(value) ? Number(value) : null;
@@ -194,10 +197,10 @@ const batchRun = (environment: Environment): string | null => {
   return null;
 };
 
-type Answer = Placement | { readonly refusal: string };
+type Answer = Placement | { readonly refusal: Reason };
 
 const refuse = (launcher: Launcher, what: string): Answer => ({
-  refusal: `the environment of ${launcher.name} is incomplete: ${what}; give --size`,
+  refusal: (flag) => `the environment of ${launcher.name} is incomplete: ${what}; give ${flag}`,
 });
 
 const firstSet = (environment: Environment, names: readonly string[]): string | undefined =>
@@ -270,12 +273,10 @@ export const placementOf = (given: Environment): Launched => {
       continue;
     }
     if (chosen === null) chosen = answer;
-    else if (contradicts(chosen, answer, launcher.isBatchSystem === true))
-      return {
-        kind: 'refused',
-        reason: `${describe(chosen)}, but ${describe(answer)}: one was inherited from around; unset it, or give --size`,
-        run: job,
-      };
+    else if (contradicts(chosen, answer, launcher.isBatchSystem === true)) {
+      const what = `${describe(chosen)}, but ${describe(answer)}: one was inherited from around`;
+      return { kind: 'refused', reason: (flag) => `${what}; unset it, or give ${flag}`, run: job };
+    }
   }
   return chosen === null ? { kind: 'none', run: job } : { kind: 'task', placement: chosen, job };
 };

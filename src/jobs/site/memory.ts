@@ -6,11 +6,9 @@ import type { Environment } from '../../base/records/environment.ts';
 import { condorSlot } from './condor-slot.ts';
 import { memoryLimit } from './control-group.ts';
 import { textOrEmpty } from '../../host/process/small-file.ts';
+import { SYSTEMS } from '../batch/systems/known.ts';
 
 const MEGABYTE = 2 ** 20;
-
-const megabytes = (text: string | undefined): number | null =>
-  text !== undefined && /^[1-9][0-9]{0,9}$/.test(text) ? Number(text) * MEGABYTE : null;
 
 /**
  * The memory of all the batch job's tasks on this host, or null if the environment does not say.
@@ -18,11 +16,7 @@ const megabytes = (text: string | undefined): number | null =>
 export const memoryGiven = (environment: Environment, read = textOrEmpty): number | null => {
   const ofSlot = condorSlot(environment, 'Memory', read);
   if (ofSlot !== null) return ofSlot * MEGABYTE;
-  if (environment['SLURM_JOB_ID'] === undefined) return null;
-  const ofNode = megabytes(environment['SLURM_MEM_PER_NODE']);
-  const perProcessor = megabytes(environment['SLURM_MEM_PER_CPU']);
-  const processors = Number(environment['SLURM_CPUS_ON_NODE'] ?? 1);
-  return ofNode ?? (perProcessor && perProcessor * processors);
+  return SYSTEMS.flatMap((system) => system.memoryBytes?.(environment) ?? [])[0] ?? null;
 };
 
 const available = (): number => {

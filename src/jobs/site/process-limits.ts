@@ -6,6 +6,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { addedThreads } from '../../host/process/thread-pool.ts';
 import { FlockstepError } from '../../base/records/errors.ts';
 import { plural } from '../../base/strings/words.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { textOrEmpty } from '../../host/process/small-file.ts';
 
 export interface Needs {
   /** Masters that are started here. */
@@ -73,13 +75,10 @@ const threadsOfUser = (): number => {
   return readdirSync('/proc')
     .filter((name) => /^[1-9][0-9]*$/.test(name))
     .reduce((sum, name) => {
-      try {
-        const status = readFileSync(`/proc/${name}/status`, 'utf8');
-        const isOurs = /^Uid:\s*([0-9]+)/m.exec(status)?.[1] === user;
-        return sum + (isOurs ? Number(/^Threads:\s*([0-9]+)/m.exec(status)?.[1] ?? 1) : 0);
-      } catch {
-        return sum; // The process has ended since the listing.
-      }
+      // The status is empty if the process has ended since the listing.
+      const status = textOrEmpty(`/proc/${name}/status`);
+      const isOurs = /^Uid:\s*([0-9]+)/m.exec(status)?.[1] === user;
+      return sum + (isOurs ? Number(/^Threads:\s*([0-9]+)/m.exec(status)?.[1] ?? 1) : 0);
     }, 0);
 };
 
@@ -91,7 +90,8 @@ const limitsHere = (): Limits => {
     const isPlenty =
       processes >= PROCESSES_PLENTY || isExempt(readFileSync('/proc/self/status', 'utf8'));
     return { files, processes: isPlenty ? Infinity : Math.max(0, processes - threadsOfUser()) };
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return { files: Infinity, processes: Infinity }; // Without /proc the limits are unknown.
   }
 };

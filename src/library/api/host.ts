@@ -91,6 +91,7 @@ import { besideScripts } from '../../host/workers/command/neighbours.ts';
 import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
 import { forgetRenewedNames, renewInputDirectory } from '../../host/fs/name-cache.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 const directoriesOf = ({ output, dir }: HostOptions): { directory: string; output: string } => ({
   directory: resolve(dir ?? join(output, COORDINATION_DIRECTORY)),
@@ -388,7 +389,7 @@ const corpusPorts = (
       const index = new ContentIndex(ports.directory, epoch);
       // Without its entry in the index, a record is read when it is next checked.
       const onPublished = (_: string, result: Result): void =>
-        void index.note(result, options.output).catch(() => undefined);
+        void index.note(result, options.output).catch(ignoreFailure);
       return new RealCorpus({ ...options, onPublished, epoch, catalog, justWritten, skipsPipes });
     },
     nextIncarnation: () => {
@@ -503,7 +504,7 @@ export const openHost = async (
     store: realStore(ports, output, { extendsIndex: true, streamBytesMax: options.outputBytesMax }),
     ...childrenPort(host, options),
     ...(await hybridPort(options)),
-    // A program's own pool serves one incarnation, whose end the program is told.
+    // A program's own pool cannot be started again, so its master ends instead of rejoining.
     ...(pool === null ? { ...dependencies, nextIncarnation } : {}),
   };
 };

@@ -92,7 +92,10 @@ const isPlacedByLauncher = ({ size, join }: JoinOptions<unknown>): boolean =>
 
 const isInUse = (error: unknown): boolean => isFlockstepError(error) && error.code === 'E_IN_USE';
 
-/** A map cannot see what its function captures, so a program that does not listen is warned once. */
+/**
+ * A resumed `map` reuses results even if variables that its function captures have changed. So a program
+ * without `onEvent` gets the notice of that as a process warning, once.
+ */
 const warnOfReuse = (): ((event: ClusterEvent) => void) => {
   let hasWarned = false;
   return (event) => {

@@ -13,7 +13,8 @@ import { GNU_PARALLEL, mayLeaveGroups, splitOperands } from '../options/groups.t
 import type { Parsed } from '../options/parse.ts';
 import { coordinationPathOf } from '../options/settings.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
-import { errnoOf, isFlockstepError } from '../../base/records/errors.ts';
+import { isFlockstepError } from '../../base/records/errors.ts';
+import { ignoreFailure, isProgrammingError } from '../../base/records/expected-failures.ts';
 
 const SCRIPT_BYTES_MAX = 64 * 1024;
 
@@ -32,7 +33,7 @@ const hasRunWhole = async ({ operands, values }: Parsed, given?: string): Promis
     return rounds.some((round) => round.sha256 === sha256);
   } catch (error) {
     // The master reports what is wrong with the job when it opens it.
-    if (isFlockstepError(error)) return false;
+    if (isFlockstepError(error) && !isProgrammingError(error)) return false;
     throw error;
   }
 };
@@ -45,7 +46,7 @@ const wrapsParallel = async (word: string): Promise<boolean> => {
     const code = (await readFile(word, 'utf8')).replaceAll(/^\s*#.*/gm, '');
     return GNU_PARALLEL.test(code) && /\$\{?[@*]/.test(code);
   } catch (error) {
-    if (errnoOf(error) === undefined) throw error;
+    ignoreFailure(error);
     return false;
   }
 };

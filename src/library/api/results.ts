@@ -25,7 +25,8 @@ export async function* readResults(options: ResultsOptions): AsyncGenerator<Item
   const listing = await list(wanted);
   const mark = await stateMarker(job, { ...place, listing }, (await noticesBefore(job)).reason);
   for (const row of listing.rows(statusesOf(options))) yield mark?.(row) ?? row;
-  // Several jobs with records elsewhere may publish here, and the link names only the last of them.
+  // Several jobs, each with a --dir of its own, may share this output directory. Its link leads only to
+  // the last of them, so the results of the others are read from the files.
   const isLinked =
     options.dir === undefined && place.dir !== null && dirname(place.dir) !== place.output;
   if (!isLinked || !hasResults(place.output)) return;

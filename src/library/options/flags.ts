@@ -32,6 +32,7 @@ import {
 import { causes, delays } from './value-lists.ts';
 import { LOCK_OPTIONS } from '../../base/records/lock-kinds.ts';
 import { ITEM_SECONDS_MAX, NEED_VALUES } from './column-needs.ts';
+import { ANY_SUBMIT_PROGRAM, SYSTEMS } from '../../jobs/batch/systems/known.ts';
 
 interface FlagOptions {
   /** The option of a master that gets the flag's value as it is. */
@@ -633,13 +634,13 @@ const ALLOCATIONS = {
   ),
   gpus: flag(integer('N', 1, 64), 'GPUs of each batch job'),
   'batch-system': flag(
-    choice('NAME', ['auto', 'slurm', 'gridengine', 'pbs']),
+    choice('NAME', ['auto', ...SYSTEMS.map(({ flagValue }) => flagValue)]),
     'the batch system; auto takes the one whose commands are installed',
     { fallback: 'auto' },
   ),
   'batch-option': flag(
     text('OPTIONS'),
-    'more options of sbatch or qsub, as "--qos=long" or "-l arch=lx-amd64"; may be repeated',
+    `more options of ${ANY_SUBMIT_PROGRAM}, as "--qos=long" or "-l arch=lx-amd64"; may be repeated`,
     { many: true },
   ),
   sbatch: flag(text('OPTIONS'), 'as --batch-option, for Slurm only', { many: true }),

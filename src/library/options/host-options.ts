@@ -65,8 +65,8 @@ export interface HostOptions {
     /** The least time between two starts of the job's commands on this host. */
     readonly delayMs?: number;
     /**
-     * Each command has `perItem` of these devices, or that fraction of one. With `pooled`, the master takes that
-     * many, and each command gets what its item needs.
+     * Each command has `perItem` of these devices, or that fraction of one. With `pooled`, the master
+     * takes that many, and each command gets what its item needs.
      */
     readonly devices?: {
       readonly perItem: number;

@@ -16,7 +16,7 @@ const DECLARATIONS_MAX = 64;
 interface Places {
   readonly inputs: readonly string[];
   readonly hasValues: boolean;
-  /** Where the user stands. */
+  /** The working directory. */
   readonly directory: string;
   readonly output: string;
   readonly dir: string;
@@ -32,7 +32,7 @@ const checkDeclaration = (text: string, placeholder: string | undefined, places:
   if (own !== undefined) refuse(`the job keeps its own files in ${own}`);
 };
 
-/** Like the declared paths that `{}` gives, it is relative if it lies below `here`. */
+/** The path relative to `here` if it lies below it, and otherwise absolute, as `{}` is in --makes. */
 const spelledFrom = (here: string, typed: string): string => {
   const path = resolve(here, typed);
   return isWithin(path, here) ? relative(here, path) || '.' : path;

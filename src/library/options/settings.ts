@@ -99,7 +99,8 @@ export const placeOfMaster = (values: FlagValues, launched: Launched): Place => 
   const { rank: rankGiven, size: sizeGiven } = values;
   const runGiven = values['run-id'];
   if (values.join === true) return placeOfJoiner(values, launched);
-  if (launched.kind === 'refused' && sizeGiven === undefined) return refuseUsage(launched.reason);
+  if (launched.kind === 'refused' && sizeGiven === undefined)
+    return refuseUsage(launched.reason('--size'));
   const task = launched.kind === 'task' ? launched.placement : null;
   const size = sizeGiven ?? task?.size;
   if (size === undefined)
@@ -118,7 +119,7 @@ export const placeOfMaster = (values: FlagValues, launched: Launched): Place => 
 const placeOfRun = (parsed: Parsed, launched: Launched, host: HostFacts): Place => {
   const { values, given } = parsed;
   if (launched.kind === 'refused' && !given.has('masters'))
-    return refuseUsage(launched.reason.replace(/--size$/, '--masters'));
+    return refuseUsage(launched.reason('--masters'));
   if (launched.kind === 'task' && launched.placement.size > 1) {
     const { launcher, size } = launched.placement;
     if (given.has('masters') && values.masters !== size)
@@ -318,7 +319,7 @@ const forwardedFlags = ({ flags, typed }: Parsed): JobFlags =>
     [...typed].filter((name) => FLAGS[name].notForwarded !== true),
   );
 
-/** An agent that neither its options nor a launcher place joins whoever is there. */
+/** If neither its options nor a launcher give an agent a size or a rank, it joins whoever is there. */
 export const withJoinByDefault = (parsed: Parsed, launched: Launched): Parsed => {
   const { values } = parsed;
   const isPlaced = isOneOfSeveral(launched) || (values.size ?? values.rank) !== undefined;

@@ -4,6 +4,7 @@
  */
 import { COLUMNS_HELP } from '../../display/text/result-columns.ts';
 import { FLAGS, JOB_FLAGS, type FlagName } from './flags.ts';
+import { ANY_SUBMIT_PROGRAM, ANY_SYSTEM } from '../../jobs/batch/systems/known.ts';
 
 /** A text that several commands share. Help prints it with each; the reference prints it once. */
 export interface Topic {
@@ -391,7 +392,7 @@ export const COMMANDS: readonly CommandSpec[] = [
   {
     ...RUNS_COMMAND,
     name: 'submit',
-    summary: 'run a job on Slurm, Grid Engine or PBS, until it is done',
+    summary: `run a job on ${ANY_SYSTEM}, until it is done`,
     description: paragraphs(`
       Checks the inputs and the command, submits one batch job (an allocation) for each node, and
       returns. Each batch job runs one master. If you repeat the command line, it submits only as
@@ -428,7 +429,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       account: 'the account that pays for them',
       cpus: 'processors of each (default: the whole node)',
       gpus: 'GPUs of each',
-      'batch-option': 'more options of sbatch or qsub, as "--qos=long"',
+      'batch-option': `more options of ${ANY_SUBMIT_PROGRAM}, as "--qos=long"`,
       'max-replacements': 'how often one that ends early is replaced (default: 20)',
       input: 'as for run; the other options of run apply too',
       'dry-run': 'print the batch script',

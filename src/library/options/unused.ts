@@ -5,6 +5,7 @@
  */
 import { statSync } from 'node:fs';
 import { beginOfSources } from '../../base/records/items/combinations.ts';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
 import { EXPLORATION_FLAGS, type FlagName, type FlagValues } from './flags.ts';
 import type { Parsed } from './parse.ts';
 
@@ -116,18 +117,24 @@ const RULES: readonly Rule[] = [
 
 /** A user may expect these to add up. For any other option, a later value is an override. */
 const SEEM_TO_ADD_UP: readonly FlagName[] = [
-  ...(['each-line', 'table', 'sheet', 'accept-exit', 'setup', 'notify', 'joblog'] as const),
-  ...(['metrics', 'fuzzer-options', 'afl-sync', 'columns', 'export', 'master'] as const),
+  'each-line',
+  'table',
+  'sheet',
+  'accept-exit',
+  'setup',
+  'notify',
+  'joblog',
+  'metrics',
+  'fuzzer-options',
+  'afl-sync',
+  'columns',
+  'export',
+  'master',
 ];
 
 /** A path that cannot be looked at is refused later, and needs no warning besides. */
-const mayBeDirectory = (path: string): boolean => {
-  try {
-    return statSync(path).isDirectory();
-  } catch {
-    return true;
-  }
-};
+const mayBeDirectory = (path: string): boolean =>
+  unlessFailing(() => statSync(path).isDirectory()) ?? true;
 
 /** A line for each cause. With --quiet, only the one about --quiet itself. */
 export const unusedOptions = (parsed: Parsed, isDirectory = mayBeDirectory): string[] => {

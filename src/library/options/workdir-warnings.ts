@@ -40,7 +40,7 @@ const ofScripts = (command: readonly string[], shared: readonly string[]): strin
   ];
 };
 
-/** The bare name of a directory is not made absolute. */
+/** A value such as `data` reaches the command unchanged, whereas `data/` is made absolute. */
 const ofValues = (combinations: readonly string[], hasHeader: boolean): string[] => {
   const value = sourcesOf(combinations)
     .flatMap(({ from }) => ('words' in from ? from.words.slice(hasHeader ? 1 : 0) : []))
@@ -50,7 +50,10 @@ const ofValues = (combinations: readonly string[], hasHeader: boolean): string[]
   return [`the command gets ${shown} as it is; for the directory here, write ${shown}/`];
 };
 
-/** Such a path is taken for a log of all items, so nothing would check it. */
+/**
+ * Finds a --makes path without a placeholder that was probably meant for the --workdir. Such a path is
+ * taken for a log that all items share, so no item would fail for not making it.
+ */
 const ofDeclared = (makes: readonly string[], workdir: string, mark: string): string[] => {
   const path = makes.find(
     (each) =>

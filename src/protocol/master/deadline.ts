@@ -69,7 +69,10 @@ export const withTimeLimit = (
   const stopped = new AbortController();
   const check = (): void => {
     const leftMs = untilMs - clock.now();
-    if (leftMs <= needed.ms) leave.abort(new TimeUp(maxTime.why));
+    if (leftMs <= needed.ms) {
+      control.onTimeUp?.();
+      leave.abort(new TimeUp(maxTime.why));
+    }
     if (leftMs <= 0) now.abort(new TimeUp(maxTime.why));
   };
   const watch = async (): Promise<void> => {

@@ -43,6 +43,8 @@ export interface MemberControl {
   readonly onEvent: (event: MasterEvent) => void;
   /** Called with the duration of each command. */
   readonly onRan?: (durationMs: number) => void;
+  /** Called, perhaps several times, when the time limit (`maxTime`) asks this master to leave. */
+  readonly onTimeUp?: () => void;
   readonly attempts?: AttemptListener | undefined;
 }
 

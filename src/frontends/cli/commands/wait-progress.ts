@@ -10,6 +10,7 @@ import { endReadingLine } from '../../terminal/reading-line.ts';
 import { terminalColumns } from '../../terminal/output.ts';
 import { awaitedText } from '../../../display/text/steps.ts';
 import { streams } from '../../terminal/streams.ts';
+import { excludeHostAdviceOf } from '../../../jobs/batch/systems/known.ts';
 
 const LINES_INTERVAL_MS = 10_000;
 const LISTING = 'the job is listing its inputs';
@@ -59,7 +60,7 @@ export class WaitProgress {
   /** The log of a batch job is the only other place where a refusal appears by itself. */
   private warn(status: Status): void {
     const stuck = (status.allocations && stuckText(status.allocations)) || [];
-    for (const text of refusalWarnings(status).concat(stuck)) {
+    for (const text of refusalWarnings(status, excludeHostAdviceOf).concat(stuck)) {
       if (this.warned.has(text)) continue;
       this.warned.add(text);
       this.finish();

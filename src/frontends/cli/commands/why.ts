@@ -35,6 +35,7 @@ import { readOutdated, whyWithOutdated } from './why-outdated.ts';
 import { gatherFacts, type Diagnosis } from '../../../jobs/reader/why/facts.ts';
 import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
 import { whyWithSteps, type EarlierSteps } from '../../../display/text/steps.ts';
+import { excludeHostAdviceOf } from '../../../jobs/batch/systems/known.ts';
 
 /** A child that is silent for this long is blocked in a system call. */
 const SILENCE_MS = 15_000;
@@ -123,7 +124,11 @@ const recordOf = (
   parsed: Parsed,
 ): Why => {
   const ofJob = whyWithOutdated(whyRecord(seen, typedPlace(parsed)), outdated);
-  const withNodes = whyWithAllocations(whyWithEarlyEnd(ofJob, earlyEnd), allocations);
+  const withNodes = whyWithAllocations(
+    whyWithEarlyEnd(ofJob, earlyEnd),
+    allocations,
+    excludeHostAdviceOf,
+  );
   return whyWithSteps(whyWithQueued(withNodes, queued), steps, allocations);
 };
 

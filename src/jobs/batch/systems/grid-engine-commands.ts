@@ -1,12 +1,13 @@
 /** Runs the commands of Grid Engine, and reads their answers and their files of default options. */
-import { readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { Environment } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
-import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
+import { boundedText, FlockstepError, isFlockstepError } from '../../../base/records/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 import { runProgram } from '../program.ts';
+import { textOrEmpty } from '../../../host/process/small-file.ts';
 
 /** A client itself gives up on a silent qmaster after 60 s. A user waits for the questions. */
 const CHANGE_TIMEOUT_MS = 120_000;
@@ -44,8 +45,10 @@ export const ask = (command: readonly string[], stored?: Environment): Promise<s
   });
 
 /** What a failed command has printed. qdel and qalter give their reasons on standard output. */
-export const linesOf = (error: unknown): string[] =>
-  ((error as FlockstepError).details.lines as string[] | undefined) ?? [];
+export const linesOf = (error: unknown): readonly string[] => {
+  ignoreFailure(error);
+  return isFlockstepError(error) ? (error.details.lines ?? []) : [];
+};
 
 export const batchError = (text: string): FlockstepError =>
   new FlockstepError('E_BATCH', boundedText(printable(text)));
@@ -125,22 +128,9 @@ export const complexes = async (): Promise<Complex[]> =>
     ];
   });
 
-export const readOrNull = (path: string): string | null => {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return null;
-  }
-};
-
 /** Grid Engine takes the home directory from the password file, not from HOME. */
-const homeDirectory = (): string => {
-  try {
-    return userInfo().homedir;
-  } catch {
-    return process.env['HOME'] ?? '/';
-  }
-};
+const homeDirectory = (): string =>
+  unlessFailing(() => userInfo().homedir) ?? process.env['HOME'] ?? '/';
 
 type DefaultsFile = 'sge_request' | 'sge_qstat';
 
@@ -153,7 +143,7 @@ export const defaultFiles = (file: DefaultsFile): { path: string; text: string }
     join(homeDirectory(), `.${file}`),
     ...(file === 'sge_request' ? [`.${file}`] : []),
   ];
-  return paths.map((path) => ({ path, text: (readOrNull(path) ?? '').replaceAll(/#.*/g, '') }));
+  return paths.map((path) => ({ path, text: textOrEmpty(path).replaceAll(/#.*/g, '') }));
 };
 
 /** The first default option that `pattern` matches. */

@@ -68,10 +68,10 @@ const refuse = (text: string): never => {
   throw new FlockstepError('E_USAGE', text);
 };
 
-/** qconf and qstat answer an empty list with status 1. */
-const orNone = async <T>(answer: Promise<T>, message: RegExp, none: T): Promise<T> =>
+/** qconf and qstat answer an empty list with status 1, and with `stderr` on standard error. */
+const orNone = async <T>(answer: Promise<T>, stderr: RegExp, none: T): Promise<T> =>
   answer.catch((error: FlockstepError) => {
-    if (error.details.status === 1 && message.test(error.message)) return none;
+    if (error.details.status === 1 && stderr.test(error.details.stderr ?? '')) return none;
     throw error;
   });
 
@@ -119,7 +119,7 @@ const instancesOf = async (wanted: Wanted, environment: string | null): Promise<
     ...(queues.length === 0 ? [] : ['-q', queues.join(',')]),
     ...(environment === null ? [] : ['-pe', environment]),
   ];
-  const xml = await orNone(qstat(words), /status 1$|no queues remaining/, '');
+  const xml = await orNone(qstat(words), /^\s*$|no queues remaining/, '');
   return elementsIn(xml, 'Queue-List')
     .map((each) => ({
       slots: Number(textIn(each, 'slots_total')),

@@ -3,6 +3,7 @@
  * keeps in SGE_JOB_SPOOL_DIR come first, because many sites allow no qstat on their execution hosts.
  */
 import type { Environment } from '../../../base/records/environment.ts';
+import { unlessFailing } from '../../../base/records/expected-failures.ts';
 import { askBlocking } from '../program.ts';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,10 +13,10 @@ import {
   jobIdIn,
   LIMIT_VARIABLE,
   namedIn,
-  readOrNull,
   secondsOf,
   textIn,
 } from './grid-engine-commands.ts';
+import { textOrEmpty } from '../../../host/process/small-file.ts';
 
 /** A master waits this long for qstat before it begins without the answer. */
 const OWN_JOB_TIMEOUT_MS = 8_000;
@@ -25,13 +26,16 @@ const spoolPath = (environment: Environment, name: string): string =>
 
 /** A value of the job's configuration, or undefined. */
 export const jobSetting = (environment: Environment, name: string): string | undefined =>
-  new RegExp(`^${name}=(.*)$`, 'm').exec(readOrNull(spoolPath(environment, 'config')) ?? '')?.[1];
+  new RegExp(`^${name}=(.*)$`, 'm').exec(textOrEmpty(spoolPath(environment, 'config')))?.[1];
 
 /** The shepherd writes each signal into its trace before it sends it. */
 const isTraced = (environment: Environment, line: RegExp): boolean =>
-  line.test(readOrNull(spoolPath(environment, 'trace')) ?? '');
+  line.test(textOrEmpty(spoolPath(environment, 'trace')));
 
-/** Whether s_rt has passed. The USR1 before a suspension is traced as a notification instead. */
+/**
+ * Whether s_rt has passed, at which Grid Engine sends USR1. It also sends USR1 before it suspends a job,
+ * but traces that one as a notification.
+ */
 export const isPastSoftLimit = (environment: Environment): boolean =>
   jobIdIn(environment) !== undefined && isTraced(environment, /kill\(-\d+, USR1\)$/m);
 
@@ -41,11 +45,8 @@ export const isKillAnnounced = (environment: Environment): boolean =>
 
 /** The time limits count from here, so they include the site's prolog. 0 if it is unknown. */
 const sinceJobBeganMs = (environment: Environment): number => {
-  try {
-    return Math.max(0, Date.now() - statSync(spoolPath(environment, 'config')).mtimeMs);
-  } catch {
-    return 0;
-  }
+  const config = unlessFailing(() => statSync(spoolPath(environment, 'config')));
+  return config === null ? 0 : Math.max(0, Date.now() - config.mtimeMs);
 };
 
 /** The h_rt and s_rt of the job and of its queue, in qstat's answer about one queue instance. */
@@ -77,7 +78,7 @@ const limitSeconds = (environment: Environment): number | null => {
 };
 
 /** Null outside a job, and without a known limit. `elapsedMs` is the age of the job's processes. */
-export const gridEngineTimeLeftMs = (
+export const timeLeftMs = (
   environment: Environment,
   elapsedMs: () => number = () => 0,
 ): number | null => {
@@ -90,7 +91,6 @@ export const gridEngineTimeLeftMs = (
 const LIMIT_TOLERANCE_MS = 2_000;
 
 /** Whether a signal that has just come is that of a time limit, and not that of qdel. */
-export const isGridEngineTimeUp = (environment: Environment): boolean =>
+export const isTimeUp = (environment: Environment): boolean =>
   isPastSoftLimit(environment) ||
-  (isKillAnnounced(environment) &&
-    (gridEngineTimeLeftMs(environment) ?? Infinity) < LIMIT_TOLERANCE_MS);
+  (isKillAnnounced(environment) && (timeLeftMs(environment) ?? Infinity) < LIMIT_TOLERANCE_MS);

@@ -1,5 +1,6 @@
 /** Reads the queue of Grid Engine, and finds the batch jobs that never start. */
 import { printable } from '../../../base/strings/words.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 import { SUSPENDED, type BatchJob, type BatchJobs } from '../batch-system.ts';
 import {
   ask,
@@ -49,7 +50,7 @@ type Waiting = Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'>;
 const bounded = (text: string): string => printable(text).slice(0, REASON_CHARACTERS_MAX);
 
 const inError = async (id: string): Promise<Waiting> => {
-  const lines = await ask(['qstat', '-j', id]).catch(() => []);
+  const lines = await ask(['qstat', '-j', id]).catch(onFailure([]));
   const [, cause] =
     /^error reason\s+\d+:\s+(?:[\d/-]+ [\d:.]+ \[[\d:]+\]: )?(?:error: )?(.*)$/m.exec(
       lines.join('\n'),
@@ -72,7 +73,7 @@ const verified = async ({ id, xml }: Listed): Promise<Waiting> => {
   const unknown = { reason: 'waiting for the scheduler', isStuck: false };
   const lines = await ask(['qalter', '-w', 'v', id]).catch(linesOf);
   if (!lines.some((line) => line.includes('no suitable queues'))) return unknown;
-  const site = await complexes().catch(() => []);
+  const site = await complexes().catch(onFailure([]));
   const isKnown = (name: string): boolean =>
     STATIC.test(name) ||
     (!/^(mem|virtual|swap)_free$/.test(name) &&

@@ -8,6 +8,7 @@
 import { dirname } from 'node:path';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { messageOf, type FlockstepError } from '../../../base/records/errors.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 import type {
   AllocationPlan,
   AllocationRequest,
@@ -36,7 +37,13 @@ import {
   valuesOf,
   type Option,
 } from './grid-engine-options.ts';
-import { isGridEngineTimeUp, isKillAnnounced, jobSetting } from './grid-engine-own-job.ts';
+import {
+  isKillAnnounced,
+  isPastSoftLimit,
+  isTimeUp,
+  jobSetting,
+  timeLeftMs,
+} from './grid-engine-own-job.ts';
 import {
   fitsNoQueue,
   listed,
@@ -153,8 +160,9 @@ const REFUSAL_STATUSES: readonly unknown[] = [1, 25];
 const submit: BatchSystem['submit'] = async (jobs, script, options) => {
   const lines = await ask(submitCommand(jobs, script, options), options.environment).catch(
     (error: FlockstepError) => {
+      const { status, stderr = '', isTimedOut = false } = error.details;
       const isRefusal =
-        REFUSAL_STATUSES.includes(error.details.status) && !UNANSWERED.test(error.message);
+        REFUSAL_STATUSES.includes(status) && !isTimedOut && !UNANSWERED.test(stderr);
       throw isRefusal ? asRefusal(error) : error;
     },
   );
@@ -164,6 +172,11 @@ const submit: BatchSystem['submit'] = async (jobs, script, options) => {
   const id = terse ?? verbose;
   if (id !== undefined) return id;
   throw batchError(`qsub printed no job id: ${lines.join('; ')}`);
+};
+
+const refusalKind: BatchSystem['refusalKind'] = (message) => {
+  if (/only \d+ jobs are allowed/i.test(message)) return 'job-limit';
+  return /(no|neither|not a) submit/.test(message) ? 'host-denied' : null;
 };
 
 const IS_CANCELLED = /does not exist|has deleted job|for deletion|already in deletion/;
@@ -190,7 +203,7 @@ const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
   } catch (error) {
     if (!/(no|neither) submit/.test(messageOf(error))) throw error;
     // This host may not ask, so a KILL that is announced before the time limit counts as qdel.
-    return isKillAnnounced(process.env) && !isGridEngineTimeUp(process.env);
+    return isKillAnnounced(process.env) && !isTimeUp(process.env);
   }
 };
 
@@ -198,7 +211,7 @@ const isRequeueForbidden = async (): Promise<boolean> => {
   const setting = jobSetting(process.env, 'forbid_reschedule');
   if (setting !== undefined) return setting !== '0';
   // If this host may not ask, it may not submit a successor either.
-  const lines = await ask(['qconf', '-sconf']).catch(() => []);
+  const lines = await ask(['qconf', '-sconf']).catch(onFailure([]));
   return lines.some((line) => /FORBID_RESCHEDULE(?!=(false|0))/i.test(line));
 };
 
@@ -231,15 +244,19 @@ const isInstalled = (): boolean => {
   return qsub !== null && qconf !== null && (qsub === qconf || qsub !== pbsnodes);
 };
 
-export const gridEngine: BatchSystem = {
+export const gridEngine: BatchSystem<'Grid Engine'> = {
   name: 'Grid Engine',
+  flagValue: 'gridengine',
+  submitProgram: 'qsub',
   script: { idVariable: 'JOB_ID', ticket: '$1', requeueLine },
+  excludeHostAdvice: `--batch-option='-l h=!HOST'`,
   keepsLostJobs: true,
   isInstalled,
   plan,
   roomOf,
   submitCommand,
   submit,
+  refusalKind,
   exceedsMemoryLimit: fitsNoQueue,
   queue,
   queueOfUser: async (jobs) =>
@@ -250,4 +267,7 @@ export const gridEngine: BatchSystem = {
   ownId,
   isCancelled,
   requeue,
+  timeLeftMs: (environment, { elapsedMs }) => timeLeftMs(environment, () => elapsedMs('JOB_ID')),
+  warnsByUsr1: isPastSoftLimit,
+  isTimeUp,
 };

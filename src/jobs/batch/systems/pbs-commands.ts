@@ -72,7 +72,7 @@ export const liveJobs = async (
     const { status, lines: printed, stderr } = error.details;
     const causes = String(stderr).match(/^qstat: .*/gm) ?? [];
     if (!ENDED_STATUSES.has(status) || !causes.every((cause) => ENDED.test(cause))) throw error;
-    return printed as string[];
+    return printed ?? [];
   });
   const isLive = (job: Attributes): boolean => /^[^FX]$/.test(job.get('job_state') ?? '');
   return new Map([...objectsIn(lines)].filter(([, job]) => isLive(job)));

@@ -1,13 +1,14 @@
 /** The hosts and the limits that a job meets in a queue of PBS. */
 import { userInfo } from 'node:os';
 import { ask, objectsIn, type Attributes } from './pbs-commands.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 
 export interface Destination {
   /** Empty if the server does not tell. Without -v, pbsnodes adds up the vnodes of each host. */
   readonly hosts: readonly Attributes[];
   /** Also those of other queues. */
   readonly allHosts: readonly Attributes[];
-  /** For each queue that may run the job, the amounts of a resource, such as `mem`, that one job must not exceed. */
+  /** For each queue that may run the job, its limits on a resource of one job, such as `mem`. */
   readonly limitsOn: (resource: string) => string[][];
 }
 
@@ -54,7 +55,9 @@ export const destinationOf = async (
 ): Promise<Destination> => {
   const list = async (command: string[], ofServer: string[]): Promise<Objects> =>
     objectsIn(
-      await ask([...command, ...(server === undefined ? [] : ofServer)], server).catch(() => []),
+      await ask([...command, ...(server === undefined ? [] : ofServer)], server).catch(
+        onFailure([]),
+      ),
     );
   const [nodes, queues, servers] = await Promise.all([
     list(['pbsnodes', '-a'], ['-s', `${server}`]),
@@ -78,7 +81,7 @@ export const destinationOf = async (
       [...names.map((each) => queues.get(each)), settings].flatMap(
         (each) => each?.get(`${key}.${resource}`) ?? [],
       );
-    // Any of the queues may accept a job above these, and the scheduler never starts it.
+    // A queue accepts a job above these limits, but the scheduler never starts it.
     const forRunning = [
       ...valuesOf('max_run_res', routes).flatMap((limits) =>
         amountsFor(userInfo().username, limits),

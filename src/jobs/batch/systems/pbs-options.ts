@@ -4,6 +4,7 @@
  */
 import { FlockstepError } from '../../../base/records/errors.ts';
 import type { Resources } from '../../../base/records/items/needs.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 import type {
   AllocationPlan,
   AllocationRequest,
@@ -69,7 +70,7 @@ const walltimeText = (seconds: number): string =>
 
 /** Torque has commands of the same names. It prints its version to standard error, in other words. */
 const refuseTorque = async (): Promise<void> => {
-  const lines = await ask(['qsub', '--version'], undefined).catch(() => null);
+  const lines = await ask(['qsub', '--version'], undefined).catch(onFailure(null));
   if (lines === null || lines.some((line) => line.startsWith('pbs_version'))) return;
   throw new FlockstepError(
     'E_BATCH',

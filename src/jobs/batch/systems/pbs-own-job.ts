@@ -1,9 +1,10 @@
 /** What a master asks PBS about the batch job in which it runs. */
 import type { Environment } from '../../../base/records/environment.ts';
+import { onFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 import { askBlocking, runProgram } from '../program.ts';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BatchJobs, Requeue } from '../batch-system.ts';
+import type { BatchJobs, JobClock, Requeue, Term } from '../batch-system.ts';
 import { liveJobs, objectsIn, secondsIn, type Attributes } from './pbs-commands.ts';
 import { VARIABLES } from './pbs-options.ts';
 import { deleterOf, isRerun, stateOf } from './pbs-queue.ts';
@@ -35,20 +36,18 @@ export const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
  * returns by itself. Without an answer a successor is submitted, which at worst finds nothing to do.
  */
 export const requeue = async (jobs: BatchJobs): Promise<Requeue> => {
-  const job = await ownJob(jobs).catch(() => undefined);
+  const job = await ownJob(jobs).catch(onFailure(undefined));
   const returns = job !== undefined && (isRerun(job) || stateOf(job) === 'waiting');
   return returns ? 'requeued' : 'forbidden';
 };
 
 /** A task of pbsdsh does not get the PATH of a login shell. */
 const qstatOf = (environment: Environment): string => {
-  try {
-    const settings = readFileSync(environment['PBS_CONF_FILE'] ?? '/etc/pbs.conf', 'utf8');
-    const folder = environment['PBS_EXEC'] ?? /^PBS_EXEC=(.+)$/m.exec(settings)?.[1];
-    return folder === undefined ? 'qstat' : `${folder}/bin/qstat`;
-  } catch {
-    return 'qstat';
-  }
+  const path = environment['PBS_CONF_FILE'] ?? '/etc/pbs.conf';
+  const settings = unlessFailing(() => readFileSync(path, 'utf8'));
+  if (settings === null) return 'qstat';
+  const folder = environment['PBS_EXEC'] ?? /^PBS_EXEC=(.+)$/m.exec(settings)?.[1];
+  return folder === undefined ? 'qstat' : `${folder}/bin/qstat`;
 };
 
 /** pbs_mom sets the cookie beside the id; a variable that someone set by hand names no job. */
@@ -72,19 +71,13 @@ const usedMsOf = (job: Attributes | undefined): number => {
   return Math.max(measuredMs, Math.min(sinceStartMs, measuredMs + POLL_MS_MAX));
 };
 
-/**
- * The wall time that the enclosing job has left. Null outside a job, and if no limit is known.
- * `elapsedHereMs` is how long the job has had processes on this host.
- */
-export const pbsTimeLeftMs = (
-  environment: Environment,
-  elapsedHereMs: () => number,
-): number | null => {
-  if (!isInJob(environment)) return null;
+/** Torque sets PBS_WALLTIME, which jobs/site/job-end.ts reads, and has another qstat. */
+export const timeLeftMs = (environment: Environment, { elapsedMs }: JobClock): number | null => {
+  if (!isInJob(environment) || environment['PBS_WALLTIME'] !== undefined) return null;
   const { words, options } = aboutOwnJob(environment, STARTING_TIMEOUT_MS);
   const job = jobIn(askBlocking(words, options));
   const limit = secondsIn(job?.get('Resource_List.walltime') ?? environment[VARIABLES.walltime]);
-  return limit === null ? null : 1000 * limit - Math.max(elapsedHereMs(), usedMsOf(job));
+  return limit === null ? null : 1000 * limit - Math.max(elapsedMs('PBS_JOBID'), usedMsOf(job));
 };
 
 const hasSessionEnded = (): boolean => {
@@ -96,17 +89,15 @@ const hasSessionEnded = (): boolean => {
  * Whether a TERM that has just come is PBS ending the job, and not a user's. PBS signals the whole
  * session, so the job's login shell dies. A task of pbsdsh has no such shell, and asks the server.
  *
- * Never rejects.
+ * KILL follows after 10 s by default, and commands get no signal because they have sessions of their
+ * own. So the master ends them at once.
  */
-export const isPbsEnding = async (
-  environment: Environment,
-  signal: AbortSignal,
-): Promise<boolean> => {
+export const isEnding = async (environment: Environment, { signal }: Term): Promise<boolean> => {
   if (!isInJob(environment)) return false;
   await sleep(SIGNAL_SPREAD_MS);
   if (hasSessionEnded()) return true;
   const { words, options } = aboutOwnJob(environment, ENDING_TIMEOUT_MS);
-  const job = jobIn(await runProgram(words, { ...options, stop: signal }).catch(() => []));
+  const job = jobIn(await runProgram(words, { ...options, stop: signal }).catch(onFailure([])));
   const limitMs = 1000 * (secondsIn(job?.get('Resource_List.walltime')) ?? Infinity);
   return job !== undefined && (stateOf(job) !== 'running' || usedMsOf(job) >= limitMs);
 };

@@ -1,6 +1,7 @@
 /** The queue of PBS. qselect finds the ids, because the tables of qstat cut ids and names short. */
 import { FlockstepError } from '../../../base/records/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
+import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
 import { SUSPENDED, type BatchJob, type BatchJobs, type BatchSystem } from '../batch-system.ts';
 import {
   addressOf,
@@ -96,7 +97,7 @@ export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
   const live = await liveJobs(ids, jobs.cluster);
   const others = [...new Set([...live.values()].flatMap(awaitedBy))].filter((id) => !live.has(id));
   // Each id names its own server.
-  const liveOthers = await liveJobs(others, undefined).catch(() => null);
+  const liveOthers = await liveJobs(others, undefined).catch(onFailure(null));
   // A job that has ended since the first answer has released those that awaited it.
   const hasEnded = liveOthers !== null && liveOthers.size < others.length;
   const now = hasEnded ? await liveJobs([...live.keys()], jobs.cluster) : live;
@@ -129,6 +130,7 @@ export const cancel: BatchSystem['cancel'] = async ({ cluster }, ids) => {
       await ask(command, cluster, REQUEST_TIMEOUT_MS);
       return;
     } catch (error) {
+      ignoreFailure(error);
       // qdel also fails for a job that has ended, and then may not mention the others.
       const live = [...(await liveJobs(left, cluster))];
       left = live.filter(([, job]) => stateOf(job) !== 'ending').map(([id]) => id);

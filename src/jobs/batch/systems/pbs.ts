@@ -13,7 +13,7 @@ import { asRefusal, runProgram } from '../program.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import { environmentFor, liveJobs, REQUEST_TIMEOUT_MS } from './pbs-commands.ts';
 import { plan, roomOf, submitCommand, VARIABLES, variablesSetBy } from './pbs-options.ts';
-import { isCancelled, ownId, requeue } from './pbs-own-job.ts';
+import { isCancelled, isEnding, ownId, requeue, timeLeftMs } from './pbs-own-job.ts';
 import { cancel, JOB_ID, queue, queueOfUser } from './pbs-queue.ts';
 
 /** PBS_DPREFIX would turn comments of the script into directives. The others describe a running job. */
@@ -37,6 +37,14 @@ const refusalIfCertain = (error: FlockstepError): FlockstepError =>
   !UNANSWERED_STATUSES.has(error.details.status)
     ? asRefusal(error)
     : error;
+
+const HOST_DENIED = /Access from host not allowed|Unauthorized Request|Bad UID for job execution/;
+
+const refusalKind: BatchSystem['refusalKind'] = (message) => {
+  if (/Maximum number of jobs|would exceed (?!.* resource mem).*limit/.test(message))
+    return 'job-limit';
+  return HOST_DENIED.test(message) ? 'host-denied' : null;
+};
 
 /** The server accepts a job that awaits an unknown one, and then deletes it. */
 const stillLive = async ({ cluster }: BatchJobs, ids: readonly string[]): Promise<string[]> => {
@@ -74,8 +82,10 @@ if [ -n "\${${VARIABLES.wholeNode}:-}" ] && read -r host <"$PBS_NODEFILE"; then
 fi
 `;
 
-export const pbs: BatchSystem = {
+export const pbs: BatchSystem<'PBS'> = {
   name: 'PBS',
+  flagValue: 'pbs',
+  submitProgram: 'qsub',
   script: {
     idVariable: 'PBS_JOBID',
     ticket: `$${VARIABLES.ticket}`,
@@ -95,10 +105,13 @@ export const pbs: BatchSystem = {
   roomOf,
   submitCommand,
   submit,
+  refusalKind,
   queue,
   queueOfUser,
   cancel,
   ownId,
   isCancelled,
   requeue,
+  timeLeftMs,
+  isEnding,
 };

@@ -1,5 +1,6 @@
 /** Runs Slurm's commands so that no variable of the user changes their cluster or their answer. */
 import type { Environment } from '../../../base/records/environment.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { runProgram } from '../program.ts';
 
@@ -44,7 +45,9 @@ export const ask = (command: readonly string[], stored?: Environment): Promise<s
 
 /** One line for each object. Empty if scontrol gives no answer. */
 export const show = (cluster: string | undefined, ...what: string[]): Promise<string[]> =>
-  ask(['scontrol', ...onCluster(cluster), '--all', '--oneliner', 'show', ...what]).catch(() => []);
+  ask(['scontrol', ...onCluster(cluster), '--all', '--oneliner', 'show', ...what]).catch(
+    onFailure([]),
+  );
 
 export const fieldIn = (line: string, name: string): string | undefined =>
   new RegExp(`(?:^| )${name}=(\\S+)`).exec(line)?.[1];
@@ -84,7 +87,7 @@ export const minutesIn = (text: string): number | null => {
 /** Empty if sinfo gives no answer, because every caller can do without one. */
 export const nodeGroups = async (cluster: string | undefined): Promise<NodeGroup[]> => {
   const words = ['--noheader', '--all', '--exact', '--format=%P|%a|%l|%c|%m|%N'];
-  const lines = await ask(['sinfo', ...onCluster(cluster), ...words]).catch(() => []);
+  const lines = await ask(['sinfo', ...onCluster(cluster), ...words]).catch(onFailure([]));
   return lines.flatMap((line) => {
     const [, partition, star, state, time = '', cpus, megabytes, hosts = ''] =
       /^(.+?)(\*?)\|(\w+)\|(.*)\|(\d+)\|(\d+)\|(\S+)$/.exec(line) ?? [];

@@ -1,5 +1,6 @@
 /** Reads from the log of a batch job why Slurm has ended it. Unlike sacct, this needs no accounting. */
 import { open } from 'node:fs/promises';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 
 const OUTPUT = '--output=';
 /** Slurm's messages come last, and a requeued batch job appends to its log. */
@@ -27,5 +28,5 @@ export const logsOutOfMemory = async (
 ): Promise<boolean> => {
   const pattern = options.findLast((word) => word.startsWith(OUTPUT))?.slice(OUTPUT.length) ?? '';
   const path = pattern.replaceAll(/%[%j]/g, (found) => (found === '%j' ? number : '%'));
-  return pattern.includes('%j') && OUT_OF_MEMORY.test(await tailOf(path).catch(() => ''));
+  return pattern.includes('%j') && OUT_OF_MEMORY.test(await tailOf(path).catch(onFailure('')));
 };

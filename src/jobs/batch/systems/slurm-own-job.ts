@@ -3,13 +3,26 @@
  * that of the batch job whatever the user's variables say.
  */
 import type { Environment } from '../../../base/records/environment.ts';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, type FlockstepError } from '../../../base/records/errors.ts';
+import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
 import { askBlocking, runProgram } from '../program.ts';
-import type { Requeue } from '../batch-system.ts';
+import type { JobClock, Requeue, Term } from '../batch-system.ts';
 import { ask, cleaned } from './slurm-commands.ts';
 
-/** Less than the 10 s after which a master that got TERM ends its commands (frontends/terminal/stop-requests.ts). */
+/**
+ * Slurm ends a job with CONT, TERM, and KILL after KillWait (30 s by default). Commands may get no signal
+ * from Slurm, so the master ends them after this time. Those that end within it need not run again.
+ */
+export const ENDING_MS = 10_000;
+/** Less than ENDING_MS, so that the answer comes before the commands must be ended. */
 const OWN_JOB_TIMEOUT_MS = 8_000;
+/**
+ * Linux delivers pending signals by their numbers, so a process that has not run between Slurm's CONT
+ * and TERM gets TERM first. Its CONT follows within this time.
+ */
+const TERM_TO_CONT_MS = 250;
+const MEGABYTE = 2 ** 20;
 
 const ownNumber = (): string => process.env['SLURM_JOB_ID'] ?? '';
 
@@ -22,14 +35,14 @@ const hasPreemptTime = (field: (name: string) => string): boolean =>
   /^[0-9]/.test(field('PreemptTime'));
 
 /** True from the start of the grace time of a preemption. False without an answer. */
-export const isPreempted = (): Promise<boolean> => ownFields().then(hasPreemptTime, () => false);
+const isPreempted = (): Promise<boolean> => ownFields().then(hasPreemptTime, onFailure(false));
 
 /** Slurm shows every job that it is ending as COMPLETING. Other fields tell the causes apart. */
 export const isCancelled = async (): Promise<boolean> => {
   const field = await ownFields();
   const isRequeued = Number(field('Restarts')) > Number(process.env['SLURM_RESTART_COUNT'] ?? 0);
-  const isEnding = /^(COMPLETING|CANCELLED)$/.test(field('JobState'));
-  return isEnding && !hasPreemptTime(field) && !isRequeued && field('Reason') !== 'TimeLimit';
+  const isCompleting = /^(COMPLETING|CANCELLED)$/.test(field('JobState'));
+  return isCompleting && !hasPreemptTime(field) && !isRequeued && field('Reason') !== 'TimeLimit';
 };
 
 export const requeue = async (): Promise<Requeue> => {
@@ -37,6 +50,7 @@ export const requeue = async (): Promise<Requeue> => {
     await ask(['scontrol', 'requeue', ownNumber()]);
     return 'requeued';
   } catch (error) {
+    ignoreFailure(error);
     // A requeue ends all processes of the job, and may reach scontrol before the answer does.
     const isEnded = (error as FlockstepError).details.signal === 'SIGTERM';
     if (isEnded || /Job is pending/i.test(messageOf(error))) return 'requeued';
@@ -72,7 +86,7 @@ const ownJobIn = (
  * The time that the enclosing job has left, by squeue. Null if it has no limit, if it is not running,
  * or without an answer.
  */
-export const slurmTimeLeftMs = (environment: Environment): number | null => {
+const askTimeLeftMs = (environment: Environment): number | null => {
   // Slurm sets one of these beside the id; a variable that someone set by hand names no job.
   const isOfSlurm =
     (environment['SLURMD_NODENAME'] ?? environment['SLURM_CLUSTER_NAME']) !== undefined;
@@ -85,13 +99,33 @@ export const slurmTimeLeftMs = (environment: Environment): number | null => {
   return 1000 * (((+days * 24 + +hours) * 60 + +minutes) * 60 + +seconds);
 };
 
+/** Slurm has set SLURM_JOB_END_TIME since 23.02. */
+export const timeLeftMs = (environment: Environment, { nowUnixMs }: JobClock): number | null => {
+  const { SLURM_JOB_ID: id, SLURM_JOB_END_TIME: end = '' } = environment;
+  if (id === undefined) return null;
+  return /^[1-9][0-9]{0,10}$/.test(end)
+    ? 1000 * Number(end) - nowUnixMs
+    : askTimeLeftMs(environment);
+};
+
+const megabytes = (text = ''): number | null =>
+  /^[1-9][0-9]{0,9}$/.test(text) ? Number(text) * MEGABYTE : null;
+
+export const memoryBytes = (environment: Environment): number | null => {
+  if (environment['SLURM_JOB_ID'] === undefined) return null;
+  const ofNode = megabytes(environment['SLURM_MEM_PER_NODE']);
+  const perProcessor = megabytes(environment['SLURM_MEM_PER_CPU']);
+  const processors = Number(environment['SLURM_CPUS_ON_NODE'] ?? 1);
+  return ofNode ?? (perProcessor && perProcessor * processors);
+};
+
 /** A job is SIGNALING while its CONT is being delivered (job_signal in job_mgr.c). */
 const RUNNING_STATES = new Set(['RUNNING', 'SIGNALING']);
 /** Without an answer, a TERM counts as a warning if the job's time limit is this far away. */
 const WARNING_MS = { min: 30_000, max: 15 * 60_000 };
 
 /** slurmstepd sets this variable (task.c). It does not signal a process that it has not started. */
-export const isInSlurmStep = (environment: Environment): boolean =>
+const isInSlurmStep = (environment: Environment): boolean =>
   environment['SLURMD_NODENAME'] !== undefined;
 
 /**
@@ -99,18 +133,31 @@ export const isInSlurmStep = (environment: Environment): boolean =>
  * (send_job_warn_signal in slurmctld/job_mgr.c; KillWait in slurm.conf(5)), so only the job's state
  * differs: after a warning, and in the grace time of a preemption, the job is still running.
  *
- * Resolves within OWN_JOB_TIMEOUT_MS, and never rejects.
+ * Resolves within OWN_JOB_TIMEOUT_MS.
  */
-export const isSlurmWarning = async (
-  environment: Environment,
-  signal: AbortSignal,
-): Promise<boolean> => {
+const isStillRunning = async (environment: Environment, signal: AbortSignal): Promise<boolean> => {
   const leftMs = 1000 * Number(environment['SLURM_JOB_END_TIME']) - Date.now();
   const { words, options } = aboutOwnJob(environment);
   const answer = isInSlurmStep(environment)
-    ? await runProgram(words, { ...options, stop: signal }).catch(() => [])
+    ? await runProgram(words, { ...options, stop: signal }).catch(onFailure([]))
     : [];
   const { state } = ownJobIn(answer, environment);
   if (state !== undefined) return RUNNING_STATES.has(state);
   return leftMs > WARNING_MS.min && leftMs <= WARNING_MS.max;
 };
+
+/** Slurm sends CONT before each TERM, and a user's `kill` does not. */
+const isFromSlurm = async (environment: Environment, term: Term): Promise<boolean> => {
+  if (environment['SLURM_JOB_ID'] === undefined) return false;
+  if (!term.hasContinued() && isInSlurmStep(environment))
+    await sleep(TERM_TO_CONT_MS, undefined, { ref: false });
+  return term.hasContinued() && !term.signal.aborted;
+};
+
+export const isEnding = async (environment: Environment, term: Term): Promise<boolean> =>
+  (await isFromSlurm(environment, term)) && !(await isStillRunning(environment, term.signal));
+
+export const isEarlyWarning = async (environment: Environment, term: Term): Promise<boolean> =>
+  (await isFromSlurm(environment, term)) &&
+  (await isStillRunning(environment, term.signal)) &&
+  !(await isPreempted());

@@ -5,6 +5,7 @@
 import type { BatchJob } from '../batch-system.ts';
 import { fieldIn, minutesIn, nodeGroups, settingOf, show } from './slurm-commands.ts';
 import { exceededResources } from './slurm-limits.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 
 /**
  *   job        it never starts, in any partition
@@ -119,7 +120,9 @@ const fitsNoPartition = async (
 
 /** Without accounting, some releases give this reason until the backfill scheduler starts the job. */
 const checksAccounts = async ({ cluster }: Waiting): Promise<boolean> => {
-  const enforced = await settingOf('AccountingStorageEnforce', cluster).catch((): string[] => []);
+  const enforced = await settingOf('AccountingStorageEnforce', cluster).catch(
+    onFailure<string[]>([]),
+  );
   return enforced?.includes('associations') ?? true;
 };
 

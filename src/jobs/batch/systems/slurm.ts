@@ -6,6 +6,7 @@
  */
 import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
 import {
   SUSPENDED,
   type BatchJob,
@@ -13,14 +14,22 @@ import {
   type BatchSystem,
   type SubmitOptions,
 } from '../batch-system.ts';
-import { asRefusal, type ProgramFailure } from '../program.ts';
+import { asRefusal } from '../program.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import { ask, isSeveral, onCluster, settingOf } from './slurm-commands.ts';
 import { exceededResources } from './slurm-limits.ts';
 import { logsOutOfMemory } from './slurm-log.ts';
 import { roomOf } from './slurm-needs.ts';
 import { valueIn, without } from './slurm-options.ts';
-import { isCancelled, requeue } from './slurm-own-job.ts';
+import {
+  ENDING_MS,
+  isCancelled,
+  isEarlyWarning,
+  isEnding,
+  memoryBytes,
+  requeue,
+  timeLeftMs,
+} from './slurm-own-job.ts';
 import { chosenCluster, plan } from './slurm-plan.ts';
 import { outlookOf, type Outlook } from './slurm-reasons.ts';
 
@@ -107,12 +116,17 @@ const UNREADABLE = /\bslurm_(receive|unpack|send|msg)_[^]*Unspecified error/;
  * cause (sbatch.c). A site's wrapper may also fail after sbatch has succeeded.
  */
 const isRefusal = ({ details }: FlockstepError): boolean => {
-  const { status, stderr = '', lines = [] } = details as Partial<ProgramFailure>;
+  const { status, stderr = '', lines = [] } = details;
   const last = stderr.trim().split('\n').at(-1) ?? '';
   const isOfSbatch = /^(\S*sbatch: (error|fatal): |Try "sbatch --help")/.test(last);
   const hasEnded = status === 1 || status === 255;
   const isAnswered = !UNANSWERED.test(stderr) && !UNREADABLE.test(stderr);
   return hasEnded && isOfSbatch && isAnswered && placeIn(lines) === undefined;
+};
+
+const refusalKind: BatchSystem['refusalKind'] = (message) => {
+  if (/(Max|Grp)SubmitJob/.test(message)) return 'job-limit';
+  return /Access\/permission denied/.test(message) ? 'host-denied' : null;
 };
 
 const cancelOn = async (
@@ -124,7 +138,7 @@ const cancelOn = async (
   const command = ['scancel', '--quiet', ...onCluster(cluster), `--name=${name}`, ...numbers];
   await ask(command).catch((error: FlockstepError) => {
     // With a filter, scancel cancels the others and silently exits with 1 if one has ended.
-    const { status, stderr } = error.details as Partial<ProgramFailure>;
+    const { status, stderr } = error.details;
     if (status !== 1 || stderr !== '') throw error;
   });
 };
@@ -160,7 +174,8 @@ const checkCluster = async (jobs: BatchJobs, { number, cluster }: Place): Promis
   const chosen = clusterOf(jobs);
   if (cluster === undefined || chosen === 'all' || chosen?.split(',').includes(cluster)) return;
   if (chosen === undefined) {
-    const [own = cluster] = (await settingOf('ClusterName', undefined).catch(() => null)) ?? [];
+    const [own = cluster] =
+      (await settingOf('ClusterName', undefined).catch(onFailure(null))) ?? [];
     if (own.toLowerCase() === cluster) return;
   }
   await cancelOn(jobs, cluster, [number]);
@@ -234,19 +249,24 @@ const ownId = (jobs: BatchJobs): string | undefined => {
   return number && idOf(jobs, { number, cluster: cluster?.toLowerCase() });
 };
 
-export const slurm: BatchSystem = {
+export const slurm: BatchSystem<'Slurm'> = {
   name: 'Slurm',
+  flagValue: 'slurm',
+  submitProgram: 'sbatch',
   script: {
     idVariable: 'SLURM_JOB_ID',
     ticket: '$1',
     requeueLine: (max) =>
       `[ "\${SLURM_RESTART_COUNT:-0}" -ge ${max} ] || env -u SLURM_CLUSTERS scontrol requeue "$SLURM_JOB_ID"`,
   },
+  excludeHostAdvice: '--batch-option=--exclude=HOST',
+  loginVariables: ['SLURM_JWT'],
   isInstalled: () => locateHere('sbatch').file !== null,
   plan,
   roomOf,
   submitCommand,
   submit,
+  refusalKind,
   exceedsMemoryLimit: async (jobs, id) => {
     const { number, cluster } = placeOf(jobs, id);
     return (await exceededResources(number, cluster)).includes('mem');
@@ -261,4 +281,9 @@ export const slurm: BatchSystem = {
   },
   isCancelled,
   requeue,
+  timeLeftMs,
+  memoryBytes,
+  isEnding,
+  endingMs: ENDING_MS,
+  isEarlyWarning,
 };

@@ -19,6 +19,7 @@ import { COMMAND_LINE, type CommandLine } from '../../../base/records/generated/
 import type { Status } from '../../../base/records/generated/status.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
+import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
 import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
 
 type Line = CommandLine['line'];
@@ -71,8 +72,9 @@ export const storeCommandLine = (
       ...(isRepeatable && { repeatable }),
     });
     writeHint(directory.hostPath(layout.commandLine(folder)), Buffer.from(record).toString());
-  } catch {
+  } catch (error) {
     // The job meets the same error in its other files.
+    ignoreFailure(error);
   }
 };
 
@@ -86,7 +88,9 @@ export const readCommand = async (
   if (commandLine !== null)
     return { commandLine, ...(commandLine.job !== directory.root && { moved: true }) };
   if (epoch === null) return {};
-  const command = await lastCommand({ directory, clock: new RealClock() }, epoch).catch(() => null);
+  const command = await lastCommand({ directory, clock: new RealClock() }, epoch).catch(
+    onFailure(null),
+  );
   if (command === null || command === '') return {};
   const isInternal = command.includes(RESIDENT_MARK) || command === AGENT_COMMAND.join(' ');
   return isInternal ? {} : { command };

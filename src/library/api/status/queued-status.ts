@@ -7,6 +7,7 @@ import type { Status } from '../../../base/records/generated/status.ts';
 import type { Why } from '../../../base/records/generated/why.ts';
 import type { LedgerCounts } from '../../../base/records/items/item.ts';
 import { printable } from '../../../base/strings/words.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 /** `counts` is null unless the job is queued. */
 export const statusWithQueued = (status: Status, counts: LedgerCounts | null): Status => {
@@ -27,6 +28,7 @@ const isMissing = (path: string): boolean => {
   try {
     return !statSync(path).isDirectory();
   } catch (error) {
+    ignoreFailure(error);
     return errnoOf(error) === 'ENOENT';
   }
 };

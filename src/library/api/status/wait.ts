@@ -180,7 +180,7 @@ export const awaitEnd = async (
 ): Promise<Verdict & { status: Status }> => {
   const follower = new StatusFollower(dir);
   const clock = new RealClock();
-  /** Since when a verdict on which submission has held. */
+  /** A verdict that is not final yet: when it was first reached, and for which submission. */
   let doubtful = null as { readonly sinceMs: number; readonly submission: unknown } | null;
   let watch: MemberWatch | undefined;
   const areMastersOver = ({ ports, view }: JobReader): boolean =>

@@ -13,6 +13,7 @@ import { messageOf } from '../../../base/records/errors.ts';
 import type { Parameters } from '../../../base/records/items/item.ts';
 import { raisedNeeds, type ItemNeeds } from '../../../base/records/items/needs.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { holdLaterSteps, startLaterSteps } from '../../../jobs/batch/later-steps.ts';
 
 export interface NodeChange {
@@ -117,8 +118,10 @@ const askUnguarded = async (
 };
 
 /** The request is stored already, so a failure here leaves it done in part. */
-const inPart = (error: unknown): NodeChange =>
-  failure(`the batch jobs are unchanged: ${messageOf(error)}`);
+const inPart = (error: unknown): NodeChange => {
+  ignoreFailure(error);
+  return failure(`the batch jobs are unchanged: ${messageOf(error)}`);
+};
 
 /** After `resume` or `add`. Null if no submission is responsible for the work. */
 export const askForNodes = (

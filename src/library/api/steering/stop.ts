@@ -1,6 +1,7 @@
 /** `stop`: stops the masters as a signal to `run` does, and ends the batch jobs of `submit`. */
 import { FlockstepError, messageOf } from '../../../base/records/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
+import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
 import { callRoot } from '../../../protocol/rpc/index.ts';
 import { awaitEnd, hasEarlierMasters } from '../../../protocol/steering/callers.ts';
 import type { Confirmation } from '../../../protocol/steering/confirm.ts';
@@ -34,7 +35,7 @@ const stopEarlierMasters = (
     const { epoch, run } = job.view;
     const args = { kind: now ? 'now' : 'drain' };
     const call = { epoch, run: () => run, key, procedure: 'flockstep.stop', args, signal };
-    const answer = await callRoot(job.ports, call).catch(() => null);
+    const answer = await callRoot(job.ports, call).catch(onFailure(null));
     if (answer?.kind === 'replied' && answer.ok) {
       const hasEnded = args.kind === 'now' && (await awaitEnd(job.ports, job.view, signal));
       return { isLive: true, trouble: '', unconfirmed: 0, hasEnded };
@@ -51,6 +52,7 @@ const endBatchJobs = async (
   try {
     return submission && (await stopAllocations(submission, { endsRunning }));
   } catch (error) {
+    ignoreFailure(error);
     return { cancelled: 0, running: 0, trouble: messageOf(error) };
   }
 };
@@ -70,7 +72,7 @@ export const stopJob = async (steerable: Steerable, now: boolean): Promise<Answe
   const submission = await StoredSubmission.open(directory);
   const named = submission?.isClosed === false ? submission.record.digest : undefined;
   const { record } = await storeStop(ports, job?.view.epoch ?? null, { now, submission: named });
-  const later = named === undefined ? [] : await stopLaterSteps(directory).catch(() => []);
+  const later = named === undefined ? [] : await stopLaterSteps(directory).catch(onFailure([]));
   const waiting = await endBatchJobs(submission, false);
   const confirmation =
     (await stopEarlierMasters(steerable, now)) ?? (await confirm(steerable, record));

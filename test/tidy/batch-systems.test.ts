@@ -1,0 +1,24 @@
+/** What differs between batch systems stays behind `BatchSystem` (docs/internals/hacking.md). */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { projectFiles, projectRoot } from './files.ts';
+
+const SYSTEMS = 'src/jobs/batch/systems/';
+
+test('code outside the batch systems imports only their list', () => {
+  const outside = projectFiles().filter(
+    (path) => /^src\/.*\.ts$/.test(path) && !path.startsWith(SYSTEMS),
+  );
+  const imports = outside.flatMap((path) =>
+    (readFileSync(join(projectRoot, path), 'utf8').match(/(?<=')\.[^']*\.ts(?=')/g) ?? [])
+      .map((target) => ({ path, target: join(dirname(path), target) }))
+      .filter(({ target }) => target.startsWith(SYSTEMS)),
+  );
+  assert.ok(imports.length > 0, 'the imports of the list are found');
+  assert.deepEqual(
+    imports.filter(({ target }) => target !== `${SYSTEMS}known.ts`),
+    [],
+  );
+});
