@@ -5,6 +5,7 @@ import { dirname, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { fileWordsOf } from '../../src/base/template/file-words.ts';
 import type { CommandSource } from '../../src/base/template/template.ts';
+import { realDependencies } from '../../src/host/inputs/dependencies.ts';
 import { FileFinder } from '../../src/host/inputs/file-finder.ts';
 import { PathRecorder } from '../../src/host/inputs/path-recorder.ts';
 import { PathComparison } from '../../src/host/inputs/path-states.ts';
@@ -104,6 +105,19 @@ test('a common file that changes under a command is in doubt, whatever its name,
   assert.equal(await verdicts(), 'a doubted all.log, b doubted all.log');
   edit('all.log');
   assert.equal(await verdicts(), 'a edited all.log, b edited all.log, c edited all.log');
+});
+
+test('if a command names more paths than a record holds, later runs name the directory of the rest', async (t) => {
+  const names = Array.from({ length: 1100 }, (_, index) => `data/${index}`);
+  const { verdicts, last } = jobOf(t, 'x');
+  edit(...names);
+  const port = realDependencies(async () => new Map(), {
+    fileWords: () => () => names.map((name) => ({ name, isLikePath: true, outputs: [] })),
+  });
+  const paths = await (await port.beginFiles(itemOf('a')))!.paths(false);
+  assert.equal(paths.length, 1024);
+  last.set('a', paths);
+  assert.equal(await verdicts(), 'a unlisted data');
 });
 
 test('what a command has created is output, also for a later attempt', async (t) => {
@@ -259,7 +273,7 @@ test('a file that has become a directory has changed', async (t) => {
 });
 
 test('quick commands share the looks at a common file, and look anew after an edit', async (t) => {
-  jobOf(t);
+  jobOf(t, 'x');
   edit('ref');
   const { mock } = t.mock.method(FileFinder.prototype, 'exists');
   const recorder = new PathRecorder();
@@ -276,7 +290,7 @@ test('quick commands share the looks at a common file, and look anew after an ed
 });
 
 test('the named files of earlier releases keep their meaning', async (t) => {
-  const { last, verdicts } = jobOf(t);
+  const { last, verdicts } = jobOf(t, 'x');
   edit('read', 'made', 'value', 'rewritten');
   const stamp = (name: string, written?: true) => {
     const { size, mtimeNs } = fs.statSync(name, { bigint: true });

@@ -1,4 +1,5 @@
 /** Implements DependenciesPort on real files. */
+import { dirname } from 'node:path';
 import type { NamesFile } from '../../base/template/expansion.ts';
 import type { FileWords } from '../../base/template/file-words.ts';
 import type { DependenciesPort } from '../../base/ports/inputs.ts';
@@ -16,18 +17,29 @@ import { faultOfMade } from './made-paths.ts';
 const PATHS_MAX = 1024;
 const CHARACTERS_MAX = 128 * 1024;
 
-const withinLimits = (paths: readonly ComparedPath[]): ComparedPath[] => {
+/**
+ * If a record cannot hold all paths, its last entry marks the directory of the first path that is left
+ * out. Every later run then says that it does not compare that directory.
+ */
+const withinLimits = (paths: readonly ComparedPath[]): readonly ComparedPath[] => {
   let characters = 0;
-  return paths
+  const fitting = paths
     .slice(0, PATHS_MAX)
     .filter(({ name, place = '' }) => (characters += name.length + place.length) <= CHARACTERS_MAX);
+  if (fitting.length === paths.length) return paths;
+  const kept = fitting.slice(0, -1);
+  const cut = paths[kept.length]?.name ?? '';
+  return [
+    // A directory without the entries of its files would count as changed.
+    ...kept.filter(({ name }) => !cut.startsWith(`${name}/`)),
+    { name: dirname(cut), directory: { unlisted: true } },
+  ];
 };
 
 interface Watched {
   /** Texts that are compared like programs although they have no file, such as the --setup command. */
   readonly constants?: readonly Program[];
   readonly fileWords?: (namesFile: NamesFile) => FileWords;
-  readonly warn?: (text: string) => void;
 }
 
 /**
@@ -36,12 +48,11 @@ interface Watched {
  */
 export const realDependencies = (
   findPrograms: () => Promise<ReadonlyMap<string, string>>,
-  { constants = [], fileWords = () => () => null, warn = () => undefined }: Watched = {},
+  { constants = [], fileWords = () => () => null }: Watched = {},
 ): DependenciesPort & { readonly forget: () => void } => {
   const recorder = new PathRecorder();
   const paths = new PathValues();
   const wordsOf = fileWords(paths.namesFile);
-  let hasWarned = false;
   let made: ProgramWatch | undefined;
   const watch = (): ProgramWatch => (made ??= new ProgramWatch(findPrograms()));
   const beginFiles: DependenciesPort['beginFiles'] = async (item) => {
@@ -52,19 +63,7 @@ export const realDependencies = (
     const files = await recorder.begin(named.filter(({ name }) => !programs.includes(name)));
     return {
       end: () => files.end(),
-      paths: async (hasFailed) => {
-        const all = await files.paths(hasFailed);
-        const kept = withinLimits(all);
-        if (kept.length < all.length && !hasWarned) {
-          hasWarned = true;
-          warn(
-            `only ${kept.length} of a command's files are compared; --with takes their directory`,
-          );
-        }
-        // A directory without the entries of its files would count as changed.
-        const cut = all[kept.length]?.name ?? '';
-        return kept.filter(({ name }) => !cut.startsWith(`${name}/`));
-      },
+      paths: async (hasFailed) => withinLimits(await files.paths(hasFailed)),
     };
   };
   return {

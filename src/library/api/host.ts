@@ -340,7 +340,7 @@ const killGraceOf = (
 
 const dependencyPorts = (
   options: MasterOptions,
-  { equipment: { setup } = {}, log = silentLog }: HostOptions,
+  { equipment: { setup } = {} }: HostOptions,
 ): Pick<MasterPorts, 'programs' | 'versions'> & Required<Pick<PoolOptions, 'onSetUp'>> => {
   let changed: Readonly<NodeJS.ProcessEnv> | undefined;
   let markSetUp = (): void => undefined;
@@ -357,7 +357,6 @@ const dependencyPorts = (
         isPath,
         companions,
       ),
-    warn: (text) => log.warn({ overridesQuiet: true }, text),
   });
   const named = [...Object.values(options.shared ?? {}), ...companions, ...process.argv];
   const port = { ...found, besideScripts: async () => besideScripts(await findPrograms(), named) };
