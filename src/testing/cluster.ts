@@ -20,6 +20,7 @@ import {
   type Deliver,
 } from './members.ts';
 import { deferred } from '../base/ports/queues.ts';
+import { handledElsewhere } from '../base/records/expected-failures.ts';
 import type { Procedures } from '../library/agent/procedures.ts';
 import { DeadlockWatch } from './deadlocks.ts';
 
@@ -111,10 +112,10 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
   return Promise.race([started.promise, running.then(() => started.promise)]);
 };
 
-/** Waits for all members to end, including those that are added meanwhile. */
+/** Waits for all members to end, including those that are added meanwhile. Each reports its own error. */
 const allEnded = async (members: readonly TestMember[]): Promise<void> => {
   for (let count = 0; count < members.length; count += 1)
-    await members[count]?.ended.catch(() => undefined);
+    await members[count]?.ended.catch(handledElsewhere);
 };
 
 /**

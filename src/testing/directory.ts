@@ -5,6 +5,7 @@ import { FlockstepError } from '../base/records/errors.ts';
 import { RealClock } from '../host/process/clock.ts';
 import { openHost } from '../library/api/host.ts';
 import { ITEM_BYTES_MAX_DEFAULT } from '../base/records/limits.ts';
+import { handledElsewhere } from '../base/records/expected-failures.ts';
 import {
   addMember,
   enterCluster,
@@ -65,7 +66,7 @@ export const startInDirectory = async (
     };
     const { channel, entered } = enterCluster(host, master, options.memberOf?.(rank) ?? {});
     channels.push(channel);
-    ends.push(entered.then((member) => member.ended).catch(() => undefined));
+    ends.push(entered.then((member) => member.ended).catch(handledElsewhere));
     return Object.assign(await entered, {
       kill: () => cannot('killed'),
       pause: () => cannot('paused'),

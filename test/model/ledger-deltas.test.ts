@@ -1,4 +1,4 @@
-/** Every answer from packs, deltas and checkpoints equals that of a replay of all transactions. */
+/** Every answer from packs, deltas and images equals that of a replay of all transactions. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { latestFailures } from '../../src/jobs/reader/latest-failures.ts';
@@ -31,7 +31,7 @@ const JOB = { epoch: EPOCH, shards: SHARDS, origin: ORIGIN, deltasUntil: Infinit
 const deltasIn = ({ files }: World): string[] =>
   [...files.keys()].filter((path) => path.includes('/derived/'));
 
-const checkpointsIn = (world: World): string[] =>
+const imagesIn = (world: World): string[] =>
   deltasIn(world).filter((path) => path.endsWith('.checkpoint'));
 
 const read = async (world: World, options = {}) => {
@@ -131,7 +131,7 @@ const cancelFromOutside = async (history: History): Promise<void> => {
 };
 
 test('every fast answer equals a full replay, after crashes and with deltas removed, stale or damaged', async (t) => {
-  const totals = { deaths: 0, skipped: 0, retired: 0, checkpoints: 0 };
+  const totals = { deaths: 0, skipped: 0, retired: 0, images: 0 };
   const kept = { done: 0, failed: 0, shared: 0, except: 0 };
   const first = Number(FLOCKSTEP_FIRST_SEED);
   for (let seed = first; seed < first + SEEDS; seed++)
@@ -146,7 +146,7 @@ test('every fast answer equals a full replay, after crashes and with deltas remo
         if (ledger === null) totals.deaths += 1;
         else assertStates(history, ledger.states());
         const [fast, slow] = [await read(world), await read(world, { deltasUntil: 0 })];
-        totals.checkpoints += checkpointsIn(world).length;
+        totals.images += imagesIn(world).length;
         totals.skipped += slow.replayed - fast.replayed;
         assertStates(history, fast.states);
         assert.deepEqual(countsOf(fast.states), countsOf(slow.states));
@@ -203,7 +203,7 @@ test('a delta does not count once its last transaction was moved away or replace
   assert.equal(await size(), 2);
 });
 
-test('an import ends with one checkpoint, which counts only while it is whole and of this log', async () => {
+test('an import ends with one image, which counts only while it is whole and of this log', async () => {
   const world = new World(1);
   const ledger = world.ledger({ incarnation: incarnationOf(1), shards: 1, packedItemsMin: 0 });
   await ledger.recover();
@@ -218,7 +218,7 @@ test('an import ends with one checkpoint, which counts only while it is whole an
     const { states, replayed } = await read(world, { shards: 1 });
     return { items: states[0]?.items.size, replayed };
   };
-  const [path = '', ...older] = checkpointsIn(world);
+  const [path = '', ...older] = imagesIn(world);
   assert.deepEqual([await found(), older], [{ items: 4, replayed: 0 }, []]);
   const bytes = world.files.get(path)?.bytes as Uint8Array;
   for (let at = bytes.indexOf(0x0a); at < bytes.length; at += 7) {
@@ -230,7 +230,7 @@ test('an import ends with one checkpoint, which counts only while it is whole an
   assert.deepEqual(await found(), { items: 1, replayed: 2 });
 });
 
-test('a master begins from the checkpoint, and writes none until many runs have kept the items', async () => {
+test('a master begins from the image, and writes none until many runs have kept the items', async () => {
   const world = new World(1);
   const items = Array.from({ length: 200 }, (_, index) => newItem(index));
   const run = async (view: number): Promise<number> => {
@@ -249,11 +249,11 @@ test('a master begins from the checkpoint, and writes none until many runs have 
     return ledger.counters.transactionsRead;
   };
   await run(1);
-  const first = checkpointsIn(world);
-  assert.deepEqual([first.length, await run(2), checkpointsIn(world)], [1, 0, first]);
+  const first = imagesIn(world);
+  assert.deepEqual([first.length, await run(2), imagesIn(world)], [1, 0, first]);
   let view = 3;
-  while (view < 100 && checkpointsIn(world)[0] === first[0]) await run(view++);
-  assert.ok(view > 50 && view < 100, `the next checkpoint came before run ${view}`);
+  while (view < 100 && imagesIn(world)[0] === first[0]) await run(view++);
+  assert.ok(view > 50 && view < 100, `the next image came before run ${view}`);
 });
 
 test('only a snapshot with packs needs the capability, and it makes the deltas before it go', async () => {

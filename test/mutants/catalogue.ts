@@ -414,12 +414,12 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['unit/kept-items'],
   },
   {
-    name: 'unchanged-run-writes-a-checkpoint',
+    name: 'unchanged-run-writes-an-image',
     file: 'protocol/ledger/shard/compaction.ts',
     text: 'hasChanged && (last.hasImported',
     replacement: '(last.hasImported',
     tests: ['model/ledger-deltas'],
-    pattern: /begins from the checkpoint/,
+    pattern: /begins from the image/,
   },
   {
     name: 'follower-misses-items-that-return',
@@ -436,6 +436,13 @@ export const MUTANTS: readonly Mutant[] = [
     replacement: 'for (const name of [])',
     tests: ['model/unchanged-runs'],
     pattern: /1 masters/,
+  },
+  {
+    name: 'bug-becomes-a-store-error',
+    file: 'base/records/errors.ts',
+    text: '  if (isProgrammingError(error)) {',
+    replacement: '  if (false) {',
+    tests: ['unit/programming-errors'],
   },
   {
     name: 'delta-spans-a-keep',

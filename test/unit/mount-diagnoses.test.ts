@@ -13,7 +13,7 @@ import {
 } from '../../src/base/mounts/diagnoses.ts';
 import {
   type HostFacts,
-  likelyCause,
+  suspicionOf,
   mountDiagnoses,
   optionOf,
   optionsThatMatter,
@@ -241,7 +241,7 @@ describe('the likely cause of a refused lock', () => {
 
   it('is not made up where the mounts say nothing', () => {
     assert.equal(withLikelyCause(ACQUIRED, factsOf(FINE, FINE)), ACQUIRED);
-    assert.equal(likelyCause(new Map(), ACQUIRED), '');
+    assert.equal(suspicionOf(new Map(), ACQUIRED), null);
   });
 
   it('is not that a disk is local, when all masters are on that host', (t) => {

@@ -186,7 +186,7 @@ test('an operation that throws, whichever it is, is contained or heard by all', 
   let failed = 0;
   for (const rank of [0, 1, 2]) {
     for (let index = 0; ; index++) {
-      const faults = { throwAtOperation: { index, error: new TypeError('injected\nfailure') } };
+      const faults = { throwAtOperation: { index, error: new URIError('injected\nfailure') } };
       const outcome = await runGeneration({
         masters: ['a', 'b', 'b'].map((client, each) =>
           each === rank ? { client, faults } : client,
@@ -204,7 +204,7 @@ test('an operation that throws, whichever it is, is contained or heard by all', 
       if (verified) tolerated++;
       else {
         failed++;
-        assert.match(error, new RegExp(`^master ${rank} .*TypeError: injected failure$`));
+        assert.match(error, new RegExp(`^master ${rank} .*URIError: injected failure$`));
       }
     }
   }
@@ -215,11 +215,11 @@ test('an operation that throws, whichever it is, is contained or heard by all', 
 test('an exchange that throws becomes a failed result of that master', async () => {
   const overrides = (input: ProofInput): ProofInput => ({
     ...input,
-    exchange: () => Promise.reject(new RangeError('register gone')),
+    exchange: () => Promise.reject(new URIError('register gone')),
   });
   const outcome = await runGeneration({ masters: [{ client: 'a', overrides }] });
   const [result] = outcome.results;
-  assert.equal(result?.error, 'cluster lock qualification raised: RangeError: register gone');
+  assert.equal(result?.error, 'cluster lock qualification raised: URIError: register gone');
   assert.equal(result?.elapsedMs, 0);
   assert.equal(outcome.disk.openDescriptors, 0);
 });
@@ -310,6 +310,7 @@ test('the boundary contains exceptions of every make, bounded', async (t) => {
   assert.equal(odd.generation, 0n);
   await assert.rejects(contain(new FlockstepError('E_INTERRUPTED', 'stop')));
   await assert.rejects(contain(new FlockstepError('E_INVARIANT', 'bug')));
+  await assert.rejects(contain(new TypeError('bug')));
   await assert.rejects(contain(new DOMException('aborted', 'AbortError')));
 });
 

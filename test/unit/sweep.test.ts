@@ -53,6 +53,7 @@ const scene = (expired: { item: string; token: number }[] = []) => {
   const clock: Clock = { now: () => now, wall: () => 0, sleep: async () => undefined };
   const sweep = new Sweep({
     isRoot: true,
+    fatal: assert.ifError,
     ports: { directory: directory as SharedDirectory, clock, log: silentLog },
     view,
     memberTtlMs: TTL_MS,

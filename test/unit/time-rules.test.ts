@@ -4,13 +4,13 @@ import { test } from 'node:test';
 import { jobEndIn } from '../../src/jobs/site/job-end.ts';
 import {
   withTimeLimit,
-  withTimeLimitMessage,
+  outcomeErrorOf,
   timeLimitReason,
 } from '../../src/protocol/master/deadline.ts';
 import type { MasterControl } from '../../src/protocol/master/membership.ts';
 import { reserveMs, DurationEstimate } from '../../src/protocol/master/rules/deadline.ts';
 import { timeText } from '../../src/base/strings/error-text.ts';
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import { stoppedEarly } from '../../src/protocol/members/events.ts';
 
 const MINUTE = 60_000;
 
@@ -96,22 +96,16 @@ test('who is asked to leave before its time is up leaves for that', () => {
 });
 
 test('a stop before the masters had met says that time was up, where it was', async () => {
-  const interrupted = (message: string): MasterOutcome => ({
-    exitCode: 75,
-    rank: null,
-    summary: null,
-    error: { code: 'E_INTERRUPTED', message },
-  });
   const clock = clockOf();
   const maxTime = { ms: MINUTE, why: '--max-time 60' };
   const { control, dispose } = withTimeLimit({ maxTime, timeoutMs: 0 }, clock, controlOf());
-  const early = interrupted('asked to stop before the masters had met');
-  assert.deepEqual(withTimeLimitMessage(early, control), early, 'somebody has asked');
+  const early = stoppedEarly('the masters had met');
+  assert.equal(outcomeErrorOf(early, control)?.message, 'asked to stop before the masters had met');
   await clock.pass(MINUTE);
-  const { error } = withTimeLimitMessage(early, control);
-  assert.equal(error?.message, 'stopped in time before the masters had met (--max-time 60)');
-  const late = interrupted('stopped in time (--max-time 60) with 3 items left');
-  assert.deepEqual(withTimeLimitMessage(late, control), late);
+  assert.deepEqual(outcomeErrorOf(early, control), {
+    code: 'E_INTERRUPTED',
+    message: 'stopped in time before the masters had met (--max-time 60)',
+  });
   dispose();
 });
 

@@ -7,7 +7,8 @@
 import { isSlowText } from '../records/timeout-texts.ts';
 import { DIAGNOSES, severityOf, type Diagnosis, type DiagnosisCode } from './diagnoses.ts';
 import { bounded, TEXT_CHARACTERS_MAX } from '../strings/error-text.ts';
-import { GRANTED_TWICE, type LockOption } from '../records/lock-kinds.ts';
+import { KERNEL_KINDS, type LockOption } from '../records/lock-kinds.ts';
+import { LOCK_TEXTS, lockHangs, isGrantedTwice } from '../records/lock-texts.ts';
 
 export type MountDescription = HostFacts['mount'];
 
@@ -203,64 +204,79 @@ const likelyOfMount = (mount: MountDescription): Diagnosis | null => {
 const likelyOfText = (text: string): DiagnosisCode | null => {
   if (/\bENOLCK\b/.test(text)) return 'lock-no-service';
   if (/\b(ENOSYS|EOPNOTSUPP)\b/.test(text)) return 'lock-unsupported';
-  if (/(flock|fcntl) hangs|did not return/.test(text)) return 'lock-hangs';
-  return null;
+  const hangs = [...KERNEL_KINDS.map(lockHangs), LOCK_TEXTS.notReturned];
+  return hangs.some((part) => text.includes(part)) ? 'lock-hangs' : null;
 };
 
 /** Leaves room for the failure itself within a bounded text. */
 const DETAIL_CHARACTERS_MAX = 80;
 
-const place = (rank: number, { host }: HostFacts): string =>
-  host === '' ? `master ${rank}` : `master ${rank} on ${host}`;
+/** The likely cause of a failed proof. */
+export interface Suspicion {
+  readonly code: DiagnosisCode;
+  /** The mount that is to blame. Absent if only the text of the failure points to the cause. */
+  readonly mount?: { readonly rank: number; readonly host: string; readonly detail: string };
+}
 
 /**
- * The likely cause of a failed proof with its remedy, or ''. `facts` are the hosts that the masters
- * reported, and `text` is the failure. Masters with the same facts return the same cause.
+ * `facts` are the hosts that the masters reported, and `text` is the failure. Masters with the same facts
+ * have the same suspicion.
  */
-export const likelyCause = (facts: ReadonlyMap<number, HostFacts>, text: string): string => {
-  const ranks = [...facts.keys()].toSorted((a, b) => a - b);
+export const suspicionOf = (
+  facts: ReadonlyMap<number, HostFacts>,
+  text: string,
+): Suspicion | null => {
   const hosts = new Set([...facts.values()].map(({ host }) => host));
-  const suspects = ranks.flatMap((rank) => {
-    const host = facts.get(rank);
-    const found = host === undefined ? null : likelyOfMount(host.mount);
-    if (host === undefined || found === null) return [];
-    return hosts.size < 2 && OF_ONE_HOST.has(found.code) ? [] : [{ rank, host, found }];
+  const byRank = [...facts].toSorted(([a], [b]) => a - b);
+  const suspects = byRank.flatMap(([rank, { host, mount }]) => {
+    const found = likelyOfMount(mount);
+    if (found === null || (hosts.size < 2 && OF_ONE_HOST.has(found.code))) return [];
+    return [{ code: found.code, mount: { rank, host, detail: found.detail } }];
   });
   // An explicit mount option is stronger evidence than the file system's type.
-  const [first] = suspects.toSorted(
-    (a, b) => Number(OF_KIND.has(a.found.code)) - Number(OF_KIND.has(b.found.code)),
-  );
-  if (first !== undefined && !OF_KIND.has(first.found.code)) return sentence(first);
+  const byOption = suspects.find(({ code }) => !OF_KIND.has(code));
+  if (byOption !== undefined) return byOption;
   const code = likelyOfText(text);
-  if (code !== null) return `likely cause: ${DIAGNOSES[code].cause} ${DIAGNOSES[code].remedy}`;
+  if (code !== null) return { code };
   // Blame the file system's type only if a lock was actually granted twice.
-  return first === undefined || !GRANTED_TWICE.test(text) ? '' : sentence(first);
+  return isGrantedTwice(text) ? (suspects[0] ?? null) : null;
+};
+
+const masterOn = (host: string, rank: number): string =>
+  host === '' ? `master ${rank}` : `master ${rank} on ${host}`;
+
+const causeWithRemedy = (code: DiagnosisCode, evidence: string): string =>
+  `${LOCK_TEXTS.likelyCause}${DIAGNOSES[code].cause}${evidence} ${DIAGNOSES[code].remedy}`;
+
+const shortDetail = (detail: string): string => bounded(detail).slice(0, DETAIL_CHARACTERS_MAX);
+
+/** The cause with its remedy, or ''. `place` words where the suspected mount is. */
+export const suspicionText = (suspicion: Suspicion | null, place = masterOn): string => {
+  if (suspicion === null) return '';
+  const { code, mount } = suspicion;
+  const evidence = mount && ` (${shortDetail(mount.detail)}; ${place(mount.host, mount.rank)})`;
+  return causeWithRemedy(code, evidence ?? '');
 };
 
 /** Why a master may never see masters on other hosts or mounts; '' if no cause is known. */
 export const whyAlone = (mount: MountDescription): string => {
   const found = mountDiagnoses(mount).find(({ code }) => code === 'overlay');
-  if (found === undefined) return '';
-  const { cause, remedy } = DIAGNOSES[found.code];
-  return `likely cause: ${cause} (${bounded(found.detail).slice(0, DETAIL_CHARACTERS_MAX)}) ${remedy}`;
+  return found === undefined ? '' : causeWithRemedy(found.code, ` (${shortDetail(found.detail)})`);
 };
 
 /**
- * Matches the failures that a mount can explain: of a lock, of data read under a lock, or after a
+ * Whether a mount can explain the failure: that of a lock, of data read under a lock, or after a
  * remount.
  */
-const CONCERNS_LOCKS = new RegExp(
-  [
-    GRANTED_TWICE.source,
-    'lock state was',
+const concernsLocks = (text: string): boolean => {
+  const { wrongState, probe, taking, staleData, remounted } = LOCK_TEXTS;
+  return (
+    isGrantedTwice(text) ||
     // The word boundaries exclude the directory name `.flockstep`.
-    '\\b(flock|fcntl)\\b',
-    'advisory_lock',
-    'taking the cluster lock',
-    'data was not current',
-    'was mounted anew',
-  ].join('|'),
-);
+    /\b(flock|fcntl)\b/.test(text) ||
+    [wrongState, probe, taking, staleData, remounted].some((part) => text.includes(part))
+  );
+};
 
 /** Diagnoses that follow from a file system's type, not from a mount option. */
 const OF_KIND: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
@@ -284,21 +300,14 @@ const OF_ONE_HOST: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>([
   'overlay',
 ]);
 
-const sentence = (suspect: { rank: number; host: HostFacts; found: Diagnosis }): string => {
-  const { rank, host, found } = suspect;
-  const { cause, remedy } = DIAGNOSES[found.code];
-  const detail = bounded(found.detail).slice(0, DETAIL_CHARACTERS_MAX);
-  return `likely cause: ${cause} (${detail}; ${place(rank, host)}) ${remedy}`;
-};
-
 /**
  * Appends the likely cause to the text of a lock failure, and returns any other text unchanged. The
  * cause is omitted if both do not fit into a bounded text.
  */
 export const withLikelyCause = (text: string, facts: ReadonlyMap<number, HostFacts>): string => {
-  if (!CONCERNS_LOCKS.test(text) || text.includes('likely cause: ') || isSlowText(text))
+  if (!concernsLocks(text) || text.includes(LOCK_TEXTS.likelyCause) || isSlowText(text))
     return text;
-  const cause = likelyCause(facts, text);
+  const cause = suspicionText(suspicionOf(facts, text));
   const whole = `${bounded(text)}; ${cause}`;
   return cause === '' || whole.length > TEXT_CHARACTERS_MAX ? text : whole;
 };

@@ -2,35 +2,29 @@
  * Contains failures and hangs during an exchange among masters.
  *
  * A master must turn an ordinary exception into a message to its peers, which would otherwise see
- * only a timeout. Interruptions and broken invariants are not ordinary, and always propagate.
+ * only a timeout. Interruptions and programming errors are not ordinary, and always propagate.
  */
-import { boundedText, errnoOf, FlockstepError } from '../records/errors.ts';
+import { boundedText, errnoOf, FlockstepError, isProgrammingError } from '../records/errors.ts';
 import type { Clock } from './clock.ts';
 import { BEGAN_LATE, NOT_RETURNED } from '../records/timeout-texts.ts';
+import { ignoreFailure, callForeign } from '../records/expected-failures.ts';
 
 /** Whether the error must be rethrown instead of being reported to the peers. */
-export const mustPropagate = (error: unknown): boolean => {
-  const code = errnoOf(error);
-  return (
-    code === 'E_INTERRUPTED' ||
-    code === 'E_INVARIANT' ||
-    (error instanceof Error && error.name === 'AbortError')
-  );
-};
+export const mustPropagate = (error: unknown): boolean =>
+  errnoOf(error) === 'E_INTERRUPTED' ||
+  isProgrammingError(error) ||
+  (error instanceof Error && error.name === 'AbortError');
 
 /**
  * Describes any thrown value in one line, even if converting it to a string throws. Never empty.
  */
-export const describe = (error: unknown): string => {
-  try {
+export const describe = (error: unknown): string =>
+  callForeign(() => {
     const isPlain = error instanceof FlockstepError || !(error instanceof Error);
     const text = error instanceof Error ? error.message : String(error);
     const name = isPlain || error.name === 'Error' ? '' : `${error.name}: `;
     return boundedText(`${name}${text}` || 'failed without a reason');
-  } catch {
-    return 'failed with an error that cannot be described';
-  }
-};
+  }).value ?? 'failed with an error that cannot be described';
 
 /**
  * Runs an operation that may hang, and throws at the deadline. If the operation succeeds later, its
@@ -93,7 +87,7 @@ export const boundedBy =
       const expiry = sleepInTwoParts(clock, remainingMs, timer.signal).then(() => EXPIRED);
       const first = await Promise.race([running, expiry]);
       if (first !== EXPIRED) return first as Awaited<typeof running>;
-      running.then(late, () => undefined).catch(() => undefined);
+      running.then(late).catch(ignoreFailure);
       throw new FlockstepError('E_LOCK', notReturned(what, isFair));
     } finally {
       // Without a reason, each abort would construct an exception with a stack trace.

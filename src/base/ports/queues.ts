@@ -1,4 +1,5 @@
 /** Orders and batches asynchronous operations. */
+import { handledElsewhere } from '../records/expected-failures.ts';
 
 export interface Deferred<T = void> {
   readonly promise: Promise<T>;
@@ -10,7 +11,7 @@ export interface Deferred<T = void> {
 export const deferred = <T = void>(): Deferred<T> => {
   let settlers!: Omit<Deferred<T>, 'promise'>;
   const promise = new Promise<T>((resolve, reject) => (settlers = { resolve, reject }));
-  promise.catch(() => undefined);
+  promise.catch(handledElsewhere);
   return { promise, ...settlers };
 };
 

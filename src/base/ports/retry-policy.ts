@@ -17,6 +17,7 @@ import {
   isFlockstepError,
   storeErrnoOf,
   wrapFileError,
+  isProgrammingError,
 } from '../records/errors.ts';
 import { isMomentary, mayBeTransient, verdictOn } from '../records/file-failure.ts';
 import type { Clock } from './clock.ts';
@@ -314,7 +315,7 @@ export const retryOutcome = async <T>(
       throw new FlockstepError('E_STORE', errno, { details: { errno } });
     });
   } catch (error) {
-    if (last.failed === undefined) throw error;
+    if (last.failed === undefined || isProgrammingError(error)) throw error;
     return last.failed.outcome;
   }
 };

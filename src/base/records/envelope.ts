@@ -14,7 +14,7 @@
  */
 import { createHash, hash } from 'node:crypto';
 import { readableVersions } from './legacy/versions.ts';
-import { parseJson } from '../strings/json.ts';
+import { parseJson, jsonTextOf } from '../strings/json.ts';
 
 const DOMAIN = 'flockstep-envelope-v1\0';
 
@@ -99,17 +99,6 @@ const requiredBy = (parsed: { requires?: unknown; digest?: unknown }, text: stri
 };
 
 /**
- * Returns null for nesting that JSON.parse accepts but that overflows the stack of JSON.stringify.
- */
-const textOf = (parsed: object): string | null => {
-  try {
-    return JSON.stringify(parsed);
-  } catch {
-    return null;
-  }
-};
-
-/**
  * Opens sealed text after checking its syntax, version, canonical form, schema and digest. Never
  * throws.
  */
@@ -124,7 +113,7 @@ export const openText = <T extends { digest: string }>(
   const schema = (parsed as { schema?: unknown }).schema;
   if (schema !== kind.schema && !readableVersions(kind).includes(schema as string))
     return { ok: false, reason: unknownVersion(schema, kind) };
-  const again = textOf(parsed);
+  const again = jsonTextOf(parsed);
   if (again === null) return { ok: false, reason: 'nested too deep' };
   if (again !== text)
     return { ok: false, reason: 'not canonical (duplicate key, white space or odd number)' };

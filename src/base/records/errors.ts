@@ -282,6 +282,8 @@ export interface DeclaredDetails {
   readonly isOfCommand?: boolean;
   /** What has become of a job while it was being followed. */
   readonly job?: 'removed' | 'replaced';
+  /** For E_INTERRUPTED: what had not happened yet when a master was stopped before any work. */
+  readonly stoppedBefore?: string;
   /** For E_EVICTED, the later view that this master has seen. */
   readonly view?: number;
   /** The generation of the lock proof that has failed, in decimal digits. */

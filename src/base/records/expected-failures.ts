@@ -36,3 +36,17 @@ export const unlessFailing = <T>(call: () => T): T | null => {
 
 /** The rejection handler for a promise whose error, of any kind, other code awaits and reports. */
 export const handledElsewhere = (): void => undefined;
+
+/**
+ * For a call that may throw anything through no fault of ours, such as `JSON.stringify` of a value that
+ * a user's program has given. Keep all other code out of `call`.
+ */
+export const callForeign = <T>(
+  call: () => T,
+): { readonly value?: T; readonly thrown?: unknown } => {
+  try {
+    return { value: call() };
+  } catch (thrown) {
+    return { thrown };
+  }
+};

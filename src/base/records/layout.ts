@@ -119,7 +119,8 @@ export const layout = {
   /** The deltas of a shard. The stored name of their folder is `summaries`. */
   deltas: (epoch: string, shard: number): SharedPath =>
     `epochs/${epoch}/derived/summaries/${shard}`,
-  checkpoint: (epoch: string, shard: number, number: number): SharedPath =>
+  /** See protocol/ledger/shard/images.ts. */
+  image: (epoch: string, shard: number, number: number): SharedPath =>
     `epochs/${epoch}/derived/summaries/${shard}/${number}.checkpoint`,
   delta: (
     epoch: string,

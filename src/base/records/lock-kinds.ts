@@ -25,20 +25,5 @@ export const kindsToTry = (wishes: readonly LockOption[]): readonly LockKind[] =
   return named.length === 1 ? named : [];
 };
 
-/** Matches the failures in which two processes held one lock. */
-export const GRANTED_TWICE =
-  /got the lock while another master held it|acquired a lock that is held/;
-
-/**
- * Whether a failure says that a kind of lock is local or missing. A lock that hangs or fails in
- * another way is a fault of the mount, which another kind would only hide.
- */
-export const isLocalOrMissing = (failure: string): boolean =>
-  GRANTED_TWICE.test(failure) ||
-  /\b(flock|fcntl) failed with (ENOSYS|EOPNOTSUPP|ENOLCK)\b/.test(failure);
-
-/** Ends the message of a failure of flock, if fcntl failed as well. */
-export const BOTH_FAILED = '; fcntl failed too: try --lock names';
-
 /** Names the kind in a sentence, if it is known. */
 export const withKind = (kind?: LockKind): string => (kind === undefined ? '' : ` with ${kind}`);

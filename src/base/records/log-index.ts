@@ -6,6 +6,7 @@
  */
 import { isLogIndex, type LogIndex } from './generated/log-index.ts';
 import type { LogRecord } from './generated/log-record.ts';
+import { parseJson } from '../strings/json.ts';
 
 /** Searching this much of a log costs less than a file for its index. */
 export const UNINDEXED_BYTES = 64 * 1024;
@@ -63,12 +64,8 @@ export interface ParsedIndex {
 }
 
 const parseLine = (text: string | null): LogIndex | null => {
-  try {
-    const value: unknown = JSON.parse(text ?? '');
-    return isLogIndex(value) ? value : null;
-  } catch {
-    return null;
-  }
+  const value = parseJson(text ?? '');
+  return isLogIndex(value) ? value : null;
 };
 
 const PLAIN_ITEM = String.raw`\{"item":"[0-9a-f]{64}","at":\[[\d,]+\](?:,"name":"[^"\\\0]*")?\},?`;

@@ -14,6 +14,7 @@ import { lastLineOfCut, tailOf } from './output-cut.ts';
 import { StageLayout } from './output-layout.ts';
 import { lastLine } from '../strings/error-text.ts';
 import { parseJson } from '../strings/json.ts';
+import { unlessFailing } from './expected-failures.ts';
 
 export { RESULT, type Result };
 
@@ -57,12 +58,10 @@ export const textOrBase64 = (
 ):
   | { readonly text: string; readonly base64: null }
   | { readonly text: null; readonly base64: string } => {
-  try {
-    const text = STRICT.decode(bytes);
-    return { text, base64: null };
-  } catch {
-    return { text: null, base64: Buffer.from(bytes).toString('base64') };
-  }
+  const text = unlessFailing(() => STRICT.decode(bytes));
+  return text === null
+    ? { text, base64: Buffer.from(bytes).toString('base64') }
+    : { text, base64: null };
 };
 
 /** Length of the longest prefix of `bytes` that does not end inside a UTF-8 sequence. */

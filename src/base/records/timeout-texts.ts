@@ -2,6 +2,7 @@
  * The error texts of missed deadlines. Masters recognise a peer's timeout by these texts, so they
  * must not change.
  */
+import { LOCK_TEXTS } from './lock-texts.ts';
 
 const TIMED_OUT = 'timed out waiting for';
 
@@ -18,11 +19,11 @@ export const isTimeoutText = (error: string): boolean =>
   error.startsWith(TIMED_OUT) || error.endsWith(BEGAN_LATE);
 
 /** For an operation that was still running at its deadline. */
-export const NOT_RETURNED = 'did not return before the deadline';
+export const NOT_RETURNED = `${LOCK_TEXTS.notReturned} before the deadline`;
 
 /**
  * Whether more time could help. A lock call that does not return is excluded, because it may hang
  * forever.
  */
 export const isSlowText = (error: string): boolean =>
-  isTimeoutText(error) || (error.endsWith(NOT_RETURNED) && !error.includes('cluster lock'));
+  isTimeoutText(error) || (error.endsWith(NOT_RETURNED) && !error.includes(LOCK_TEXTS.lockFile));

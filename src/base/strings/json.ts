@@ -4,8 +4,19 @@
 export const parseJson = (text: string): unknown => {
   try {
     return JSON.parse(text);
-  } catch {
-    return undefined;
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+};
+
+/** Null for nesting that JSON.parse has accepted, but that overflows the stack of JSON.stringify. */
+export const jsonTextOf = (parsed: object): string | null => {
+  try {
+    return JSON.stringify(parsed);
+  } catch (error) {
+    if (error instanceof RangeError) return null;
+    throw error;
   }
 };
 

@@ -8,9 +8,9 @@ import {
   type NoteFacts,
 } from '../../jobs/reader/rules/why.ts';
 import { ERRORS, knownCode } from '../../base/records/errors.ts';
-import { isLocalOrMissing } from '../../base/records/lock-kinds.ts';
 import { leftText } from '../../protocol/master/rules/time-left.ts';
 import { duration, plural, shellWords } from '../../base/strings/words.ts';
+import { isLocalOrMissing } from '../../base/records/lock-texts.ts';
 
 interface CauseText {
   readonly text: string;

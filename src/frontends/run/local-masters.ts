@@ -16,7 +16,7 @@ import { spawnSelf } from '../../host/process/spawn-self.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { poolVariables } from '../../host/process/thread-pool.ts';
 import { printable } from '../../base/strings/words.ts';
-import { STOPPED_EARLY } from '../../protocol/members/events.ts';
+import { stoppedEarly } from '../../protocol/members/events.ts';
 import { CLEAR_LINE, type ProgressMode } from '../../display/text/progress.ts';
 import type { Outputs } from './outputs.ts';
 import { masterArguments, type Settings } from '../../library/options/settings.ts';
@@ -293,8 +293,7 @@ export const remarks = (run: LocalRun, report: Report | null): string[] => {
 
 /** The error for a run in which no master printed a report. */
 export const nothingReported = (run: LocalRun): FlockstepError => {
-  if (run.ends.every(({ exitCode, lost }) => exitCode === 75 && lost === ''))
-    return new FlockstepError('E_INTERRUPTED', STOPPED_EARLY);
+  if (run.ends.every(({ exitCode, lost }) => exitCode === 75 && lost === '')) return stoppedEarly();
   const ends = run.ends.map((end) => `master ${end.rank} ${end.lost || `ended ${end.exitCode}`}`);
   return new FlockstepError('E_MEMBER_LOST', ends.join('; '));
 };

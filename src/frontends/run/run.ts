@@ -14,7 +14,7 @@ import {
   type ErrorCode,
 } from '../../base/records/errors.ts';
 import type { Told } from '../../base/records/generated/told.ts';
-import { STOPPED_EARLY, type MasterOutcome } from '../../protocol/members/events.ts';
+import { stoppedEarly, type MasterOutcome } from '../../protocol/members/events.ts';
 import { openHost } from '../../library/api/host.ts';
 import type { HostOptions } from '../../library/options/host-options.ts';
 import { runMaster } from '../../protocol/master/master.ts';
@@ -191,7 +191,7 @@ const unlessStopped = <T>(work: Promise<T>, drain: AbortSignal): Promise<T> =>
   Promise.race([
     work,
     new Promise<never>((_, reject) => {
-      const stop = (): void => reject(new FlockstepError('E_INTERRUPTED', STOPPED_EARLY));
+      const stop = (): void => reject(stoppedEarly());
       if (drain.aborted) stop();
       else drain.addEventListener('abort', stop, { once: true });
     }),

@@ -19,6 +19,7 @@ import {
 import { fileStatusOf } from '../fs/file-stamp.ts';
 import { deviceNumbers } from '../fs/mount/identity.ts';
 import type { Diagnosis, DiagnosisCode } from '../../base/mounts/diagnoses.ts';
+import { lockHangs } from '../../base/records/lock-texts.ts';
 import { releaseFlock, tryFlock } from '../fs/locks/flock.ts';
 import { LockProcess } from '../fs/locks/lock-process.ts';
 import { askUntilFree, type LockWitness, type WitnessAnswer } from '../fs/locks/lock-witness.ts';
@@ -31,7 +32,7 @@ import { ignoreFailure } from '../../base/records/expected-failures.ts';
 export const lockDiagnosis = (text: string): Diagnosis => {
   if (/\bENOLCK\b/.test(text)) return found('lock-no-service', text);
   if (/\b(ENOSYS|EOPNOTSUPP|ENOTSUP)\b/.test(text)) return found('lock-unsupported', text);
-  if (/flock hangs/.test(text)) return found('lock-hangs', text);
+  if (text.includes(lockHangs('flock'))) return found('lock-hangs', text);
   return found('lock-failed', text);
 };
 

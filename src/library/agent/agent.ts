@@ -40,7 +40,7 @@ import { ClientPool } from './pool.ts';
 import { deferred } from '../../base/ports/queues.ts';
 import type { WriteFile } from './completion.ts';
 import { whyInexact } from './exact-json.ts';
-import { Wait, type FailureReason } from './wait.ts';
+import { Wait, ignoreRefusal, type FailureReason } from './wait.ts';
 
 export interface AgentWorld {
   readonly clock: Clock;
@@ -417,7 +417,7 @@ export class Agent {
       } as const;
       this.group
         ?.answer(round, new Wait(round.kind, this.world.clock, undefined))
-        .catch(() => undefined);
+        .catch(ignoreRefusal);
     }
     this.badLines += 1;
     if (this.badLines < BAD_LINES_MAX) return;

@@ -9,10 +9,11 @@ import { Item } from './item.ts';
 import { Lines, errorOfEnd } from './lines.ts';
 import { Maps, type MapOptions } from './map/maps.ts';
 import { deferred, type Deferred } from '../../base/ports/queues.ts';
+import { handledElsewhere } from '../../base/records/expected-failures.ts';
 import { checkProcedureName, serve } from './procedures.ts';
 import type { ArgumentsOf, Procedures, ResultOf } from './procedures.ts';
 import { Transfer } from './values/transfer.ts';
-import type { WaitOptions } from './wait.ts';
+import { ignoreRefusal, type WaitOptions } from './wait.ts';
 
 const EVENTS = [
   'waiting',
@@ -392,7 +393,10 @@ export class Cluster<P = any> {
    */
   async [Symbol.asyncDispose](): Promise<void> {
     this.abandon('its member was disposed of while it held the item');
-    await this.depart({ finished: false }).catch(() => this.warnIfUnreported());
+    await this.depart({ finished: false }).catch((error: unknown) => {
+      ignoreRefusal(error);
+      this.warnIfUnreported();
+    });
   }
 
   /** Stops the whole job. `now` also revokes the items that members hold. */
@@ -407,7 +411,7 @@ export class Cluster<P = any> {
     const abort = (): void => void this.lines.send({ type: 'leave' });
     signal?.addEventListener('abort', abort, { once: true });
     void this.ended
-      .catch(() => undefined)
+      .catch(handledElsewhere)
       .finally(() => signal?.removeEventListener('abort', abort));
     const refused = (error: Error): void => {
       this.opened.reject(error);
@@ -494,7 +498,7 @@ export class Cluster<P = any> {
     const claimant = this.claimants.shift();
     if (claimant !== undefined) return claimant.resolve(item);
     this.spareClaims -= 1;
-    void item.release().catch(() => undefined);
+    void item.release().catch(ignoreRefusal);
   }
 
   private finish(ended: AgentMessageOf<'ended'>): void {
@@ -537,7 +541,7 @@ export class Cluster<P = any> {
   /** The agent releases the items that a leaving program has not ended. */
   private abandon(failure: string | Error | null): void {
     if (failure === null) this.lines.send({ type: 'leave' });
-    else for (const item of this.items.values()) item.fail(failure).catch(() => undefined);
+    else for (const item of this.items.values()) item.fail(failure).catch(ignoreRefusal);
   }
 
   private channelEnded(error: FlockstepError): void {

@@ -4,6 +4,7 @@ import { contentDigest } from '../../base/records/content.ts';
 import { boundedText, errnoOf, messageOf } from '../../base/records/errors.ts';
 import { isMomentary } from '../../base/records/file-failure.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../base/records/limits.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
 
 export interface Completion {
@@ -36,6 +37,7 @@ const spoolStreams = (
   try {
     return { spooled: { stdout: spool('stdout'), stderr: spool('stderr') } };
   } catch (error) {
+    ignoreFailure(error);
     const errno = errnoOf(error) ?? '';
     return isMomentary(errno)
       ? { spoolErrno: errno }

@@ -15,7 +15,7 @@ import {
 import { checkProcedureName } from './procedures.ts';
 import { withoutMiddle, REASON_CHARACTERS_MAX } from './reasons.ts';
 import { INLINE_BYTES_MAX, type LineValue, type Transfer } from './values/transfer.ts';
-import type { WaitOptions } from './wait.ts';
+import { ignoreRefusal, type WaitOptions } from './wait.ts';
 
 export interface Collective {
   readonly kind: string;
@@ -72,7 +72,7 @@ export class GroupClient {
       } catch (error) {
         // The agent must count the round, or it would pair the next one with it.
         const refused = withoutMiddle(boundedText(messageOf(error)), REASON_CHARACTERS_MAX);
-        this.lines.ask({ ...head, refused } as unknown as Question).catch(() => undefined);
+        this.lines.ask({ ...head, refused } as unknown as Question).catch(ignoreRefusal);
         throw error;
       }
     });

@@ -2,7 +2,8 @@
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '../../base/ports/clock.ts';
 import { deferred } from '../../base/ports/queues.ts';
-import { FlockstepError, boundedText } from '../../base/records/errors.ts';
+import { FlockstepError, boundedText, isFlockstepError } from '../../base/records/errors.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** Limits how long an operation between members waits. */
 export interface WaitOptions {
@@ -25,6 +26,14 @@ export type FailureReason = 'deadline' | 'view' | 'cancelled' | 'mismatch' | 'br
 
 export const groupFailure = (reason: FailureReason, text: string): FlockstepError =>
   new FlockstepError('E_EXCHANGE', boundedText(text), { details: { reason } });
+
+/**
+ * For a request whose answer nobody awaits. It also ignores the E_INVARIANT with which a member has ended,
+ * because the member's end reports that error. Thrown here, it would kill the user's program.
+ */
+export const ignoreRefusal = (error: unknown): void => {
+  if (!isFlockstepError(error)) ignoreFailure(error);
+};
 
 /** Settles as `work` does, or rejects with the signal's reason before that. */
 export const unlessAborted = async <T>(work: Promise<T>, signal?: AbortSignal): Promise<T> => {

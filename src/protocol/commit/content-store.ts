@@ -14,6 +14,7 @@ import type {
   OutputFiles,
 } from '../../base/ports/output-files.ts';
 import { OWN_NAME_TIMEOUT_MS, VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { parentOf, type Directories } from './directories.ts';
 import { isFailedSync } from './stage-errors.ts';
 
@@ -138,6 +139,7 @@ export class ContentStore {
       await this.#files.replace(copy, target);
       return true;
     } catch (error) {
+      ignoreFailure(error);
       if (!(await this.#files.exists(target))) throw error;
       return false;
     }

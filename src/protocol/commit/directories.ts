@@ -30,7 +30,9 @@ export class Directories {
     if (known !== undefined) return known;
     const making = this.#make(path);
     this.#made.set(path, making);
-    making.catch(() => this.#made.delete(path));
+    const forget = (): void => void this.#made.delete(path);
+    // The caller gets the error.
+    making.catch(forget);
     return making;
   }
 

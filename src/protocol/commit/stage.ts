@@ -5,7 +5,7 @@
  * Guarantee: `seal` hands on only files whose data is synced and is what the record names. No name in a
  * stage is durable, except that of a record after `keepRecord`.
  */
-import { isFlockstepError, storeErrnoOf } from '../../base/records/errors.ts';
+import { isFlockstepError, storeErrnoOf, isProgrammingError } from '../../base/records/errors.ts';
 import { isMomentary } from '../../base/records/file-failure.ts';
 import type { SpooledStreams } from '../../base/ports/results.ts';
 import type { ContentFacts, FilePath, OutputFiles } from '../../base/ports/output-files.ts';
@@ -194,7 +194,7 @@ export class Stage {
       const errno = lostOutputErrno(error) ?? storeErrnoOf(error);
       if (CHANGED_FILE_ERRNOS.has(errno))
         await this.#verify(staged, hashed).catch((second: unknown) => {
-          if (isChangedOutput(second)) throw second;
+          if (isChangedOutput(second) || isProgrammingError(second)) throw second;
         });
       throw error;
     }

@@ -6,7 +6,7 @@ import type { Verdict } from '../ledger/rules/dependencies.ts';
 import { isMarked, markDependencies, readVerdicts } from '../ledger/selection/verdicts.ts';
 import { doubtsTexts } from '../../base/records/items/doubts.ts';
 import { newerNeighbours } from './newer-neighbours.ts';
-import { messageOf } from '../../base/records/errors.ts';
+import { messageOf, isProgrammingError } from '../../base/records/errors.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
 import { presentPrograms, type DependenciesContext } from '../scheduler/attempt-dependencies.ts';
 import type { Membership } from './membership.ts';
@@ -23,6 +23,7 @@ export class Changes {
   /** With `--rerun changed`, filled before any input is selected. */
   readonly verdicts = new Map<string, Verdict>();
   private readonly start: Membership;
+  private readonly fatal: (error: unknown) => void;
   private readonly round: () => JobRound;
   /** How far each shard went before this master began to work. */
   private until: readonly number[] = [];
@@ -35,8 +36,9 @@ export class Changes {
   private missing: MissingOutputs | null = null;
   private readonly reported = new Set<string>();
 
-  constructor(start: Membership, round: () => JobRound) {
+  constructor(start: Membership, fatal: (error: unknown) => void, round: () => JobRound) {
     this.start = start;
+    this.fatal = fatal;
     this.round = round;
   }
 
@@ -107,7 +109,9 @@ export class Changes {
     // Not awaited, because a run that has nothing to do ends without its setup.
     this.awaitSetup()
       .then(async () => this.tell(ledger, await this.read(ledger)))
-      .catch((error: unknown) => ports.log.warn({}, messageOf(error)));
+      .catch((error: unknown) =>
+        isProgrammingError(error) ? this.fatal(error) : ports.log.warn({}, messageOf(error)),
+      );
   }
 
   /** Root only, when no item is left: tells of the paths that have changed while commands ran. */

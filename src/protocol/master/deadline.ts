@@ -7,6 +7,7 @@
  * if the file system hangs.
  */
 import type { Clock } from '../../base/ports/clock.ts';
+import type { FlockstepError } from '../../base/records/errors.ts';
 import { graceWithin, reserveMs, DurationEstimate } from './rules/deadline.ts';
 import type { MasterControl } from './membership.ts';
 import type { MasterOptions } from './options.ts';
@@ -33,13 +34,15 @@ export const timeLimitReason = ({ leave, drain }: Requests): string =>
 export const isTimeUp = ({ now }: Pick<MasterControl, 'now'>): boolean =>
   now.reason instanceof TimeUp;
 
-/** Rewords "asked to stop" when the time limit, not a user, stopped the master before any work. */
-export const withTimeLimitMessage = (outcome: MasterOutcome, control: Requests): MasterOutcome => {
-  const { error } = outcome;
+/** The error of a master's outcome. An interruption names the time limit, if that has caused it. */
+export const outcomeErrorOf = (
+  { code, message, details: { stoppedBefore } }: FlockstepError,
+  control: Requests,
+): MasterOutcome['error'] => {
   const why = timeLimitReason(control);
-  if (error?.code !== 'E_INTERRUPTED' || why === '' || error.message.includes(why)) return outcome;
-  const message = error.message.replace(/^asked to stop/, 'stopped in time');
-  return { ...outcome, error: { ...error, message: `${message} (${why})` } };
+  if (code !== 'E_INTERRUPTED' || why === '') return { code, message };
+  const stopped = stoppedBefore === undefined ? message : `stopped in time before ${stoppedBefore}`;
+  return { code, message: `${stopped} (${why})` };
 };
 
 export interface TimeLimitedControl {

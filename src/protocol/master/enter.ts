@@ -33,7 +33,7 @@ import { VIEW, type View } from '../../base/records/record-kinds.ts';
 import { FirstError, type ViewMembership } from '../members/membership.ts';
 import type { MasterControl } from './membership.ts';
 import type { MembershipOptions } from '../members/options.ts';
-import { type MasterOutcome, STOPPED_EARLY } from '../members/events.ts';
+import { type MasterOutcome, stoppedEarly } from '../members/events.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { paceOf } from '../members/pace.ts';
 import { RetryPolicy, retryingPorts, withRetry } from '../../base/ports/retry-policy.ts';
@@ -42,6 +42,9 @@ import { OwnRegister } from '../members/register.ts';
 import { rendezvous, type Joined } from '../members/rendezvous.ts';
 import type { RequestFollower } from '../steering/follower.ts';
 import { readRecord } from '../../base/ports/record-reader.ts';
+import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
+import { isSeenEviction } from '../ledger/shard/errors.ts';
+import { outcomeErrorOf } from './deadline.ts';
 import { latestViewNumber } from '../members/rules/view.ts';
 
 export interface Entry<O extends MembershipOptions, P extends ControlPorts> {
@@ -74,9 +77,10 @@ interface NoViewOutcome extends MasterOutcome {
   readonly summary: null;
 }
 
-const noViewOutcome = ({ code, message, exitCode }: FlockstepError): NoViewOutcome => ({
-  exitCode,
-  error: { code, message },
+const noViewOutcome = (error: FlockstepError, control: MasterControl): NoViewOutcome => ({
+  exitCode: error.exitCode,
+  error: outcomeErrorOf(error, control),
+  ...(isSeenEviction(error) && { othersGoOn: true }),
   rank: null,
   summary: null,
 });
@@ -144,7 +148,7 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
     return await run(membership, failure);
   } catch (error) {
     failure.set(error);
-    return noViewOutcome(publishFailure(failure, own));
+    return noViewOutcome(publishFailure(failure, own), entry.control);
   } finally {
     heartbeatStop.abort();
     lifetime.end();
@@ -198,9 +202,9 @@ const probeLocally = async (entry: Entry<MembershipOptions, ControlPorts>): Prom
   const local = await probeAtStart(ports, options.lock ?? 'auto', () => joinsByNames(entry));
   // A signal to the process group may have killed the probe processes, which says nothing about
   // the mount.
-  if (isAskedToStop(control)) throw new FlockstepError('E_INTERRUPTED', STOPPED_EARLY);
+  if (isAskedToStop(control)) throw stoppedEarly();
   // A joiner whose lock probe has failed still takes the probation, so that the members learn of it.
-  if (!local.inputs.localError.includes('advisory_lock')) checkFitToJoin(options, local.inputs);
+  if (!local.inputs.localError.includes(LOCK_TEXTS.probe)) checkFitToJoin(options, local.inputs);
   return local;
 };
 

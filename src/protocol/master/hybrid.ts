@@ -3,6 +3,7 @@ import type { Explorer } from '../explore/explorer.ts';
 import { entriesOf } from '../explore/log.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { HybridContext, HybridPort } from '../../base/ports/hybrid.ts';
+import { handledElsewhere } from '../../base/records/expected-failures.ts';
 import { mayTakeWork, mayWrite } from '../scheduler/rules/gate.ts';
 import type { Work } from '../scheduler/work.ts';
 import type { Membership } from './membership.ts';
@@ -35,7 +36,7 @@ export const hybridOf = (parts: Parts): HybridPort | null => {
     offer: async (files, isLast) => {
       const offered = work()?.runIf(isLast ? mayWrite : mayTakeWork, () => explorer.offer(files));
       // The work loop reports the failure.
-      return (await offered?.catch(() => false)) ?? false;
+      return (await offered?.catch(handledElsewhere)) ?? false;
     },
     warn: (text) => ports.log.warn({}, text),
     fatal,

@@ -6,7 +6,7 @@
  * Running commands continue, and their results wait [P-174].
  */
 import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError, isProgrammingError } from '../../base/records/errors.ts';
 import { deferred } from '../../base/ports/queues.ts';
 import { withRetry } from '../../base/ports/retry-policy.ts';
 import { Explorer } from '../explore/explorer.ts';
@@ -39,6 +39,7 @@ import { Work } from '../scheduler/work.ts';
 import { feedbackWorkload, plainWorkload, type Workload } from '../scheduler/workload.ts';
 import { usesOut } from '../../base/template/expansion.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
+import { handledElsewhere } from '../../base/records/expected-failures.ts';
 
 /** The inputs whose name digest modulo `size` equals `rank` [P-154]. */
 export interface Share {
@@ -108,7 +109,7 @@ export class JobWork {
 
   constructor(context: JobWorkContext) {
     this.context = context;
-    this.changes = new Changes(context.start, () => {
+    this.changes = new Changes(context.start, context.fatal, () => {
       invariant(this.run !== null, 'the job is open');
       return this.run;
     });
@@ -132,13 +133,14 @@ export class JobWork {
     const begun = attempts && withRetry(ports.directory, () => attempts.begin(master));
     this.poolReady = Promise.all([started, begun]);
     // `ready` awaits this promise later. An earlier failure takes precedence over its rejection.
-    this.poolReady.catch(() => undefined);
+    this.poolReady.catch(handledElsewhere);
   }
 
   private starterOnDemand(pool: WorkerPool): (() => void) | undefined {
     const onFailure = (error: unknown): void => {
       // A launcher's signal to all processes ends a worker host that is still booting.
-      if (!isAskedToStop(this.context.start.control)) this.context.fatal(error);
+      if (isProgrammingError(error) || !isAskedToStop(this.context.start.control))
+        this.context.fatal(error);
     };
     if (pool.startsOnDemand !== true) return undefined;
     return () => void this.startPool(pool).catch(onFailure);
@@ -319,13 +321,14 @@ export class JobWork {
       this.context.start.ports.wakeup.nudge();
     })();
     // Callers that await the promise handle the rejection.
-    this.load.catch(() => undefined);
+    this.load.catch(handledElsewhere);
     return this.load;
   }
 
   private recover(ledger: Ledger): Promise<void> {
     const recovered = ledger.recover();
-    this.context.start.control.onLedger?.(recovered.then(() => ledger.states()).catch(() => []));
+    const states = recovered.then(() => ledger.states(), handledElsewhere);
+    this.context.start.control.onLedger?.(states.then((read) => read ?? []));
     return recovered;
   }
 

@@ -9,7 +9,7 @@
 import { keyFingerprint } from '../rpc/index.ts';
 import { configurationDigest } from '../members/rules/configuration.ts';
 import { RequestFollower } from '../steering/follower.ts';
-import { withTimeLimit, withTimeLimitMessage } from './deadline.ts';
+import { withTimeLimit } from './deadline.ts';
 import type { MasterControl } from './membership.ts';
 import type { MasterOptions } from './options.ts';
 import type { MasterOutcome } from '../members/events.ts';
@@ -41,7 +41,5 @@ export const runMaster = (
     requests,
     configuration: configurationDigest(options),
     clusterKey: keyFingerprint(ports.calls.clusterKey),
-  })
-    .then((outcome) => withTimeLimitMessage(outcome, bound.control))
-    .finally(bound.dispose);
+  }).finally(bound.dispose);
 };

@@ -12,6 +12,7 @@ import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX, REGISTER_PAGE_BYTES } from '../../base/records/limits.ts';
 import { BEAT_MS_MAX } from '../members/rules/pace.ts';
 import { OVERVIEW, type Overview, type View } from '../../base/records/record-kinds.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { encodeText, latestIn } from '../members/rules/register.ts';
 import { TimeLeft } from './rules/time-left.ts';
 import type { LatestFailures } from './latest-failures.ts';
@@ -103,6 +104,7 @@ export class OverviewWriter {
     try {
       this.write(now);
     } catch (error) {
+      ignoreFailure(error);
       // The next poll writes the whole overview again.
       if (isMomentary(storeErrnoOf(error))) return;
       this.hasFailed = true;
@@ -118,7 +120,7 @@ export class OverviewWriter {
       this.writer = directory.createRegister(path, this.line.length);
       // Removes the overview that a lost root may have left.
       const before = directory.remove(layout.overview(view.epoch, view.view - 1));
-      before.catch(() => undefined);
+      before.catch(ignoreFailure);
     }
     this.sequence += 1;
     const line = encodeText(JSON.stringify(this.overview(now)), this.line.length, this.line);

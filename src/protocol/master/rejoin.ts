@@ -36,8 +36,8 @@ const runIncarnation = (entry: MasterEntry): Promise<MasterOutcome> =>
   );
 
 /** True if a view has dropped the master, either as a member or before it noticed its admission. */
-const wasDropped = ({ error, othersGoOn, rank }: MasterOutcome): boolean =>
-  error?.code === 'E_EVICTED' && (othersGoOn === true || rank === null);
+const wasDropped = ({ error, othersGoOn }: MasterOutcome): boolean =>
+  error?.code === 'E_EVICTED' && othersGoOn === true;
 
 const hasFinishedItems = ({ summary }: MasterOutcome): boolean =>
   summary?.statistics.some(({ published, failed }) => published + failed > 0) === true;
@@ -69,6 +69,8 @@ const endOfView = (ports: MasterPorts, view: View): LedgerCounts | string | null
 
 /** One further incarnation of a master whose last one ended with `dropped`. */
 class Return {
+  /** True if the master could not join, and must not try again. */
+  hasGivenUp = false;
   private readonly entry: MasterEntry;
   private readonly dropped: MasterOutcome;
   private finished: MasterOutcome | null = null;
@@ -97,9 +99,10 @@ class Return {
     const { error, rank } = outcome;
     if (rank !== null || error === null) return outcome;
     if (this.finished !== null) return this.finished;
-    if (wasDropped(outcome)) return { ...dropped, summary: withoutStatistics(dropped) };
+    if (error.code === 'E_EVICTED') return { ...dropped, summary: withoutStatistics(dropped) };
     if (OWN_CAUSES.has(error.code) || error.code === 'E_INTERRUPTED')
       return { ...dropped, exitCode: outcome.exitCode, error, othersGoOn: true };
+    this.hasGivenUp = true;
     return stillDropped(dropped, error.message);
   }
 
@@ -134,14 +137,16 @@ export const runIncarnations = async (entry: MasterEntry): Promise<MasterOutcome
   try {
     let outcome = await runIncarnation(entry);
     let futile = 0;
-    while (wasDropped(outcome) && outcome.error?.message === EVICTED_TEXT) {
+    while (wasDropped(outcome)) {
       if (options.failFast === true || isAskedToStop(control)) break;
       if (ports.nextIncarnation === undefined) break;
       futile = hasFinishedItems(outcome) ? 0 : futile + 1;
       if (futile === FUTILE_INCARNATIONS_MAX)
         return stillDropped(outcome, `it was dropped ${futile} times without finishing an item`);
       ports.log.warn({}, `${EVICTED_TEXT}; it joins again`);
-      outcome = await new Return(entry, outcome).run(ports.nextIncarnation());
+      const attempt = new Return(entry, outcome);
+      outcome = await attempt.run(ports.nextIncarnation());
+      if (attempt.hasGivenUp) break;
     }
     return outcome;
   } finally {

@@ -9,8 +9,8 @@ import { invariant } from '../../base/records/assert.ts';
 import {
   FlockstepError,
   boundedText,
-  isFlockstepError,
-  messageOf,
+  isProgrammingError,
+  ERRORS,
 } from '../../base/records/errors.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
@@ -21,14 +21,14 @@ import { plural } from '../../base/strings/words.ts';
 import { endsJob } from '../members/rules/view-change.ts';
 import { describeMember, rankIn } from '../members/rules/view.ts';
 import { renewalCountersOf, type MasterCounters } from './counters.ts';
-import { timeLimitReason } from './deadline.ts';
+import { timeLimitReason, outcomeErrorOf } from './deadline.ts';
 import { isAskedToStop } from './enter.ts';
 import { MasterLifecycle } from './lifecycle.ts';
 import { observeInputs } from '../proof/inputs.ts';
 import { shutdownStep, recordAbort, type FirstError } from '../members/membership.ts';
 import type { Membership } from './membership.ts';
 import {
-  STOPPED_EARLY,
+  stoppedEarly,
   type MasterOutcome,
   type QuiescenceProof,
   type RunSummary,
@@ -208,8 +208,11 @@ export class Session {
         ? // The other masters may have the same time limit, so do not promise that they go on.
           `left ${cause}${timeUp === '' ? '; the others go on' : ''} ${left}`
         : `stopped ${cause} ${left}`;
-      const error = failures ?? explorer?.end ?? new FlockstepError('E_INTERRUPTED', why);
-      const ended = this.outcome(error, summary);
+      const error = failures ?? explorer?.end;
+      const stopped = { code: 'E_INTERRUPTED', message: why } as const;
+      const ended = error
+        ? this.outcome(error, summary)
+        : { exitCode: ERRORS.E_INTERRUPTED.exitCode, error: stopped, rank, summary };
       return alone ? { ...ended, othersGoOn: true } : ended;
     }
     const refused = this.statistics.reduce((sum, each) => sum + each.refusedInputs, 0);
@@ -275,9 +278,10 @@ export class Session {
     const { prover } = this.viewRun;
     const first =
       lifecycle.failure.error ?? new FlockstepError('E_INVARIANT', 'failed without a cause');
-    const error = this.isStoppedEarly()
-      ? new FlockstepError('E_INTERRUPTED', STOPPED_EARLY, { cause: first })
-      : ((await this.viewRun.eviction(first)) ?? (await prover.explain(first)));
+    const error =
+      this.isStoppedEarly() && !isProgrammingError(first)
+        ? stoppedEarly()
+        : ((await this.viewRun.eviction(first)) ?? (await prover.explain(first)));
     const { own, options, ports } = this.membership;
     const text = boundedText(error.message);
     const { failedGeneration } = prover;
@@ -313,10 +317,8 @@ export class Session {
   }
 
   private outcome(error: FlockstepError, summary: RunSummary): MasterOutcome {
-    const { code, message, exitCode } = isFlockstepError(error)
-      ? error
-      : new FlockstepError('E_INVARIANT', messageOf(error));
-    return { exitCode, error: { code, message }, rank: this.membership.rank, summary };
+    const { control, rank } = this.membership;
+    return { exitCode: error.exitCode, error: outcomeErrorOf(error, control), rank, summary };
   }
 
   /** True if the run ended before all inputs were listed. Only root knows this. */

@@ -38,6 +38,7 @@ import {
   type ControlRequest,
 } from '../../base/records/generated/control-request.ts';
 import { whyUnreadable } from '../../base/records/items/needs.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { checker, type Procedure, type ProcedureOutcome } from '../rpc/index.ts';
 import { readAddition } from '../steering/additions.ts';
 import { REQUEST_PROCEDURE } from '../steering/confirm.ts';
@@ -54,6 +55,7 @@ const FOLLOW_POLL_MS = 50;
 
 /** A refusal means that nothing was stored. Any other failure is thrown, and so is `unknown`. */
 const refusalFor = (error: unknown): ProcedureOutcome => {
+  ignoreFailure(error);
   if (isFlockstepError(error) && error.code === 'E_OUTCOME_UNKNOWN') throw error;
   return { ok: false, text: boundedText(messageOf(error)) };
 };

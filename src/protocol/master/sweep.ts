@@ -7,13 +7,14 @@
  * is only logged. Not guaranteed: that everything is removed. Stages of leases that expired before
  * this master's time, and files of unknown origin, are left to `gc`.
  */
-import { messageOf } from '../../base/records/errors.ts';
+import { messageOf, isProgrammingError } from '../../base/records/errors.ts';
 import type { ResultPort } from '../../base/ports/results.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Frame, View } from '../../base/records/record-kinds.ts';
 import type { LostLeases } from '../ledger/lost-leases.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { PeerRegister } from '../members/peers.ts';
 import { removeFrameFiles } from '../members/frame-files.ts';
 
@@ -33,6 +34,7 @@ export interface SweepContext {
   readonly memberTtlMs: number;
   readonly lost: Pick<LostLeases, 'takeExpired'>;
   readonly corpus: Pick<ResultPort, 'discard'>;
+  readonly fatal: (error: unknown) => void;
 }
 
 /** True if the frame's writer is not a candidate and was last a member of a past view. */
@@ -67,12 +69,13 @@ export class Sweep {
     if (this.running !== null || now < this.notBeforeMs) return;
     this.notBeforeMs = now + Math.max(PASS_MS_MIN, this.context.memberTtlMs);
     this.running = this.pass(now)
-      .catch((error: unknown) =>
+      .catch((error: unknown) => {
+        if (isProgrammingError(error)) return this.context.fatal(error);
         log.warn(
           { error: messageOf(error) },
           'files of masters that are gone could not be removed yet',
-        ),
-      )
+        );
+      })
       .finally(() => (this.running = null));
   }
 
@@ -142,7 +145,8 @@ export class Sweep {
       const frame = register.poll();
       const isPastMember = frame !== null && isOfOlderView(frame, this.context.view);
       return isPastMember && register.silentForMs(now) >= this.graceMs;
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       // A damaged register stays for inspection.
       return false;
     }

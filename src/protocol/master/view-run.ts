@@ -22,6 +22,7 @@ import {
   isPayloadStatistics,
   type PayloadStatistics,
 } from '../../base/records/generated/payload-statistics.ts';
+import { handledElsewhere } from '../../base/records/expected-failures.ts';
 import { agree, exchangeError } from '../members/agreement.ts';
 import { controlProcedures, type MailPace, CallService } from '../rpc/index.ts';
 import { RootBell } from '../members/bell.ts';
@@ -94,7 +95,7 @@ export class ViewRun implements ProvedView {
     this.bell = new RootBell(membership.ports.directory, membership.view, membership.incarnation);
     this.monitor = new ViewMonitor(membership, this.change, before?.monitor.lastCheckMs);
     this.interruption = new Promise((_, reject) => (this.interrupt = reject));
-    this.interruption.catch(() => undefined);
+    this.interruption.catch(handledElsewhere);
     const changes = this.change !== null;
     this.prover = new Prover({
       membership,
@@ -251,7 +252,7 @@ export class ViewRun implements ProvedView {
     if (isFounded)
       await agree({ exchange, rank, failure }, 'start', async () => {
         // An interruption is not a failure of this step; it also ends the exchange that follows.
-        await Promise.race([lifecycle.job.ready(), this.interruption.catch(() => undefined)]);
+        await Promise.race([lifecycle.job.ready(), this.interruption.catch(handledElsewhere)]);
         return null;
       });
     else await Promise.race([lifecycle.job.freezeLedger(), this.interruption]);
@@ -319,7 +320,9 @@ export class ViewRun implements ProvedView {
     const { membership, lifecycle, prover, monitor, change } = this;
     prover.renewal?.restart();
     this.sweep = this.sweepOf();
-    this.examiner = new Examiner(membership, prover.latest?.members ?? []);
+    this.examiner = new Examiner(membership, prover.latest?.members ?? [], (error) =>
+      lifecycle.fatal(error),
+    );
     const { ledger } = lifecycle.job;
     const writesOverview = membership.rank === 0 && ledger !== null;
     const overview = writesOverview ? new OverviewWriter(membership, ledger, lifecycle.job) : null;
@@ -363,6 +366,7 @@ export class ViewRun implements ProvedView {
     const { ports, view, options, rank } = membership;
     if (lifecycle.job.ledger === null) return null;
     return new Sweep({
+      fatal: (error) => this.lifecycle.fatal(error),
       isRoot: rank === 0,
       ports,
       view,

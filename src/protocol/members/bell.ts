@@ -8,6 +8,7 @@
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { View } from '../../base/records/record-kinds.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 const ENDING = '.bell';
 
@@ -46,7 +47,7 @@ export class RootBell {
 
   ring(): void {
     if (this.path === null) return;
-    this.ringing = ringAt(this.directory, this.path).catch(() => undefined);
+    this.ringing = ringAt(this.directory, this.path).catch(ignoreFailure);
   }
 
   /** Removes the bell, because root may no longer be there to do so. */
@@ -66,7 +67,6 @@ export const takeBells = (
   names: readonly string[],
 ): boolean => {
   const bells = names.filter(isBell);
-  for (const name of bells)
-    directory.remove(`${layout.roster(run)}/${name}`).catch(() => undefined);
+  for (const name of bells) directory.remove(`${layout.roster(run)}/${name}`).catch(ignoreFailure);
   return bells.length > 0;
 };

@@ -17,6 +17,7 @@ import type { ControlPorts } from '../../base/ports/master.ts';
 import type { PastMembers } from './past-members.ts';
 import { PeerRegister } from './peers.ts';
 import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import type { OwnRegister } from './register.ts';
 import { rendezvousMessageOf } from './roster-reader.ts';
 import { hasEnded } from './rules/register.ts';
@@ -100,6 +101,7 @@ export class Candidates {
     try {
       register.poll();
     } catch (error) {
+      ignoreFailure(error);
       this.known.delete(roster.incarnation);
       this.scheduleRetry(roster.incarnation, messageOf(error));
       return null;
@@ -135,6 +137,7 @@ export class Candidates {
     try {
       names = this.ports.directory.listFresh(layout.roster(this.view.run));
     } catch (error) {
+      ignoreFailure(error);
       // If the directory is really failing, the next heartbeat reports it.
       return this.ports.log.warn(
         { error: messageOf(error) },
@@ -162,7 +165,7 @@ export class Candidates {
     const { run, view } = this.view;
     for (const invitation of invitationsIn(names))
       if (invitation.view < view)
-        this.ports.directory.remove(invitationPath(run, invitation)).catch(() => undefined);
+        this.ports.directory.remove(invitationPath(run, invitation)).catch(ignoreFailure);
   }
 
   /** Makes one attempt, because retrying would stall the main loop. A later listing tries again. */
@@ -182,6 +185,7 @@ export class Candidates {
       this.newsAtMs = clock.now();
       this.known.set(incarnation, isIts ? { roster, register, challenge } : null);
     } catch (error) {
+      ignoreFailure(error);
       this.scheduleRetry(incarnation, messageOf(error));
     }
   }

@@ -2,7 +2,7 @@
 import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
 import type { Campaign, NewBugs } from '../../base/records/exploration/entry.ts';
-import type { ErrorCode } from '../../base/records/errors.ts';
+import { FlockstepError, type DeclaredDetails, type ErrorCode } from '../../base/records/errors.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 
 /** What a running master reports to `onEvent`. `kind` distinguishes the events. */
@@ -189,8 +189,11 @@ export interface RunSummary {
   readonly elapsedMs: number;
 }
 
-/** Message of E_INTERRUPTED when there is no job to resume yet. */
-export const STOPPED_EARLY = 'asked to stop before work began';
+/** The error of a master that is asked to stop when there is no job to resume yet. */
+export const stoppedEarly = (stoppedBefore = 'work began'): FlockstepError =>
+  new FlockstepError('E_INTERRUPTED', `asked to stop before ${stoppedBefore}`, {
+    details: { stoppedBefore } satisfies DeclaredDetails,
+  });
 
 /** How a master has ended. `runMaster` resolves to it. */
 export interface MasterOutcome {

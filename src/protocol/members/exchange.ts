@@ -23,6 +23,7 @@ import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { nextPollMs } from './rules/pace.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import { isTransientStoreError } from '../../base/ports/retry-policy.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import type { Peers } from './peers.ts';
 import type { OwnRegister } from './register.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
@@ -150,13 +151,9 @@ const publishDecision = async (
     void removeQuietly(context.directory, layout.payload(context.own.current.incarnation, last));
 };
 
-const removeQuietly = async (directory: SharedDirectory, path: string): Promise<void> => {
-  try {
-    await directory.remove(path);
-  } catch {
-    // Harmless: `gc` removes leftover payload files with their writer's register.
-  }
-};
+/** A failure is harmless, because `gc` removes leftover payload files with their writer's register. */
+const removeQuietly = (directory: SharedDirectory, path: string): Promise<unknown> =>
+  directory.remove(path).catch(ignoreFailure);
 
 const readPayloadFile = (context: ExchangeContext, digest: string): readonly object[] | null => {
   const { directory } = context;

@@ -7,6 +7,7 @@ import {
   isFlockstepError,
   messageOf,
   wrapFileError,
+  isProgrammingError,
   type ErrorCode,
 } from '../../base/records/errors.ts';
 import { boundedBy } from '../../base/ports/containment.ts';
@@ -79,6 +80,8 @@ export class FirstError {
     if (this.first !== null) return;
     const error = wrapFileError(thrown);
     if (isFlockstepError(error)) this.first = error;
+    else if (isProgrammingError(error))
+      this.first = new FlockstepError('E_INVARIANT', messageOf(error), { cause: error });
     else {
       const code = NO_SPACE_ERRNOS.has(errnoOf(error) ?? '') ? 'E_NO_SPACE' : 'E_CONTROL';
       this.first = new FlockstepError(code, messageOf(error), { cause: error });

@@ -10,6 +10,7 @@ import { layout } from '../../base/records/layout.ts';
 import { VIEW, type View } from '../../base/records/record-kinds.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** Maximum number of views read per call; a long history takes several calls. */
 const VIEWS_PER_CALL = 64;
@@ -49,6 +50,7 @@ export class PastMembers {
       for (const { incarnation } of opened.value.members) this.incarnations.add(incarnation);
       return '';
     } catch (error) {
+      ignoreFailure(error);
       return messageOf(error);
     }
   }

@@ -15,7 +15,7 @@
  * the register is written only in place for a while [P-18].
  */
 import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError, isProgrammingError } from '../../base/records/errors.ts';
 import { FRAME, type Frame } from '../../base/records/record-kinds.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import {
@@ -320,7 +320,7 @@ export class OwnRegister {
       this.frameFiles.write(frameBytesOf(line), sequence);
       return true;
     } catch (error) {
-      if (!isFlockstepError(error)) throw error;
+      if (!isFlockstepError(error) || isProgrammingError(error)) throw error;
       this.frameFilesFailedAtMs = this.clock.now();
       this.state = { ...this.state, carrier: { ...this.state.carrier, uses: 'in-place' } };
       return false;

@@ -12,7 +12,7 @@ import { VIEW, type Roster, type View } from '../../base/records/record-kinds.ts
 import { foundedBy, isRetirement, latestViewNumber, rankIn, type Member } from './rules/view.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { STOPPED_EARLY } from './events.ts';
+import { stoppedEarly } from './events.ts';
 import { ring } from './bell.ts';
 import {
   RosterReader,
@@ -158,7 +158,7 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
       throw new FlockstepError(knownCode(judgement.code), judgement.text);
     if (judgement.kind === 'propose') {
       await context.beforeFounding(previous);
-      if (context.mayFound?.() === false) throw new FlockstepError('E_INTERRUPTED', STOPPED_EARLY);
+      if (context.mayFound?.() === false) throw stoppedEarly();
       await propose(context, reader, judgement.members);
       continue;
     }

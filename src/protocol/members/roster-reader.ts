@@ -50,6 +50,7 @@ import {
 } from '../../base/ports/record-reader.ts';
 import type { OwnRegister } from './register.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
+import { stoppedEarly } from './events.ts';
 
 /** The candidate's side of its probations [P-196]. */
 export interface CandidateProbation {
@@ -121,8 +122,7 @@ export const rendezvousMessageOf = (frame: Frame | null): Partial<RendezvousMess
 const aliveAfterMs = (memberTtlMs: number): number => Math.min(memberTtlMs / 2, 2_000);
 
 export const checkStopped = ({ stopped }: RendezvousContext): void => {
-  if (stopped())
-    throw new FlockstepError('E_INTERRUPTED', 'asked to stop before the masters had met');
+  if (stopped()) throw stoppedEarly('the masters had met');
 };
 
 /**

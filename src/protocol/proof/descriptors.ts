@@ -19,6 +19,8 @@ import { layout } from '../../base/records/layout.ts';
 import { LOCK_FAILURES } from './rules/messages.ts';
 import { retryProofStep } from '../../base/ports/retry-policy.ts';
 import { boundedBy, mustPropagate, type Bounded } from '../../base/ports/containment.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 
 const CLOSE_GRACE_MS = 1000;
 /** Longest sleep between attempts to open a file that another client has just created. */
@@ -136,7 +138,7 @@ export class ProofDescriptors {
   async #opened<T extends Closable>(what: string, opening: () => Promise<T>): Promise<T> {
     const opened = await this.#bounded(what, opening, (late) => late.close());
     if (!this.#isOver) this.#open.add(opened);
-    else opened.close().catch(() => undefined);
+    else opened.close().catch(ignoreFailure);
     return opened;
   }
 
@@ -161,7 +163,7 @@ export class ProofDescriptors {
     const name = layout.clusterLock(view, file);
     const before = this.#proved.locks.get(name);
     const open = (): Promise<LockDescriptor> =>
-      this.#opened('opening the cluster lock', () => anchor.openLock(name));
+      this.#opened(`opening the ${LOCK_TEXTS.lockFile}`, () => anchor.openLock(name));
     const isRead = before === undefined || isAgain;
     const opening = (): Promise<LockDescriptor> =>
       this.#retried(isRead ? async () => this.#verified(await open()) : open);
@@ -180,7 +182,9 @@ export class ProofDescriptors {
   }
 
   async #verified(descriptor: LockDescriptor): Promise<LockDescriptor> {
-    const content = await this.#bounded('reading the cluster lock', () => descriptor.read());
+    const content = await this.#bounded(`reading the ${LOCK_TEXTS.lockFile}`, () =>
+      descriptor.read(),
+    );
     if (Buffer.compare(content, this.#record) === 0) return descriptor;
     await this.close(descriptor);
     throw new FlockstepError('E_LOCK', LOCK_FAILURES.record, {

@@ -5,12 +5,12 @@
  * Guarantee: a candidate passes only on a client that a member uses or that has passed a probation
  * in this view. No failure here ends root, and without candidates it makes no request.
  */
-import { describe } from '../../base/ports/containment.ts';
 import { isFaultInjected } from '../../base/records/fault-points.ts';
 import { layout } from '../../base/records/layout.ts';
 import { registerCapacityBytes } from '../../base/records/limits.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import type { Roster } from '../../base/records/record-kinds.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { CarrierControl } from '../members/carrier.ts';
 import { removeFrameFiles } from '../members/frame-files.ts';
 import { invitationPath, type Invitation } from '../members/invitation.ts';
@@ -18,7 +18,7 @@ import type { ViewMembership } from '../members/membership.ts';
 import { OwnRegister } from '../members/register.ts';
 import { newFrameState } from '../members/rules/register.ts';
 import type { Examination, Joiner } from '../members/view-change.ts';
-import { lockLabelOf, runProbation } from './probation.ts';
+import { lockLabelOf, runProbation, undecidedBy } from './probation.ts';
 import { reachOf } from './reach.ts';
 import type { Member } from './rules/phases.ts';
 import { EXAMINER, type ProbationVerdict } from './rules/probation.ts';
@@ -31,6 +31,7 @@ const RETRY_MS = 1_000;
 export class Examiner implements Examination {
   private readonly membership: ViewMembership;
   private readonly members: readonly Member[];
+  private readonly fatal: (error: unknown) => void;
   private readonly provedClients: Set<string>;
   private readonly failedClients = new Set<string>();
   /** The key is the incarnation, as in `notBeforeMs`. */
@@ -39,8 +40,13 @@ export class Examiner implements Examination {
   private readonly stop = new AbortController();
 
   /** `members` are those of the view's first proof. */
-  constructor(membership: ViewMembership, members: readonly Member[]) {
+  constructor(
+    membership: ViewMembership,
+    members: readonly Member[],
+    fatal: (error: unknown) => void,
+  ) {
     this.membership = membership;
+    this.fatal = fatal;
     this.members = members;
     this.provedClients = new Set(members.map(({ client }) => client));
   }
@@ -77,10 +83,11 @@ export class Examiner implements Examination {
     const candidate = joiner.roster.incarnation;
     const invitation = { candidate, id: ports.random.hex(16), view: view.view };
     const ended = this.examine(invitation, joiner)
-      .catch((error: unknown) => ({ kind: 'undecided', why: describe(error) }) as const)
+      .catch(undecidedBy)
       .then((verdict) => this.record(joiner, verdict))
       // What cannot be removed now is left to the sweep of a later view.
-      .then(() => this.removeFiles(invitation).catch(() => undefined))
+      .then(() => this.removeFiles(invitation).catch(ignoreFailure))
+      .catch(this.fatal)
       .finally(() => {
         this.running.delete(candidate);
         this.announceReach();

@@ -3,16 +3,11 @@
  * proof by trying flock and then fcntl [P-103, P-104].
  *
  * Guarantee: each kind that is tried gets the complete proof. All masters decide by the same failure
- * text, so they try the same kinds; masters that do not can never agree on a transcript.
+ * text (base/records/lock-texts.ts), so they try the same kinds. Masters that do not can never agree on
+ * a transcript.
  */
 import { boundedWith } from '../../base/strings/error-text.ts';
-import {
-  BOTH_FAILED,
-  isLocalOrMissing,
-  kindsToTry,
-  type LockKind,
-  type LockOption,
-} from '../../base/records/lock-kinds.ts';
+import { kindsToTry, type LockKind, type LockOption } from '../../base/records/lock-kinds.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { isSlowText } from '../../base/records/timeout-texts.ts';
 import { retryOutcome, withRetry } from '../../base/ports/retry-policy.ts';
@@ -22,6 +17,7 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import type { LocalObservation } from '../../base/ports/identity.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
+import { LOCK_TEXTS, isLocalOrMissing } from '../../base/records/lock-texts.ts';
 import { LockChoice } from '../members/lock-choice.ts';
 import { newestEvidence } from './evidence.ts';
 import { observeInputs } from './inputs.ts';
@@ -80,7 +76,7 @@ export const probeAtStart = async (
   if (await joinsByNames()) return asking('names');
   const second = await asking('fcntl');
   if (second.inputs.localError === '') return second;
-  const localError = `${first.inputs.localError.slice(0, LOCAL_ERROR_CHARACTERS_MAX)}${BOTH_FAILED}`;
+  const localError = `${first.inputs.localError.slice(0, LOCAL_ERROR_CHARACTERS_MAX)}${LOCK_TEXTS.bothFailed}`;
   return { ...first, inputs: { ...first.inputs, localError } };
 };
 
@@ -128,9 +124,9 @@ export const proveSomeKind = async (
   }
   const first = await run(kind);
   // A host whose own probes failed has tried fcntl already.
-  const hasTriedBoth = first.error.includes(BOTH_FAILED);
+  const hasTriedBoth = first.error.includes(LOCK_TEXTS.bothFailed);
   if (fallback === undefined || hasTriedBoth || !isLocalOrMissing(first.error)) return first;
   const second = await run(fallback);
   if (second.clean || isSlowText(second.error)) return second;
-  return { ...first, error: boundedWith(first.error, BOTH_FAILED) };
+  return { ...first, error: boundedWith(first.error, LOCK_TEXTS.bothFailed) };
 };

@@ -12,6 +12,7 @@ import type { LocalObservation } from '../../base/ports/identity.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import type { View } from '../../base/records/record-kinds.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { makeExchange, observedExchange } from '../members/exchange.ts';
 import type { Invitation } from '../members/invitation.ts';
 import type { MembershipOptions } from '../members/options.ts';
@@ -132,9 +133,14 @@ const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
     return probationVerdict(result, false, { ...facts, failedClients });
   } finally {
     // The first proof of the next view removes what is left.
-    nonceFiles.close().catch(() => undefined);
+    nonceFiles.close().catch(ignoreFailure);
   }
 };
 
+export const undecidedBy = (error: unknown): ProbationVerdict => {
+  ignoreFailure(error);
+  return { kind: 'undecided', why: describe(error) };
+};
+
 export const runProbation = (side: ProbationSide): Promise<ProbationVerdict> =>
-  examine(side).catch((error: unknown) => ({ kind: 'undecided', why: describe(error) }));
+  examine(side).catch(undecidedBy);

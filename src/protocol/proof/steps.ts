@@ -52,6 +52,7 @@ import {
   type NonceReadings,
 } from './nonce-files.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
+import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 import { ProofNames } from './names.ts';
 
 /**
@@ -253,7 +254,7 @@ export class ProofSteps {
     const { directory, epoch, view } = this.#input;
     const name = layout.clusterLock(view, file);
     const found = await retryProofStep(this.#input, () =>
-      this.bounded('preparing the cluster lock', () =>
+      this.bounded(`preparing the ${LOCK_TEXTS.lockFile}`, () =>
         opened(this.#root).prepareLock(name, this.#record),
       ),
     );
@@ -387,7 +388,7 @@ export class ProofSteps {
   }
 
   #tryExclusive(descriptor: LockDescriptor): Promise<LockOutcome> {
-    return this.bounded('taking the cluster lock', () => descriptor.tryExclusive());
+    return this.bounded(LOCK_TEXTS.taking, () => descriptor.tryExclusive());
   }
 
   #lockOf({ file }: ProofLock): LockDescriptor {

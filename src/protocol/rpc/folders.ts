@@ -21,6 +21,7 @@ import type {
   Posting,
 } from '../../base/ports/mail.ts';
 import { SerialQueue } from '../../base/ports/queues.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** Limit on the files set aside per mailbox. Further ones are removed. */
 export const NOISE_MAX = 64;
@@ -266,7 +267,7 @@ export class NoiseKeeper {
       this.known.add(key);
       const move = (): Promise<void> => this.folders.setAside(each, each.name);
       // A file that cannot be moved is harmless, because it is never read.
-      this.moves.run(move).catch(() => undefined);
+      this.moves.run(move).catch(ignoreFailure);
     }
   }
 

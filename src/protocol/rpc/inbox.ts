@@ -10,6 +10,7 @@
 import { messageOf } from '../../base/records/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
 import type { Announcement, MailPort, MailReading } from '../../base/ports/mail.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 /** Limit on the calls of one sender that are handled per round. */
 const ROUND_MAX = 64;
@@ -274,6 +275,7 @@ export class Inbox {
     this.noise += 1;
     gone(from, name);
     const moving = mail.setAside(entry.call).catch((error: unknown) => {
+      ignoreFailure(error);
       log.warn({ from, name, error: messageOf(error) }, 'mail could not be set aside');
     });
     this.moving.add(moving);

@@ -34,6 +34,7 @@ import type {
   ReplierMail,
 } from '../../base/ports/mail.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
+import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 import type { Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
 import { MailFolders, NoiseKeeper, stemOf, fileOf, type FoldersContext } from './folders.ts';
@@ -392,6 +393,7 @@ export class RegisterMail implements ReplierMail {
     // After a failure the mail stays posted, and is announced once its envelope fits into the
     // frame.
     const running = write().catch((error: unknown) => {
+      ignoreFailure(error);
       this.context.log.warn(
         { peer, kind, name, error: messageOf(error) },
         'a mail file could not be written',
@@ -406,11 +408,8 @@ export class RegisterMail implements ReplierMail {
     const called = new Set(this.posted.all.map(({ peer }) => peer));
     for (const [endpoint, { rank, poll }] of this.senders) {
       if (callers?.includes(rank) === false && !called.has(endpoint)) continue;
-      try {
-        poll();
-      } catch {
-        // The main loop handles unreadable registers.
-      }
+      // The main loop handles unreadable registers.
+      unlessFailing(poll);
     }
     this.collectBells();
   }
@@ -481,6 +480,7 @@ export class RegisterMail implements ReplierMail {
       }
       this.outside = mail;
     } catch (error) {
+      ignoreFailure(error);
       this.context.log.warn({ error: messageOf(error) }, 'the mailboxes cannot be listed');
     }
   }

@@ -17,6 +17,7 @@ import type {
   Posting,
 } from '../../base/ports/mail.ts';
 import type { Random } from '../../base/ports/random.ts';
+import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 import { bellPath, ring } from '../members/bell.ts';
 import { nextPollMs } from '../members/rules/pace.ts';
 import { MailFolders, stemOf } from './folders.ts';
@@ -86,7 +87,7 @@ class OutsideMail implements MailPort {
       const run = this.call.run();
       this.rungRuns.add(run);
       // Without the bell, root finds the call with its next periodic listing.
-      await ring(directory, run, this.id).catch(() => undefined);
+      await ring(directory, run, this.id).catch(ignoreFailure);
       await clock.sleep(RING_MS, signal);
     }
   }
@@ -113,19 +114,11 @@ class OutsideMail implements MailPort {
 
   /** A failed listing is like a late answer: the next poll lists again. */
   private listed(): readonly Announcement[] {
-    try {
-      return this.folders.list((replier) => replier === ROOT).mail;
-    } catch {
-      return [];
-    }
+    return unlessFailing(() => this.folders.list((replier) => replier === ROOT).mail) ?? [];
   }
 
   read(announcement: Announcement, maxBytes: number): MailReading {
-    try {
-      return this.folders.read(announcement, maxBytes);
-    } catch {
-      return { kind: 'absent' };
-    }
+    return unlessFailing(() => this.folders.read(announcement, maxBytes)) ?? { kind: 'absent' };
   }
 
   setAside(): Promise<void> {
@@ -173,6 +166,6 @@ export const callRoot = async (ports: OutsidePorts, call: OutsideCall): Promise<
   const outcome = await requester.call(steps, { signal, guarded: isRepeatable });
   await requester.close();
   // Leftover files must not hide the outcome. `gc` removes them.
-  await mail.close().catch(() => undefined);
+  await mail.close().catch(ignoreFailure);
   return resultOf(outcome);
 };

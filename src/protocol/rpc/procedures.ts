@@ -6,6 +6,8 @@
  * Arguments and results are checked against the compiled schemas.
  */
 import { FlockstepError } from '../../base/records/errors.ts';
+import { callForeign } from '../../base/records/expected-failures.ts';
+import { jsonTextOf } from '../../base/strings/json.ts';
 import { CONTROL_STEPS } from './rules/replier/control-steps.ts';
 import type { CompileSchema } from './schema.ts';
 import type { Procedure } from './rules/procedure.ts';
@@ -38,12 +40,8 @@ const refused = (name: unknown, why: string): FlockstepError =>
   new FlockstepError('E_USAGE', `procedure ${String(name)}: ${why}`);
 
 const isJson = (value: unknown): boolean => {
-  try {
-    const text = JSON.stringify(value);
-    return text !== undefined && JSON.stringify(JSON.parse(text)) === text;
-  } catch {
-    return false;
-  }
+  const text = callForeign(() => JSON.stringify(value)).value;
+  return text !== undefined && jsonTextOf(JSON.parse(text) as object) === text;
 };
 
 /** Why `name` is not a valid procedure name, or ''. */

@@ -6,7 +6,7 @@
  * A failed post is retried while the answer is still needed. Other content under an answer's name
  * is never overwritten: the conflict is logged and counted.
  */
-import { isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import { isFlockstepError, messageOf, isProgrammingError } from '../../base/records/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
 import type { MailPort } from '../../base/ports/mail.ts';
 import { SerialQueue } from '../../base/ports/queues.ts';
@@ -199,7 +199,8 @@ export class Publisher {
       }
     } catch (error) {
       log.warn({ to, kind, name, error: messageOf(error) }, 'an answer could not be published');
-      if (isFlockstepError(error) && error.code === 'E_EVICTED') failed(error);
+      const isEvicted = isFlockstepError(error) && error.code === 'E_EVICTED';
+      if (isEvicted || isProgrammingError(error)) failed(error);
       else this.scheduleRetry(item);
     }
     onPoint('publish.end');
@@ -217,6 +218,7 @@ export class Publisher {
     try {
       await mail.withdraw(to, kind, name);
     } catch (error) {
+      if (isProgrammingError(error)) this.context.failed(error);
       // A leftover answer is harmless: it was true, and its requester either has it or ignores it.
       log.warn({ to, kind, name, error: messageOf(error) }, 'an answer could not be withdrawn');
     }

@@ -14,6 +14,7 @@
  * nothing more is answered.
  */
 import { FlockstepError, isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { NO_VERIFIER, signed } from './rules/authentication.ts';
 import { sealReply } from './rules/envelope.ts';
 import type { Procedure } from './rules/procedure.ts';
@@ -215,6 +216,7 @@ export class Replier {
     try {
       for (const { to, kind, name } of mail.answers()) await mail.withdraw(to, kind, name);
     } catch (error) {
+      ignoreFailure(error);
       log.warn({ error: messageOf(error) }, 'answers of an earlier life could not be removed');
     }
   }

@@ -32,6 +32,7 @@ import {
 } from './rules/requester/state.ts';
 import type { SessionLimits } from './rules/replier/table.ts';
 import { SerialQueue } from '../../base/ports/queues.ts';
+import { ignoreFailure, handledElsewhere } from '../../base/records/expected-failures.ts';
 
 export interface RequesterOutbox {
   readonly journal: JournalPort;
@@ -181,7 +182,7 @@ export class Requester {
    * stay posted, and the next life resumes them.
    */
   async close(): Promise<void> {
-    if (this.ready !== null) await this.ready.catch(() => {});
+    if (this.ready !== null) await this.ready.catch(handledElsewhere);
     if (!this.state.closed) this.dispatch({ kind: 'close' });
     this.ending.abort();
     this.nudge();
@@ -298,6 +299,7 @@ export class Requester {
   private async reopen(outbox: RequesterOutbox, first: unknown): Promise<boolean> {
     let error = first;
     while (!this.state.closed) {
+      ignoreFailure(error);
       this.lastError = `outbox: ${messageOf(error)}`;
       if (isFlockstepError(error) && error.code === 'E_EVICTED') {
         this.pending = [];
@@ -337,6 +339,7 @@ export class Requester {
 
   private chain(name: string, operation: () => Promise<void>): void {
     this.names.run(operation, name).catch((error: unknown) => {
+      ignoreFailure(error);
       // A failed post is repeated by the next retry, like lost mail.
       this.lastError = `mail: ${errnoOf(error) ?? ''} ${messageOf(error)}`;
     });
@@ -413,6 +416,7 @@ export class Requester {
       promise: mail
         .wait(until)
         .catch((error: unknown) => {
+          ignoreFailure(error);
           this.lastError = `mail: ${messageOf(error)}`;
           return clock.sleep(this.config.timing.retryMs, this.ending.signal);
         })

@@ -10,6 +10,7 @@ import { messageOf } from '../../base/records/errors.ts';
 import { assertNever } from '../../base/records/assert.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { Log } from '../../base/ports/log.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import type { Procedure, ProcedureOutcome } from './rules/procedure.ts';
 import {
   abandon,
@@ -73,7 +74,7 @@ const withDeadline = async <T>(
   try {
     return await Promise.race([running, late]);
   } finally {
-    late.catch(() => undefined);
+    late.catch(ignoreFailure);
     timer.abort();
   }
 };

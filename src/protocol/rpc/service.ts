@@ -19,6 +19,7 @@ import type { Log } from '../../base/ports/log.ts';
 import type { Random } from '../../base/ports/random.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
 import type { CallPorts } from '../../base/ports/master.ts';
+import { ignoreFailure, callForeign } from '../../base/records/expected-failures.ts';
 import type { Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
 import { Journal } from './journal.ts';
@@ -236,6 +237,8 @@ export class CallService implements Calls {
       // The replier caches every reply that fits its slot. With `cacheThis` it would refuse the others.
       return resultOf(await this.requester(to).call(steps, { cacheThis: false, ...options }));
     } catch (error) {
+      // Arguments that are no JSON, such as a bigint, also cause a TypeError.
+      if ('value' in callForeign(() => JSON.stringify(args))) ignoreFailure(error);
       return { kind: 'refused', status: 'OUTBOX', text: messageOf(error) };
     }
   }
@@ -330,6 +333,7 @@ export class CallService implements Calls {
       const peers = ports.directory.listFresh(layout.callOutboxes(epoch, this.endpoint)) ?? [];
       for (const peer of peers.filter(isEndpoint)) this.requester(peer);
     } catch (error) {
+      ignoreFailure(error);
       ports.log.error({ error: messageOf(error) }, 'calls of an earlier life could not be resumed');
     }
   }

@@ -82,8 +82,10 @@ export class RewrittenInputs {
     const before = this.latest.get(name);
     if (before !== undefined && inputs.keyOf(before) === key) return true;
     const series = this.series.get(name) ?? {
-      ...{ changes: 0, open: new Set<string>() },
-      ...{ ranAtMs: -Infinity, ranAtWallMs: -Infinity },
+      changes: 0,
+      open: new Set<string>(),
+      ranAtMs: -Infinity,
+      ranAtWallMs: -Infinity,
     };
     this.update(series);
     // Among many files a change is found late, and then only its own time tells.

@@ -46,6 +46,7 @@ import {
 import { merged } from '../../base/records/merged.ts';
 import { contentOf } from '../ledger/rules/requests.ts';
 import type { PreparedPaths, StartingAttempt } from '../../base/ports/inputs.ts';
+import { handledElsewhere } from '../../base/records/expected-failures.ts';
 
 /**
  * The batching delay while all workers are busy, so that commands that end together share a
@@ -656,7 +657,7 @@ export class Work {
     const mayWait = this.hasSteadyQueue && result.exitStatus === 0;
     const looked = hasRun ? dependenciesAtEnd?.(mayWait, result.exitStatus !== 0) : undefined;
     // `finish` reports the error, possibly after a wait in the backlog.
-    looked?.catch(() => undefined);
+    looked?.catch(handledElsewhere);
     const finish = async (): Promise<void> => {
       const ended = judged === undefined ? result : await judged;
       this.context.attempts?.commandEnded(assignment, ended);

@@ -14,6 +14,7 @@ import {
   type View,
 } from '../../base/records/record-kinds.ts';
 import { readRecord } from '../../base/ports/record-reader.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { bellPath, ring } from '../members/bell.ts';
 import { nextPollMs } from '../members/rules/pace.ts';
 import { isRetirement, latestViewNumber, rankIn } from '../members/rules/view.ts';
@@ -100,6 +101,7 @@ class Confirmer {
         trouble: `the masters did not answer ${String(this.options.signal.reason)}`,
       };
     } catch (error) {
+      ignoreFailure(error);
       found = { trouble: messageOf(error) };
     }
     const isLive = this.hasAnswer || this.watch.hasSeenLife;
@@ -151,14 +153,13 @@ class Confirmer {
       if (clock.now() - rungAtMs >= RING_MS) {
         rungAtMs = clock.now();
         // Without the bell, root finds the request with its next periodic listing.
-        await ring(directory, run, bell).catch(() => undefined);
+        await ring(directory, run, bell).catch(ignoreFailure);
       }
       await this.pause();
       view = withoutDropped(view, await this.latestView());
     }
     // A leftover bell must not hide the outcome. Root or `gc` removes it.
-    if (rungAtMs >= this.sinceMs)
-      await directory.remove(bellPath(run, bell)).catch(() => undefined);
+    if (rungAtMs >= this.sinceMs) await directory.remove(bellPath(run, bell)).catch(ignoreFailure);
     return this.unconfirmed === 0 ? { hasEnded: this.watch.isOver(view) } : null;
   }
 
@@ -209,7 +210,7 @@ class Confirmer {
       over.abort();
     };
     // If the masters cannot be watched, the caller's signal still ends the call.
-    const watching = watchMembers().catch(() => undefined);
+    const watching = watchMembers().catch(ignoreFailure);
     const answer = await callRoot(this.ports, {
       epoch: view.epoch,
       run: () => view.run,

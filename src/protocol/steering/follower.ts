@@ -2,7 +2,7 @@
  * One master's reading of the log of requests, from its start to its end, across views and
  * incarnations. A stop that binds the master aborts its signals, as a signal to `run` does.
  */
-import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { isFlockstepError } from '../../base/records/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { REQUEST_RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { STORED_REQUEST } from '../../base/records/record-kinds.ts';
@@ -10,7 +10,7 @@ import type { Log } from '../../base/ports/log.ts';
 import { SerialQueue } from '../../base/ports/queues.ts';
 import { readRecordOnce } from '../../base/ports/record-reader.ts';
 import { withRetry } from '../../base/ports/retry-policy.ts';
-import { STOPPED_EARLY } from '../members/events.ts';
+import { stoppedEarly } from '../members/events.ts';
 import { EMPTY_LOG, listedPosition, readAt, type LogEnd, type LogPorts } from './log.ts';
 import { stopFor, type Stop } from './rules/state.ts';
 
@@ -93,7 +93,7 @@ export class RequestFollower {
   /** Keeps a master that is bound by a stop from founding a view, which would begin another run. */
   async checkNotStopped(ports: LogPorts & { readonly log: Log }): Promise<void> {
     await this.refresh(ports);
-    if (this.stop !== null) throw new FlockstepError('E_INTERRUPTED', STOPPED_EARLY);
+    if (this.stop !== null) throw stoppedEarly();
   }
 
   /** Reads up to a position that is known to exist. */

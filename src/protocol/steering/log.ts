@@ -22,6 +22,7 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Random } from '../../base/ports/random.ts';
 import { damagedRecord, readRecord } from '../../base/ports/record-reader.ts';
 import { withRetry } from '../../base/ports/retry-policy.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import { latestView } from '../members/stored-view.ts';
 import {
   nextState,
@@ -147,7 +148,8 @@ const mayBeOwn = (directory: SharedDirectory, path: string, bytes: Uint8Array): 
   try {
     const found = directory.readFresh(path, BOUND.maxBytes);
     return found !== null && Buffer.compare(found, bytes) === 0;
-  } catch {
+  } catch (error) {
+    ignoreFailure(error);
     return true;
   }
 };

@@ -6,6 +6,7 @@
  */
 import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
 import { layout } from '../../base/records/layout.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import { lastListedSelection, lastSelection } from '../ledger/selection/selections.ts';
 import { storeAddition } from './additions.ts';
@@ -124,7 +125,7 @@ export const storeAdd = async (
   } catch (error) {
     // A list that no request names has no effect, so it may stay if it cannot be removed.
     if (isFlockstepError(error) && error.code !== 'E_OUTCOME_UNKNOWN')
-      await ports.directory.remove(layout.addition(epoch, addition)).catch(() => undefined);
+      await ports.directory.remove(layout.addition(epoch, addition)).catch(ignoreFailure);
     throw error;
   }
 };

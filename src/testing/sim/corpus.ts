@@ -19,6 +19,7 @@ import { contentDigest } from '../../base/records/content.ts';
 import { rankOfOrigin } from '../../base/records/items/input-share.ts';
 import { layout } from '../../base/records/layout.ts';
 import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../../base/records/limits.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import type { ProcessContext } from './context.ts';
 import { SimulatedDirectory } from './directory.ts';
 import { joinPath } from './files.ts';
@@ -174,6 +175,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
       const input: FoundInput = { name, id: contentDigest(bytes), bytes: bytes.length };
       return { kind: 'input', input };
     } catch (error) {
+      ignoreFailure(error);
       return refused(name, 'unreadable', messageOf(error));
     }
   }

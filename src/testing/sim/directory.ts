@@ -22,6 +22,7 @@ import {
   FRAME_FILES_KEPT,
 } from '../../base/records/limits.ts';
 import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import type { ProcessContext } from './context.ts';
 import { joinPath, memoize, splitPath, type FileNode, type Node } from './files.ts';
 import { decodeLineOnce } from './line-memory.ts';
@@ -123,7 +124,7 @@ export class SimulatedDirectory implements SharedDirectory {
         });
       }
     };
-    await Promise.allSettled(Array.from({ length: READS_AT_ONCE }, lane));
+    await Promise.all(Array.from({ length: READS_AT_ONCE }, () => lane().catch(ignoreFailure)));
     return found;
   }
 
@@ -449,6 +450,7 @@ export class SimulatedDirectory implements SharedDirectory {
       });
       return null;
     } catch (error) {
+      ignoreFailure(error);
       return error as Error;
     }
   }

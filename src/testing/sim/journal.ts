@@ -5,6 +5,7 @@
  */
 import { isFlockstepError } from '../../base/records/errors.ts';
 import type { JournalFiles, SegmentHandle, SegmentName } from '../../base/ports/journal.ts';
+import { ignoreFailure } from '../../base/records/expected-failures.ts';
 import type { ProcessContext } from './context.ts';
 import type { SimulatedDirectory } from './directory.ts';
 import { joinPath, splitPath, type FileNode } from './files.ts';
@@ -144,11 +145,8 @@ export class SimulatedJournalFiles implements JournalFiles {
   }
 
   async removeLife(life: number): Promise<void> {
-    try {
-      await this.directory.remove(`${this.path}/lives/${life}.json`);
-    } catch {
-      // The port ignores this failure, because a leftover life record is harmless.
-    }
+    // The port ignores a failure, because a leftover life record is harmless.
+    await this.directory.remove(`${this.path}/lives/${life}.json`).catch(ignoreFailure);
   }
 
   read({ life, index }: SegmentName): Uint8Array | null {

@@ -22,6 +22,7 @@ import { SimulatedCrash, type ProcessContext } from './context.ts';
 import type { Faults, LockMode } from './faults.ts';
 import { joinPath, splitPath, type DirectoryNode, type FileNode } from './files.ts';
 import { LOCK_KINDS, type LockKind } from '../../base/records/lock-kinds.ts';
+import { lockCallFailed } from '../../base/records/lock-texts.ts';
 
 const READ_BYTES_MAX = 4096;
 
@@ -324,5 +325,5 @@ class SimulatedLockDescriptor implements LockDescriptor {
 const failed = (errno: string, kind: LockKind): LockOutcome => ({
   kind: 'failed',
   errno,
-  text: `${kind} failed with ${errno}: simulated lock failure`,
+  text: `${lockCallFailed(kind, errno)}: simulated lock failure`,
 });

@@ -1,6 +1,7 @@
 /** How a Python executor stores a call: the item's key and values, and the files that they name. */
 import { hash } from 'node:crypto';
 import type { Parameters } from './item.ts';
+import { parseJson } from '../../strings/json.ts';
 
 /** The executor's folder in the output directory. */
 export const PYTHON_FOLDER = 'python';
@@ -82,10 +83,5 @@ export interface OutcomeFields {
 export const OUTCOME_BYTES_MAX = 256 * 1024;
 
 /** Null if the line was cut. */
-export const outcomeFieldsIn = (line: string): OutcomeFields | null => {
-  try {
-    return JSON.parse(line) as OutcomeFields | null;
-  } catch {
-    return null;
-  }
-};
+export const outcomeFieldsIn = (line: string): OutcomeFields | null =>
+  (parseJson(line) ?? null) as OutcomeFields | null;

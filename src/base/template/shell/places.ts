@@ -425,8 +425,12 @@ const limitByVariables = ({ flow, numeric, arrays, declared, unnamed }: Whole): 
 /** The place of each SLOT in `script`, in their order. */
 export const placesIn = (script: string, shell: string): Place[] => {
   const whole: Whole = {
-    ...{ flow: new Flow(), numeric: new Set(), arrays: new Set() },
-    ...{ declared: [], unnamed: [], hasAlias: false },
+    flow: new Flow(),
+    numeric: new Set(),
+    arrays: new Set(),
+    declared: [],
+    unnamed: [],
+    hasAlias: false,
   };
   const places = new Uses(shell, whole, 0).placesIn(script);
   limitByVariables(whole);

@@ -56,8 +56,14 @@ export interface Command {
 }
 
 export const newWord = (text = ''): Word => ({
-  ...{ text, value: text, isPattern: false },
-  ...{ sites: [], enclosedSites: [], variables: [], commands: [], elements: [] },
+  text,
+  value: text,
+  isPattern: false,
+  sites: [],
+  enclosedSites: [],
+  variables: [],
+  commands: [],
+  elements: [],
 });
 
 export const newCommand = (kind: Command['kind'], words: Word[] = []): Command => ({

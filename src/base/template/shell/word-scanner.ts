@@ -95,7 +95,9 @@ export abstract class WordScanner {
   protected step(quoting: Place['quoting'], limits: readonly Limit[] = []): void {
     if (this.next === SLOT) {
       const site = {
-        ...{ quoting, limits: [...this.enclosing, ...limits], isRecognised: false },
+        quoting,
+        limits: [...this.enclosing, ...limits],
+        isRecognised: false,
         followsVariable: this.at === this.afterVariable,
       };
       this.sites.set(this.at, site);

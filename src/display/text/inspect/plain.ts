@@ -84,7 +84,7 @@ export const describeListing = (bytes: Uint8Array): Description | string => {
   return { headline: `the rows of \`results\` after ${plural(transactions, 'transaction')}` };
 };
 
-/** Also describes a delta and a checkpoint, which have the same header. */
+/** Also describes a delta and an image, which have the same header. */
 export const describeSnapshot = (bytes: Uint8Array): Description | string => {
   const end = bytes.indexOf(0x0a) + 1;
   const opened = openRecord(bytes.subarray(0, end), SNAPSHOT);

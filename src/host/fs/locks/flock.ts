@@ -15,6 +15,7 @@ import {
   messageOf,
 } from '../../../base/records/errors.ts';
 import type { LockOutcome } from '../../../base/ports/locks.ts';
+import { lockCallFailed } from '../../../base/records/lock-texts.ts';
 import { requireDependency } from '../../process/package-files.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 
@@ -88,7 +89,7 @@ const lockFailure = (error: unknown, call = 'flock'): LockOutcome => {
   ignoreFailure(error);
   const errno = sameErrno(errnoOf(error) ?? 'unknown');
   const meaning = FLOCK_ERRNOS[errno]?.replace('no flock', `no ${call}`) ?? messageOf(error);
-  return { kind: 'failed', errno, text: boundedText(`${call} failed with ${errno}: ${meaning}`) };
+  return { kind: 'failed', errno, text: boundedText(`${lockCallFailed(call, errno)}: ${meaning}`) };
 };
 
 /**

@@ -16,6 +16,7 @@ import {
   messageOf,
 } from '../../../base/records/errors.ts';
 import { helperEnvironment } from '../../../base/records/helper-environment.ts';
+import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 import { Child } from '../../process/child.ts';
 import {
   errorOf,
@@ -39,7 +40,7 @@ const LATE_MS = 5_000;
 
 /** Our own errno names, for a call that timed out and for a lock process that has ended. */
 const HUNG = 'ELOCKHANG';
-const GONE = 'ELOCKGONE';
+const GONE = LOCK_TEXTS.processGone;
 type OwnErrno = typeof HUNG | typeof GONE;
 
 const failure = (errno: OwnErrno, text: string): FlockstepError =>
@@ -263,7 +264,7 @@ export class LockHelper {
       this.giveUp(`was not ready within ${boundMs} ms`);
       return;
     }
-    const text = `${call.what} did not return within ${boundMs} ms: the lock service of the mount hangs`;
+    const text = `${call.what} ${LOCK_TEXTS.notReturned} within ${boundMs} ms: the lock service of the mount hangs`;
     this.#finish(`was ended because ${text}`, failure(HUNG, text));
   }
 }

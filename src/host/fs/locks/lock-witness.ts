@@ -12,6 +12,7 @@ import type { LockDescriptor } from '../../../base/ports/locks.ts';
 import { LockProcess } from './lock-process.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { lockHangs } from '../../../base/records/lock-texts.ts';
 
 export type WitnessAnswer = 'acquired' | 'contended' | { readonly failed: string };
 
@@ -21,7 +22,7 @@ export interface LockWitness {
 }
 
 const hangText = (timeoutMs: number, kind: LockKind): string =>
-  `no answer within ${timeoutMs} ms: ${kind} hangs on this mount`;
+  `no answer within ${timeoutMs} ms: ${lockHangs(kind)} on this mount`;
 
 const tryOnce = async (lock: LockDescriptor): Promise<WitnessAnswer> => {
   const outcome = await lock.tryExclusive();

@@ -51,6 +51,7 @@ import { closeQuietly, readRegularFile } from '../read.ts';
 import { operationsFor, type LocalOperation } from '../../../base/ports/identity.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 
 export interface ProbeOptions {
   /** The host path of the epoch's state root. Created if missing. */
@@ -160,7 +161,7 @@ const describe = (answer: WitnessAnswer): string =>
 
 const expectContended = async ({ witness, timeoutMs }: ProbeContext): Promise<void> => {
   const answer = await witness.ask(timeoutMs);
-  if (answer === 'acquired') throw new Error('another process acquired a lock that is held');
+  if (answer === 'acquired') throw new Error(`another process ${LOCK_TEXTS.grantedLocally}`);
   if (answer !== 'contended') throw new Error(answer.failed);
 };
 

@@ -2,6 +2,7 @@
 import { rankOfEndpoint } from '../../../protocol/rpc/index.ts';
 import { isFlockstepError, messageOf } from '../../../base/records/errors.ts';
 import { isMemberReply } from '../../../base/records/generated/member-reply.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { answerOf } from '../events.ts';
 import { VIEW_STATUS, type AgentMessageOf, type AgentRequestOf } from '../messages.ts';
 import { CALL } from './callee.ts';
@@ -41,6 +42,7 @@ export const callProcedure = async (
     const { json, ...fields } = await store.deliverOnce(value);
     return { ...answer, result: json as Answer['result'], ...fields };
   } catch (error) {
+    ignoreFailure(error);
     const text = `the procedure has run, but its result is lost: ${messageOf(error)}`;
     return answerOf(id, { kind: 'unknown', text, known: null });
   }

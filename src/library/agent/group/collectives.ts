@@ -17,7 +17,7 @@ import type { GroupReply } from '../../../base/records/generated/group-reply.ts'
 import type { GroupRequest, Position } from '../../../base/records/generated/group-request.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
 import type { LineValue } from '../values/transfer.ts';
-import { Condition, groupFailure, type Wait } from '../wait.ts';
+import { Condition, groupFailure, ignoreRefusal, type Wait } from '../wait.ts';
 import { callMember, type GroupContext } from './context.ts';
 import { nameIn, type Roster } from './rosters.ts';
 import { GROUP, replyOf } from './round-keeper.ts';
@@ -124,7 +124,7 @@ export class Collectives {
       } catch (error) {
         answer.reject(error);
         // The others learn of the fault at the latest when this member recovers or leaves.
-        await this.giveUp(error).catch(() => undefined);
+        await this.giveUp(error).catch(ignoreRefusal);
       }
     });
     return answer.promise;

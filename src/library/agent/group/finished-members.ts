@@ -4,15 +4,12 @@
  */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { withRetry } from '../../../base/ports/retry-policy.ts';
-import { isFlockstepError } from '../../../base/records/errors.ts';
 import { layout } from '../../../base/records/layout.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 const ENDING = '.finished';
 
 /** After a file error the member counts as lost, which fails a receive instead of letting it wait. */
-const ignoreFileError = (error: unknown): void => {
-  if (!isFlockstepError(error)) throw error;
-};
 
 export class FinishedMembers {
   private readonly directory: SharedDirectory;
@@ -25,7 +22,7 @@ export class FinishedMembers {
   async add(id: string): Promise<void> {
     const path = `${layout.payloads}/${id}${ENDING}`;
     const options = { durable: false, alone: true };
-    await this.directory.createOnce(path, Buffer.of(), options).catch(ignoreFileError);
+    await this.directory.createOnce(path, Buffer.of(), options).catch(ignoreFailure);
   }
 
   async includeAll(ids: readonly string[]): Promise<boolean> {
@@ -45,7 +42,7 @@ export class FinishedMembers {
       for (const name of names ?? [])
         if (name.endsWith(ENDING)) this.known.add(name.slice(0, -ENDING.length));
     } catch (error) {
-      ignoreFileError(error);
+      ignoreFailure(error);
     }
   }
 }

@@ -17,6 +17,7 @@ import {
   whyGroupMessage,
   type GroupMessage,
 } from '../../../base/records/generated/group-message.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
 import { Condition, groupFailure, unlessAborted, type Wait } from '../wait.ts';
 import { callMember, procedureOf, type GroupContext } from './context.ts';
@@ -117,6 +118,7 @@ export class Inbox {
       id = rosters.recipient(what, to, { view });
     } catch (error) {
       store.discard([given]);
+      ignoreFailure(error);
       // The member may have left before, or may be yet to join.
       throw view === undefined ? groupFailure('view', messageOf(error)) : error;
     }

@@ -10,11 +10,12 @@ import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { deferred, SerialQueue, type Deferred } from '../../../base/ports/queues.ts';
 import { withRetry } from '../../../base/ports/retry-policy.ts';
 import { contentDigest } from '../../../base/records/content.ts';
-import { FlockstepError, isFlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import { FlockstepError, refuseUsage } from '../../../base/records/errors.ts';
 import type { Packed } from '../../../base/records/generated/agent-request.ts';
 import type { Value as Carried } from '../../../base/records/generated/group-request.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { nextPollMs } from '../../../protocol/members/rules/pace.ts';
 import { damagedValue, parseHeader } from '../values/pack.ts';
 import type { LineValue } from '../values/transfer.ts';
@@ -153,7 +154,7 @@ export class ValueStore {
         await Promise.all([file, ...markers].map((name) => this.directory.remove(pathOf(name))));
       } catch (error) {
         // A file that stays is harmless, and `gc` removes it.
-        if (!isFlockstepError(error)) throw error;
+        ignoreFailure(error);
       }
     }, file);
   }

@@ -10,7 +10,7 @@ import type { ItemFiles } from '../channel.ts';
 import type { Item } from '../item.ts';
 import type { Lines } from '../lines.ts';
 import type { AgentMessageOf } from '../messages.ts';
-import { unlessAborted } from '../wait.ts';
+import { unlessAborted, ignoreRefusal } from '../wait.ts';
 import { callOf, digestOf, MapHistory } from './identity.ts';
 import { errorOf, failCall, resultOf, stageResult } from './outcomes.ts';
 
@@ -30,7 +30,7 @@ interface OpenMap {
   readonly indexes: Map<string, number>;
   readonly call: (index: number) => unknown;
   readonly signal: AbortSignal | undefined;
-  readonly running: Set<Promise<void>>;
+  readonly running: Set<Promise<unknown>>;
 }
 
 interface MemberEnd {
@@ -110,15 +110,15 @@ export class Maps {
       if (index === undefined) continue;
       // A refused ending leaves the call to another attempt, and the end of the member rejects the map.
       const running = unlessAborted(this.attempt(map, index, item), item.signal)
-        .catch(() => undefined)
-        .then(() => {
+        .catch(ignoreRefusal)
+        .finally(() => {
           map.running.delete(running);
           if (this.open.has(map)) this.lines.send({ type: 'map-claim', map: map.number, count: 1 });
         });
       map.running.add(running);
       return true;
     }
-    item.release().catch(() => undefined);
+    item.release().catch(ignoreRefusal);
     return true;
   }
 

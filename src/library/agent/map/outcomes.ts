@@ -7,6 +7,7 @@ import { contentDigest } from '../../../base/records/content.ts';
 import { boundedText } from '../../../base/records/errors.ts';
 import { THREW } from '../../../base/records/items/map-call.ts';
 import { parseJson } from '../../../base/strings/json.ts';
+import { callForeign } from '../../../base/records/expected-failures.ts';
 import type { ItemFiles } from '../channel.ts';
 import { stacksOf, type Item } from '../item.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../reasons.ts';
@@ -65,13 +66,10 @@ export const failCall = (item: Item, thrown: unknown): Promise<unknown> => {
 };
 
 /** A program may throw anything, and may set an error's fields to anything. */
-const textOf = (thrown: unknown): string => {
-  try {
-    return typeof thrown === 'string' ? thrown : (JSON.stringify(thrown) ?? typeof thrown);
-  } catch {
-    return typeof thrown;
-  }
-};
+const textOf = (thrown: unknown): string =>
+  typeof thrown === 'string'
+    ? thrown
+    : (callForeign(() => JSON.stringify(thrown)).value ?? typeof thrown);
 
 /** A call that has not thrown, such as one that ran out of time, has only its reason. */
 export const errorOf = ({ index, stdout, failure }: MapOutcome): MapError => {

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { messageOf, storeError } from '../../../base/records/errors.ts';
 import type { Packed } from '../../../base/records/generated/agent-request.ts';
 import { whyUnparsable } from '../../../base/strings/wire-text.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import type { ItemFiles } from '../channel.ts';
 import { damagedValue, pack, packParts, partsOf, sizeOf, unpack, Unpacker } from './pack.ts';
 
@@ -89,6 +90,7 @@ export class Transfer {
         unpacker.push(part);
       }
     } catch (error) {
+      ignoreFailure(error);
       throw damagedValue(`${path} cannot be read: ${messageOf(error)}`);
     }
     if (hash.digest('hex') !== sha256)

@@ -14,6 +14,7 @@ import {
   type CoverageTotals,
 } from '../../../base/records/exploration/entry.ts';
 import { MAP_BYTES } from '../../../base/records/exploration/features.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 type Before = NonNullable<CoverageEntry['before']>;
 
@@ -114,7 +115,8 @@ export class CoverageMap {
     const restored = new CoverageMap();
     try {
       restored.#restore(before);
-    } catch {
+    } catch (error) {
+      ignoreFailure(error);
       return false;
     }
     return isDeepStrictEqual(restored.capture(), this.capture());

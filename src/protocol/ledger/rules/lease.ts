@@ -83,7 +83,7 @@ export const withdrawItem = (item: ItemState, token: number, actor: Actor): Step
 
 /**
  * The reason of a miss when the holder found other content under the item's name and added that as
- * a new item.
+ * a new item. The ledger stores this text and its rules compare it, so it must not change.
  */
 export const REPLACED = 'its input has another content';
 

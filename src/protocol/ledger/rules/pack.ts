@@ -21,6 +21,7 @@ import type { ItemState } from '../../../base/records/items/item.ts';
 import { placeOf } from '../../../base/records/items/values.ts';
 import { merged } from '../../../base/records/merged.ts';
 import { parseJson } from '../../../base/strings/json.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { KEY_BYTES, viewOf } from './hash-index.ts';
 import { priorityOf } from './order.ts';
 
@@ -246,6 +247,7 @@ export class Pack {
     try {
       return inflateRawSync(this.deflated(), { maxOutputLength: TEXT_BYTES_MAX });
     } catch (error) {
+      ignoreFailure(error);
       throw malformed(messageOf(error));
     }
   }

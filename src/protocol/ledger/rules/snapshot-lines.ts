@@ -1,5 +1,5 @@
 /**
- * The lines that follow the header of a snapshot, a delta or a checkpoint:
+ * The lines that follow the header of a snapshot, a delta or an image:
  *
  *   item lines    one flockstep-snapshot-item-v7 for an item that is not done
  *   pack lines    the tag `p` and a pack of such items (pack.ts)

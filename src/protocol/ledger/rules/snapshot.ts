@@ -1,6 +1,6 @@
 /**
  * A snapshot is the state of a shard after its transactions 1 .. n, in one file. A delta has the
- * same format, but only the items that have changed `since` an earlier transaction. A checkpoint is
+ * same format, but only the items that have changed `since` an earlier transaction. An image is
  * a snapshot in the binary form (base/records/items/snapshot-forms.ts), after any transaction.
  *
  * The first line is a sealed flockstep-snapshot-v7 header with the length and SHA-256 of the other
@@ -188,7 +188,7 @@ export type Restored =
 
 const refuse = (reason: string): Restored => ({ ok: false, reason });
 
-/** Restores a shard from a snapshot or a checkpoint, in steps. */
+/** Restores a shard from a snapshot or an image, in steps. */
 export function* decodeSnapshot(
   bytes: Uint8Array,
   place: Place,

@@ -1,18 +1,18 @@
 /**
  * Decides when a shard starts a new segment, then writes its snapshot and retires what two
- * snapshots cover. It also decides when a large shard gets a new checkpoint.
+ * snapshots cover. It also decides when a large shard gets a new image.
  *
  * A snapshot is due when the log has grown by the snapshot's estimated size, so all snapshots
  * together cost no more bytes than the log. It is also due after a fixed number of transactions,
  * which bounds the log however large the snapshot is.
  */
-import { messageOf } from '../../../base/records/errors.ts';
+import { messageOf, isProgrammingError } from '../../../base/records/errors.ts';
 import { SNAPSHOT_EVERY_FACTOR_MAX } from '../../../base/records/limits.ts';
 import type { Transaction } from '../../../base/records/record-kinds.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import { captureShard } from '../rules/snapshot.ts';
 import type { LedgerContext } from '../types.ts';
-import { writeCheckpoint } from './checkpoints.ts';
+import { writeImage } from './images.ts';
 import type { Snapshots } from './snapshots.ts';
 import { removeDeltas } from './deltas.ts';
 
@@ -22,10 +22,10 @@ const PACKED_BYTES = 100;
 const DONE_BYTES = 56;
 /** Fewer items are read quickly as lines, which every release of the format understands. */
 const PACKED_ITEMS_MIN = 16_384;
-/** An import that has written less than this part of a checkpoint's size is replayed instead. */
+/** An import that has written less than this part of an image's size is replayed instead. */
 const IMPORT_FRACTION_MIN = 0.1;
-/** A reader passes over all rows for each `keep`. So many take about as long as loading a checkpoint. */
-const KEEPS_PER_CHECKPOINT = 64;
+/** A reader passes over all rows for each `keep`. So many take about as long as loading an image. */
+const KEEPS_PER_IMAGE = 64;
 /** A roll that loses the race for its number this often is postponed. */
 const MISSES_MAX = 3;
 const RETRY_MS = 5_000;
@@ -36,10 +36,10 @@ export class Compaction {
   /** The bytes of the transactions since the last roll. */
   #bytes = 0;
   /**
-   * The last checkpoint of this master or where it began, and what has happened since. `bytes` and
+   * The last image of this master or where it began, and what has happened since. `bytes` and
    * `keeps` include what it has replayed at the start, which was `inherited` bytes.
    */
-  #checkpoint = { number: 0, bytes: 0, inherited: 0, keeps: 0, hasImported: false };
+  #image = { number: 0, bytes: 0, inherited: 0, keeps: 0, hasImported: false };
   #wantsRoll = false;
   #misses = 0;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
@@ -54,20 +54,20 @@ export class Compaction {
 
   /** Call this once the log is read. */
   begin({ number }: ShardState): void {
-    Object.assign(this.#checkpoint, { number, inherited: this.#checkpoint.bytes });
+    Object.assign(this.#image, { number, inherited: this.#image.bytes });
   }
 
   /** Call this after each applied transaction. */
   note({ operations }: Transaction, state: ShardState, bytes: number): void {
     // The shares of one run count as one.
     for (const operation of operations)
-      if (operation.kind === 'keep') this.#checkpoint.keeps += 1 / (operation.share?.size ?? 1);
-    this.#checkpoint.bytes += bytes;
+      if (operation.kind === 'keep') this.#image.keeps += 1 / (operation.share?.size ?? 1);
+    this.#image.bytes += bytes;
     if (state.rolled === state.number) this.#bytes = 0;
     else this.#bytes += bytes;
   }
 
-  /** Whether a snapshot is requested, it or a checkpoint is being written, or a segment is being retired. */
+  /** Whether a snapshot is requested, it or an image is being written, or a segment is being retired. */
   get isBusy(): boolean {
     return this.#wantsRoll || this.#working !== null;
   }
@@ -95,24 +95,24 @@ export class Compaction {
   }
 
   /**
-   * A checkpoint is due after a snapshot, after many runs, after an import that has changed much, and
-   * when the log has grown by the checkpoint's size. During an import, the last two of these would be
+   * An image is due after a snapshot, after many runs, after an import that has changed much, and
+   * when the log has grown by the image's size. During an import, the last two of these would be
    * outdated at once.
    */
-  writeCheckpointIfDue(state: ShardState, isImporting: boolean): void {
+  writeImageIfDue(state: ShardState, isImporting: boolean): void {
     const { number, rolled, items, shards } = state;
-    const last = this.#checkpoint;
+    const last = this.#image;
     const isLarge = items.size * shards >= (this.#context.packedItemsMin ?? PACKED_ITEMS_MIN);
     last.hasImported ||= isImporting;
     const size = items.size * PACKED_BYTES;
     const hasChanged = last.bytes - last.inherited >= IMPORT_FRACTION_MIN * size;
     const hasGrown = hasChanged && (last.hasImported || last.bytes >= size);
     const isDue =
-      rolled > last.number || last.keeps >= KEEPS_PER_CHECKPOINT || (hasGrown && !isImporting);
+      rolled > last.number || last.keeps >= KEEPS_PER_IMAGE || (hasGrown && !isImporting);
     if (!isLarge || !isDue || number === last.number || this.isBusy) return;
-    this.#checkpoint = { number, bytes: 0, inherited: 0, keeps: 0, hasImported: isImporting };
-    this.#work('a checkpoint could not be written', () =>
-      writeCheckpoint(this.#context, state, this.#snapshots),
+    this.#image = { number, bytes: 0, inherited: 0, keeps: 0, hasImported: isImporting };
+    this.#work('an image could not be written', () =>
+      writeImage(this.#context, state, this.#snapshots),
     );
   }
 
@@ -166,14 +166,15 @@ export class Compaction {
 
   /**
    * Runs one task in the background. A failure is only logged, because the next snapshot makes up
-   * for it.
+   * for it. A programming error ends the ledger.
    */
   #work(what: string, part: () => Promise<void>): void {
     if (this.#working !== null) return;
     const { log } = this.#context.ports;
     this.#working = part()
       .catch((error: unknown) => {
-        if (this.#context.ended() === null) log.warn({ error: messageOf(error) }, what);
+        if (isProgrammingError(error)) this.#context.fail(error);
+        else if (this.#context.ended() === null) log.warn({ error: messageOf(error) }, what);
       })
       .finally(() => {
         this.#working = null;

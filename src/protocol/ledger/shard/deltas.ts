@@ -10,10 +10,11 @@
  * A stretch also ends with a `keep`, and then has no delta, which would hold every kept item.
  */
 import { sealedDigest } from '../../../base/records/envelope.ts';
-import { isFlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { messageOf, isProgrammingError } from '../../../base/records/errors.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { SNAPSHOT_BYTES_MAX, TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
 import type { Transaction } from '../../../base/records/record-kinds.ts';
+import { unlessFailing } from '../../../base/records/expected-failures.ts';
 import type { Changes } from '../rules/item-table.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import {
@@ -41,18 +42,9 @@ interface Stretch {
   readonly number: number;
 }
 
-export const unlessUnreadable = <T>(read: () => T | null): T | null => {
-  try {
-    return read();
-  } catch (error) {
-    if (isFlockstepError(error)) return null;
-    throw error;
-  }
-};
-
 /** In the order of the log. */
 export const listDeltas = ({ ports, epoch }: ReaderContext, shard: number): Stretch[] =>
-  (unlessUnreadable(() => ports.directory.listFresh(layout.deltas(epoch, shard))) ?? [])
+  (unlessFailing(() => ports.directory.listFresh(layout.deltas(epoch, shard))) ?? [])
     .flatMap((name) => {
       const found = NAME.exec(name);
       return found === null ? [] : [{ since: Number(found[1]), number: Number(found[2]) }];
@@ -69,14 +61,14 @@ export const isInLog = (
   { number, last }: Pick<ShardState, 'number' | 'last'>,
 ): boolean => {
   const path = layout.transaction(epoch, place, number);
-  const bytes = unlessUnreadable(() => ports.directory.readFresh(path, TRANSACTION_BYTES_MAX));
+  const bytes = unlessFailing(() => ports.directory.readFresh(path, TRANSACTION_BYTES_MAX));
   return bytes !== null && sealedDigest(bytes) === last;
 };
 
 /** Moves `state` to the end of the stretch, if its delta is valid and follows the state. */
 export const applyDelta = (context: ReaderContext, state: ShardState, stretch: Stretch): void => {
   const path = layout.delta(state.epoch, state.shard, stretch);
-  const bytes = unlessUnreadable(() => context.ports.directory.readFresh(path, SNAPSHOT_BYTES_MAX));
+  const bytes = unlessFailing(() => context.ports.directory.readFresh(path, SNAPSHOT_BYTES_MAX));
   const parsed = bytes === null ? '' : atOnce(parseSnapshot(bytes, state));
   if (typeof parsed === 'string') return;
   const { header } = parsed;
@@ -156,6 +148,7 @@ export class DeltaWriter {
       const options = { durable: false, maxBytes: SNAPSHOT_BYTES_MAX };
       await ports.directory.createOnce(path, bytes, options);
     } catch (error) {
+      if (isProgrammingError(error)) return this.#context.fail(error);
       ports.log.debug({ path, error: messageOf(error) }, 'a delta could not be written');
     }
   }

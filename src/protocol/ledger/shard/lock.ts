@@ -9,6 +9,7 @@ import { layout } from '../../../base/records/layout.ts';
 import { mayBeTransient } from '../../../base/records/file-failure.ts';
 import type { LedgerContext } from '../types.ts';
 import { isTransientStoreError } from '../../../base/ports/retry-policy.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 export const LOCK_TIMEOUT_MS = 1_000;
 const PAUSE_MS_MAX = 16;
@@ -29,6 +30,7 @@ export const releaseShardLock = async (
   try {
     await lock.close();
   } catch (error) {
+    ignoreFailure(error);
     ports.log.warn(
       { shard, error: messageOf(error) },
       'a lock file of the job could not be closed',

@@ -16,7 +16,7 @@ import { DAMAGE_TIMEOUT_MS, TRANSACTION_BYTES_MAX } from '../../../base/records/
 import { TRANSACTION, type Transaction } from '../../../base/records/record-kinds.ts';
 import type { ReaderContext } from '../types.ts';
 import { withRetry } from '../../../base/ports/retry-policy.ts';
-import { loadCheckpoint } from './checkpoints.ts';
+import { loadImage } from './images.ts';
 import { damagedTransaction, MISSING_TRANSACTION } from './errors.ts';
 import { isSequentialTooSlow } from '../../members/parallel-reads.ts';
 import { Snapshots } from './snapshots.ts';
@@ -75,7 +75,7 @@ export class ShardReader {
     if (isDeferred) return;
     if (this.#state.number === 0 && ports.knownStates) this.#skipTo(await this.#copyKnown());
     if (this.#state.number === 0 && this.#context.deltasUntil !== undefined)
-      this.#skipTo(await loadCheckpoint(this.#context, this.state.shard, this.snapshots));
+      this.#skipTo(await loadImage(this.#context, this.state.shard, this.snapshots));
     for (let pauseMs = 1; !(await this.#findBeginning()); pauseMs *= 2) {
       if (ports.clock.now() >= deadline)
         throw new FlockstepError(

@@ -116,7 +116,7 @@ export class ShardLog {
     // items are done.
     const isOpen = isImporting || pending.size + leased.size + committing.size > 0;
     if (isOpen && this.#compaction.requestRollIfDue(this.state)) this.wake();
-    if (isOpen) this.#compaction.writeCheckpointIfDue(this.state, isImporting);
+    if (isOpen) this.#compaction.writeImageIfDue(this.state, isImporting);
     this.#compaction.retire();
   }
 

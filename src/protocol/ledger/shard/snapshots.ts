@@ -26,6 +26,7 @@ import { saveEndings } from '../endings.ts';
 import type { ReaderContext } from '../types.ts';
 import { damagedRecord } from '../../../base/ports/record-reader.ts';
 import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 /** Work on a large snapshot yields to timers at this interval. */
 const SLICE_MS = 10;
@@ -109,6 +110,7 @@ export class Snapshots {
       await ports.directory.createOnce(path, bytes, { maxBytes: SNAPSHOT_BYTES_MAX });
       return true;
     } catch (error) {
+      ignoreFailure(error);
       if (this.#context.ended() === null)
         ports.log.warn(
           { path: ports.directory.hostPath(path), error: messageOf(error) },

@@ -21,6 +21,7 @@ import type { CreateOnceOutcome } from '../../../base/ports/directory.ts';
 import { TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
 import type { LedgerContext } from '../types.ts';
 import { wasRetried, withRetry } from '../../../base/ports/retry-policy.ts';
+import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 const ATTEMPTS_MAX = 3;
 const PAUSE_MS = 20;
@@ -51,6 +52,7 @@ export const createTransaction = async (
         maxBytes: TRANSACTION_BYTES_MAX,
       });
     } catch (error) {
+      ignoreFailure(error);
       if (isDecided()) return null;
       if (wasRetried(directory, error)) throw error;
       const isStore = isFlockstepError(error) && error.code === 'E_STORE';

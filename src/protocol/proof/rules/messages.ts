@@ -6,6 +6,7 @@ import type { PayloadPhase } from '../../../base/records/generated/payload-phase
 import type { PayloadTranscript } from '../../../base/records/generated/payload-transcript.ts';
 import type { Token } from '../../../base/records/ids.ts';
 import { bounded } from '../../../base/strings/error-text.ts';
+import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 
 /** Reports that this master's part of a phase succeeded. */
 export const passedMessage = (
@@ -63,21 +64,20 @@ export const LOCK_FAILURES = {
   pathBetween: 'cluster lock path identity changed between generations',
   record: 'cluster lock record identity mismatch',
   missing: 'cluster lock file was missing or empty between generations',
-  granted: (holder: number): string =>
-    `got the lock while another master held it (master ${holder})`,
+  granted: (holder: number): string => `${LOCK_TEXTS.grantedToPeer} (master ${holder})`,
   /**
    * If a client gets only one lock at a time, its refusals say nothing about the others' locks
    * [P-85].
    */
   second: 'was refused a free lock: the server refuses a client that has another lock',
   foreign: (place: string): string => `cluster lock record identity mismatch (move ${place} away)`,
-  held: (state: string): string => `holder lock state was ${state}`,
-  contending: (state: string): string => `contending lock state was ${state}`,
-  free: (state: string): string => `free lock state was ${state}`,
-  released: (state: string): string => `released lock state was ${state}`,
+  held: (state: string): string => `holder ${LOCK_TEXTS.wrongState} ${state}`,
+  contending: (state: string): string => `contending ${LOCK_TEXTS.wrongState} ${state}`,
+  free: (state: string): string => `free ${LOCK_TEXTS.wrongState} ${state}`,
+  released: (state: string): string => `released ${LOCK_TEXTS.wrongState} ${state}`,
   /** Takes what each read method returned instead of the nonce. */
   stale: (readings: Readonly<Record<string, string>>): string => {
     const seen = Object.entries(readings).map(([way, found]) => `${way}: ${found}`);
-    return `data was not current under the reacquired lock (${seen.join(', ')})`;
+    return `${LOCK_TEXTS.staleData} under the reacquired lock (${seen.join(', ')})`;
   },
 } as const;

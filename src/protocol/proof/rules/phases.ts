@@ -30,6 +30,7 @@ import type { Token } from '../../../base/records/ids.ts';
 import { LOCK_HOLDERS_MAX } from '../../../base/records/limits.ts';
 import { bounded } from '../../../base/strings/error-text.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
+import { phaseFailure } from '../../../base/records/lock-texts.ts';
 import { NAME_WON_TWICE } from './messages.ts';
 
 /**
@@ -268,7 +269,7 @@ export const admitMembership = (
   const failed = records.find(({ localProbeOk }) => !localProbeOk);
   if (failed !== undefined)
     return {
-      ...refuse(`master ${failed.rank} local probe failed: ${reason(failed.localError)}`),
+      ...refuse(phaseFailure(failed.rank, 'local probe', reason(failed.localError))),
       members,
     };
   const topology = topologyOf(members);
@@ -304,8 +305,7 @@ export const admitPhase = (
     messages.push(message);
   }
   const failed = messages.find(({ ok }) => !ok);
-  if (failed !== undefined)
-    return refuse(`master ${failed.rank} ${phase} failed: ${reason(failed.error)}`);
+  if (failed !== undefined) return refuse(phaseFailure(failed.rank, phase, reason(failed.error)));
   return advance(progress, phase, messages);
 };
 
@@ -377,7 +377,7 @@ export const admitTranscripts = (
   }
   const failed = records.find(({ ok }) => !ok);
   if (failed !== undefined)
-    return refuse(`master ${failed.rank} ${TRANSCRIPT_COMMIT} failed: ${reason(failed.error)}`);
+    return refuse(phaseFailure(failed.rank, TRANSCRIPT_COMMIT, reason(failed.error)));
   const generation = own.generation.toString();
   const agreed = records.every(
     (record) => record.generation === generation && record.transcript === own.transcript,

@@ -6,9 +6,15 @@
  */
 import { isFullDisk } from '../../../base/records/file-failure.ts';
 import { optionThatKeepsLocal } from '../../../base/mounts/lock-advice.ts';
-import { likelyCause, type HostFacts } from '../../../base/mounts/mount-diagnoses.ts';
-import { GRANTED_TWICE, type LockKind, type LockOption } from '../../../base/records/lock-kinds.ts';
+import {
+  suspicionOf,
+  suspicionText,
+  type Suspicion,
+  type HostFacts,
+} from '../../../base/mounts/mount-diagnoses.ts';
+import { type LockKind, type LockOption } from '../../../base/records/lock-kinds.ts';
 import { isSlowText } from '../../../base/records/timeout-texts.ts';
+import { LOCK_TEXTS, isGrantedTwice, parsePhaseFailure } from '../../../base/records/lock-texts.ts';
 import { ATTESTATION } from './phases.ts';
 import type { ProofResult } from './result.ts';
 
@@ -35,27 +41,31 @@ export interface ProbationFacts {
   readonly failedClients: number;
 }
 
-const FAILURE = /^master (\d) (.+?) failed: (.*)$/s;
 /** The phases in which root can fail through the candidate's mount. */
 const SHARED_PHASES: ReadonlySet<string> = new Set(['raced', 'excluded', 'reacquired']);
 
 const hostOf = ({ hosts }: ProbationFacts, rank: number): string =>
   hosts.get(rank)?.host || 'without a name';
 
-/** The likely cause by the mounts of `ranks`. It names hosts, because these ranks are not a view's. */
-const causeBy = ({ hosts }: ProbationFacts, ranks: readonly number[], error: string): string =>
-  likelyCause(new Map([...hosts].filter(([rank]) => ranks.includes(rank))), error).replace(
-    /; master \d on /,
-    '; on ',
-  );
+/** The likely cause by the mounts of `ranks` alone. */
+const suspicionBy = (
+  { hosts }: ProbationFacts,
+  ranks: readonly number[],
+  error: string,
+): Suspicion | null =>
+  suspicionOf(new Map([...hosts].filter(([rank]) => ranks.includes(rank))), error);
+
+/** A rank within the probation is not one of a view, so it is shown only for a host without a name. */
+const onHost = (host: string, rank: number): string =>
+  host === '' ? `master ${rank}` : `on ${host}`;
 
 /** With one client among the members, two mounts disagree and no third one decides between them. */
 const causeBetweenTwo = (facts: ProbationFacts, error: string): string => {
   const [ofCandidate, ofRoot] = [CANDIDATE, EXAMINER].map(
-    (rank) => causeBy(facts, [rank], error).split(' (')[0],
+    (rank) => suspicionBy(facts, [rank], error)?.code,
   );
-  const cause = causeBy(facts, [CANDIDATE, EXAMINER], error);
-  return ofCandidate === ofRoot ? cause.replace(/; on [^)]*\)/, '; on either host)') : cause;
+  const suspicion = suspicionBy(facts, [CANDIDATE, EXAMINER], error);
+  return suspicionText(suspicion, ofCandidate === ofRoot ? () => 'on either host' : onHost);
 };
 
 const isLocalByOption = ({ hosts, wish }: ProbationFacts, rank: number): boolean => {
@@ -65,7 +75,7 @@ const isLocalByOption = ({ hosts, wish }: ProbationFacts, rank: number): boolean
 
 /** True if two mounts do not exclude each other, and nothing shows that the candidate's is at fault. */
 export const mayBeRootsFault = (facts: ProbationFacts, error: string): boolean =>
-  facts.clients === 1 && GRANTED_TWICE.test(error) && !isLocalByOption(facts, CANDIDATE);
+  facts.clients === 1 && isGrantedTwice(error) && !isLocalByOption(facts, CANDIDATE);
 
 /**
  * Whom to suspect if the members have one client. Root stays at work in any case: where all mounts
@@ -88,7 +98,7 @@ const refusalText = (facts: ProbationFacts, error: string, detail: string): stri
     facts.clients > 1
       ? [
           `${refused}: its lock fails against the masters at work, whose locks are proved (${detail})`,
-          causeBy(facts, [CANDIDATE], error),
+          suspicionText(suspicionBy(facts, [CANDIDATE], error), onHost),
         ]
       : [
           `${refused}: it shares no working lock with host ${hostOf(facts, EXAMINER)} (${detail})`,
@@ -105,10 +115,10 @@ export const probationVerdict = (
   facts: ProbationFacts,
 ): ProbationVerdict => {
   if (clean) return { kind: 'passed', lock };
-  const [, rank, phase = '', said = error] = FAILURE.exec(error) ?? [];
-  const isOfRoot = rank === String(EXAMINER);
+  const { rank, phase = '', said = error } = parsePhaseFailure(error) ?? {};
+  const isOfRoot = rank === EXAMINER;
   const isRootsOwn = isOfRoot && !SHARED_PHASES.has(phase);
-  const hasLostLocks = phase === ATTESTATION || said.includes('ELOCKGONE');
+  const hasLostLocks = phase === ATTESTATION || said.includes(LOCK_TEXTS.processGone);
   if (isSilent || isSlowText(error) || isFullDisk(error) || hasLostLocks || isRootsOwn)
     return { kind: 'undecided', why: error };
   const detail = `${isOfRoot ? 'a member reported: ' : ''}${said.replace(/ \(master \d[^)]*\)/, '')}`;

@@ -22,6 +22,7 @@ import {
 import { bounded } from '../../../base/strings/error-text.ts';
 import { type RootIdentity, type Capability, operationsFor } from '../../../base/ports/identity.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
+import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 
 const CLIENT_CHARACTERS_MAX = 255;
 
@@ -89,7 +90,7 @@ export const bindingError = (
     if (current?.device === root.device && current.inode === root.inode) {
       if ((current.mount ?? '') === (root.mount ?? '')) continue;
       return bounded(
-        `${root.label} was mounted anew: ${changedOptions(root.mount ?? '', current.mount ?? '')}`,
+        `${root.label} ${LOCK_TEXTS.remounted}: ${changedOptions(root.mount ?? '', current.mount ?? '')}`,
       );
     }
     const text = (identity: RootIdentity | undefined): string =>

@@ -7,6 +7,7 @@
  * does not invalidate its frame. Bells are unordered.
  */
 import { isBell, type Bell } from '../../../base/records/generated/bell.ts';
+import { parseJson, jsonTextOf } from '../../../base/strings/json.ts';
 
 export type { Bell };
 
@@ -38,13 +39,9 @@ const bellBytes = (mail: WaitingMail, envelopeBytes: number): number =>
  * serializes back to the same bytes.
  */
 export const inlineEnvelope = (text: string): object | null => {
-  try {
-    const value: unknown = JSON.parse(text);
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
-    return JSON.stringify(value) === text ? value : null;
-  } catch {
-    return null; // Not JSON, or nested too deeply to serialize.
-  }
+  const value = parseJson(text);
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
+  return jsonTextOf(value) === text ? value : null;
 };
 
 /** The inverse of `inlineEnvelope`. */

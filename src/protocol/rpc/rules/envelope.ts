@@ -10,6 +10,7 @@ import { openText, sealText, type Opened } from '../../../base/records/envelope.
 import { CALL, type Call } from '../../../base/records/generated/call.ts';
 import { REPLY, type Reply } from '../../../base/records/generated/reply.ts';
 import { isReplyBody, type ReplyBody } from '../../../base/records/generated/reply-body.ts';
+import { parseJson, jsonTextOf } from '../../../base/strings/json.ts';
 
 export type { Call, Reply, ReplyBody };
 /** Envelopes without their digest, which sealing adds. */
@@ -75,12 +76,8 @@ export const bodyText = (body: ReplyBody): string => JSON.stringify(body);
  * reply.
  */
 export const openBody = (text: string): ReplyBody | null => {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isReplyBody(value) && JSON.stringify(value) === text ? value : null;
-  } catch {
-    return null;
-  }
+  const value = parseJson(text);
+  return isReplyBody(value) && jsonTextOf(value) === text ? value : null;
 };
 
 // --- Mail names ---

@@ -33,6 +33,8 @@ import {
   type SessionEntry,
 } from './table.ts';
 import type { JournalContents } from '../../../../base/ports/journal.ts';
+import { callForeign } from '../../../../base/records/expected-failures.ts';
+import { parseJson } from '../../../../base/strings/json.ts';
 
 export interface DamagedLine {
   /** The line number across all segments, from 1. */
@@ -102,6 +104,17 @@ const openItems = (text: string, line: number): Item[] => {
   });
 };
 
+const CHANGE_KINDS: ReadonlySet<unknown> = new Set([
+  'client',
+  'client-gone',
+  'session',
+  'session-gone',
+  'slot',
+  'effect',
+  'pending',
+  'applied',
+] satisfies Change['kind'][]);
+
 const isTexts = (value: unknown): value is string[] =>
   Array.isArray(value) && value.every((entry) => typeof entry === 'string');
 
@@ -112,28 +125,20 @@ const sameScope = (a: LineScope, b: LineScope): boolean => JSON.stringify(a) ===
  * changes, because damage in one spot cannot alter both consistently.
  */
 const readLeniently = (text: string): JournalPosition | null => {
-  try {
-    const line = JSON.parse(text) as { number?: unknown; scope?: unknown; changes?: unknown };
-    const scope = line.scope as LineScope;
-    if (typeof line.number !== 'number' || !Array.isArray(line.changes)) return null;
-    if (!isTexts(scope.clients) || !isTexts(scope.sessions) || !isTexts(scope.procedures))
-      return null;
-    const kinds = new Set([
-      'client',
-      'client-gone',
-      'session',
-      'session-gone',
-      'slot',
-      'effect',
-      'pending',
-      'applied',
-    ] satisfies Change['kind'][]);
-    const changes = line.changes as Change[];
-    if (!changes.every(({ kind }) => kinds.has(kind))) return null;
-    return sameScope(scopeOf(changes), scope) ? { number: line.number, scope } : null;
-  } catch {
+  const line = (parseJson(text) ?? {}) as {
+    number?: unknown;
+    scope?: LineScope | null;
+    changes?: unknown;
+  };
+  const { number, scope } = line;
+  if (typeof number !== 'number' || !Array.isArray(line.changes) || !scope) return null;
+  if (!isTexts(scope.clients) || !isTexts(scope.sessions) || !isTexts(scope.procedures))
     return null;
-  }
+  const changes = line.changes as Change[];
+  if (!changes.every((change: Change | null) => CHANGE_KINDS.has(change?.kind))) return null;
+  // The damage may have left a change in any shape, on which `scopeOf` throws.
+  const isSame = callForeign(() => sameScope(scopeOf(changes), scope)).value;
+  return isSame === true ? { number, scope } : null;
 };
 
 /** The number field at the start of a line, or null. */

@@ -10,7 +10,7 @@
  * the requester starts with a new verifier and session. The outbox holds neither queued calls nor
  * the partial results of a call that continued after DELAY.
  */
-import { openText, sealText } from '../../../../base/records/envelope.ts';
+import { openText, sealText, UNKNOWN_VERSION } from '../../../../base/records/envelope.ts';
 import { openCall, type Call } from '../envelope.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
 import type { RequesterConfig, RequesterState } from './state.ts';
@@ -140,7 +140,7 @@ const foldLine = (fold: Fold, text: string): string => {
   if (!settled.ok) {
     // Report the reason from the schema that the line claims to have.
     const reasons = [session.reason, posted.reason, settled.reason];
-    return reasons.find((reason) => !reason.startsWith('unknown version')) ?? settled.reason;
+    return reasons.find((reason) => !reason.startsWith(UNKNOWN_VERSION)) ?? settled.reason;
   }
   foldSettled(fold, settled.value);
   return '';

@@ -1,8 +1,9 @@
 /**
- * The checkpoint of a large shard: its whole state after any transaction, in the binary form
- * (base/records/items/snapshot-forms.ts). A reader loads it in place of a snapshot and the deltas after that.
+ * The image of a large shard: its whole state after any transaction, in the binary form
+ * (base/records/items/snapshot-forms.ts). Its file ends in `.checkpoint`. A master or a command loads it
+ * in place of a snapshot and the deltas after that, which saves it time and memory.
  *
- * Checkpoints are derived data. A reader ignores one that is damaged or not of this log.
+ * Images are derived data. A reader ignores one that is damaged or not of this log.
  */
 import { messageOf } from '../../../base/records/errors.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -10,34 +11,35 @@ import { SNAPSHOT_BYTES_MAX } from '../../../base/records/limits.ts';
 import { snapshotNumber } from '../../../base/records/segment.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import { BINARY } from '../../../base/records/items/snapshot-forms.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 import { captureShard, decodeSnapshot, encodeSnapshot } from '../rules/snapshot.ts';
 import type { LedgerContext, ReaderContext } from '../types.ts';
 import type { Snapshots } from './snapshots.ts';
-import { isInLog, unlessUnreadable } from './deltas.ts';
+import { isInLog } from './deltas.ts';
 
 const NAME = /^([1-9][0-9]{0,15})\.checkpoint$/;
 
-const listCheckpoints = ({ ports, epoch }: ReaderContext, shard: number): number[] =>
-  (unlessUnreadable(() => ports.directory.listFresh(layout.deltas(epoch, shard))) ?? [])
+const listImages = ({ ports, epoch }: ReaderContext, shard: number): number[] =>
+  (unlessFailing(() => ports.directory.listFresh(layout.deltas(epoch, shard))) ?? [])
     .flatMap((name) => NAME.exec(name)?.[1] ?? [])
     .map(Number);
 
-/** Null unless the newest checkpoint that the reader may use is valid, and no snapshot is newer. */
-export const loadCheckpoint = async (
+/** Null unless the newest image that the reader may use is valid, and no snapshot is newer. */
+export const loadImage = async (
   context: ReaderContext,
   shard: number,
   snapshots: Snapshots,
 ): Promise<ShardState | null> => {
   const { ports, epoch, shards, deltasUntil = 0 } = context;
   if (deltasUntil === 0) return null;
-  const usable = listCheckpoints(context, shard).filter((each) => each <= deltasUntil);
+  const usable = listImages(context, shard).filter((each) => each <= deltasUntil);
   if (usable.length === 0) return null;
   const number = Math.max(...usable);
   const names = (await snapshots.list()) ?? [];
   const snapshot = Math.max(0, ...names.map(snapshotNumber));
   if (snapshot > number) return null;
-  const path = layout.checkpoint(epoch, shard, number);
-  const bytes = unlessUnreadable(() => ports.directory.readFresh(path, SNAPSHOT_BYTES_MAX));
+  const path = layout.image(epoch, shard, number);
+  const bytes = unlessFailing(() => ports.directory.readFresh(path, SNAPSHOT_BYTES_MAX));
   if (bytes === null) return null;
   const restored = await snapshots.inSlices(
     decodeSnapshot(bytes, { epoch, shard, shards }, BINARY),
@@ -50,24 +52,25 @@ export const loadCheckpoint = async (
   return isOfLog ? state : null;
 };
 
-/** Replaces the shard's checkpoint by one of `state` as it is now. A failure is only logged. */
-export const writeCheckpoint = async (
+/** Replaces the shard's image by one of `state` as it is now. A failure is only logged. */
+export const writeImage = async (
   context: LedgerContext,
   state: ShardState,
   snapshots: Snapshots,
 ): Promise<void> => {
   const { ports, epoch, incarnation } = context;
   const { shard, number } = state;
-  const path = layout.checkpoint(epoch, shard, number);
+  const path = layout.image(epoch, shard, number);
   try {
     const steps = encodeSnapshot(captureShard(state, true), incarnation, BINARY);
     const bytes = await snapshots.inSlices(steps);
     await ports.directory.makeDirectory(layout.deltas(epoch, shard));
     await ports.directory.createOnce(path, bytes, { durable: false, maxBytes: SNAPSHOT_BYTES_MAX });
     // One with a higher number may be left from before the log was put back from a copy.
-    for (const other of listCheckpoints(context, shard))
-      if (other !== number) await ports.directory.remove(layout.checkpoint(epoch, shard, other));
+    for (const other of listImages(context, shard))
+      if (other !== number) await ports.directory.remove(layout.image(epoch, shard, other));
   } catch (error) {
-    ports.log.debug({ path, error: messageOf(error) }, 'a checkpoint could not be written');
+    ignoreFailure(error);
+    ports.log.debug({ path, error: messageOf(error) }, 'an image could not be written');
   }
 };
