@@ -1365,7 +1365,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'group-pairs-a-failed-round-with-a-later-one',
     file: 'library/agent/group/collectives.ts',
-    text: 'await this.giveUp(error).catch(() => undefined);',
+    text: 'await this.giveUp(error).catch(ignoreRefusal);',
     replacement: '',
     tests: ['model/group-histories'],
     pattern: /style skip/,

@@ -45,7 +45,7 @@ export interface Unmeasured {
   readonly isOfHost?: true;
 }
 
-/** The files that crash the sanitizer build, by their paths. */
+/** The files on which the sanitizer build has crashed. The key is the file's path. */
 export type Sanitized = ReadonlyMap<string, SanitizerCrash>;
 
 /** Without `copy`, the executor gets the input itself. */

@@ -77,8 +77,9 @@ export interface ScanShare {
     readonly has: (name: string, origin?: string) => boolean;
   };
   /**
-   * Adds the inputs that were yielded so far to the job. A slow scan calls it, so that work begins.
-   * The finished ones wait for the end of the scan, or for `all`, which a scan passes before it waits for more.
+   * Adds the inputs that were yielded so far to the job. A slow scan calls it, so that work can begin.
+   * Inputs that are finished already wait for the end of the scan, unless `all` is given. A scan gives
+   * `all` before it waits for more inputs.
    */
   readonly flush?: (what?: 'all') => Promise<void>;
   /** Other masters may be reading the same inputs now. */
@@ -101,7 +102,7 @@ export interface OpenedItem {
   readonly modifiedNs?: string | undefined;
   readonly inode?: string | undefined;
   readonly unhashed?: true | undefined;
-  /** They name the file, if the item is a file with values. */
+  /** The item's parameters. If the item is a file with values, one of them holds the file's name. */
   readonly parameters?: Parameters | undefined;
 }
 
@@ -118,7 +119,7 @@ export interface KnownVersion {
   readonly id: string;
   /** The item is done, and this run does not repeat it. */
   readonly isFinished: boolean;
-  /** The file has the size and time that the item recorded, and `id` can stand for reading it. */
+  /** The file still has the size and time that the item recorded, so `id` is used without reading it. */
   readonly isUnchanged: boolean;
   /** The last selection that named the item. */
   readonly selection: number;
@@ -204,7 +205,7 @@ export interface EnteredStep {
   ): Promise<LaidOut>;
 }
 
-/** With the values of its placeholders on this host. */
+/** An attempt that is about to start, with what its placeholders stand for on this host. */
 export interface StartingAttempt extends Lease {
   readonly path: string;
   readonly shared?: Readonly<Record<string, string>> | undefined;
@@ -298,11 +299,14 @@ export interface Neighbour {
 }
 
 export interface PathsNow {
-  /** The entries that differ, and one like that of an absent path for each file that was added. */
+  /**
+   * Returns the recorded paths that differ now. For each file that was added to a compared directory, it
+   * also returns an entry like that of a path which was absent.
+   */
   readonly differing: (paths: readonly ComparedPath[]) => Promise<ComparedPath[]>;
-  /** Whether `differing` has found nothing at this path, which a command has read. */
+  /** Whether a command has read this path, and `differing` has found that it no longer exists. */
   readonly isGone?: ((path: ComparedPath) => boolean) | undefined;
-  /** One spelling for a recorded or declared path. */
+  /** Normalises a recorded or declared path, so that two spellings of it compare equal. */
   readonly absolute: (name: string) => string;
 }
 
@@ -310,7 +314,10 @@ export interface PathsNow {
 export interface DependenciesPort {
   /** Looks for changes. The other calls answer as of the last look, or later. */
   look(): Promise<void>;
-  /** Returns a function that gives the programs that a command has run which starts after this call. */
+  /**
+   * Call this before a command starts. The function that it resolves to tells afterwards which programs
+   * that command has run.
+   */
   beginCommand(): Promise<() => Promise<Program[]>>;
   /** Await this before the command starts, also for a recall. Null if the worker observes its files. */
   beginFiles(

@@ -1,5 +1,6 @@
 /**
- * The file operations on which the commit path is built (protocol/commit/commit.ts), below one root directory.
+ * The file operations on which the commit path is built (protocol/commit/commit.ts), below one root
+ * directory.
  *
  * Paths are relative to the root and '/'-separated; '' is the root. No operation follows a symbolic
  * link in the last component. A new or removed name is durable only after `syncDirectory` of its
@@ -99,8 +100,8 @@ export interface OutputFiles {
   /** Creates an empty file unless the name exists. Syncs nothing. */
   touch(path: string): Promise<void>;
   /**
-   * For a stored file whose content a command has made again as `source`. If `stored` shows that it is
-   * not recent, it gets the time of `source`, so that a purge of old files spares it.
+   * Protects the stored file `path` from a purge of old files, after a command has made the same content
+   * again as `source`. Unless its attributes `stored` show a recent time, it gets the time of `source`.
    */
   renewTime?(path: string, stored: Attributes, source: FilePath): Promise<void>;
   /** Writes a new file and syncs its data. False when the name is taken. */

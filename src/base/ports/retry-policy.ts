@@ -2,11 +2,12 @@
  * Retries file operations that fail transiently. base/records/file-failure.ts decides which errors are
  * retried and for how long.
  *
- * Each master makes one RetryPolicy (protocol/master/enter.ts) and passes it to `retryingPorts`. The wrapped
- * ports retry each asynchronous call as a whole, with new temporary files. A synchronous call cannot
- * wait, so it only gets a few immediate tries; a caller that needs backoff uses `withRetry` or `PolledRead`.
- * test/model/outage-sites.test.ts and test/fault/outage-sites.test.ts find a caller that forgets this.
- * Commands that inspect a job from outside use plain ports, which have no policy and never retry.
+ * Each master makes one RetryPolicy (protocol/master/enter.ts) and passes it to `retryingPorts`. The
+ * wrapped ports retry each asynchronous call as a whole, with new temporary files. A synchronous call
+ * cannot wait, so it only gets a few immediate tries; a caller that needs backoff uses `withRetry` or
+ * `PolledRead`. test/model/outage-sites.test.ts and test/fault/outage-sites.test.ts find a caller that
+ * forgets this. Commands that inspect a job from outside use plain ports, which have no policy and never
+ * retry.
  *
  * Retrying is safe when an operation reported a failure although it succeeded: a create-once
  * recognises its own bytes, and an absent file counts as removed.

@@ -166,11 +166,14 @@ export interface ShutdownOutcome {
 
 /** Keeps the starts of commands apart. One lease at a time has the turn to start. */
 export interface StartTurns {
-  /** 0 if `take` may succeed now, otherwise when to ask again. */
+  /** The time after which to ask again, or 0 if `take` may succeed now. */
   waitMs(): number;
-  /** False if it is too early. */
+  /** Gives this lease the turn. Returns false if it is too early for that. */
   take(lease: Pick<Assignment, 'item' | 'token'>): boolean;
-  /** The delay begins, if this lease has the turn. The pool calls this for what it is assigned. */
+  /**
+   * Ends the lease's turn, if it has one, and begins the delay until the next turn. The pool calls this
+   * for each lease that it is assigned.
+   */
   end(lease: Pick<Assignment, 'item' | 'token'>): void;
 }
 

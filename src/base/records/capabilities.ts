@@ -1,4 +1,6 @@
-/** The additions to format 5 that this release understands (docs/reference/file-formats.md#capabilities). */
+/**
+ * The additions to format 5 that this release understands (docs/reference/file-formats.md#capabilities).
+ */
 import type { Parameters } from './items/item.ts';
 import { inputFileOf, isLongValue } from './items/values.ts';
 import { layout } from './layout.ts';

@@ -22,7 +22,10 @@ export const layout = {
   payloads: 'payloads',
   /** `root` is the writer's incarnation, so that the name is never used again once it is dropped. */
   payload: (root: string, digest: string): SharedPath => `payloads/${root}.${digest}.json`,
-  /** See protocol/steering/log.ts. It is outside the epochs, because a stop also binds masters that have none yet. */
+  /**
+   * See protocol/steering/log.ts. It is outside the epochs, because a stop also binds masters that have
+   * none yet.
+   */
   requests: 'requests',
   request: (position: number): SharedPath => `requests/${position}.json`,
   /** See jobs/batch/submission.ts. */
@@ -72,7 +75,10 @@ export const layout = {
   /** See jobs/reader/store/content-index.ts. */
   contentIndex: (epoch: string): SharedPath => `epochs/${epoch}/derived/contents-2`,
   neededResults: (epoch: string): SharedPath => `epochs/${epoch}/derived/needed`,
-  /** An empty directory for each older version of a Python function whose results a script has used again. */
+  /**
+   * An empty directory for each older version of a Python function whose results a script has used
+   * again.
+   */
   reusedVersions: (epoch: string): SharedPath => `epochs/${epoch}/reused`,
   reusedVersion: (epoch: string, version: string): SharedPath =>
     `epochs/${epoch}/reused/${version}`,
@@ -115,8 +121,7 @@ export const layout = {
   ): SharedPath => `epochs/${epoch}/ledger/${place.shard}/${place.segment}/${number}.json`,
   snapshot: (epoch: string, shard: number, number: number): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/snapshot-${number}.jsonl`,
-  /** See protocol/ledger/shard/deltas.ts. */
-  /** The deltas of a shard. The stored name of their folder is `summaries`. */
+  /** The deltas of a shard (protocol/ledger/shard/deltas.ts). Their folder keeps its stored name. */
   deltas: (epoch: string, shard: number): SharedPath =>
     `epochs/${epoch}/derived/summaries/${shard}`,
   /** See protocol/ledger/shard/images.ts. */

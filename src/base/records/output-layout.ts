@@ -5,7 +5,10 @@ export const PRINT_DIRECTORY = `${STAGE_DIRECTORY}/print`;
 /** Holds the results that `--with` gives to commands, once for each master. */
 export const SHARED_DIRECTORY = `${STAGE_DIRECTORY}/with`;
 
-/** Whether a name in the directory of stages is a folder of stages with a mark, as one release makes them. */
+/**
+ * Whether a name in the directory of stages is a folder that groups stages under one common mark. Only
+ * one earlier release makes such folders, and `gc` still removes them.
+ */
 export const isOutFolder = (name: string): boolean => /^[0-9a-f]{12}-[0-9a-f]{16}$/.test(name);
 
 /** An empty file that only a master makes, so a directory that someone has made again lacks it. */
@@ -90,7 +93,9 @@ export class StageLayout {
   }
 }
 
-/** The long stream of an attempt without a record, which moves beside the logs when its stage is removed. */
+/**
+ * The long stream of an attempt without a record, which moves beside the logs when its stage is removed.
+ */
 export const failedStreamName = (
   item: string,
   token: number,

@@ -1,4 +1,7 @@
-/** Records and keys know each `--with` by a name, so one that the user has not named gets one. */
+/**
+ * Records and keys refer to each `--with` by a name. One that the user has not named gets a name from
+ * its path.
+ */
 import { hash } from 'node:crypto';
 import { tidy } from '../strings/paths.ts';
 

@@ -6,7 +6,9 @@ import { beginningOf, shortNumber } from './numbers.ts';
 /** A column never shrinks below this width, even if the line then does not fit. */
 const WIDTH_MIN = 8;
 
-/** The number of terminal cells that the text takes. The library knows only the combining marks of Latin. */
+/**
+ * The number of terminal cells that the text takes. The library knows only the combining marks of Latin.
+ */
 export const widthOf = (text: string): number =>
   /^[ -~]*$/.test(text) ? text.length : stringWidth(text.replaceAll(/\p{Mn}/gu, ''));
 

@@ -23,7 +23,10 @@ export interface DeclaredPath {
 
 export type DeclaredPaths = (values: CommandValues) => DeclaredPath[];
 
-/** A path that `{}` has made absolute is kept relative, so that it moves with the project. */
+/**
+ * Makes a path relative again if only `{}` has made it absolute, so that its record stays valid when the
+ * project moves.
+ */
 const spelled = (text: string, template: string, here?: string): string => {
   const isMadeAbsolute =
     here !== undefined && !template.startsWith('/') && text.startsWith(`${here}/`);
@@ -48,7 +51,10 @@ const whyUnfit = (
   return isShared ? `--with names ${path}, so every item would depend on it` : null;
 };
 
-/** Parses `--makes`, and returns the function that expands it for an item. `here` is the working directory. */
+/**
+ * Parses `--makes`, and returns the function that expands it for an item. `here` is the working
+ * directory.
+ */
 export const declaredPathsOf = (
   source: Omit<CommandSource, 'command'>,
   here?: string,
@@ -100,8 +106,9 @@ export const sourceOf = ({ shared, ...source }: Declarations): Omit<CommandSourc
 export type KnownItem = Pick<CommandValues, 'id' | 'name' | 'origin' | 'parameters' | 'from'>;
 
 /**
- * Expands `--makes` for an item whose input is not open. A list may name files beside itself or from
- * the working directory, so a template with the input's path gives a path for each, the likeliest first.
+ * Expands `--makes` for an item whose input is not open, so that the input's path has to be guessed. The
+ * name `a.txt` in the list `lists/all` may mean `lists/a.txt` or `./a.txt`. A template that uses the
+ * input's path therefore gives one path for each possibility, the likeliest first.
  */
 export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => DeclaredPath[]) => {
   const { input, items } = declared;
@@ -119,7 +126,10 @@ export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => D
   };
 };
 
-/** The declarations of the last round. A run without input options does not know the kind of its items. */
+/**
+ * The declarations of the last round. A run without input options does not know what kind of items the
+ * job has, so this prefers the latest round with the same `--makes` that knew it.
+ */
 export const presentDeclarations = (
   rounds: readonly { readonly declared?: Declarations }[],
 ): Declarations | undefined => {

@@ -21,7 +21,10 @@ import type { CommandSource } from './template.ts';
 const OF_ATTEMPT = '/dev/null';
 /** These are regular files at times, but their sizes and times say nothing. */
 const OF_KERNEL = /^\/(?:proc|sys|dev(?!\/shm\/))\//;
-/** Has an extension, or a slash that is not from a `cd`. */
+/**
+ * Matches a word with an extension or a slash, such as `a.txt` or `in/a`. A word that begins with `./`
+ * needs an extension, because that slash may come from a `cd`.
+ */
 const LIKE_PATH = /^(?!.*[\s:*?$\\])(?:.*[^/.]\.[a-z]\w*$|(?!\.\/).*\/)/i;
 const ANY_VALUE = 'flockstep-value';
 
@@ -30,9 +33,9 @@ export interface NamedPath {
   readonly name: string;
   /** The column or the position in the command. Absent if every item has this word. */
   readonly place?: string;
-  /** Only such a word is worth a record while it names nothing. */
+  /** The word looks like a path. Only then is it recorded while no such file exists. */
   readonly isLikePath: boolean;
-  /** The declared output in it, by the paths below it. */
+  /** The output that the command writes inside this directory, by paths relative to it. */
   readonly outputs: readonly string[];
 }
 
@@ -74,7 +77,8 @@ const wordsFinder = (source: CommandSource, environment: Environment, namesFile:
       inDirectory(directory, { words: argv, reads: [], writes: [] }),
       ...scriptCommands(argv, variables, directory),
     ];
-    // A script can read any column from its environment, but those of a later step are inherited.
+    // All values count, because a script can read any of them from its environment. In a later step the
+    // values are inherited from the earlier one, so only those in the command's arguments count.
     const used = valuesOf(values.parameters)
       .filter(({ value }) => values.from === undefined || argv.some((word) => word.includes(value)))
       .filter((value) => !('origin' in value));
@@ -102,7 +106,8 @@ export const fileWordsOf = (
       (isOfInput || source.workdir !== undefined) && word.startsWith(`${here}/`);
     return tidy(isMadeAbsolute ? `.${word.slice(here.length)}` : word);
   };
-  // What --with names counts by its content, and the directories around the job hold its results.
+  // Two kinds of path are left out because something else covers them. What `--with` names is compared
+  // by its content, and the working directory and its parents hold the job's own results.
   const isCompared = (path: string): boolean =>
     !path.includes(EXPANDED) &&
     !OF_KERNEL.test(path) &&

@@ -8,7 +8,10 @@ export interface NamedInput {
   readonly inputPrefixes?: readonly string[] | undefined;
 }
 
-/** A run without input options, and a later step, know an input's directory only from its origin. */
+/**
+ * Removes the input directory from the name. A run without input options and a later step have no
+ * `inputPrefixes`, so they find that directory in the input's origin.
+ */
 const belowDirectory = ({ name, origin = '', inputPrefixes }: NamedInput): string => {
   if (inputPrefixes !== undefined)
     return name.slice(inputPrefixes.find((prefix) => name.startsWith(prefix))?.length);
@@ -16,6 +19,9 @@ const belowDirectory = ({ name, origin = '', inputPrefixes }: NamedInput): strin
   return origin.includes('/') && name.endsWith(`/${below}`) ? below : name;
 };
 
-/** A list may name any path. As in tar, it loses what would lead out of the tree that mirrors it. */
+/**
+ * A list may name any path. As in tar, `/data/a` and `../data/a` both become `data/a`, so that the
+ * result never leads out of the directory to which a command appends it.
+ */
 export const relativePathOf = (input: NamedInput): string =>
   belowDirectory(input).replace(/^(?:(?:.*\/)?\.\.\/)?(?:\.?\/)*/s, '');

@@ -19,14 +19,18 @@ const markOf = (column: string): string => `\0${column}\0`;
 
 const isNamed = (source: CommandSource, column: string, { others }: Multiplied): boolean => {
   const text = textsWithColumns(source).join(' ');
-  // The numbers continue those of the earlier job, which may not have begun yet.
+  // A later step numbers its columns after those of the earlier job, which may not have begun yet. So
+  // any numbered placeholder counts.
   if (others === 'results' && /^\d+$/.test(column)) return /\{\d+[/.]*\}/.test(text);
   const forms = ['', '/', '//', '.', '/.'].map((part) => `{${column}${part}}`);
   const variables = [...source.command.join(' ').matchAll(/\$\{?([A-Za-z_]\w*)/g)];
   return forms.some((form) => text.includes(form)) || variables.some(([, name]) => name === column);
 };
 
-/** Null if the command names them all. `isPassed` says that it gets them all the same. */
+/**
+ * The notice about a column of `:::` for which the command has no placeholder, or null if it has one for
+ * each. `isPassed` says that the command gets the values nevertheless, for example through `{}`.
+ */
 export const noticeOfUnnamed = (
   source: CommandSource,
   multiplied: Multiplied,

@@ -13,8 +13,9 @@ export const below = (directory: string, path: string): string =>
   isAbsolute(path) ? path : `${directory.replace(/\/+$/, '')}/${path.replace(/^(?:\.\/+)+/, '')}`;
 
 /**
- * A value is a path if it names a file, or has a slash and begins in a directory that exists. A bare
- * name of a directory is not, because `--workdir {}` makes one of any value.
+ * Whether a value is a relative path: it names a file, or it has a slash and its first component is an
+ * existing directory. The bare name of a directory does not count, because `--workdir {}` creates a
+ * directory for every value.
  */
 export const isRelativePath = (value: string, exists: (path: string) => boolean): boolean => {
   if (value === '' || isAbsolute(value) || NUMBER.test(value)) return false;

@@ -174,7 +174,7 @@ export class Agent {
     const endItems = (hasDied: boolean): void => {
       // A batch system signals the program and the agent together, which is no fault of an item.
       this.pool.endHeld(hasDied && !leave.aborted ? DIED : undefined);
-      // Before this master is leaving, `now` would stop the whole job.
+      // Wait until the master knows that it is leaving. Before that, `now` would stop the whole job.
       void left.then(() => this.now.abort('the client is gone'));
     };
     if (hasItems && !wasLeaving && hasClientDied !== undefined) void hasClientDied().then(endItems);

@@ -1,4 +1,7 @@
-/** The client API of one cluster member. The coordination itself runs in an agent, behind an `AgentChannel`. */
+/**
+ * The client API of one cluster member. The coordination itself runs in an agent, behind an
+ * `AgentChannel`.
+ */
 import { FlockstepError, refuseUsage } from '../../base/records/errors.ts';
 import type { CallOptions, CallResult } from '../../protocol/rpc/index.ts';
 import type { AgentChannel, ItemFiles } from './channel.ts';
@@ -129,7 +132,7 @@ export class Cluster<P = any> {
   /** Why this member has ended, unless the job was finished, left or stopped on request. */
   private failure: FlockstepError | null = null;
   private isFailureReported = false;
-  /** Until then, `join` reports a failure. */
+  /** False until the job is open. A failure before that is reported by `join`. */
   private isOpen = false;
   private readonly opened = deferred();
   private readonly ending = deferred<ClusterEnd>();
@@ -267,7 +270,8 @@ export class Cluster<P = any> {
 
   /**
    * Runs a procedure on the member with this rank or id. The procedure runs at most once, and the call
-   * outlives the joining and leaving of other members. It rejects only on misuse: every failure is an outcome.
+   * outlives the joining and leaving of other members. It rejects only on misuse: every failure is an
+   * outcome.
    *
    * The first call of a rank that has passed to another member is refused with the status VIEW.
    *
@@ -349,7 +353,8 @@ export class Cluster<P = any> {
 
   /**
    * Forms the group anew after a collective has failed. It resolves when all current members have called
-   * it, and outlives further deaths. All survivors have failed in the same collective, so they can repeat it.
+   * it, and outlives further deaths. All survivors have failed in the same collective, so they can
+   * repeat it.
    *
    * The exception is a member that has given up a collective at the moment when the others completed it.
    * `recover` then rejects with the reason `mismatch`. Call it again, and take one member's state.

@@ -100,7 +100,8 @@ export class Communicator {
   /**
    * Takes the first matching message, and waits if there is none. It rejects with the reason `view` instead
    * of waiting for a member that is gone, and with `broken` for one that is recovering. Without `from`, it
-   * also rejects once any member has joined, or is gone with its work undone; a new communicator then goes on.
+   * also rejects once any member has joined, or is gone with its work undone; a new communicator then
+   * goes on.
    */
   async receive<Data = unknown>(
     filter: MessageFilter = {},

@@ -68,7 +68,8 @@ export interface JournalProcedure<
 
 /**
  * A procedure that changes something outside flockstep exactly once. Its effect, which is JSON, is stored
- * first. After a crash, the next member of this rank applies it at its first call, unless its mark is there.
+ * first. After a crash, the next member of this rank applies it at its first call, unless its mark is
+ * there.
  */
 export interface MarkedProcedure<Arguments = object, Result = unknown, Effect = unknown> {
   readonly effect: 'marked';

@@ -1,4 +1,6 @@
-/** Shortens the texts of failures. Python ends a traceback with its cause, and JavaScript begins with it. */
+/**
+ * Shortens the texts of failures. Python ends a traceback with its cause, and JavaScript begins with it.
+ */
 
 /** The limit of a reason in the ledger, and of the text of a failed call. */
 export const REASON_CHARACTERS_MAX = 512;

@@ -1,4 +1,6 @@
-/** The deadline and the cancellation of one operation between members, and the errors of such operations. */
+/**
+ * The deadline and the cancellation of one operation between members, and the errors of such operations.
+ */
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '../../base/ports/clock.ts';
 import { deferred } from '../../base/ports/queues.ts';

@@ -286,7 +286,7 @@ export class CommitPath {
   }
 
   /**
-   * Steps 3 to 7 for the committing items of masters that have left the view. `patienceMs` bounds the
+   * Steps 3 to 7 for the committing items of masters that have left the view. `timeoutMs` bounds the
    * wait for a record that such a master sealed. `onPublished` is called for each item.
    */
   async replay(timeoutMs: number, onPublished: () => void): Promise<void> {

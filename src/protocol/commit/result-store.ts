@@ -3,8 +3,8 @@
  * the order of the calls.
  *
  * Guarantee: any master may repeat any call after an error or a crash, with the same outcome. A
- * record is not committed or visible before the contents that it names. Not guaranteed: that every content in
- * `files/` belongs to a record.
+ * record is not committed or visible before the contents that it names. Not guaranteed: that every
+ * content in `files/` belongs to a record.
  */
 import { invariant } from '../../base/records/assert.ts';
 import { FlockstepError } from '../../base/records/errors.ts';
@@ -61,7 +61,7 @@ export class ResultStore implements ResultPort {
   readonly #stages: StageLayout;
   readonly #stage: Stage;
   readonly #directories: Directories;
-  /** Apart from `#directories`, because every commit waits for these names and for no others. */
+  /** Separate from `#directories`, so that a commit waits only for the sync of its contents' names. */
   readonly #contentNames: Directories;
   readonly #contents: ContentStore;
   readonly #records: ResultFiles;

@@ -52,7 +52,7 @@ interface KnownStage {
 /** Gets the path on this host of a stream, which may be absent, before its stage is removed. */
 export type StreamKeeper = (path: string, name: string) => Promise<void>;
 
-/** What cannot be removed is left to `gc`, unless a repeated call may succeed. */
+/** Ignores a lasting failure to remove a file, which is left to `gc`. A momentary one is retried. */
 const ignoreLasting = (error: unknown): void => {
   const errno = storeErrnoOf(error);
   if (errno === '' || isMomentary(errno)) throw error;
@@ -122,11 +122,12 @@ export class Stage {
   }
 
   /**
-   * A mark is checked instead of the inode number, which a new directory may get again and which
-   * FUSE may change. The mark lies beside {out}, because a command may replace {out} itself.
+   * Whether nobody has removed the stage since it was made.
    *
-   * Each attempt has its own mark, because a removal would reach a shared one long after it had taken
-   * files from a command that still runs.
+   * This checks a mark file and not the inode number, which a new directory may get again and which FUSE
+   * may change. The mark lies beside {out}, because a command may replace {out} itself. Each attempt has
+   * its own mark: `rm -r` might reach a shared mark long after it had removed the files of a running
+   * command.
    */
   async isIntact(item: string, token: number): Promise<boolean> {
     const mark = markIn(this.#layout.attempt(item, token));

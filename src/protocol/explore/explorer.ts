@@ -120,7 +120,10 @@ export class Explorer {
     return this.#keeper.isOpen;
   }
 
-  /** False while root still selects the kept files or measures them again, so that its counts are too low. */
+  /**
+   * False while root still selects the kept files or measures them again, so that its counts are too
+   * low.
+   */
   get hasFigures(): boolean {
     return this.isOpen && (!this.#isRoot || this.#hasEntered);
   }
@@ -293,7 +296,8 @@ export class Explorer {
     const { children, explore } = this.#context;
     const keeper = this.#keeper;
     if (!keeper.isOpen) await keeper.refresh();
-    // If there is a coverage build, only its crashes count, because a symbolic executor has crashes of its own.
+    // If there is a coverage build, only its crashes count, because a symbolic executor has crashes of
+    // its own.
     const crash = explore.coverage === null ? crashOf(result, hasCrashed) : null;
     const path = assignment.environment['FLOCKSTEP_INPUT'] ?? '';
     // A failing seed has been counted, even if it was not kept.
@@ -308,7 +312,8 @@ export class Explorer {
         failed: `the executor did not start (exit status ${result.exitStatus})`,
         isOfHost: true,
       };
-    // A trap in the target is SIGILL too, but the coverage build would have it as well.
+    // SIGILL may mean that this host lacks an instruction, or that the target has hit a trap. A trap
+    // would also crash the coverage build, so the host is blamed only if that build runs well.
     const runsWell =
       explore.coverage !== null &&
       lease.rank !== RANKS.failingSeed &&

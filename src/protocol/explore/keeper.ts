@@ -106,8 +106,8 @@ export class Keeper {
   }
 
   /**
-   * The candidates that would now join the corpus, and those of the corpus that are measured again.
-   * No later map makes another one join, except to fill the reserve.
+   * The candidates that would join the corpus now, and the files of the corpus that are measured again.
+   * A later map never admits another candidate, except to fill the reserve.
    */
   async chosenForCorpus(candidates: readonly LocalCandidate[]): Promise<LocalCandidate[]> {
     const choose = (): LocalCandidate[] => {

@@ -29,12 +29,13 @@ export class Sanitizing {
     const ended = deferred();
     for (const { content } of chosen) this.#busy.set(content, ended.promise);
     try {
-      // An examination has included the sanitizer build.
+      // A file that was examined has been run on the sanitizer build already.
       const unseen = chosen.filter(({ examination }) => examination === undefined);
       const found =
         unseen.length === 0 ? undefined : await this.#children.sanitize?.(batch, unseen);
       if (found !== undefined && 'failed' in found) return found;
-      // The reserve may have room by now for a child that the build has not seen.
+      // Leave out the files that were not chosen. The reserve may have room for one by now, and would
+      // then keep a file that the sanitizer build has not seen.
       const isChosen = new Set(chosen);
       const isLeftOut = (each: LocalCandidate): boolean =>
         !isChosen.has(each) && !each.finding && ['child', 'import', 'seed'].includes(each.source);

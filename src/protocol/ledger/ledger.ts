@@ -298,8 +298,8 @@ export class Ledger {
 
   /**
    * Claims at most `count` items, in start order (rules/order.ts). The shards of other masters are
-   * used when this master's preferred shards have nothing to claim, or nothing of rank 0. `isBulk` says that the
-   * items are quick, so that one of several masters takes them from as few shards as possible.
+   * used when this master's preferred shards have nothing to claim, or nothing of rank 0. `isBulk` says
+   * that the items are quick, so that one of several masters takes them from as few shards as possible.
    */
   async claim(count: number, filter: ClaimFilter = 'any', isBulk = false): Promise<Lease[]> {
     this.#checkAlive();

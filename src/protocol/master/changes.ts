@@ -1,4 +1,7 @@
-/** A master's part in finding the results that are lost, or of other versions of the command and its files. */
+/**
+ * A master's part in finding the results that are lost, or of other versions of the command and its
+ * files.
+ */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { JobRound } from '../ledger/rules/rounds.ts';
 import { changesIn, doubtsIn } from '../ledger/rules/counts.ts';
@@ -145,7 +148,7 @@ export class Changes {
     if (this.missing === null || this.until.every((number) => number === 0)) return;
     await ledger.catchUp(ledger.owners.knownPositions());
     const states = ledger.states();
-    // The files that commands have left may share a name.
+    // With feedback, items that commands have left may share a name without being contents of one input.
     const restored = options.feedback ? null : await restoredText(ports, states);
     for (const text of [this.missing.text(states), restored])
       if (text !== null) ports.log.warn({ overridesQuiet: true }, text);

@@ -48,7 +48,10 @@ const CALL_TURN_MS_MIN = 5;
  */
 const REVOCATION_CHECK_MS = 2_000;
 const REVOCATION_CHECKS_PER_TTL = 2;
-/** The wait for votes during a stop, which masters of earlier releases never give. */
+/**
+ * How long root waits for the votes of the last ballot. Masters of earlier releases never vote in a
+ * stop.
+ */
 const LAST_BALLOT_MS = 2_000;
 
 export interface LoopContext {
@@ -82,7 +85,7 @@ export class MainLoop {
   private catchingUp = false;
   /** True once this master has killed its own commands while the others drain. */
   private hasKilledCommands = false;
-  /** Since when root asks whether the job is over, although its time limit is stopping it. */
+  /** When root began the last ballot. See `isLastBallotDue`. */
   private lastBallotAtMs: number | null = null;
   private revocationsCheckedAtMs = 0;
   private polledAtMs = Number.NEGATIVE_INFINITY;
@@ -371,7 +374,10 @@ export class MainLoop {
     return this.quiescence.step();
   }
 
-  /** Root only: the time limit stops a job that has nothing left, so there is nothing to resume. */
+  /**
+   * Root only: true if the time limit is stopping a job that has no item left. Root then holds one last
+   * ballot, so that the job ends as finished and not as stopped.
+   */
   private get isLastBallotDue(): boolean {
     const { membership, lifecycle } = this.context;
     const { job } = lifecycle;

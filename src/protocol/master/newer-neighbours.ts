@@ -9,7 +9,10 @@ import { escapeRawBytes } from '../../base/strings/bytes.ts';
 /** The time of a command's last write may be this much after the end that its record gives. */
 const MARGIN_MS = 100;
 
-/** A file that is no script must be newer than all results, because commands may have written it. */
+/**
+ * The warning, or null if there is no such file. A script need only be newer than the oldest kept
+ * result. Any other file must be newer than all results, because a command may have written it.
+ */
 export const newerNeighbours = async (
   ports: Parameters<typeof visitEndings>[0],
   states: readonly ShardState[],

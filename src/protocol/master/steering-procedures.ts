@@ -2,8 +2,8 @@
  * Root's procedures for steering. A command stores its request itself, and calls `flockstep.request`
  * for the answer. For a program, `flockstep.pause`, `cancel` and `add` do both.
  *
- * These three procedures have class `outside`, because each execution stores a request. If root dies between
- * that and the reply's commit, the caller learns that the outcome is unknown.
+ * These three procedures have class `outside`, because each execution stores a request. If root dies
+ * between that and the reply's commit, the caller learns that the outcome is unknown.
  */
 import { boundedText, isFlockstepError, messageOf } from '../../base/records/errors.ts';
 import {

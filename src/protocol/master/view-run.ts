@@ -3,9 +3,9 @@
  * main loop until the job ends or the view changes.
  *
  * Guarantee: no work relies on a view before all its members have proved the lock in it, and no
- * publication after that proof has expired. Exchanges of a superseded view are interrupted and void [P-176]. Not
- * guaranteed: that a view gets proved. If its members cannot hear each other, the next view is
- * tried, and the job ends after several such views.
+ * publication after that proof has expired. Exchanges of a superseded view are interrupted and void
+ * [P-176]. Not guaranteed: that a view gets proved. If its members cannot hear each other, the next view
+ * is tried, and the job ends after several such views.
  */
 import {
   boundedText,

@@ -20,7 +20,7 @@ import type { FirstError } from './membership.ts';
 export type RootValues = Pick<PayloadBarrier, 'shards' | 'round' | 'selection'>;
 
 /**
- * Runs `part`, then waits for the other masters. Resolves to root's values; rejects with the first
+ * Runs `step`, then waits for the other masters. Resolves to root's values; rejects with the first
  * failure.
  */
 export const agree = async (

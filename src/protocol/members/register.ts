@@ -208,8 +208,9 @@ export class OwnRegister {
   }
 
   /**
-   * An endpoint takes at most half of the space that is left, unless it is the last. A member's id
-   * comes after its rank in this order, because it has most of the mail.
+   * Divides the room among this master's endpoints. Each takes at most half of what is left, and the
+   * last may take all of it. The order puts the endpoint of the member's id after that of its rank,
+   * because it has most of the mail.
    */
   private announceCalls(roomBytes: number): string {
     const announcers = [...this.announcers].toSorted(([a], [b]) => (a < b ? 1 : -1));

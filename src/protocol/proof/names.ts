@@ -56,7 +56,10 @@ export class ProofNames {
       throw lockError(LOCK_FAILURES.nameRefused(this.#shown(name)));
   }
 
-  /** Tries the name that another master holds. The race is not enough, because its calls may never overlap. */
+  /**
+   * Tries the name that another master holds. The race is not enough, because its calls may never
+   * overlap.
+   */
   async lose({ file, holder }: ProofLock): Promise<void> {
     if ((await this.#create(`holder-${file}`)) !== holder)
       throw lockError(LOCK_FAILURES.nameTaken(holder));

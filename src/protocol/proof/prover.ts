@@ -81,7 +81,10 @@ export interface ProverContext {
  */
 const RENEWAL_SLEEP_FRACTION = 1 / 100;
 
-/** The longest wait for the file of a proof's delays. A failing master has no more for its evidence. */
+/**
+ * The longest wait for storing a proof's delays. It equals the time that a failing master has for its
+ * evidence.
+ */
 const DELAYS_STORE_MS = 800;
 
 export class Prover {

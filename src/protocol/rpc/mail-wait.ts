@@ -62,8 +62,8 @@ export class MailWait {
   }
 
   /**
-   * Reports a register write that has announced mail. The answer needs a write as well, so a poll
-   * within the time of one would find nothing.
+   * Reports a register write that has announced mail, and began at `beganMs`. The peer needs a write of
+   * its own to answer, so a poll sooner than the duration of this write would find nothing.
    */
   wrote(beganMs: number): void {
     const { clock, wakeup } = this.context;

@@ -100,7 +100,9 @@ export interface CallOptions {
 export type CallResult<Result = object> =
   /** The procedure was executed exactly once, and succeeded. */
   | { readonly kind: 'replied'; readonly ok: true; readonly result: Result }
-  /** The replier processed the call, and it failed. docs/reference/calls.md lists the values of `status`. */
+  /**
+   * The replier processed the call, and it failed. docs/reference/calls.md lists the values of `status`.
+   */
   | {
       readonly kind: 'replied';
       readonly ok: false;

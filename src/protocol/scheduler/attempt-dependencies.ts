@@ -74,7 +74,8 @@ export class DependencyRecorder {
       const inputCheck = corpus.hasChanged?.(opened);
       await this.nextLook(mayWait);
       const paths = (await named?.paths(hasFailed)) ?? [];
-      // Without the key, the values of a failed item would all count as absent paths.
+      // A failed attempt stores `paths` even if it is empty. Without that key it would look like an
+      // attempt of an earlier release, whose values all count as absent paths.
       const hasPaths =
         paths.length > 0 || (hasFailed && named !== null && valuesOf(lease.parameters).length > 0);
       const programs = this.differing(await programsRun());

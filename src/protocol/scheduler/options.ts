@@ -17,7 +17,10 @@ export interface TaskOptions {
   readonly here?: string;
   /** The paths that each command writes, with placeholders. */
   readonly makes?: readonly string[];
-  /** The job has one item, so a path of `makes` needs no placeholder to be its own. Only the command line sets it. */
+  /**
+   * The job has one item, so a path of `makes` needs no placeholder to be its own. Only the command line
+   * sets it.
+   */
   readonly hasOneItem?: boolean;
   /** What `{rel}` leaves out of an input's name. Only the command line sets it. */
   readonly inputPrefixes?: readonly string[];

@@ -219,7 +219,10 @@ export class Work {
     return !this.draining && (this.queue.length > 0 || this.areAllWorkersBusy);
   }
 
-  /** A claim for one result lets that result reach the ledger first, to share its transaction. */
+  /**
+   * True if a ledger request should wait for others. In a workload with one claim for each result, the
+   * claim waits for that result, so that both share a transaction.
+   */
   private get mayDelayRequests(): boolean {
     const isResultDue = this.context.workload.claimsPerResult && this.claiming;
     return (this.isBusy || isResultDue) && !this.backlog.isQueuing;
@@ -361,7 +364,10 @@ export class Work {
     if (startsMore && mayClaim(this.gate, this.inProgressCount)) this.claimMore(limit);
   }
 
-  /** A leased item counts too, because another master may pass it on to idle workers. */
+  /**
+   * Starts the workers once the job has an open item. An item that another master has leased counts too,
+   * because that master may release it for idle workers.
+   */
   private startWorkersIfNeeded(): void {
     if (this.draining || this.context.ledger.owners.openCount() === 0) return;
     this.awaitsDemand = false;
@@ -552,8 +558,11 @@ export class Work {
       ...('refusal' in found ? {} : await this.prepareDeclared(lease, found, out)),
     };
     this.contents.prefetch(this.queue.leases.slice(0, pool.size));
-    // The file calls above may have hung for longer than the lease lives.
-    // So may those of `begin`, or another item's between that check and this function's next step.
+    // A command must not start under a lease that may have expired. Any file call can hang for longer
+    // than a lease lives, so `awaitMayStart` comes both before and after the file calls of `begin`. Even
+    // after that, a synchronous file call for another item may block the event loop before this function
+    // resumes. The loop's condition therefore asks once more whether this master is silent, and nothing
+    // is awaited between that condition and the assignment.
     let dependenciesAtEnd: Running['dependenciesAtEnd'];
     const { turns } = this.slots;
     const isWanted = (): boolean => mayStart(this.gate) && !this.context.ledger.wasRevoked(lease);

@@ -71,7 +71,9 @@ export const applyAdd = async (
 ): Promise<ControlAdded | null> => {
   if (!(await belongsTo(ports.directory, run))(selections)) return null;
   const { items, kept } = await readList(ports, run.epoch, addition);
-  // Calls have no descendants. But those for queued batch jobs belong only to the selection that these begin.
+  // `kept` names done Python calls. They have no descendants, so even a writer without `selectsDone` may
+  // select them. It must not if the request is also meant for the selection of queued batch jobs,
+  // because the calls then belong only to that later selection.
   if (kept !== undefined && (selectsDone || selections.length === 1)) {
     await selector.markApplied(position - 1, selector.states.keys());
     await selectKept(selector, kept);

@@ -35,7 +35,10 @@ export const awaitEnd = async (
   return true;
 };
 
-/** True if the members of `view` read no stored requests, unless they are all over before `signal` aborts. */
+/**
+ * True if the members of `view` read no stored requests, unless they are all over before `signal`
+ * aborts.
+ */
 export const hasEarlierMasters = async (
   ports: WatchPorts,
   view: View,

@@ -1,7 +1,7 @@
 /**
- * Locks of every kind for the simulated file system. Locks are exclusive, belong to open file descriptions and
- * are kept by the server per inode. Closing, the death of the process and the crash of its client
- * release them.
+ * Locks of every kind for the simulated file system. Locks are exclusive, belong to open file
+ * descriptions and are kept by the server per inode. Closing, the death of the process and the crash of
+ * its client release them.
  *
  * Without a lock rule, at most one description holds an inode's lock. From a given virtual time, a
  * rule can make locks always be granted or denied, never be granted after a release, be limited to

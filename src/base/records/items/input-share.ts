@@ -10,7 +10,10 @@ import { nameDigest } from './item-key.ts';
 export const rankOfName = (name: string, size: number): number =>
   size === 1 ? 0 : createHash('sha256').update(name).digest().readUInt32BE(0) % size;
 
-/** The ledger has this digest even of a done item, so one `keep` can select a share. */
+/**
+ * Divides files by the digest of their origin. The ledger keeps that digest even for a done item, so a
+ * single `keep` operation can select one master's share.
+ */
 export const rankOfOrigin = (origin: string, size: number): number =>
   size === 1 ? 0 : nameDigest(origin).readUInt32BE(0) % size;
 
@@ -46,8 +49,9 @@ export class TextsDigest {
 }
 
 /**
- * The digest of a listing includes how it is divided. A release that divides by names then has another
- * digest, so the second scan adds what was in no master's share [P-155].
+ * The digest of a listing includes the rule by which its inputs are divided. A master of a release that
+ * divides them by name therefore gets another digest, and the second scan adds the inputs that were in
+ * no master's share [P-155].
  */
 export const listingDigest = (): TextsDigest => {
   const digest = new TextsDigest();

@@ -36,7 +36,9 @@ export const unhashedContent = (
 export const isUnhashedContent = (identity: string, content: string): boolean =>
   content.endsWith(unhashedSuffix(identity));
 
-/** Returns zeros for an item without a name. A digest as a buffer would allocate memory outside the pool. */
+/**
+ * Returns zeros for an item without a name. A digest as a buffer would allocate memory outside the pool.
+ */
 export const nameDigest = (name: string | null): Buffer =>
   name === null
     ? Buffer.alloc(NAME_DIGEST_BYTES)

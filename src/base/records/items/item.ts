@@ -26,7 +26,10 @@ export type Delay = NonNullable<OperationOf<'fail'>['delay']>;
 
 export type NamedFile = NonNullable<AttemptResult['namedFiles']>[number];
 
-/** base/records/legacy/named-files.ts sets the flag, which is never stored. */
+/**
+ * A path that an attempt has recorded. `isOfEarlierRelease` is never stored:
+ * base/records/legacy/named-files.ts sets it when it converts an old record.
+ */
 export type ComparedPath = NonNullable<AttemptResult['paths']>[number] & {
   readonly isOfEarlierRelease?: true;
 };
@@ -55,8 +58,8 @@ export type Phase = 'pending' | 'leased' | 'committing' | 'done' | 'failed' | 'w
 export type Parameters = NonNullable<OperationOf<'add'>['parameters']>;
 
 /**
- * The ledger packs a done item into a small row (protocol/ledger/rules/item-table.ts), so its name, size and
- * other input fields then read as empty. Its result has them.
+ * The ledger packs a done item into a small row (protocol/ledger/rules/item-table.ts), so its name, size
+ * and other input fields then read as empty. Its result has them.
  */
 export interface ItemState extends ItemInput {
   readonly phase: Phase;

@@ -10,7 +10,10 @@ const KEY_ENDING = '666c6f636b6d6170';
 /** The parameter that shows the value to users. With a hyphen, it becomes no environment variable. */
 export const SHOWN_VALUE = 'map-value';
 
-/** Begins the reason of a call whose error is in the record of its failure. It is stored, so it must not change. */
+/**
+ * Begins the reason of a call whose error is in the record of its failure. It is stored, so it must not
+ * change.
+ */
 export const THREW = 'threw ';
 
 export const mapCallKeyOf = (identity: string): string =>

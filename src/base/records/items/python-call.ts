@@ -69,7 +69,10 @@ export interface OutcomeFields {
   readonly links?: readonly UsedFile[];
   /** Directories that are arguments or declared. The stamp has digests of what is below them. */
   readonly directories?: readonly UsedFile[];
-  /** Those that have changed during the call, as it left them. "absent" if they were empty before. */
+  /**
+   * The directories that have changed during the call, as the call left them. The stamp is "absent" for
+   * one that was empty before.
+   */
   readonly filled?: readonly UsedFile[];
   /** The folder that held the output directory, if an absolute path lies in it. */
   readonly project?: string;

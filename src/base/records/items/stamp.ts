@@ -1,4 +1,6 @@
-/** The rule for stored stamps, which host/fs/file-stamp.ts takes. It is here because pure rules apply it. */
+/**
+ * The rule for stored stamps, which host/fs/file-stamp.ts takes. It is here because pure rules apply it.
+ */
 
 export interface Stamp {
   readonly bytes: number;

@@ -1,6 +1,7 @@
 /**
- * Calls and replies in the registers of an early release, which stored them in one list per session and omitted
- * the fields that the frame holds. No release writes this form now, but `inspect` still shows such registers.
+ * Calls and replies in the registers of an early release, which stored them in one list per session and
+ * omitted the fields that the frame holds. No release writes this form now, but `inspect` still shows
+ * such registers.
  */
 import { sealText } from '../envelope.ts';
 import type { Frame } from '../record-kinds.ts';
@@ -26,7 +27,10 @@ export interface BatchedMail {
   readonly text: string;
 }
 
-/** Rebuilds the envelopes, in the key order that their verifiers cover. Returns null if `batch` is no such list. */
+/**
+ * Rebuilds the envelopes, in the key order that their verifiers cover. Returns null if `batch` is no
+ * such list.
+ */
 export const unpackBatch = (
   batch: unknown,
   frame: Pick<Frame, 'epoch' | 'rank'>,

@@ -1,4 +1,7 @@
-/** How a job distinguishes inputs with equal content. A job keeps its rule, because its item keys depend on it. */
+/**
+ * How a job distinguishes inputs with equal content. A job keeps its rule, because its item keys depend
+ * on it.
+ */
 import type { Job } from '../generated/job.ts';
 
 export interface IdentityRule {

@@ -3,9 +3,15 @@ import type { AttemptResult, ComparedPath } from '../items/item.ts';
 import { valuesOf } from '../items/values.ts';
 
 /**
- * A rewritten file has two entries, of which the second is `written`. A single such entry stands for
- * output, but the file of a value was compared afterwards. A failed item was compared with the
- * values that had no entry.
+ * Converts the entries of `namedFiles` so that each path is compared as the earlier release compared it:
+ *
+ *   entries of the file                          meaning
+ *   one, not `written`                           the command only read the file
+ *   two, of which the second is `written`        the command rewrote the file
+ *   one, `written`, and a value names the file   the file is compared with its state after the command
+ *   one, `written`, of any other file            the file is output
+ *
+ * For a failed item, a value without an entry counts as a path that was absent.
  */
 export const pathsOf = (result: AttemptResult, hasFailed: boolean): readonly ComparedPath[] => {
   const { paths, namedFiles = [], parameters } = result;

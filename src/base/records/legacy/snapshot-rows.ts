@@ -1,11 +1,13 @@
 /**
- * The rows of done items in snapshots before version 5 (protocol/ledger/rules/snapshot.ts has the current format).
+ * The rows of done items in snapshots before version 5 (protocol/ledger/rules/snapshot.ts has the
+ * current format).
  *
  *   version   tag   tag with records   fields of a row
  *   1         d     r                  key (32) ‖ token (4)
  *   2 to 4    e     s                  key (32) ‖ token (4) ‖ round (4) ‖ identity digest (16)
  *
- * Each version appended fields, and zeros in them mean "not recorded". So the upgrade pads each row with zeros.
+ * Each version appended fields, and zeros in them mean "not recorded". So the upgrade pads each row with
+ * zeros.
  */
 const RECORD_BYTES = 32;
 
@@ -23,7 +25,10 @@ export interface DoneRows {
   readonly hasRecords: boolean;
 }
 
-/** Pads the rows of an old line to `newFieldBytes`. Returns null if `line` is not an old line of done items. */
+/**
+ * Pads the rows of an old line to `newFieldBytes`. Returns null if `line` is not an old line of done
+ * items.
+ */
 export const upgradeDoneRows = (line: Buffer, newFieldBytes: number): DoneRows | null => {
   const old = OLD_LINES[line.toString('latin1', 0, 1)];
   if (old === undefined) return null;

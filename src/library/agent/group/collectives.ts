@@ -69,12 +69,16 @@ export class Collectives {
   private isFaultKnown = false;
   /** Whether the program has missed a value that the others got. Null before the first outcome. */
   private hasMissed: boolean | null = null;
-  /** The views whose members the program expected at first, and has been told of since. */
+  /** The view whose members the program expected in its first operation. */
   private firstExpected: number | null = null;
+  /** The last view that a failure or a recovery has told the program of. */
   private toldView = 0;
   /** The members with which the program has last completed an operation. */
   private agreed: Roster | null = null;
-  /** A recovery that the others have completed while the program gave it up. It answers the next attempt. */
+  /**
+   * A recovery that the others completed just as this program gave it up. The program's next `recover`
+   * gets it as its answer.
+   */
   private untold: Meeting | null = null;
 
   constructor(context: GroupContext, isLeaving: () => boolean) {
@@ -101,7 +105,10 @@ export class Collectives {
     return this.enqueue(wait, (answer) => this.runRecovery(id, wait, answer));
   }
 
-  /** Before its first operation, a program expects whoever has joined, but nobody to be gone. */
+  /**
+   * The view whose members the program expects in this operation. Before its first operation, a program
+   * expects all members that have joined so far, and that none of them is gone.
+   */
   private expectedView({ view, toldView = Infinity }: Partial<Exchange>): number {
     const { rosters } = this.context;
     const grown = rosters.first.growth.latest ?? rosters.first;
@@ -193,7 +200,10 @@ export class Collectives {
     answer.reject(rosters.viewFailure(kind, expected, 'call recover() to go on with the others'));
   }
 
-  /** A round that every member refuses pairs nothing, so the group stays intact. */
+  /**
+   * Tells root that this member cannot contribute to the round. If every member refuses the same round,
+   * the members still agree on which round is next, and need no recovery.
+   */
   private async refuseRound(kind: string, expected: Roster, error: unknown): Promise<void> {
     if (!(await this.lingers())) return void (this.fault ??= this.ownFault(error));
     const refused = boundedText(messageOf(error));
@@ -278,7 +288,10 @@ export class Collectives {
     answer.resolve({ type: 'recovered', id, group, recovery: number });
   }
 
-  /** Throws if this member has given up in time. */
+  /**
+   * Waits for the outcome of a recovery. Throws if the wait is aborted and root confirms that this
+   * member has withdrawn before the recovery was complete.
+   */
   private async meet({ signal }: Wait): Promise<Meeting> {
     const { rosters } = this.context;
     const request = (): GroupRequest => ({

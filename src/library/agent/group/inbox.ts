@@ -65,7 +65,10 @@ export class Inbox {
   private readonly roomMade = new Condition();
   /** The highest sequence number received from each member. */
   private readonly lastReceived = new Map<string, number>();
-  /** The members whose last message with this one came from this one. They may owe it an answer. */
+  /**
+   * The members to which this member has sent a message, and from which it has received none since. They
+   * may owe it an answer.
+   */
   private readonly written = new Set<string>();
   private lastSent = 0;
   private markedRecovery = 0;
@@ -96,7 +99,10 @@ export class Inbox {
     for (const filter of this.receivers.keys()) void this.failIfHopeless(filter);
   }
 
-  /** A member that has joined since the recovery has taken part in none, but its messages are new. */
+  /**
+   * Marks a message that was sent before the last recovery. A member that has joined since then has
+   * taken part in no recovery, so the number in its messages is low although they are new.
+   */
   private markIfOld(message: Stored): void {
     const { recoveries, rosters } = this.context;
     const { number, members } = recoveries.last;
@@ -187,8 +193,9 @@ export class Inbox {
   }
 
   /**
-   * Null for a member that has joined since the roster. One that had left before it keeps its last
-   * rank if the roster has no such rank, and is otherwise -1.
+   * The sender's rank in the receiver's roster, or null if the sender has joined after that roster was
+   * made. A sender that had left before gets its last rank if the roster has no such rank, and otherwise
+   * -1.
    */
   private rankOf({ sender, rank }: Stored, { roster }: Filter): number | null {
     const known = roster.ids.indexOf(sender);
@@ -249,9 +256,9 @@ export class Inbox {
   }
 
   /**
-   * Whether a receive from anybody may go on, although the members have changed: some are left, none is new,
-   * and those that are gone have finished. One that has not answered this member's last message may have
-   * left from a `finally` block, so it does not count as finished.
+   * Whether a receive from anybody may go on, although the members have changed: some are left, none is
+   * new, and those that are gone have finished. One that has not answered this member's last message may
+   * have left from a `finally` block, so it does not count as finished.
    */
   private async haveAllFinished(roster: Roster): Promise<boolean> {
     const { ids } = this.context.rosters.current;

@@ -12,7 +12,9 @@ import type { Declared, Question, Response, Served } from './served.ts';
 const KEPT_BYTES_MAX = 1_000_000;
 
 type Ask = (more: Partial<Question>) => Promise<Response | null>;
-/** A result stands for a commit that has not succeeded. */
+/**
+ * The client's response, or the result of a commit that has not succeeded. Null if the call was aborted.
+ */
 type Ended = Response | CallResult | null;
 
 interface Tenure {

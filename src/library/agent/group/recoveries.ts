@@ -10,7 +10,9 @@ export class Recoveries {
   };
   onChange = (): void => {};
   private waiting: readonly string[] = [];
-  /** A notice from before this outcome is of a recovery that is over. */
+  /**
+   * The number of the last outcome. A notice that was sent before it belongs to a recovery that is over.
+   */
   private overBelow = 0;
   private ownRequests = 0;
 

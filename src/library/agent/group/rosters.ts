@@ -79,7 +79,10 @@ export class Rosters {
     while (this.view < view && signal?.aborted !== true) await this.changed.wait(signal);
   }
 
-  /** The ranks that the program knows. A client may not have read its last telling yet. */
+  /**
+   * The ranks that the program knows. `clientView` is the last view that the client had heard of when it
+   * sent its request, which may be older than the last one that this agent has told it.
+   */
   told(clientView = Infinity): Roster {
     const roster = this.at(Math.min(this.toldView, clientView));
     return roster.growth.latest ?? roster;

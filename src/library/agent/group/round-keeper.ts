@@ -256,7 +256,8 @@ export class RoundKeeper {
     const known = answers.filter((answer) => answer !== null);
     for (const { last } of known)
       if (last !== null && last.number > (this.last?.number ?? 0)) this.last = last;
-    // A member that has not yet learnt of the last recovery still reports the fault that it has ended.
+    // Ignore the fault of a member that has not yet learnt of the last recovery, which has ended that
+    // fault.
     const counts = ({ last }: Known): boolean =>
       this.last?.kind !== 'recovery' || last?.number === this.last.number;
     this.fault ??= known.find((each) => each.fault !== null && counts(each))?.fault ?? null;

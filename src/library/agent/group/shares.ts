@@ -17,7 +17,10 @@ const valueFor = (parts: readonly Part[], reader: number, writer: number): Carri
 export const valuesFor = (parts: readonly Part[], reader: number): (Carried | undefined)[] =>
   parts.map((_, writer) => valueFor(parts, reader, writer));
 
-/** The files that a member must release, with their numbers of readers: those it reads, and its own unread ones. */
+/**
+ * The files that a member must release, with their numbers of readers: those it reads, and its own
+ * unread ones.
+ */
 export const filesToRelease = (
   parts: readonly Part[],
   rank: number,

@@ -117,7 +117,10 @@ export class ValueStore {
     return header.value;
   }
 
-  /** `isRead` says whether the client could read these values. Without packed ones it has nothing to say. */
+  /**
+   * Asks the client to confirm that it has read these values. `isRead` resolves to its answer, or at
+   * once to true if no value is packed.
+   */
   receiptFor(values: readonly LineValue[]): {
     fields: { receipt?: number };
     isRead: Promise<boolean>;

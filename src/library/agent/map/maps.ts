@@ -78,7 +78,8 @@ export class Maps {
     options: MapOptions,
   ): Promise<Awaited<R>[]> {
     checkArguments(fn, options);
-    // Only the member that runs the outer call would begin it, and each member for another value.
+    // All members must begin the same maps. An inner map would be begun only by the member that runs the
+    // outer call.
     if (caller.getStore() === this) throw usage('a call of a map cannot begin another map');
     const { concurrency = 1, version, signal } = options;
     const values = [...given];
@@ -108,7 +109,8 @@ export class Maps {
     for (const map of this.open) {
       const index = map.indexes.get(item.id);
       if (index === undefined) continue;
-      // A refused ending leaves the call to another attempt, and the end of the member rejects the map.
+      // If the agent refuses the call's outcome, the call gets another attempt. If the member has ended,
+      // the map rejects with that cause.
       const running = unlessAborted(this.attempt(map, index, item), item.signal)
         .catch(ignoreRefusal)
         .finally(() => {

@@ -2,8 +2,13 @@
  * The rule for what has changed (docs/reference/identity.md): flockstep compares every path that an
  * item's line names, and never takes a change for output without saying so.
  *
- * An attempt records each path as it was before its command, or says that it was `created` or
- * `changed` while the command ran. Who has written it is unknown, so the other attempts decide.
+ * An attempt records each path as it was before its command, or says in `during` that the path was
+ * `created` or `changed` while the command ran. An attempt cannot know which process wrote the path, so
+ * `PathRule` decides that from the records of all attempts.
+ *
+ * A path's `place` is the column or the position in the command that named it. In `tool ref.fa {}`,
+ * `ref.fa` is common to all items and has no place, and the file that `{}` names has one. A path with a
+ * place that only one item names is that item's own.
  */
 import type { Doubts } from '../../../base/records/items/doubts.ts';
 import {
@@ -25,7 +30,10 @@ export interface Verdict extends Partial<Doubts> {
 /** The verdict on each item. */
 export type Verdicts = ReadonlyMap<string, Verdict>;
 
-/** The paths as they would have been recorded if the line had declared these absolute ones, which it does now. */
+/**
+ * Applies the present `--makes` to an attempt that ran before it was given: returns the attempt's paths
+ * as they would have been recorded with these absolute paths declared.
+ */
 export const withDeclared = (
   paths: readonly ComparedPath[],
   declared: readonly string[],
@@ -41,8 +49,9 @@ export const withDeclared = (
   });
 
 /**
- * What an item's own declared path exempts in an attempt. One that ran before the declaration has
- * no record of what it made, so the files there that it has only read are still compared.
+ * The paths that an item's own declared path exempts from the comparison. Usually that is the declared
+ * path itself. But an attempt that ran before the declaration has no record of what it made, so the
+ * files at or below that path which it has only read are still compared.
  */
 export const exemptBy = (
   declared: string,
@@ -62,19 +71,41 @@ const isWithin = (paths: ReadonlySet<string>, name: string): boolean => {
   return paths.has(name) || (slash > 0 && isWithin(paths, name.slice(0, slash)));
 };
 
-/** Judges the paths of a job. Call `noteWrites` for all attempts, then `noteReads`, and then `judge`. */
+/**
+ * Decides for each recorded path of a job whether it is output, edited or in doubt. Call `noteWrites`
+ * for all attempts, then `noteReads`, and then `judge`.
+ *
+ * For a file, the first rule that applies decides:
+ *
+ * 1. A command has created it, so it is output. `tool {} {}.idx` does not run again because of `a.idx`.
+ * 2. It stayed the same while this command ran. If it is still the same, the result is up to date.
+ *    Otherwise it was edited, unless another command has changed it and left it as it is now. That is
+ *    in doubt.
+ * 3. It is the item's own file and changed while the command ran, but a done item has left its file in
+ *    the same place alone. If `wc {}` left `a` alone, somebody else has edited `b`.
+ * 4. It is the item's own file, and another item's command has created its file in the same place. It
+ *    is then output of an earlier attempt that was killed.
+ * 5. Any other file that changed while the command ran was edited if it has changed again since.
+ *    Otherwise it is in doubt, as after `sed -i … {}`: the run names it, but does not repeat the
+ *    command.
+ *
+ * A directory is edited if it differs. It is in doubt instead if it is not the item's own and a command
+ * has written to it in the attempt's round or later, and it is output if a command has created it.
+ */
 export class PathRule {
   private readonly isUnfinished: () => boolean;
+  /** The paths that a command has created, and the places of those that have one. */
   private readonly created = new Set<string>();
   private readonly createdPlaces = new Set<string>();
-  /** Those among them that lie in an item's directory, so that all below them is output too. */
+  /** The places of created paths that lie inside an item's directory. All below them is output too. */
   private readonly createdMembers = new Set<string>();
   /** The paths that the last attempt of an item has written, each with up to two items that name it. */
   private readonly written = new Map<string, Set<string> | null>();
-  /** Those among them that are still as such an attempt has left them. */
+  /** The written paths that are still as the attempt which changed them has left them. */
   private readonly asLeft = new Set<string>();
+  /** The places in which a done item has a file that stayed the same while its command ran. */
   private readonly placesLeftAlone = new Set<string>();
-  /** The last round in which such an attempt has written to each directory. */
+  /** For each directory, the last round in which the last attempt of an item has written to it. */
   private readonly writtenInRound = new Map<string, number>();
 
   /** False while no path has changed under a command, so that `noteReads` would decide nothing. */
@@ -85,7 +116,10 @@ export class PathRule {
     this.isUnfinished = isUnfinished;
   }
 
-  /** `differing` is null if the item has had a later attempt, or has run another command. */
+  /**
+   * Takes the paths of one attempt. `differing` are those that differ now. It is null if the attempt no
+   * longer counts, because its item has had a later attempt or has run another command.
+   */
   noteWrites(
     paths: readonly ComparedPath[],
     differing: readonly ComparedPath[] | null,
@@ -133,7 +167,8 @@ export class PathRule {
     if (directory !== undefined) {
       if (isWritten && !isOwn && this.isCreated(name)) return null;
       if (directory.unlisted === true) return this.isCreated(name) ? null : 'unlisted';
-      // The writer may be an item that no run names any more, which `--rerun all` does not repeat.
+      // Compare rounds, because the writer may be an item that no run names any more. `--rerun all` does
+      // not repeat such an item, so its record would keep the directory in doubt for ever.
       const isWrittenSince = round <= (this.writtenInRound.get(name) ?? -1);
       // The files that have changed in the directory of an item have entries of their own.
       if (isWrittenSince && !isOwn) return differs || place === undefined ? 'doubted' : null;

@@ -134,7 +134,10 @@ export class HostHealth {
     return health;
   }
 
-  /** Whether all recent commands of the member have failed quickly, or one for a lack of its host. */
+  /**
+   * Whether all recent commands of the member have failed quickly, or one has failed because something
+   * is missing on its host.
+   */
   isFailing(incarnation: string): boolean {
     const { failures, longest, isUnfit, reportedFailing } = this.healthOf(incarnation);
     return reportedFailing ?? (isUnfit || failures >= Math.max(FAILURES_MIN, 2 * longest));

@@ -1,6 +1,6 @@
 /**
- * Finds the held and the done items of a shard by the identity of their input. Done rows are chained by the first bytes
- * of their identity digest, which takes at most 16 bytes per row.
+ * Finds the held and the done items of a shard by the identity of their input. Done rows are chained by
+ * the first bytes of their identity digest, which takes at most 16 bytes per row.
  */
 import { identityOf } from '../../../base/records/items/item-input.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';

@@ -26,7 +26,7 @@ interface Rows {
 
 const sizeOf = ({ done, failed }: Rows): number => done.length + failed.length;
 
-/** The done and the failed items of the share that selection `from` has named last. */
+/** The done and failed items of the share whose last selection is `from`. */
 const finishedRows = (items: ItemTable, { from, share }: Pick<Keep, 'from' | 'share'>): Rows => {
   const { rank, size } = share ?? { rank: 0, size: 1 };
   const done: number[] = [];
@@ -91,7 +91,10 @@ export class NamedItems {
     yield* [...this.keys].filter((item) => items.selectionOf(item) < selection);
   }
 
-  /** The operations that select named items with fewer keys than `select` needs. */
+  /**
+   * The `keep` operations that are worth writing: those whose exceptions take fewer keys than a `select`
+   * of each named item would.
+   */
   keeps(items: ItemTable, selection: number, share?: KeptShare): Keep[] {
     const keeps: Keep[] = [];
     let room = EXCEPTIONS_MAX;
@@ -116,7 +119,10 @@ export class NamedItems {
     return selections;
   }
 
-  /** `others` are the rows that were not named. The operation itself counts as one key. */
+  /**
+   * `others` are the covered rows that the run has not named, which become exceptions. `saved` is the
+   * number of keys that `keep` saves over `select`, if the operation itself counts as one key.
+   */
   private split(items: ItemTable, covered: Rows): { others: Rows; saved: number } {
     const rows = this.rowsIn(items);
     const others = {

@@ -67,7 +67,8 @@ export const continuesRound = (
   hasEnded: boolean,
 ): boolean => {
   if (changeOf(last, request) !== null || last.rerun !== request.rerun) return false;
-  // Other declarations leave the results up to date, but readers take them from the last round.
+  // A changed `--makes` outdates no result. It still needs a new round, because readers take the
+  // declarations from the last one.
   if (last.declared?.makes.join('\0') !== request.declared?.makes.join('\0')) return false;
   if (request.rerun !== null) return !hasEnded;
   // Begin a new round to record programs that the last one lacks, so that their next edit is

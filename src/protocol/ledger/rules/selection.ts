@@ -93,8 +93,9 @@ export const changedInput = (known: ItemState, found: ItemInput): ItemInput | nu
 };
 
 /**
- * One new line moves all later ones. A failed item need not follow, because the position only orders
- * starts, and a run that retries the item gives it the present one.
+ * Whether the input differs from the known item only in its position, as do all lines after one that was
+ * inserted. That need not be written for a failed item: the position only orders starts, and a run that
+ * retries the item stores the present one.
  */
 export const hasOnlyMoved = (known: ItemState, input: ItemInput): boolean =>
   JSON.stringify(inputOf({ ...known, position: 0 })) ===

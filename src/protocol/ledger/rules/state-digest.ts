@@ -2,7 +2,8 @@
  * Digests that tell whether data which was derived from a ledger still fits it. A run that only selects
  * the same items again changes none of them. They guard against accidents, not against forgery.
  *
- * Each is a sum over the items, because the order of the rows depends on the files that a reader has loaded.
+ * Each is a sum over the items, because the order of the rows depends on the files that a reader has
+ * loaded.
  */
 import { hash } from 'node:crypto';
 import { RECORD_BYTES, STORED_ROW_BYTES } from './done-table.ts';
@@ -11,9 +12,9 @@ import { MARK_BYTES } from './row-mark.ts';
 import { isSelected } from './selection.ts';
 
 export interface LedgerDigests {
-  /** Of the attempts by which items are done. */
+  /** The digest of the attempts that have made the done items done. */
   readonly attempts: string;
-  /** Of the state of every item, and of whether it is in the selection. */
+  /** The digest of every item's state, and of whether the item is in the selection. */
   readonly items: string;
 }
 
@@ -95,7 +96,10 @@ export const shardDigests = (state: ShardState): ShardDigests => {
 
 const digestOf = (parts: readonly unknown[]): string => hash('sha256', JSON.stringify(parts));
 
-/** A shard that a new run has not reached yet has another present selection than the others. */
+/**
+ * Includes how far each shard's selection is behind the newest, because a new run may not have reached
+ * all shards yet.
+ */
 export const ledgerDigests = (shards: readonly ShardDigests[]): LedgerDigests => {
   const newest = Math.max(...shards.map(({ selection }) => selection));
   return {

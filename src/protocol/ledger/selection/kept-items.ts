@@ -1,7 +1,7 @@
 /**
  * Remembers the finished items that a run has named, until it writes them all at once
- * (protocol/ledger/rules/kept.ts). A master that dies before has only left them outside the selection, like the
- * inputs that it had not reached.
+ * (protocol/ledger/rules/kept.ts). A master that dies before has only left them outside the selection,
+ * like the inputs that it had not reached.
  */
 import { NamedItems, type KeptShare } from '../rules/kept.ts';
 import { shardOf, type ShardState } from '../rules/ledger.ts';

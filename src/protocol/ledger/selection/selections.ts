@@ -13,7 +13,10 @@ import { highestNumber } from '../../../base/records/segment.ts';
 export interface JobSelection {
   /** 0 until a run has recorded a selection. */
   readonly selection: number;
-  /** The run that began the selection ended before it had listed all its inputs, or is still listing them. */
+  /**
+   * The run that began the selection ended before it had listed all its inputs, or is still listing
+   * them.
+   */
   readonly isIncomplete: boolean;
 }
 
@@ -99,7 +102,10 @@ export const markListed = (
 
 const FIRST_REFUSAL = 'first';
 
-/** `text` names an input and the reason. That of the first master stays. */
+/**
+ * Records that a master has refused an input. `text` names it and the reason. Only the first text is
+ * kept.
+ */
 export const markRefused = async (
   directory: SharedDirectory,
   epoch: string,

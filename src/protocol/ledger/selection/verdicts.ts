@@ -131,7 +131,10 @@ const exemptIn = (
     kind === 'own' ? exemptBy(absolute(path), recorded, absolute) : [absolute(path)],
   );
 
-/** An item that is set aside counts too, because a run compares before it selects. */
+/**
+ * Whether an item has started and has not ended. One that is set aside counts too, because a run
+ * compares the paths before it selects its items.
+ */
 const hasUnfinished = ({ items }: ShardState): boolean => {
   for (const [, { phase, grants }] of items.started())
     if ((phase === 'pending' || phase === 'leased') && grants > 0) return true;

@@ -22,9 +22,9 @@ const PACKED_BYTES = 100;
 const DONE_BYTES = 56;
 /** Fewer items are read quickly as lines, which every release of the format understands. */
 const PACKED_ITEMS_MIN = 16_384;
-/** An import that has written less than this part of an image's size is replayed instead. */
+/** No image is written after an import whose transactions are smaller than this fraction of an image. */
 const IMPORT_FRACTION_MIN = 0.1;
-/** A reader passes over all rows for each `keep`. So many take about as long as loading an image. */
+/** A reader passes over all rows for each `keep`. This many take about as long as loading an image. */
 const KEEPS_PER_IMAGE = 64;
 /** A roll that loses the race for its number this often is postponed. */
 const MISSES_MAX = 3;
@@ -36,8 +36,9 @@ export class Compaction {
   /** The bytes of the transactions since the last roll. */
   #bytes = 0;
   /**
-   * The last image of this master or where it began, and what has happened since. `bytes` and
-   * `keeps` include what it has replayed at the start, which was `inherited` bytes.
+   * What decides when the next image is due. `number` is the transaction of this master's last image, or
+   * the one at which it began. `bytes` and `keeps` count the transactions since, including those that it
+   * replayed at its start. `inherited` is the size of the replayed ones.
    */
   #image = { number: 0, bytes: 0, inherited: 0, keeps: 0, hasImported: false };
   #wantsRoll = false;
@@ -59,7 +60,7 @@ export class Compaction {
 
   /** Call this after each applied transaction. */
   note({ operations }: Transaction, state: ShardState, bytes: number): void {
-    // The shares of one run count as one.
+    // Each master of a run writes a `keep` for its share. Together they count as one.
     for (const operation of operations)
       if (operation.kind === 'keep') this.#image.keeps += 1 / (operation.share?.size ?? 1);
     this.#image.bytes += bytes;

@@ -132,7 +132,7 @@ export class ShardFollower {
     this.#mentioning = mentioning;
     if (position.number === 0)
       this.#skipped = { before: emptyShard(context.epoch, shard, context.shards) };
-    // A delta hides the states before it, which are needed from the position on.
+    // A delta skips the states within its stretch, and those from the position on are needed.
     const deltasUntil = Math.min(context.deltasUntil ?? 0, position.number || Infinity);
     const listeners: Partial<ReaderContext> = {
       beforeApply: (transaction, state) => {
@@ -231,7 +231,8 @@ export class ShardFollower {
     this.#applied.add(transaction.number);
     if (this.#skipped !== null) return;
     for (const operation of transaction.operations) {
-      // The items of the position's own selection were current then, with or without a prior.
+      // A `keep` of the position's own selection needs no prior states, because its items were current
+      // at the position too.
       if (operation.kind === 'keep' && operation.from < this.#position.selection)
         for (const item of coveredKeys(items, operation))
           if (!this.#priors.has(item)) this.#priors.set(item, items.get(item));

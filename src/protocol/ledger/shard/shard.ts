@@ -387,8 +387,8 @@ export class ShardLog {
   }
 
   /**
-   * Resolves to null if the number after `number` was read meanwhile, or if a snapshot covers it and its segment
-   * is retired.
+   * Resolves to null if the number after `number` was read meanwhile, or if a snapshot covers it and its
+   * segment is retired.
    */
   #createOnce(path: string, bytes: Uint8Array, number: number): Promise<CreateOnceOutcome | null> {
     return createTransaction(this.#context, {

@@ -21,8 +21,9 @@ const append = (lists: Map<number, string[]>, selection: number, item: string): 
 };
 
 /**
- * The shortest set that has all of `keys`, and only items that are `named`. An item that is not done
- * counts among the exceptions too, because it may be done when the request is applied.
+ * Names the items with these `keys` as briefly as possible: either one by one, or as "all items since
+ * selection n, except these". The set may include further items only if they are `named`. The exceptions
+ * also list items that are not done, because one may be done when the request is applied.
  */
 export const keptSetOf = (
   states: readonly ShardState[],

@@ -22,7 +22,10 @@ export const NO_REQUESTS: RequestState = {
 export const isOnItems = ({ kind }: SteeringRequest): boolean =>
   kind === 'cancel' || kind === 'add' || kind === 'retry';
 
-/** The state before the first entry of a job. Stops and a removal are kept, because they bind masters of any job. */
+/**
+ * The state before the first entry of a job. Stops and a removal are kept, because they bind masters of
+ * any job.
+ */
 export const stateOfNewJob = (
   { lastStop, lastStopNow, stoppedSubmission, removal }: RequestState,
   job: Pick<RequestState, 'epoch' | 'paused'>,
