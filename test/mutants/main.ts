@@ -1,5 +1,5 @@
 /**
- * Tries the mutants of catalogue.ts, one at a time, in a temporary copy of the built project.
+ * Tries the mutants of catalogue.ts in temporary copies of the built project, one for each processor.
  *
  *   npm run mutants                       all of them
  *   npm run mutants -- NAME…              those whose name contains a NAME
@@ -10,7 +10,7 @@
  * Exit status: 0 if all are caught, 1 if one survived, 2 if one could not be judged.
  */
 import { chmodSync, mkdtempSync, realpathSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { removeTree } from '../support/remove-tree.ts';
@@ -48,22 +48,30 @@ process.stdout.on('error', () => stop.abort());
 
 const scratch = mkdtempSync(join(realpathSync(tmpdir()), 'mutants-'));
 const original = join(scratch, 'original');
-const mutated = join(scratch, 'mutated');
 
-const judge = async (mutant: Mutant): Promise<Verdict> => {
+/** Resolves to the milliseconds that the tests take without a mutant, and rejects if they fail. */
+const runControl = async (file: string, pattern: RegExp | undefined): Promise<number> => {
+  const startedMs = performance.now();
+  const options = { pattern, signal: stop.signal, limitSeconds: CONTROL_LIMIT_S };
+  const failure = await runTestFile(original, file, options);
+  if (failure !== null)
+    throw new Error(`${file} fails without the mutant: ${failure.cause}\n${failure.details}`);
+  return performance.now() - startedMs;
+};
+
+/** Mutants that name the same tests share one control. */
+const controls = new Map<string, Promise<number>>();
+
+const judge = async (mutant: Mutant, mutated: string): Promise<Verdict> => {
   const pattern = flags['whole-files'] ? undefined : mutant.pattern;
   const options = { pattern, signal: stop.signal };
   try {
     applyMutant(mutated, mutant);
     for (const file of mutant.tests) {
-      const startedMs = performance.now();
-      const control = await runTestFile(original, file, {
-        ...options,
-        limitSeconds: CONTROL_LIMIT_S,
-      });
-      if (control !== null)
-        throw new Error(`${file} fails without the mutant: ${control.cause}\n${control.details}`);
-      const limitSeconds = hangSeconds(performance.now() - startedMs);
+      const key = `${file} ${String(pattern)}`;
+      const control = controls.get(key) ?? runControl(file, pattern);
+      controls.set(key, control);
+      const limitSeconds = hangSeconds(await control);
       const failure = await runTestFile(mutated, file, { ...options, limitSeconds });
       if (failure === null) continue;
       const details = flags.verbose ? `\n${failure.details}` : '';
@@ -78,19 +86,30 @@ const judge = async (mutant: Mutant): Promise<Verdict> => {
 };
 
 const counts = { caught: 0, survived: 0, error: 0 };
-try {
-  chmodSync(scratch, 0o755);
-  copyProject(projectRoot, original);
-  // Both copies are built in the same way, so that only the mutant can make a difference.
-  for (const { file } of chosen) compile(original, file);
-  if (chosen.some(needsBundle)) bundle(original);
+const waiting = chosen.values();
+
+const judgeInCopy = async (name: string): Promise<void> => {
+  const mutated = join(scratch, name);
   copyProject(original, mutated);
-  for (const mutant of chosen) {
-    const { kind, text } = await judge(mutant);
-    if (stop.signal.aborted) break;
+  for (const mutant of waiting) {
+    const { kind, text } = await judge(mutant, mutated);
+    if (stop.signal.aborted) return;
     counts[kind] += 1;
     console.log(`${mutant.name}: ${text}`);
   }
+};
+
+try {
+  chmodSync(scratch, 0o755);
+  copyProject(projectRoot, original);
+  // All copies are built in the same way, so that only the mutant can make a difference.
+  for (const { file } of chosen) compile(original, file);
+  if (chosen.some(needsBundle)) bundle(original);
+  const length = Math.min(availableParallelism(), chosen.length);
+  const copies = Array.from({ length }, (_, index) => judgeInCopy(`mutated-${index}`));
+  // No copy may be removed while tests run in it.
+  await Promise.allSettled(copies);
+  await Promise.all(copies);
 } catch (error) {
   console.error(`the copies of the project cannot be prepared: ${(error as Error).message}`);
 } finally {

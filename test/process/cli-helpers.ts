@@ -57,7 +57,7 @@ export const makeGround = (context: TestContext, inputs: number): Ground => {
     quick: script(join(path, 'quick.sh'), work),
     patient: script(
       join(path, 'patient.sh'),
-      `echo "begin $$" >>"${marks}"; while [ ! -e "${go}" ]; do sleep 0.05; done; ${work}`,
+      `echo "begin $$" >>"${marks}"; while [ ! -e "${go}" ]; do sleep 0.2; done; ${work}`,
     ),
     allow: () => writeFileSync(go, ''),
     executions: () => readFileSync(marks, 'utf8').split('\n').slice(0, -1),
@@ -132,7 +132,7 @@ export const askUntil = async <T>(
     const answer = await ask();
     if (isReady(answer)) return answer;
     if (performance.now() > deadline) throw new Error(`still ${JSON.stringify(answer)}`);
-    await sleep(50);
+    await sleep(200);
   }
 };
 

@@ -27,7 +27,7 @@ export const SOURCE = readFileSync(join(repository, 'test/process/targets/five-b
 /** Each word of a seed is a child, with a ! for its first character. The seed itself runs well. */
 const EXECUTOR = `#!/bin/sh
 echo "$1" >>marks
-while [ -e hold ] && [ "$(wc -l <marks)" -gt 2 ]; do sleep 0.05; done
+while [ -e hold ] && [ "$(wc -l <marks)" -gt 2 ]; do sleep 0.2; done
 grep -q '^children' "$1" || exit 0
 n=0
 for child in $(tail -n +2 "$1" | tr '?' '!'); do

@@ -10,7 +10,7 @@ import { flockstep, makeGround, reportIn, waitUntil } from './cli-helpers.ts';
 
 /** Logs its start and end. An item called `held…` waits for the file `go`. */
 const WORK = `echo "+ $name $HOST $CUDA_VISIBLE_DEVICES" >>log
-case $name in held*) until [ -e go ]; do sleep 0.05; done ;; *) sleep 0.1 ;; esac
+case $name in held*) until [ -e go ]; do sleep 0.2; done ;; *) sleep 0.1 ;; esac
 echo "- $name" >>log`;
 const BY_MEMORY = ['--memory-per-item', '{size}', '--workers', '4'];
 

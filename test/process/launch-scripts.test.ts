@@ -41,7 +41,7 @@ const setUp = (context: TestContext): Site => {
   const marks = join(root, 'marks');
   writeFileSync(marks, '');
   program(join(root, 'explore.sh'), [
-    `while [ -e "${root}/wait" ]; do sleep 0.05; done`,
+    `while [ -e "${root}/wait" ]; do sleep 0.2; done`,
     'cat "$1"',
     `echo done >>"${marks}"`,
   ]);

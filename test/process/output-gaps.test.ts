@@ -15,7 +15,7 @@ const JOBLOG_GAP = /^flockstep: warning: --joblog may lack items/m;
 const ITEMS = ['1', '2', '3', '4'];
 
 /** Item 1 waits for `ground.allow`, so that --keep-order holds the others back. */
-const FIRST_WAITS = 'while [ "$1" = 1 ] && [ ! -e go ]; do sleep 0.05; done; echo "$1"';
+const FIRST_WAITS = 'while [ "$1" = 1 ] && [ ! -e go ]; do sleep 0.2; done; echo "$1"';
 
 const start = (t: TestContext, ground: Ground, words: readonly string[]): Running =>
   flockstep(
@@ -119,7 +119,7 @@ test(
             'log',
           ],
           ...['--each-line', 'values', '--', 'sh', '-c'],
-          'echo "$1" >>"by-$WHO"; while [ ! -e go ]; do sleep 0.05; done; sleep 0.1',
+          'echo "$1" >>"by-$WHO"; while [ ! -e go ]; do sleep 0.2; done; sleep 0.1',
           ...['sh', '{}'],
         ],
         { cwd: ground.path, environment: { ...shim.environment, WHO: name } },

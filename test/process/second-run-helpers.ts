@@ -10,7 +10,7 @@ import { linesIn } from '../support/fs.ts';
 /** Notes its argument, prints the file's content, and fails when that contains "bad". */
 const WORK = `#!/bin/sh
 echo "\${1#"$PWD"/}" >>ran
-[ -z "$HOLD" ] || until [ -e go ]; do sleep 0.02; done
+[ -z "$HOLD" ] || until [ -e go ]; do sleep 0.2; done
 [ -f "$1" ] || exit 0
 cat "$1"
 ! grep -q bad "$1"

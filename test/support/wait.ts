@@ -1,14 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** The limit is generous, because it only matters when a test fails. */
+const COSTLY_PAUSE_MAX_MS = 200;
+
+/**
+ * The limit is generous, because it only matters when a test fails. A costly condition, such as one
+ * that reads a job, is asked less often, so that it leaves the processors to the job.
+ */
 export const waitUntil = async (
   condition: () => boolean | Promise<boolean>,
   what: string,
   limitMs = 60_000,
 ): Promise<void> => {
   const deadline = performance.now() + limitMs;
-  for (let pauseMs = 2; !(await condition()); pauseMs = Math.min(pauseMs + 1, 20)) {
+  for (let pauseMs = 2; ; pauseMs = Math.min(pauseMs + 1, 20)) {
+    const askedAtMs = performance.now();
+    if (await condition()) return;
+    const costMs = performance.now() - askedAtMs;
     if (performance.now() > deadline) throw new Error(`gave up waiting for ${what}`);
-    await sleep(pauseMs);
+    await sleep(Math.max(pauseMs, Math.min(3 * costMs, COSTLY_PAUSE_MAX_MS)));
   }
 };

@@ -26,7 +26,7 @@ fi
 echo "$label" >>"$SOLVE_LOG"
 if [ -n "$SOLVE_AFTER" ] && [ "$(wc -l <"$SOLVE_LOG")" -gt "$SOLVE_AFTER" ]; then
   : >"$SOLVE_LOG.waits"
-  while [ -e "$SOLVE_LOG.hold" ]; do sleep 0.05; done
+  while [ -e "$SOLVE_LOG.hold" ]; do sleep 0.2; done
 fi
 echo "$SOLVE_RUN $label"
 case \${text%%+*} in *bad*) [ $((version % 2)) = 1 ] || exit 3 ;; esac
