@@ -88,6 +88,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'freshStatus(parent)',
     replacement: 'cachedStatus(parent)',
     tests: ['fault/client-caches'],
+    pattern: /a new name and a new size/,
   },
   {
     name: 'stale-declared-path-counts-as-made',
@@ -683,6 +684,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'known?.version === version',
     replacement: 'known !== undefined',
     tests: ['unit/corpus-publish'],
+    pattern: /after the inventory/,
   },
   {
     name: 'removed-partial-file-hides-the-full-disk',
@@ -952,6 +954,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: "'stopping' && root.stop !== null",
     replacement: "'stopping'",
     tests: ['model/all-leave'],
+    pattern: /while root links/,
   },
   {
     name: 'root-cannot-leave-while-renewals-time-out',
@@ -1008,6 +1011,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: ', function.__kwdefaults__',
     replacement: '',
     tests: ['unit/python-fingerprint'],
+    pattern: /^a keyword default changes/,
   },
   {
     name: 'file-in-a-cache-counts-for-one-call',
@@ -1166,6 +1170,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'panic.stack, panic.place',
     replacement: 'panic.stack',
     tests: ['unit/planted-bugs'],
+    pattern: /^rustc -O panics/,
   },
   {
     name: 'denied-node-keeps-trying',
@@ -1323,6 +1328,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'source.check_end(sha256)',
     replacement: 'source.check_end(None)',
     tests: ['unit/python-packing'],
+    pattern: /rules of values/,
   },
   {
     name: 'main-loop-rereads-what-the-mail-has-read',
@@ -1330,6 +1336,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'polledAt <= atMs',
     replacement: 'polledAt <= Infinity',
     tests: ['model/group-cost'],
+    pattern: /allreduce of two/,
   },
   {
     name: 'long-wait-for-an-answer-polls-at-full-speed',
@@ -1337,6 +1344,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'nextPollMs(endedAtMs - this.activeAtMs,',
     replacement: 'nextPollMs(0,',
     tests: ['model/group-cost'],
+    pattern: /rank 0 waits/,
   },
   {
     name: 'rounds-of-a-map-share-their-calls',
