@@ -1173,6 +1173,22 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /^rustc -O panics/,
   },
   {
+    name: 'end-of-allocation-ends-the-job',
+    file: 'frontends/submit/in-allocation.ts',
+    text: 'isAllocationOver = allocationEnd !== null',
+    replacement: 'isAllocationOver = false',
+    tests: ['process/submit'],
+    pattern: /their own ends still count/,
+  },
+  {
+    name: 'site-imports-one-batch-system',
+    file: 'jobs/site/job-end.ts',
+    text: "import { SYSTEMS } from '../batch/systems/known.ts';",
+    replacement:
+      "import { SYSTEMS } from '../batch/systems/known.ts';\nimport '../batch/systems/pbs.ts';",
+    tests: ['tidy/batch-systems'],
+  },
+  {
     name: 'denied-node-keeps-trying',
     file: 'jobs/batch/leaving.ts',
     text: "if (kind === 'host-denied') return 0;",

@@ -151,7 +151,10 @@ class Allocation {
       );
       const leave = eitherSignal(control.leave, release.controller);
       let isAllocationOver = false;
-      const onTimeUp = (): void => void (isAllocationOver = allocationEnd !== null);
+      const onTimeUp = (): void => {
+        control.onTimeUp?.();
+        isAllocationOver = allocationEnd !== null;
+      };
       const own = { leave, onEvent, onTimeUp, attempts, mayFound };
       const outcome = await run(options, ports, { ...control, ...own });
       release.dispose();
