@@ -1183,9 +1183,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'site-imports-one-batch-system',
     file: 'jobs/site/job-end.ts',
-    text: "import { SYSTEMS } from '../batch/systems/known.ts';",
-    replacement:
-      "import { SYSTEMS } from '../batch/systems/known.ts';\nimport '../batch/systems/pbs.ts';",
+    text: 'export const jobEndIn ',
+    replacement: "import '../batch/systems/pbs.ts';\nexport const jobEndIn ",
     tests: ['tidy/batch-systems'],
   },
   {

@@ -13,8 +13,7 @@ import { GNU_PARALLEL, mayLeaveGroups, splitOperands } from '../options/groups.t
 import type { Parsed } from '../options/parse.ts';
 import { coordinationPathOf } from '../options/settings.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
-import { isFlockstepError } from '../../base/records/errors.ts';
-import { ignoreFailure, isProgrammingError } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, isExpectedFailure } from '../../base/records/expected-failures.ts';
 
 const SCRIPT_BYTES_MAX = 64 * 1024;
 
@@ -33,7 +32,7 @@ const hasRunWhole = async ({ operands, values }: Parsed, given?: string): Promis
     return rounds.some((round) => round.sha256 === sha256);
   } catch (error) {
     // The master reports what is wrong with the job when it opens it.
-    if (isFlockstepError(error) && !isProgrammingError(error)) return false;
+    if (isExpectedFailure(error)) return false;
     throw error;
   }
 };
