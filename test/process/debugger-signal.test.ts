@@ -131,7 +131,7 @@ test('a signal before the first line of each program', { skip }, async (context)
 
   await context.test('the reader of top opens none', async () => {
     const words =
-      program(`import { followJob } from '${projectRoot}/dist/src/cli/commands/top-children.js';
+      program(`import { followJob } from '${projectRoot}/dist/src/frontends/cli/commands/top-children.js';
       const end = followJob('out/.flockstep', { heard: () => end(), failed: console.error });`);
     assert.deepEqual(await early(words), ['program.mjs open', 'status closed']);
   });
