@@ -28,7 +28,7 @@ describe('opening as another user', { skip: isRoot ? false : 'needs root to chan
       [
         '--input-type=module',
         '--eval',
-        `import { openCoordinationDirectory } from ${JSON.stringify(`${root}/dist/src/fs/open.js`)};
+        `import { openCoordinationDirectory } from ${JSON.stringify(`${root}/dist/src/host/fs/open.js`)};
          openCoordinationDirectory(process.env.OPEN_PATH, { create: true }).then(
            () => console.log(JSON.stringify({ code: 'opened', message: '' })),
            (error) => console.log(JSON.stringify({ code: error.code, message: error.message })));`,

@@ -272,7 +272,7 @@ class FileWatch:
         return {path: file for path, file in used.items() if path not in changed_folders}
 
     def _is_lasting_output(self, path: str) -> bool:
-        """False for a file that is still open, and so may grow, or is on this host's scratch disk."""
+        """False for a file that is still open and may grow, or is on this host's scratch disk."""
         try:
             status = fresh_status(path)
             is_temporary = path.startswith(("/tmp/", os.environ.get("TMPDIR") or "/tmp/"))
