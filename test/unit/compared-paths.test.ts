@@ -114,7 +114,7 @@ test('if a command names more paths than a record holds, later runs name the dir
   const port = realDependencies(async () => new Map(), {
     fileWords: () => () => names.map((name) => ({ name, isLikePath: true, outputs: [] })),
   });
-  const paths = await (await port.beginFiles(itemOf('a')))!.paths(false);
+  const paths = await (await port.beginFiles(itemOf('a') as never))!.paths(false);
   assert.equal(paths.length, 1024);
   last.set('a', paths);
   assert.equal(await verdicts(), 'a unlisted data');

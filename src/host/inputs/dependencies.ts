@@ -21,7 +21,7 @@ const CHARACTERS_MAX = 128 * 1024;
  * If a record cannot hold all paths, its last entry marks the directory of the first path that is left
  * out. Every later run then says that it does not compare that directory.
  */
-const withinLimits = (paths: readonly ComparedPath[]): readonly ComparedPath[] => {
+const withinLimits = (paths: ComparedPath[]): ComparedPath[] => {
   let characters = 0;
   const fitting = paths
     .slice(0, PATHS_MAX)
