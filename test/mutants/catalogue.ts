@@ -1707,6 +1707,14 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /fill evenly/,
   },
   {
+    name: 'time-limit-is-notified-as-a-stop',
+    file: 'frontends/run/run.ts',
+    text: 'onTimeUp: () => figures?.onTimeUp(),',
+    replacement: '',
+    tests: ['process/onlookers'],
+    pattern: /stops early/,
+  },
+  {
     name: 'column-hides-a-field',
     file: 'frontends/cli/commands/results-columns.ts',
     text: 'parameters.has(name) || fieldNames.includes(name)',

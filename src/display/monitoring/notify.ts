@@ -58,15 +58,14 @@ const EVENTS: Readonly<Record<string, Event>> = {
   E_EARLIER_UNFINISHED: 'stopped',
 };
 
-/** `whyTime` is the text by which a run's error names its time limit. */
+/** `isTimeUp` says whether the time limit has asked a master of this run to leave. */
 export const endEvent = (
   { error, renewals }: Pick<Report, 'error' | 'renewals'>,
-  whyTime: string | null,
+  isTimeUp: boolean,
 ): Event => {
   if (error === null) return 'done';
   if (renewals !== null && renewals.failures > 0) return 'lock';
-  if (error.code === 'E_INTERRUPTED' && whyTime !== null && error.message.includes(whyTime))
-    return 'time';
+  if (error.code === 'E_INTERRUPTED' && isTimeUp) return 'time';
   return EVENTS[error.code] ?? 'failed';
 };
 

@@ -1,7 +1,7 @@
 /**
  * Tracks a master's figures from its events, without any file request, and publishes them every few
- * seconds for `--metrics` and `--notify`. It also publishes the loss of all other hosts, and the bugs
- * that this master has recorded.
+ * seconds for `--metrics` and `--notify`. It also publishes the loss of all other hosts, the bugs that
+ * this master has recorded, and that its time is up.
  */
 import { NO_FIGURES, type Figures } from '../../display/text/metrics.ts';
 import type { Told } from '../../base/records/generated/told.ts';
@@ -39,6 +39,7 @@ export class FiguresPublisher {
   private figures: Figures;
   private hasPublished = false;
   private hasImported = false;
+  private isTimeUp = false;
   private counted: () => Counted = () => ({});
 
   constructor(workers: number, publish: (message: Told) => void) {
@@ -48,6 +49,11 @@ export class FiguresPublisher {
 
   onRan(durationMs: number): void {
     this.update({ commandMs: this.figures.commandMs + Math.round(durationMs) });
+  }
+
+  onTimeUp(): void {
+    if (!this.isTimeUp) this.publish({ schema: SCHEMA, kind: 'time-up' });
+    this.isTimeUp = true;
   }
 
   onCounters(read: () => MasterCounters): void {

@@ -23,12 +23,12 @@ export const wantsMetricsOrNotify = ({ metrics, notify }: FlagValues): boolean =
 export type MayNotify = (event: Event) => Promise<boolean>;
 
 export class MetricsAndNotify {
-  private readonly settings: Settings;
   private readonly metrics: MetricsFile | null;
   private readonly notifier: Notifier | null;
   private readonly bugs: BugNotices | null;
   private readonly mayNotify: MayNotify | undefined;
   private readonly known = new Map<number, Figures>();
+  private isTimeUp = false;
 
   constructor(
     { metrics, notify, 'notify-bugs': notifiesBugs }: FlagValues,
@@ -37,7 +37,6 @@ export class MetricsAndNotify {
     mayNotify?: MayNotify,
   ) {
     this.mayNotify = mayNotify;
-    this.settings = settings;
     this.metrics =
       metrics === undefined
         ? null
@@ -58,6 +57,7 @@ export class MetricsAndNotify {
       this.known.set(master, told);
       this.metrics?.update(master, told);
     } else if (told.kind === 'bug') this.bugs?.add(told);
+    else if (told.kind === 'time-up') this.isTimeUp = true;
     else if (told.kind === 'alone') {
       const { done, failed, pending, running, campaign } = mergeFigures([...this.known.values()]);
       this.notifier?.notify({
@@ -82,7 +82,7 @@ export class MetricsAndNotify {
 
   /** `message` is the text of the notification, or null if another master sends it. */
   async end(report: Report, message: string | null): Promise<void> {
-    const event = endEvent(report, this.settings.master.maxTime?.why ?? null);
+    const event = endEvent(report, this.isTimeUp);
     // The end comes last, for a command that keeps only the latest message.
     await this.bugs?.settled();
     if (message !== null && this.notifier !== null && (await this.mayNotify?.(event)) !== false)

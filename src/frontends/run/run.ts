@@ -216,6 +216,13 @@ const monitoringOf = (
     ? new MetricsAndNotify(flags, settings, (line) => terminal.write(line), mayNotify)
     : null;
 
+/** Without `monitoring`, the figures go on standard output to the `run` that has started this master. */
+const figuresFor = (monitoring: MetricsAndNotify | null, { master }: Settings): FiguresPublisher =>
+  new FiguresPublisher(master.workers, (message) => {
+    if (monitoring === null) void printJsonOrNoteFailure(message);
+    else monitoring.onMessage(message);
+  });
+
 const CTRL_C_HINT = 'a second Ctrl-C ends the running commands at once';
 
 /** If `run` has started several masters, only the first prints the hint. */
@@ -288,12 +295,7 @@ const runOne = async (
   };
   const endedItems = requested === null ? undefined : new EndedItems(requested, settings, receiver);
   const monitoring = monitoringOf(flags, settings, terminal, hooks.mayNotify);
-  const figures = wantsMetricsOrNotify(flags)
-    ? new FiguresPublisher(settings.master.workers, (message) => {
-        if (monitoring === null) void printJsonOrNoteFailure(message);
-        else monitoring.onMessage(message);
-      })
-    : null;
+  const figures = wantsMetricsOrNotify(flags) ? figuresFor(monitoring, settings) : null;
   const stop = stopRequests(settings.parent, settings.master.killGraceMs !== undefined);
   const progress = progressOn(terminal, {
     ...settings,
@@ -314,6 +316,7 @@ const runOne = async (
       now: stop.now,
       attempts: endedItems,
       onRan: (durationMs) => figures?.onRan(durationMs),
+      onTimeUp: () => figures?.onTimeUp(),
       onCounters: (read) => figures?.onCounters(read),
       onEvent: (event) => {
         progress.onEvent(event);

@@ -73,7 +73,7 @@ export const withTimeLimit = (
   const check = (): void => {
     const leftMs = untilMs - clock.now();
     if (leftMs <= needed.ms) {
-      control.onTimeUp?.();
+      if (control.leave?.aborted !== true) control.onTimeUp?.();
       leave.abort(new TimeUp(maxTime.why));
     }
     if (leftMs <= 0) now.abort(new TimeUp(maxTime.why));
