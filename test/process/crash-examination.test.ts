@@ -1,7 +1,7 @@
 /** The second run of a crash, with the real compilers, sanitizers, symbolizers and gdb. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
-import { hash } from 'node:crypto';
+import { hash, randomUUID } from 'node:crypto';
 import { chmodSync, copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync } from 'node:fs';
 import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -233,12 +233,16 @@ test('a batch that is cut off, or whose program is gone, has failed', async () =
   const finding = { kind: 'crash' } as const;
   const file = { name: '', path: fileWith(''), content: '', bytes: 0, isInput: false, finding };
   const files = [{ ...file, features: [] }];
-  const slow = new BatchExaminer(buildOf([script(`: >${started}; sleep 600`)]), fresh(), 'test');
+  const slow = new BatchExaminer(
+    buildOf([script(`: >${started}; sleep 600`)]),
+    fresh(),
+    randomUUID(),
+  );
   const examined = slow.examine(files);
   await waitUntil(() => existsSync(started), 'the start of the program');
   await slow.stop();
   assert.deepEqual(await examined, { failed: 'a crash could not be run again: it was stopped' });
-  const gone = new BatchExaminer(buildOf([join(root, 'gone')]), fresh(), 'test');
+  const gone = new BatchExaminer(buildOf([join(root, 'gone')]), fresh(), randomUUID());
   assert.match((await gone.examine(files))?.failed ?? '', /again: .*gone: (?:not found|No such)/);
   assert.ok(!('examination' in (files[0] ?? {})));
 });
@@ -265,7 +269,7 @@ test('a sanitizer build without an answer loses no crash, and fixes none', async
     ];
     const build = buildOf([coverage], { sanitizerArgv: [sanitizer] });
     let hasRefused = false;
-    const examiner = new BatchExaminer(build, fresh(), 'test', () => (hasRefused = true));
+    const examiner = new BatchExaminer(build, fresh(), randomUUID(), () => (hasRefused = true));
     assert.equal(await examiner.examine(files), null);
     assert.deepEqual(
       files.map(({ examination: it }) => (typeof it === 'object' ? it.type : it)),
@@ -281,7 +285,7 @@ test('a sanitizer build that cannot start has not seen a kept input', async () =
     `echo "app: libc.so.6: version \\\`GLIBC_2.99' not found (required by app)" >&2; exit 1`,
   ]) {
     const build = buildOf([script(':')], { sanitizerArgv: [script(text)] });
-    const examiner = new BatchExaminer(build, fresh(), 'test');
+    const examiner = new BatchExaminer(build, fresh(), randomUUID());
     assert.ok('failed' in (await examiner.sanitize([{ name: 'kept', path: fileWith('') }])), text);
   }
 });

@@ -1,7 +1,7 @@
 /** Targets as people build them, with Debian's AFL++ and the sanitizers of its clang. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { hash } from 'node:crypto';
+import { hash, randomUUID } from 'node:crypto';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -52,7 +52,11 @@ const crashesOf = async (
   process.env = { ...before, ...variables };
   // What a build needs is read once for each digest.
   const coverage = await openCoverageBuild(argv, 60_000, `case${++cases}`);
-  const workspace = new Workspace(join(root, 'w'), { coverage, bytesMax: 2 ** 22, mark: 'test' });
+  const workspace = new Workspace(join(root, 'w'), {
+    coverage,
+    bytesMax: 2 ** 22,
+    mark: randomUUID(),
+  });
   try {
     const children = texts.map((text, number) => {
       fs.writeFileSync(join(root, `${number}`), text);

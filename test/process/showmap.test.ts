@@ -1,6 +1,7 @@
 /** A workspace measures one batch after another, with Debian's AFL++. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,7 +21,7 @@ const prepare = (t: TestContext, { hangMs = 60_000, parent = tmpdir(), words = [
   const options = {
     coverage: { argv: [faulty, ...words], digest: '', hangMs },
     bytesMax: 2 ** 22,
-    mark: 'test',
+    mark: randomUUID(),
   };
   const workspace = new Workspace(join(root, 'workspace'), options);
   t.after(async () => {

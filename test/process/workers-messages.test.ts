@@ -1,6 +1,7 @@
 /** Messages that should not come: from a broken host to the pool, from a broken master to the host. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import type { Socket } from 'node:net';
 import test, { type TestContext } from 'node:test';
@@ -104,7 +105,7 @@ test('the host quarantines what a broken master sends, and goes on', async (t) =
   const configuration = {
     workers: 1,
     logPath: join(directory, 'log'),
-    mark: 'test',
+    mark: randomUUID(),
     killGraceMs: 100,
     outputBytesMax: 1000,
   };
