@@ -78,16 +78,22 @@ const flagNames = (command: CommandSpec, quote: string): string[] => {
   ];
 };
 
-/** The examples are left to --help, the manual page and the how-to pages. */
+/**
+ * cli.md repeats the description of these commands, because scripts rely on their output and their exit
+ * statuses. The other descriptions, and all examples, are left to --help and the manual page.
+ */
+const DESCRIBED = new Set(['wait', 'logs', 'results', 'verify', 'status']);
+
 const commandSection = (command: CommandSpec): string[] => {
   const flags = flagNames(command, '`');
   const schema = command.schema === undefined ? '' : ` JSON schema: \`${command.schema}\`.`;
+  const description = DESCRIBED.has(command.name) ? command.description : [];
   return [
     `### ${command.name}`,
     '',
     ...prose(`\`${usageOf(command)}\`: ${sentence(command.summary)}`),
     '',
-    ...command.description.flatMap((paragraph) => [...prose(paragraph), '']),
+    ...description.flatMap((paragraph) => [...prose(paragraph), '']),
     ...(flags.length === 0 ? [] : [...prose(`Options: ${flags.join(', ')}.${schema}`), '']),
     ...ownMeanings(command).flatMap(([name, own]) => prose(`- \`--${name}\` here: ${own}.`, '  ')),
     '',
@@ -97,7 +103,7 @@ const commandSection = (command: CommandSpec): string[] => {
 const CONVENTIONS = paragraphs(`
   Options stand before \`--\`, and the command for the items (CMD) after it. Data goes to standard
   output. Progress, errors and the report of \`run\` go to standard error.
-  \`flockstep COMMAND --help\` has examples.
+  \`flockstep COMMAND --help --all\` and \`man flockstep\` describe each command in full, with examples.
 
   An option is also read from the environment, unless its description says otherwise:
   \`--max-attempts\` is \`FLOCKSTEP_MAX_ATTEMPTS\`,
