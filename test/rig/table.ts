@@ -1,6 +1,5 @@
-/** The generated parts of docs/reference/filesystems.md, from the runs in docs/evidence and the table of findings. */
+/** The generated parts of docs/reference/filesystems.md, from the runs in docs/evidence. */
 import { table } from '../../bench/page.ts';
-import { DIAGNOSES, SEVERITIES } from '../../src/base/mounts/diagnoses.ts';
 import { rigNamed, RIGS } from './catalogue.ts';
 import type { FaultRecord } from './faults.ts';
 import { readRecord, type RunRecord } from './records.ts';
@@ -24,12 +23,6 @@ const verdictRow = ({ rig, qualification, latency, bag, faults }: RunRecord): st
   faults === undefined ? ABSENT : `${faults.filter(isSurvived).length}/${faults.length}`,
 ];
 
-const findingCodes = (severity: string): string =>
-  Object.entries(DIAGNOSES)
-    .filter(([, entry]) => entry.severity === severity)
-    .map(([code]) => `\`${code}\``)
-    .join(', ');
-
 export const fileSystemBlocks = (evidenceDirectory: string): Record<string, string> => {
   const records = RIGS.flatMap(({ name }) => readRecord(evidenceDirectory, name) ?? []);
   return {
@@ -47,8 +40,5 @@ export const fileSystemBlocks = (evidenceDirectory: string): Record<string, stri
       .filter(({ rig }) => rigNamed(rig)?.expected.kind === 'refused')
       .flatMap(({ title, refusal }) => (refusal ? [`- ${title}: exit ${refusal.status}`] : []))
       .join('\n'),
-    findings: SEVERITIES.map((name) => `Codes of severity ${name}: ${findingCodes(name)}.`).join(
-      '\n\n',
-    ),
   };
 };

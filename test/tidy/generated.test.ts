@@ -33,7 +33,7 @@ test('docs/reference/errors.md agrees with the error table (npm run generate:doc
   );
 });
 
-test('docs/reference/filesystems.md agrees with docs/evidence and the findings (npm run generate:docs)', () =>
+test('docs/reference/filesystems.md agrees with docs/evidence (npm run generate:docs)', () =>
   assertBlocks(
     'docs/reference/filesystems.md',
     fileSystemBlocks(join(projectRoot, 'docs', 'evidence')),

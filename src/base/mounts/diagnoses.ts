@@ -1,6 +1,6 @@
 /**
  * The closed table of diagnoses about a directory and its mount, each with one cause and one remedy.
- * `doctor`, the message of a failed proof and docs/reference/filesystems.md all take their texts from it.
+ * `doctor` and the message of a failed proof take their texts from it.
  *
  * Every diagnosis that leaves the package has one of these codes. The stated cause may not be the
  * only one, so each diagnosis also carries what was measured.

@@ -94,6 +94,7 @@ const PLACEHOLDERS: Topic = {
     If CMD needs a literal {}, choose another placeholder: with \`-I %\`, % stands for the input and
     all braces stay as they are. {out} is then not replaced either, so write FLOCKSTEP_OUT in the
     command line to get that directory.`),
+  reference: '[How commands run](running-commands.md#placeholders) has the placeholders of CMD.',
 };
 
 const VARIABLES: Topic = {

@@ -82,7 +82,7 @@ const flagNames = (command: CommandSpec, quote: string): string[] => {
  * cli.md repeats the description of these commands, because scripts rely on their output and their exit
  * statuses. The other descriptions, and all examples, are left to --help and the manual page.
  */
-const DESCRIBED = new Set(['wait', 'logs', 'results', 'verify', 'status']);
+const DESCRIBED = new Set(['wait', 'logs', 'results', 'status']);
 
 const commandSection = (command: CommandSpec): string[] => {
   const flags = flagNames(command, '`');
