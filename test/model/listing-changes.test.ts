@@ -23,7 +23,7 @@ const runWith = (
   happen: (listings: Listings, now: number) => void,
   seed = 1,
 ): Promise<End> =>
-  simulate({ seed: `I1 ${size} ${seed}`, clients: size }, async (world) => {
+  simulate({ seed: `${size} ${seed}`, clients: size }, async (world) => {
     const listings = new Listings(world);
     for (const name of NAMES) listings.put(name, `text ${name}`);
     for (let rank = 0; rank < size; rank += 1) listings.start({ rank, size }, { client: rank });

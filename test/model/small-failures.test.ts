@@ -87,7 +87,7 @@ const patient: SimulatedCommand = (input) =>
     : { stdout: 'done', durationMs: 300 };
 
 test('what was lost twice with its master runs alone; only what kills masters fails', () =>
-  simulate({ seed: 'C1 others', clients: 3 }, async (world) => {
+  simulate({ seed: 'others', clients: 3 }, async (world) => {
     const stage = new Stage(world, [...innocents.slice(0, 3), 'deadly', ...innocents.slice(3)]);
     const options = { size: 6, maxAttempts: 2 };
     for (let rank = 0; rank < 6; rank += 1) stage.start({ ...options, rank }, patient);
@@ -108,7 +108,7 @@ test('what was lost twice with its master runs alone; only what kills masters fa
   }));
 
 test('nothing runs beside an item that was lost twice, neither what was begun before nor what comes meanwhile', () =>
-  simulate({ seed: 'C1 beside', clients: 3 }, async (world) => {
+  simulate({ seed: 'beside', clients: 3 }, async (world) => {
     const names = Array.from({ length: 12 }, (_, index) => `${index}`);
     const stage = new Stage(world, names);
     const command: SimulatedCommand = (input) => {
@@ -136,7 +136,7 @@ test('nothing runs beside an item that was lost twice, neither what was begun be
   }));
 
 test('the only master dies again and again, and the job comes to its end', () =>
-  simulate({ seed: 'C1 alone', clients: 1 }, async (world) => {
+  simulate({ seed: 'alone', clients: 1 }, async (world) => {
     const stage = new Stage(world, ['deadly 1', ...innocents.slice(0, 6), 'deadly 2']);
     const options = { size: 1, maxAttempts: 3 };
     let last = await stage.start(options, patient).exit;
@@ -158,7 +158,7 @@ const missing: SimulatedCommand = () => ({
 });
 
 test('a host without the program makes no item fail, and its master says so and rests', () =>
-  simulate({ seed: 'C2 one', clients: 3 }, async (world) => {
+  simulate({ seed: 'one', clients: 3 }, async (world) => {
     const stage = new Stage(world, innocents);
     const options = { size: 3, maxAttempts: 2 };
     for (const rank of [0, 1, 2]) stage.start({ ...options, rank }, rank === 1 ? missing : patient);
@@ -182,7 +182,7 @@ test('a host without the program makes no item fail, and its master says so and 
   }));
 
 test('where every host is without the program the items fail, and nobody waits', () =>
-  simulate({ seed: 'C2 all', clients: 3 }, async (world) => {
+  simulate({ seed: 'all', clients: 3 }, async (world) => {
     const stage = new Stage(world, innocents);
     for (const rank of [0, 1, 2]) stage.start({ size: 3, maxAttempts: 3, rank }, missing);
     const outcomes = await outcomesOf(stage.masters);
@@ -193,7 +193,7 @@ test('where every host is without the program the items fail, and nobody waits',
   }));
 
 test('an item that fails waits for a busy master no longer than a while', () =>
-  simulate({ seed: 'C2 busy', clients: 2 }, async (world) => {
+  simulate({ seed: 'busy', clients: 2 }, async (world) => {
     const stage = new Stage(world, ['long', 'bad']);
     const command: SimulatedCommand = (input) =>
       Buffer.from(input).toString('utf8') === 'long'
@@ -209,7 +209,7 @@ test('an item that fails waits for a busy master no longer than a while', () =>
   }));
 
 test('--max-failures stops the job, which can be resumed', () =>
-  simulate({ seed: 'C2 limit', clients: 2 }, async (world) => {
+  simulate({ seed: 'limit', clients: 2 }, async (world) => {
     const stage = new Stage(world, innocents);
     const options = { size: 2, maxAttempts: 1 };
     const limited = { ...options, maxFailures: { percent: 50 } };
