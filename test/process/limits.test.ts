@@ -30,12 +30,12 @@ test('what is needed grows with masters and workers', (t) => {
 });
 
 const isRoot = process.getuid?.() === 0;
-/** The kernel holds root to no number of processes. */
-const AS_NOBODY = 'setpriv --reuid=65534 --regid=65534 --clear-groups';
+/** Root has no limit of processes, and those that other tests run as `nobody` would count for it. */
+const AS_OTHER_USER = 'setpriv --reuid=61234 --regid=61234 --clear-groups';
 
 for (const [limit, named, who] of [
   ['-n 64', /^flockstep: only 64 files may be open at once here.*\[E_LIMIT\]/m, ''],
-  ['-u 30', /^flockstep: this user may begin only \d+ more processes.*\[E_LIMIT\]/m, AS_NOBODY],
+  ['-u 30', /^flockstep: this user may begin only \d+ more processes.*\[E_LIMIT\]/m, AS_OTHER_USER],
 ] as const)
   for (const workers of ['1', '64'])
     test(`run with ulimit ${limit} and ${workers} workers: 78 in one line`, (t) => {
