@@ -338,12 +338,15 @@ const runOne = async (
   endSuspensions();
   figures?.end(outcome.summary?.campaign);
   await notes.end(outcome);
-  // An export may take long, and `wait` soon gives up on a step that has no batch job.
-  const handedOver = await handOver(settings, flags, outcome).finally(async () => {
+  let handedOver: string[];
+  try {
+    // An export may take long, and `wait` soon gives up on a step that has no batch job.
+    handedOver = await handOver(settings, flags, outcome);
+  } finally {
     await endedItems?.end();
     await outputs?.end(outcome.exitCode);
     progress.finish();
-  });
+  }
   for (const message of handedOver) await printMessage(message);
   return concludeOne(settings, outcome, { startedMs, monitoring, hooks });
 };
