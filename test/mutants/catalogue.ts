@@ -25,8 +25,8 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'library/agent/exact-json.ts',
     text: 'value === 0 || String(value) === literal',
     replacement: 'Number.isFinite(value)',
-    tests: ['process/agent-programs'],
-    pattern: /arrive whole/,
+    tests: ['process/agent'],
+    pattern: /client of lines alone/,
   },
   {
     name: 'running-batch-jobs-are-given-up-first',

@@ -68,7 +68,11 @@ test('with one slow item in the first step, the others finish the second step be
     return done === 2;
   }, 'two results of the second step');
   assert.match((await shell.expect(0, 'status b')).stdout, /waits for a \(running\)/);
-  assert.match((await shell.expect(0, 'why b')).stdout, /waits for a \(running\)/);
+  // While a busy host delays a master's heartbeat, `why` rightly names that master instead.
+  await waitUntil(
+    async () => (await shell.expect(0, 'why b')).stdout.includes('waits for a (running)'),
+    'why to name the earlier step',
+  );
   shell.remove('hold');
   assert.deepEqual([(await first.ended).status, (await second.ended).status], [0, 0]);
   assert.deepEqual(shell.lines('second'), ['slow', 'x', 'y']);
