@@ -12,6 +12,8 @@ test('failures of files and of data give the fallback', async () => {
     () => readFileSync('/absent/file'),
     () => readFileSync('a\0b'),
     () => JSON.parse('{') as unknown,
+    () => new ArrayBuffer(2 ** 52),
+    () => 'a'.repeat(2 ** 30),
     () => new TextDecoder('utf-8', { fatal: true }).decode(Uint8Array.of(255)),
     () => {
       throw new FlockstepError('E_RECORD', 'damaged');

@@ -69,10 +69,11 @@ const sleepInTwoParts = async (clock: Clock, ms: number, signal: AbortSignal): P
  * `untilMs` is on the monotonic clock. An operation gets at least 1 ms even after the deadline. The
  * timer starts only if the operation is still pending after a few microtasks, because most
  * operations on small local files finish sooner. If the operation began with less than `fairMs`
- * left, the error says that it began late instead of blaming it.
+ * left, the error says that it began late instead of blaming it. `onLateError` gets the error of an
+ * operation that fails after the deadline.
  */
 export const boundedBy =
-  (clock: Clock, untilMs: number, fairMs = 0): Bounded =>
+  (clock: Clock, untilMs: number, fairMs = 0, onLateError = ignoreFailure): Bounded =>
   async (what, operation, late) => {
     const isFair = clock.now() + fairMs <= untilMs;
     const running = operation();
@@ -87,7 +88,7 @@ export const boundedBy =
       const expiry = sleepInTwoParts(clock, remainingMs, timer.signal).then(() => EXPIRED);
       const first = await Promise.race([running, expiry]);
       if (first !== EXPIRED) return first as Awaited<typeof running>;
-      running.then(late).catch(ignoreFailure);
+      running.then(late).catch(onLateError);
       throw new FlockstepError('E_LOCK', notReturned(what, isFair));
     } finally {
       // Without a reason, each abort would construct an exception with a stack trace.

@@ -377,6 +377,9 @@ export const errnoOf = (error: unknown): string | undefined => {
 
 const ENGINE_ERRORS = new Set(['TypeError', 'ReferenceError', 'RangeError']);
 
+/** V8's RangeErrors for a lack of memory, as under `ulimit -v`, and for data above a text's limit. */
+const ENGINE_LIMITS = /^(?:Array buffer allocation failed|Invalid string length)/;
+
 /**
  * Whether `error` is a failed assertion or an error of the JavaScript engine. Node gives its own errors
  * a code. Most of those that are TypeErrors come from data, such as a NUL in a path or bytes that are no
@@ -385,7 +388,9 @@ const ENGINE_ERRORS = new Set(['TypeError', 'ReferenceError', 'RangeError']);
 export const isProgrammingError = (error: unknown): boolean => {
   const code = errnoOf(error);
   if (code !== undefined) return code === 'E_INVARIANT' || code === 'ERR_INVALID_ARG_TYPE';
-  return error instanceof Error && ENGINE_ERRORS.has(error.name);
+  return (
+    error instanceof Error && ENGINE_ERRORS.has(error.name) && !ENGINE_LIMITS.test(error.message)
+  );
 };
 
 /** The errno with which `storeError` made this error, or ''. */

@@ -5,18 +5,15 @@
 import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { callForeign, unlessFailing } from '../../base/records/expected-failures.ts';
 
 const POSITION = /(file:\/\/\S+\.js):(\d+):(\d+)/g;
 
 const readSourceMap = (url: string): SourceMap | null => {
-  try {
-    const text = readFileSync(new URL(`${url}.map`), 'utf8');
-    return new SourceMap(JSON.parse(text) as SourceMapPayload);
-  } catch (error) {
-    ignoreFailure(error);
-    return null;
-  }
+  const text = unlessFailing(() => readFileSync(new URL(`${url}.map`), 'utf8'));
+  if (text === null) return null;
+  // Node throws a TypeError for JSON that is no source map, which would replace the error being shown.
+  return callForeign(() => new SourceMap(JSON.parse(text) as SourceMapPayload)).value ?? null;
 };
 
 export const withSourcePositions = (stack: string): string => {

@@ -349,12 +349,6 @@ export class HostedWorkerPool implements WorkerPool {
     const { spare, hostProgram } = this.options;
     const host = spare?.take() ?? startHostProcess(hostProgram);
     this.host = host;
-    const pipe = host.process.stdio[3] as Socket;
-    pipe.write(`${JSON.stringify(configuration)}\n`);
-    this.outbox = new Outbox(pipe);
-    const splitter = new LineSplitter((line) => this.receive(line));
-    pipe.on('data', (chunk: Buffer) => splitter.push(chunk));
-    pipe.on('error', () => this.feed({ kind: 'communication-error' }));
     // `ended` follows the last byte of the pipe, so results sent before a crash are delivered.
     void host.ended.then(({ status, signal, startError }) => {
       if (startError !== null) return this.fail(`worker host: ${messageOf(startError)}`);
@@ -363,6 +357,14 @@ export class HostedWorkerPool implements WorkerPool {
     });
     // A process that the host left behind could hold its standard error open.
     void host.exited.then(() => host.process.stderr?.destroy());
+    // After EMFILE or ENFILE, Node has made no pipes.
+    if (host.process.stdio === undefined) return;
+    const pipe = host.process.stdio[3] as Socket;
+    pipe.write(`${JSON.stringify(configuration)}\n`);
+    this.outbox = new Outbox(pipe);
+    const splitter = new LineSplitter((line) => this.receive(line));
+    pipe.on('data', (chunk: Buffer) => splitter.push(chunk));
+    pipe.on('error', () => this.feed({ kind: 'communication-error' }));
   }
 
   private receive(line: string | null): void {
@@ -472,7 +474,7 @@ export class HostedWorkerPool implements WorkerPool {
     const host = this.host;
     if (host === null || this.dead) return;
     // Closing the pipe makes the host end its commands and exit. After a clean shutdown it has none.
-    (host.process.stdio[3] as Socket).end();
+    (host.process.stdio?.[3] as Socket | undefined)?.end();
     host.setDeadline(EXIT_MS_MAX + (clean ? 0 : this.options.killGraceMs), KILLED_MS_MAX);
     await host.ended;
   }
@@ -485,7 +487,7 @@ export class HostedWorkerPool implements WorkerPool {
     this.host?.signal('SIGKILL');
     for (const group of this.groups.values()) signalGroup(group, 'SIGKILL');
     // Finds commands whose start was never reported. None exists once every worker has acknowledged.
-    if (!this.isStopped()) this.sweep();
+    if (this.hostPid !== null && !this.isStopped()) this.sweep();
     this.groups.clear();
     this.idle.clear();
     if (this.shutdownState !== null) this.feed({ kind: 'gone' });

@@ -1,5 +1,6 @@
 /** Completes the options that a program gives to the library with their defaults. */
 import { availableParallelism } from 'node:os';
+import { isFlockstepError, isProgrammingError, messageOf } from '../../base/records/errors.ts';
 import type { MasterControl } from '../../protocol/master/membership.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../protocol/master/options.ts';
 import type { QualificationOptions } from '../../protocol/master/qualification.ts';
@@ -58,8 +59,28 @@ export const qualificationOptionsOf = (
   ...given<QualificationOptions>(options),
 });
 
+/** A TypeError in a program's callback is a failure like any other, not a bug in flockstep. */
+const foreign =
+  <T>(callback: (value: T) => void) =>
+  (value: T): void => {
+    try {
+      callback(value);
+    } catch (error) {
+      if (isFlockstepError(error) || !isProgrammingError(error)) throw error;
+      throw new Error(messageOf(error), { cause: error });
+    }
+  };
+
 /** By default the master is never asked to stop, and its events are dropped. */
 export const controlOf = (control: GivenControl): MasterControl => {
   const never = new AbortController().signal;
-  return { drain: never, now: never, onEvent: () => {}, ...given<MasterControl>(control) };
+  const { onEvent, onCounters, onRan } = control;
+  return {
+    drain: never,
+    now: never,
+    ...given<MasterControl>(control),
+    onEvent: onEvent ? foreign(onEvent) : () => {},
+    ...(onCounters && { onCounters: foreign(onCounters) }),
+    ...(onRan && { onRan: foreign(onRan) }),
+  };
 };

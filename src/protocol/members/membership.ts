@@ -113,10 +113,16 @@ export const shutdownStep = async (
   boundMs = SHUTDOWN_STEP_MS,
 ): Promise<void> => {
   const { clock, log } = ports;
-  try {
-    await boundedBy(clock, clock.now() + boundMs)(what, step);
-  } catch (error) {
+  const report = (error: unknown): void =>
     log.error({ error: messageOf(error) }, `while stopping: ${what}`);
+  // A step may fail after the master has returned, when a rejection would end the embedding program.
+  const onLateError = (error: unknown): void => {
+    if (isProgrammingError(error)) report(error);
+  };
+  try {
+    await boundedBy(clock, clock.now() + boundMs, 0, onLateError)(what, step);
+  } catch (error) {
+    report(error);
   }
 };
 
