@@ -308,3 +308,14 @@ test('a watched file is taken as it was found; it may be written anew', async (t
     assert.ok(realpathSync(opened.path).includes('/job/'));
   }
 });
+
+test('a chain of links is followed, and a loop of links is refused as one', async (t) => {
+  const { inputs, corpus } = ground(t);
+  put(inputs, { file: 'text' });
+  symlinkSync('file', join(inputs, 'link'));
+  symlinkSync('link', join(inputs, 'chain'));
+  symlinkSync('loop', join(inputs, 'loop'));
+  const entries = await scan(corpus());
+  assert.deepEqual(namesOf(entries).toSorted(), ['chain', 'file', 'link']);
+  assert.deepEqual(refusedIn(entries), ['loop: is a loop of symbolic links']);
+});

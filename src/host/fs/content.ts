@@ -75,12 +75,15 @@ const openFile = async (path: string | Buffer, options: ContentOptions): Promise
 
 const closeFile = ({ calls, descriptor }: OpenFile): Promise<void> => closeWith(calls, descriptor);
 
-const refusalOf = (error: unknown): ContentRefusal => {
+const refusalOf = (error: unknown, { follow = false }: ContentOptions): ContentRefusal => {
   ignoreFailure(error);
   const errno = errnoOf(error) ?? 'unknown';
   if (isAbsent(error)) return { kind: 'absent', text: 'does not exist', errno };
   if (errno === 'ELOOP' || errno === 'EMLINK')
-    return { kind: 'not-a-file', text: 'is a symbolic link' };
+    return {
+      kind: 'not-a-file',
+      text: follow ? 'is a loop of symbolic links' : 'is a symbolic link',
+    };
   if (errno === 'ENXIO' || errno === 'ENODEV' || errno === 'EISDIR')
     return { kind: 'not-a-file', text: 'is not a regular file' };
   return { kind: 'unreadable', text: `cannot be read: ${errno}`, errno };
@@ -104,7 +107,7 @@ const withInput = <T>(
     } finally {
       await closeFile(file);
     }
-  }).catch(refusalOf);
+  }).catch((error: unknown) => refusalOf(error, options));
 
 /** Returns the digest and size of a file, or the reason why it cannot be read. */
 export const hashFile = (
@@ -212,7 +215,7 @@ export const copyFileDurable = async (
   try {
     reader = await openFile(source, options);
   } catch (error) {
-    return refusalOf(error);
+    return refusalOf(error, options);
   }
   try {
     return await copyFrom(reader, target, options);
@@ -241,7 +244,7 @@ const copyFrom = async (
       ),
     ).catch((error: unknown) => {
       if (error instanceof SinkError) throw storeError('write', target, error.cause);
-      return refusalOf(error);
+      return refusalOf(error, options);
     });
     if (facts.kind === 'content') await withSyncSlot(() => fsyncDescriptor(writer, target));
   } catch (error) {

@@ -97,7 +97,8 @@ class Parts:
         """JavaScript must print the digits again, from the double that it has read."""
         size = abs(int(value))
         if size > 2**53 and (size >= 10**21 or decimal.Decimal(repr(float(size))) != size):
-            self._refuse("too large an integer", "put it into a NumPy array, or send it as a text")
+            in_array = "put it into a NumPy array, or " if -2**63 <= value < 2**64 else ""
+            self._refuse("too large an integer", f"{in_array}send it as a text")
         return value
 
     def _visit_text(self, value: str) -> str:

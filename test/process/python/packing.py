@@ -82,6 +82,8 @@ class Plain(Case):
             range(2), object(), {(1, 2): 0}, {float("inf"): 0}, {1: 0, "1": 0}, "\ud83d\ude00",
         ]:
             self.assert_raises("E_USAGE", "value['a'][1] is ", Parts, {"a": [0, value]})
+        self.assert_raises("E_USAGE", "as it is: put it into a NumPy array", Parts, 2**64 - 1)
+        self.assert_raises("E_USAGE", "as it is: send it as a text", Parts, 2**64 + 1)
         self.assert_raises("E_USAGE", "value[0] is a set", Parts, [set()], "json")
         loop = []
         loop.append(loop)
