@@ -1,7 +1,11 @@
 /** The fields of a last line that is a JSON object, and their columns in `results` and the report. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { columnsOf, readingFor } from '../../src/frontends/cli/commands/results-columns.ts';
+import {
+  columnsOf,
+  namesakeNotices,
+  readingFor,
+} from '../../src/frontends/cli/commands/results-columns.ts';
 import {
   csvText,
   jsonLines,
@@ -192,6 +196,15 @@ test('every format shows all parameters and fields under headings of their own, 
     const titles = [...ITEM_HEADINGS, ...report.map((column) => column.name)];
     assert.equal(new Set(titles).size, titles.length, name);
   }
+});
+
+test('a word of --columns that passes over a parameter or field of its name says so', () => {
+  const rows = [result('{"status":"ok","cause":"x"}', [{ name: 'host', value: 'mouse' }])];
+  const request = { isForPeople: false, recordOf: () => null, fieldNames: fieldNamesOf(rows) };
+  const spellings = (wanted: string) =>
+    namesakeNotices(rows, { ...request, wanted }).map((text) => text.split(' ').at(-1));
+  assert.deepEqual(spellings('status,host,cause,exit'), ['.status', '{host}']);
+  assert.deepEqual(spellings('status,.status,(host)'), []);
 });
 
 test('a terminal has further columns only if some row gives a reason', () => {

@@ -164,6 +164,21 @@ const defaultColumns = (
   return placed.sort((a, b) => a.place - b.place).flatMap(({ columns }) => columns);
 };
 
+/** Names the parameters and fields that a word of `--columns` might have meant, but does not select. */
+export const namesakeNotices = (samples: readonly ItemResult[], request: Request): string[] => {
+  const { parameters, fields } = availableIn(samples, request);
+  const words = request.wanted?.split(',') ?? [];
+  const kept = BUILT_IN_COLUMNS.filter(({ name, keepsName }) => keepsName && words.includes(name));
+  return kept.flatMap(({ name }) => {
+    const others = [
+      ...(parameters.has(name) ? [`{${name}}`] : []),
+      ...(fields.has(name) && !request.hasAllFields ? [`.${name}`] : []),
+    ];
+    if (others.length === 0 || others.some((other) => words.includes(other))) return [];
+    return `--columns: ${name} is flockstep's own column; yours is ${others.join(' or ')}`;
+  });
+};
+
 /** `samples` are the rows, or their samples. Throws E_USAGE for an unknown name. */
 export const columnsOf = (samples: readonly ItemResult[], request: Request): Column[] => {
   const available = availableIn(samples, request);

@@ -26,7 +26,13 @@ import { namedPlace } from '../place.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { hasUnlisted, whyItemsLack } from '../../../jobs/reader/export/leftovers.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../../jobs/reader/results/fields.ts';
-import { builtInNamed, columnsOf, readingFor, type Column } from './results-columns.ts';
+import {
+  builtInNamed,
+  columnsOf,
+  namesakeNotices,
+  readingFor,
+  type Column,
+} from './results-columns.ts';
 import { ResultRecords } from '../../../jobs/reader/results/records.ts';
 import { csvText, jsonLines, linesText, tableText, type TableRow } from './results-text.ts';
 import { streams } from '../../terminal/streams.ts';
@@ -240,14 +246,16 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const found = await withStates(choose(listing, values), job, { output, listing });
   const fieldNames = fieldNamesOf(listing.samples());
   warnOfUnreadFields(found, records, fieldNames, values);
-  const columns = columnsOf(found.samples, {
+  const request = {
     wanted,
     isForPeople: !csv && !jsonl,
     ...(streams.stdout.isTTY && { terminalRows: withProgress('sorting', found.rows) }),
-    recordOf: (result) => records.of(result),
+    recordOf: (result: ItemResult) => records.of(result),
     fieldNames,
     hasAllFields: fields,
-  });
+  };
+  const columns = columnsOf(found.samples, request);
+  for (const notice of namesakeNotices(found.samples, request)) printWarning(notice);
   // The samples say nothing about texts that only the records have.
   const readsRecords = columns.some(({ reads }) => reads === 'record');
   await printRows(readsRecords ? { rows: found.rows } : found, columns, values);
