@@ -1196,6 +1196,13 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /given back at once/,
   },
   {
+    name: 'failed-spawn-of-a-batch-program-has-no-details',
+    file: 'jobs/batch/program.ts',
+    text: "throw new FlockstepError('E_BATCH', text, { details });",
+    replacement: 'throw error;',
+    tests: ['unit/batch-refusals'],
+  },
+  {
     name: 'host-of-another-queue-sizes-the-chunk',
     file: 'jobs/batch/systems/pbs-destination.ts',
     text: "all.filter((host) => !host.has('queue'))",

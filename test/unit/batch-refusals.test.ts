@@ -29,3 +29,13 @@ test('a missing program is told from a missing working directory', async () => {
   assert.equal(await isNotInPath('no-such-sbatch', '/'), true);
   assert.equal(await isNotInPath('/bin/true', '/no/such/directory'), false);
 });
+
+test('a program whose start fails at once is a refusal like any that cannot be started', async () => {
+  // spawn throws ENOTDIR, whereas it reports ENOENT by an event.
+  const options = { environment: { PATH: '/dev/null' }, timeoutMs: 60_000 };
+  await assert.rejects(runProgram(['qstat'], options), {
+    code: 'E_BATCH',
+    message: /^qstat: .*ENOTDIR/,
+    details: { status: null, isRefusal: true },
+  });
+});

@@ -30,17 +30,36 @@ const causeIn = (stderr: string, program: string): string =>
     .filter((line) => line !== '' && !/^Try .*--help/.test(line))
     .join('; ');
 
+/**
+ * Node reports only some failures to start through `ended`. It throws the others, such as ENOMEM, E2BIG
+ * and ENOTDIR, and callers must get E_BATCH with details for those too.
+ */
+const start = (
+  program: string,
+  words: readonly string[],
+  { environment, directory }: Pick<ProgramOptions, 'environment' | 'directory'>,
+): Child => {
+  try {
+    return new Child(program, words, {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: environment,
+      cwd: directory,
+      stderrCharactersMax: STDERR_CHARACTERS_MAX,
+    });
+  } catch (error) {
+    ignoreFailure(error);
+    const details = { status: null, isRefusal: true } satisfies DeclaredDetails;
+    const text = boundedText(printable(`${program}: ${messageOf(error)}`));
+    throw new FlockstepError('E_BATCH', text, { details });
+  }
+};
+
 /** Resolves to the lines of the output. Throws E_BATCH, whose details say how the program has ended. */
 export const runProgram = async (
   [program = '', ...words]: readonly string[],
   { environment, directory, timeoutMs, stop }: ProgramOptions,
 ): Promise<string[]> => {
-  const child = new Child(program, words, {
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: environment,
-    cwd: directory,
-    stderrCharactersMax: STDERR_CHARACTERS_MAX,
-  });
+  const child = start(program, words, { environment, directory });
   const lines: string[] = [];
   child.readLines((line) => lines.push(line));
   child.setDeadline(timeoutMs);
