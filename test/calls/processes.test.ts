@@ -5,7 +5,7 @@ import { ProcessWorld } from './process-world.ts';
 import { ProcessRequesterWorld } from './requester-world-processes.ts';
 import { rows as requesterRows } from './rows/requester.ts';
 import { replierRows } from './rows/index.ts';
-import { isLong } from '../support/long.ts';
+import { skipUnlessLong } from '../support/long.ts';
 
 /** Most of the time of a row is waiting for a sync of the disk or for a process to begin. */
 const AT_ONCE = 3;
@@ -43,13 +43,14 @@ const SHORT: ReadonlySet<string> = new Set([
   'CLI-TIMEOUT',
   'CLI-RESTART',
 ]);
-const isTried = ({ name }: { readonly name: string }): boolean => isLong || SHORT.has(name);
+const skipUnlessTried = (name: string): string | false => !SHORT.has(name) && skipUnlessLong;
 
 describe('rows of the replier', { concurrency: AT_ONCE }, () => {
   const shim = shimMissing === false ? shimForSuite() : null;
-  for (const row of replierRows.filter(isTried)) {
+  for (const row of replierRows) {
     const isOverBrokenFiles = OVER_BROKEN_FILES.has(row.name);
-    const skip = row.notAt?.processes ?? (isOverBrokenFiles && shimMissing);
+    const skip =
+      skipUnlessTried(row.name) || (row.notAt?.processes ?? (isOverBrokenFiles && shimMissing));
     it(`${row.name} (processes)`, { skip }, async () => {
       const world = await ProcessWorld.make(row.options, isOverBrokenFiles ? shim : null);
       try {
@@ -63,17 +64,21 @@ describe('rows of the replier', { concurrency: AT_ONCE }, () => {
 
 describe('rows of the requester', { concurrency: AT_ONCE }, () => {
   const counts = new Map<string, number>();
-  for (const row of requesterRows.filter(isTried)) {
+  for (const row of requesterRows) {
     const count = (counts.get(row.name) ?? 0) + 1;
     counts.set(row.name, count);
-    it(`${row.name} (processes)${count === 1 ? '' : ` ${count}`}`, async () => {
-      const world = await ProcessRequesterWorld.make(row.wish);
-      try {
-        await row.run(world);
-        await world.close();
-      } finally {
-        await world.end();
-      }
-    });
+    it(
+      `${row.name} (processes)${count === 1 ? '' : ` ${count}`}`,
+      { skip: skipUnlessTried(row.name) },
+      async () => {
+        const world = await ProcessRequesterWorld.make(row.wish);
+        try {
+          await row.run(world);
+          await world.close();
+        } finally {
+          await world.end();
+        }
+      },
+    );
   }
 });

@@ -20,7 +20,7 @@ import {
 } from '../support/lying-mounts.ts';
 import { waitUntil } from '../support/wait.ts';
 import { command } from '../support/command.ts';
-import { inLongForm, isLong } from '../support/long.ts';
+import { inLongForm, isLong, skipUnlessLong } from '../support/long.ts';
 
 const ITEMS = ['1', '2', '3', '4', '5', '6'];
 const ECHO = ['--', 'echo', '{}', ':::', ...ITEMS];
@@ -99,11 +99,11 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
     const cause = kind === 'names' ? NAME_WON_TWICE : GRANTED_TWICE;
 
     // The first proof is the same as a later one. test/model/lock-kinds.test.ts has both, with the bound.
-    if (isLong || kind === 'names')
-      it(`${kind} broken from the start: 65`, async (test) => {
-        const pair = await mountPair(test, { [kind]: 'local' });
-        expectEnded(await runJob(test, pair, ['--lock', kind, ...ECHO]), 65, cause);
-      });
+    const skipFirst = kind !== 'names' && skipUnlessLong;
+    it(`${kind} broken from the start: 65`, { skip: skipFirst }, async (test) => {
+      const pair = await mountPair(test, { [kind]: 'local' });
+      expectEnded(await runJob(test, pair, ['--lock', kind, ...ECHO]), 65, cause);
+    });
 
     it(`${kind} broken later: 70`, async (test) => {
       const pair = await mountPair(test);

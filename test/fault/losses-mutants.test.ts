@@ -5,7 +5,7 @@ import { describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { FaultPoint } from '../../src/base/records/fault-points.ts';
 import { isTraceable } from '../support/losses/trace.ts';
-import { isLong } from '../support/long.ts';
+import { isLong, skipUnlessLong } from '../support/long.ts';
 
 const main = fileURLToPath(new URL('../support/losses/main.js', import.meta.url));
 
@@ -107,11 +107,10 @@ const SHORT_FORM: ReadonlySet<FaultPoint> = new Set([
   'publish-before-commit',
   'report-before-commit',
 ]);
-const tried = CASES.filter(({ fault }) => isLong || SHORT_FORM.has(fault));
 
 describe('the crash sweep', { skip: !isTraceable() && 'strace traces nothing here' }, () => {
-  for (const { fault, job, loss, more, noticed } of tried)
-    it(`finds ${fault}`, () => {
+  for (const { fault, job, loss, more, noticed } of CASES)
+    it(`finds ${fault}`, { skip: !SHORT_FORM.has(fault) && skipUnlessLong }, () => {
       const args = ['--job', job, '--loss', loss, '--until-failure', ...more];
       const { status, stdout, stderr } = spawnSync(
         process.execPath,

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { isLong } from '../support/long.ts';
+import { skipUnlessLong } from '../support/long.ts';
 import { flockstep, makeGround, masterOf, reportIn, waitUntil } from './cli-helpers.ts';
 import { missingPrograms, publishedResults, repository } from './targets/support.ts';
 
@@ -30,9 +30,11 @@ const assertBugFound = async ({ run, output }: ReturnType<typeof begin>): Promis
 };
 
 // In the short form, the test with a killed master finds the bug.
-for (const masters of isLong ? [1, 2, 4] : [])
-  test(`the planted bug is found with --masters ${masters}`, { skip }, (t) =>
-    assertBugFound(begin(t, ['--masters', `${masters}`])),
+for (const masters of [1, 2, 4])
+  test(
+    `the planted bug is found with --masters ${masters}`,
+    { skip: skipUnlessLong || skip },
+    (t) => assertBugFound(begin(t, ['--masters', `${masters}`])),
   );
 
 test('the planted bug is found after kill -9 of a master', { skip }, async (t) => {

@@ -4,7 +4,7 @@ import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync } from 'node
 import { renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
 import { golden } from '../support/golden.ts';
-import { isLong } from '../support/long.ts';
+import { skipUnlessLong } from '../support/long.ts';
 import { processesWith } from '../support/processes.ts';
 import { waitUntil } from './cli-helpers.ts';
 import { EXECUTE, lineOf, makeCampaign, skip, SOURCE, type Campaign } from './findings-helpers.ts';
@@ -157,37 +157,44 @@ const assertLeakStays = async (job: Campaign, source: string): Promise<void> => 
   assert.equal((await resumed()).state, 'fixed');
 };
 
-for (const [name, harness] of Object.entries(HARNESSES).filter(
-  ([, { isRare }]) => isLong || !isRare,
-))
-  test(`--minimize keeps the bug with ${name}`, { skip }, async (t) => {
-    const { type, options, compiler = ASAN, source, environment } = harness;
-    const job = makeCampaign(t);
-    job.compile('target', compiler, source);
-    if (options.includes('./sanitized'))
-      job.compile('sanitized', 'clang -fsanitize=address', source);
-    job.seed('seed', [PADDED]);
-    await job.call(
-      0,
-      EXPLORE,
-      ['--coverage', './target', '--hang-timeout', '60', ...options, ...EXECUTE],
-      environment,
-    );
-    const [bug] = (await job.findings('out --minimize --max-seconds 600')).bugs;
-    assert.deepEqual(
-      [bug?.type, bug?.bytes, bug?.minimization],
-      [type, 8, { outcome: 'complete', bytesBefore: PADDED.length }],
-    );
-    assert.equal(readFileSync(bug?.input ?? '', 'latin1'), '!H000000', 'afl-tmin writes the zeros');
-    assert.match(bug?.input ?? '', options.includes('png') ? /minimized\.png$/ : /minimized$/);
-    const { status, stderr } = job.reproduce(bug?.command ?? null);
-    if (type === 'exit-3') assert.equal(status, 3);
-    else assert.match(stderr, type === OVERFLOW ? /heap-buffer-overflow/ : /detected memory leaks/);
-    if (type === 'memory-leak')
-      await t.test('only a repair fixes it, whatever the variables of later runs are', () =>
-        assertLeakStays(job, source ?? ''),
+for (const [name, harness] of Object.entries(HARNESSES))
+  test(
+    `--minimize keeps the bug with ${name}`,
+    { skip: (harness.isRare && skipUnlessLong) || skip },
+    async (t) => {
+      const { type, options, compiler = ASAN, source, environment } = harness;
+      const job = makeCampaign(t);
+      job.compile('target', compiler, source);
+      if (options.includes('./sanitized'))
+        job.compile('sanitized', 'clang -fsanitize=address', source);
+      job.seed('seed', [PADDED]);
+      await job.call(
+        0,
+        EXPLORE,
+        ['--coverage', './target', '--hang-timeout', '60', ...options, ...EXECUTE],
+        environment,
       );
-  });
+      const [bug] = (await job.findings('out --minimize --max-seconds 600')).bugs;
+      assert.deepEqual(
+        [bug?.type, bug?.bytes, bug?.minimization],
+        [type, 8, { outcome: 'complete', bytesBefore: PADDED.length }],
+      );
+      assert.equal(
+        readFileSync(bug?.input ?? '', 'latin1'),
+        '!H000000',
+        'afl-tmin writes the zeros',
+      );
+      assert.match(bug?.input ?? '', options.includes('png') ? /minimized\.png$/ : /minimized$/);
+      const { status, stderr } = job.reproduce(bug?.command ?? null);
+      if (type === 'exit-3') assert.equal(status, 3);
+      else
+        assert.match(stderr, type === OVERFLOW ? /heap-buffer-overflow/ : /detected memory leaks/);
+      if (type === 'memory-leak')
+        await t.test('only a repair fixes it, whatever the variables of later runs are', () =>
+          assertLeakStays(job, source ?? ''),
+        );
+    },
+  );
 
 /** Each run of the target is noted in `runs`, and with WAIT_BYTES it waits under AFL++ or on that size. */
 const observed = async (t: TestContext, child: string): Promise<Campaign & { source: string }> => {

@@ -15,7 +15,7 @@ import { repository } from './jobs.ts';
 import { launchRig } from './launch.ts';
 import { waitFor } from './rig.ts';
 import { command } from '../support/command.ts';
-import { isLong } from '../support/long.ts';
+import { skipUnlessLong } from '../support/long.ts';
 
 /** The real servers, and one stacked file system for each way to be refused. */
 const IN_TESTS = [
@@ -25,13 +25,14 @@ const IN_TESTS = [
   'bindfs-no-forwarding',
   'one-lock-fuse',
   'overlay-twins',
-  ...(isLong ? ['bindfs', 'lying-fuse'] : []),
 ];
+const IN_LONG_FORM = ['bindfs', 'lying-fuse'];
 
 // Each rig has namespaces of its own, and often waits for its server.
 describe('rigs', { concurrency: 2 }, () => {
-  for (const spec of RIGS.filter(({ name }) => IN_TESTS.includes(name))) {
-    test(`${spec.name}: ${spec.title}`, { skip: reasonToSkip(spec) }, async () => {
+  for (const spec of RIGS.filter(({ name }) => [...IN_TESTS, ...IN_LONG_FORM].includes(name))) {
+    const skip = (IN_LONG_FORM.includes(spec.name) && skipUnlessLong) || reasonToSkip(spec);
+    test(`${spec.name}: ${spec.title}`, { skip }, async () => {
       const { status, record } = await launchRig(spec.name, 'short');
       assert.equal(status, 0, record?.failed);
       if (spec.expected.kind === 'refused')

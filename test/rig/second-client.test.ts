@@ -1,16 +1,16 @@
 /** Runs second-client.ts on imitated caches, and in the long form on real servers too. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isLong, skipUnlessLong } from '../support/long.ts';
+import { skipUnlessLong } from '../support/long.ts';
 import { reasonToSkip, RIGS } from './catalogue.ts';
 import { launchRig } from './launch.ts';
 
-const NAMES = ['caching-fuse', ...(isLong ? ['nfs4.2', 'moosefs', 'glusterfs'] : [])];
+const NAMES = ['caching-fuse', 'nfs4.2', 'moosefs', 'glusterfs'];
 
 for (const spec of RIGS.filter(({ name }) => NAMES.includes(name)))
   test(
     `${spec.name}: a second client reads and steers a job`,
-    { skip: reasonToSkip(spec) },
+    { skip: (spec.name !== 'caching-fuse' && skipUnlessLong) || reasonToSkip(spec) },
     async () => {
       const { status, record } = await launchRig(spec.name, 'commands');
       assert.equal(status, 0, record?.failed);

@@ -9,7 +9,7 @@
 import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isLong } from '../../support/long.ts';
+import { isLong, skipUnlessLong } from '../../support/long.ts';
 import type { Cluster } from './cluster.ts';
 import { User } from './user.ts';
 import { pipelineWithKilledNode, steeredPipeline } from './pipeline.ts';
@@ -162,7 +162,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
   'a pipeline with a node killed in its first step': (user) =>
     pipelineWithKilledNode(user, NODES, loseNode),
   // The scenario above contains this one, which helps to locate a fault.
-  ...(isLong && { 'a killed node': killedNode }),
+  'a killed node': killedNode,
   'a plain job, which the site suspends for a while': plainJob,
   'add after the end': addAfterEnd,
   'a removed output directory': removedOutput,
@@ -176,6 +176,8 @@ export const describeScenarios = (
 ): void => {
   void describe(title, options, () => {
     for (const [name, scenario] of Object.entries(SCENARIOS))
-      test(name, async (context) => scenario(await User.logIn(await clusterFor(context), ITEMS)));
+      test(name, { skip: scenario === killedNode && skipUnlessLong }, async (context) =>
+        scenario(await User.logIn(await clusterFor(context), ITEMS)),
+      );
   });
 };
