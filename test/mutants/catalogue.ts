@@ -1311,7 +1311,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: "if (during === 'created') this.created.add(name)",
     replacement: "if (during === 'created' && differing !== null) this.created.add(name)",
     tests: ['unit/compared-paths'],
-    pattern: /case directory/,
+    pattern: /only a replaced attempt/,
   },
   {
     name: 'raised-timeout-costs-an-attempt',

@@ -131,6 +131,13 @@ test('what a command has created is output, also for a later attempt', async (t)
   assert.equal(await verdicts(), '');
 });
 
+test('a file that only a replaced attempt has created is still output', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', 'common', '{}.out');
+  await run('a', () => edit('common', 'a.out'));
+  await run('a', () => edit('common', 'a.out'));
+  assert.equal(await verdicts(), '');
+});
+
 test('an item’s own file that changes under its command is edited if another item leaves its file alone', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', '{}');
   edit('a', 'b', 'c');
