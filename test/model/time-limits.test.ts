@@ -109,7 +109,8 @@ test('P-136: ten evictions cost an item no attempt, unlike deaths that nothing h
   assert.deepEqual(await afterKills(3, () => {}), { done: 0, attempts: [1, 2, 3] });
 });
 
-test('P-136: a master that is killed while it leaves passes its item on as interrupted', () =>
+/** Kills one of two masters. Resolves to whether the ledger has counted that as an announced stop. */
+const countsAsStopped = (announce: (started: Started) => void) =>
   simulate({ seed: 1, clients: 2 }, async (world) => {
     putInputs(world, 2);
     const [staying, leaving] = startMasters(world, 2, {
@@ -119,9 +120,14 @@ test('P-136: a master that is killed while it leaves passes its item on as inter
     });
     assert.ok(leaving && staying);
     await world.sleep(15_000);
-    leaving.leave.abort();
+    announce(leaving);
     await world.sleep(1_000);
     leaving.master.kill();
     assert.equal(outcomeOf(await staying.exit).summary?.done, 2);
-    assert.notEqual(world.files.truth('shared/requires.announced-stops'), null);
-  }));
+    return world.files.truth('shared/requires.announced-stops') !== null;
+  });
+
+test('P-136: a killed master passes its item on as interrupted only if it was leaving', async () => {
+  assert.equal(await countsAsStopped(({ leave }) => leave.abort()), true);
+  assert.equal(await countsAsStopped(() => {}), false);
+});
