@@ -73,6 +73,19 @@ test('reads overlap, and their entries keep their order', async () => {
   assert.deepEqual([entries, most], [files.filter((file) => file !== 7), 24]);
 });
 
+test('attempts that copy one large file check it once, and again after a write', async (context) => {
+  const bytes = Buffer.alloc(4 << 20);
+  const path = join(temporaryDirectory(context), sha256(bytes));
+  fs.writeFileSync(path, bytes);
+  const histories = new FileHistories();
+  const check = () => new DamageCheck(histories).beforeLargeCopy(path);
+  const before = bytesReadBy(process.pid);
+  assert.deepEqual([await check(), await check(), await check()], [null, null, null]);
+  assert.equal(Math.floor((bytesReadBy(process.pid) - before) / bytes.length), 1);
+  fs.appendFileSync(path, 'more');
+  assert.notEqual(await check(), null);
+});
+
 test('attempts that link one file read it once at most, and still notice a write', async (context) => {
   const directory = temporaryDirectory(context);
   const bytes = Buffer.alloc(4 << 20);

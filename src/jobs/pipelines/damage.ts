@@ -98,6 +98,11 @@ export class DamageCheck {
     return fault;
   }
 
+  /** Many attempts may copy one large file, so it is read only once for each size and time. */
+  async beforeLargeCopy(path: string): Promise<string | null> {
+    return this.histories.of(path).faultOf(await freshInputStatus(path));
+  }
+
   /** Call this after each link, which sets the file's status change time. */
   async afterLink(path: string, label: string): Promise<void> {
     const history = this.histories.of(path);

@@ -108,7 +108,7 @@ const putFile = async (
       const lacksMode = ((attributes?.mode ?? 0) & ~mode & 0o100) !== 0;
       if (!lacksMode && (await linkReadOnly(path, target, mode)))
         return damage.afterLink(path, label);
-      refuseIf(await damage.beforeCopy(path));
+      refuseIf(await damage.beforeLargeCopy(path));
       await copyInput(path, target);
     }
   }
