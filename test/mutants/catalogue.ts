@@ -68,6 +68,14 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['unit/host-bugs'],
   },
   {
+    name: 'line-that-names-its-rank-gets-0',
+    file: 'host/workers/host-resources.ts',
+    text: '...ranksNamedBy(this.equipment.command, process.env),',
+    replacement: '',
+    tests: ['process/batch-systems'],
+    pattern: /only in a variable that its line names/,
+  },
+  {
     name: 'notify-command-joins-the-launcher',
     file: 'display/monitoring/notify.ts',
     text: 'withoutLauncher(exactEnvironment())',

@@ -240,6 +240,15 @@ it('each Slurm task uses all devices that are bound to it', async (t) => {
   for (const { ended } of masters) assert.equal((await ended).status, 0);
 });
 
+it('a command gets its master’s rank only in a variable that its line names', async (t) => {
+  const ground = makeGround(t, 0);
+  const environment = { SLURM_STEP_ID: '0', SLURM_LOCALID: '3', SLURM_NODEID: '5' };
+  const script = 'echo $SLURM_LOCALID; printenv SLURM_{}';
+  const words = ['run', '--output', ground.output, '--print', '--', 'sh', '-c', script];
+  const { stdout, stderr } = await flockstep(t, [...words, ':::', 'NODEID'], { environment }).ended;
+  assert.equal(stdout, '3\n0\n', stderr);
+});
+
 const hasPython = spawnSync('/usr/bin/python3', ['-c', 'from os import posix_spawn']).status === 0;
 
 it('the next python3 starts commands if the first is unfit', { skip: !hasPython }, async (t) => {

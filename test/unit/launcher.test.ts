@@ -14,7 +14,7 @@ import {
   type Launched,
 } from '../../src/jobs/site/launcher.ts';
 import { memoryGiven } from '../../src/jobs/site/memory.ts';
-import { withoutLauncher } from '../../src/host/workers/launcher-variables.ts';
+import { ranksNamedBy, withoutLauncher } from '../../src/host/workers/launcher-variables.ts';
 import { processorsGiven, processorsHere } from '../../src/jobs/site/processors.ts';
 import { placeOfMaster } from '../../src/library/options/settings.ts';
 import { isRunId } from '../../src/base/records/ids.ts';
@@ -491,4 +491,10 @@ test('the shell of srun --pty is told from the tasks that it starts', () => {
   assert.equal(isInSlurmShell(shell, false), false);
   assert.equal(isInSlurmShell(task, true), false);
   assert.equal(isInSlurmShell(ofMpirun, true), false);
+});
+
+test('a line that names a rank variable gets the master’s value of that one alone', () => {
+  const task = { ...SLURM, SLURM_LOCALID: '1', PMIX_RANK: '2' };
+  const line = ['sh', '-c', 'x --gpu ${SLURM_LOCALID} $SLURM_NODEID $PMIX_RANK $MY_SLURM_PROCID'];
+  assert.deepEqual(ranksNamedBy(line, task), { SLURM_LOCALID: '1' });
 });

@@ -20,6 +20,7 @@ import { exactEnvironment } from '../process/raw-bytes.ts';
 import { checkCommand } from './command/check.ts';
 import { PATH_DEFAULT } from '../process/locate-program.ts';
 import type { Devices } from './devices.ts';
+import { ranksNamedBy } from './launcher-variables.ts';
 import { Neighbours, newScratch, processMark, type Holding, type Setup } from './neighbours.ts';
 import { Pinning, type PinOptions } from './pinning.ts';
 import {
@@ -405,6 +406,7 @@ export class HostResources {
     const directory = this.neighbours?.holding.setup?.directory;
     const devices = this.equipment.devices?.all.environment(this.devices.get(worker) ?? []);
     const environment = {
+      ...ranksNamedBy(this.equipment.command, process.env),
       FLOCKSTEP_WORKER: `${this.numbers[worker - 1]}`,
       ...(directory === undefined ? {} : { FLOCKSTEP_HOST_SCRATCH: directory }),
       ...devices,

@@ -70,3 +70,21 @@ export const withoutLauncher = (given: Environment): Environment => {
   const isTask = Object.keys(environment).some((name) => RANKS.test(name));
   return isTask ? without(environment, OF_MPI) : environment;
 };
+
+/** No MPI library joins a job by one of these alone. */
+const READABLE_RANKS = /\b(SLURM_(PROCID|LOCALID|NODEID)|OMPI_COMM_WORLD_(LOCAL_)?RANK)\b/g;
+
+/**
+ * The master's values of the rank variables that the command line names, as in
+ * `CUDA_VISIBLE_DEVICES=$SLURM_LOCALID`. Such a line asks for the rank, and lines of a release rely on it.
+ */
+export const ranksNamedBy = (
+  command: readonly string[],
+  given: Environment,
+): Record<string, string> =>
+  Object.fromEntries(
+    (command.join(' ').match(READABLE_RANKS) ?? []).flatMap((name) => {
+      const value = given[name];
+      return value === undefined ? [] : [[name, value]];
+    }),
+  );
