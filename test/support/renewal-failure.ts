@@ -59,14 +59,11 @@ export const breakJob = async (context: TestContext, broken: Break): Promise<Job
     );
   for (const each of counts) assert.deepEqual(each, first, told);
   const [generation, inFlight, attempts, successes, failures] = first;
-  // A view that came before the fault, on a busy machine, has generations of its own.
-  const least = job.masters.some((each) => each.events('view').length > 0) ? 1 : 2;
+  // A new view has generations of its own. After a timeout, its first proof (generation 0) fails.
+  const least = job.masters.some((each) => each.events('view').length > 0) ? 0 : 2;
   assert.ok(Number(generation) >= least, `generation ${generation}\n${told}`);
-  assert.deepEqual(
-    [inFlight, attempts, successes, failures],
-    ['0', Number(generation), Number(generation) - 1, 1],
-    told,
-  );
+  const tried = Math.max(1, Number(generation));
+  assert.deepEqual([inFlight, attempts, successes, failures], ['0', tried, tried - 1, 1], told);
 
   // A process that was killed is gone a moment after its master.
   await waitUntil(() => job.processes().length === 0, 'the processes of the job to be gone').catch(
