@@ -231,6 +231,8 @@ export class Job {
     await waitUntil(
       () => this.masters.every((each) => each.exitedAt > 0 || each.events('renewals').length > 0),
       'every master to tell its failure',
+      // A master that lags behind root reports a hanging lock too late, which costs a view each time.
+      10 * DEFAULTS.clusterTimeoutMs,
     );
     return new Set(this.results(output));
   }
