@@ -63,7 +63,7 @@ const crashOf = (name: string): Finding => {
 const stampOf = (path: string): Promise<string> =>
   stat(path, { bigint: true }).then(
     (status) => (status.size === 0n ? `empty ${versionKey(status)}` : versionKey(status)),
-    () => '',
+    onFailure(''),
   );
 
 export class Importer {
