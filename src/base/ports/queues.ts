@@ -71,3 +71,22 @@ export class Batcher<Item = void> {
     return done;
   }
 }
+
+export type Limit = <T>(task: () => Promise<T>) => Promise<T>;
+
+/** Runs at most `count` tasks at once, in the order of the calls. */
+export const limitTo = (count: number): Limit => {
+  let free = count;
+  const waiting: (() => void)[] = [];
+  return async (task) => {
+    if (free > 0) free -= 1;
+    else await new Promise<void>((resolve) => waiting.push(resolve));
+    try {
+      return await task();
+    } finally {
+      const next = waiting.shift();
+      if (next === undefined) free += 1;
+      else next();
+    }
+  };
+};

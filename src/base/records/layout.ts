@@ -22,6 +22,8 @@ export const layout = {
   payloads: 'payloads',
   /** `root` is the writer's incarnation, so that the name is never used again once it is dropped. */
   payload: (root: string, digest: string): SharedPath => `payloads/${root}.${digest}.json`,
+  /** See library/agent/group/state-file.ts. */
+  memberState: (id: string, number: number): SharedPath => `payloads/${id}.${number}.state`,
   /**
    * See protocol/steering/log.ts. It is outside the epochs, because a stop also binds masters that have
    * none yet.

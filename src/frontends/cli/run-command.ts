@@ -4,7 +4,8 @@
  */
 import { withMeaningOfGroups } from '../../library/api/passed-groups.ts';
 import { add, cancel, pauseOrResume, stop } from './steering/commands.ts';
-import { agent } from './commands/agent.ts';
+import { isFlockstepError } from '../../base/records/errors.ts';
+import { agent, reportFailedStart } from './commands/agent.ts';
 import { completion } from './commands/completion.ts';
 import { doctor } from './commands/doctor.ts';
 import { executor, isExecutor } from '../executor/executor.ts';
@@ -147,6 +148,7 @@ const codeOf = async (words: readonly string[]): Promise<number> => {
     const dir = coordinationPathOf(parsed.values, workingDirectory());
     return await withStartMark(dir, () => perform(parsed));
   } catch (error) {
+    if (commandNamed(words) === 'agent' && isFlockstepError(error)) await reportFailedStart(error);
     return reportFailure(error, commandNamed(words));
   }
 };

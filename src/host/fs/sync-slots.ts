@@ -4,6 +4,7 @@
  * An fsync occupies a thread of libuv's pool until the disk answers. The syncs never take all
  * threads, so that the ledger, the proof and the registers do not queue behind a backlog of them.
  */
+import { limitTo } from '../../base/ports/queues.ts';
 import { poolThreads } from '../process/thread-pool.ts';
 
 const SYNCS_MAX = 16;
@@ -12,25 +13,6 @@ const READS_MAX = 64;
 
 export const syncSlotsFor = (threads: number): number =>
   Math.max(1, Math.min(SYNCS_MAX, threads - 1));
-
-type Limit = <T>(task: () => Promise<T>) => Promise<T>;
-
-/** Runs at most `count` tasks at once, in the order of the calls. */
-export const limitTo = (count: number): Limit => {
-  let free = count;
-  const waiting: (() => void)[] = [];
-  return async (task) => {
-    if (free > 0) free -= 1;
-    else await new Promise<void>((resolve) => waiting.push(resolve));
-    try {
-      return await task();
-    } finally {
-      const next = waiting.shift();
-      if (next === undefined) free += 1;
-      else next();
-    }
-  };
-};
 
 export const withSyncSlot = limitTo(syncSlotsFor(poolThreads));
 

@@ -9,6 +9,9 @@
  * different requests may come in any order. An invalid line causes one `error` message. If the
  * client disconnects, the master leaves. The items of a client that has died have failed an attempt,
  * and those of any other are released.
+ *
+ * A stop signal makes the master leave, unless the client has said `outlivesSignals`. For such a client it
+ * only ends the claims, and the member lives as long as the program [P-303].
  */
 import {
   FlockstepError,
@@ -23,21 +26,23 @@ import { Lifetime } from '../../base/ports/lifetime.ts';
 import type { MemberHooks } from '../../protocol/master/member-link.ts';
 import type { MasterControl } from '../../protocol/master/membership.ts';
 import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
-import { failedRenewalOf, messageOfEvent } from './events.ts';
-import { Group, type GroupOperation } from './group/group.ts';
+import { failedRenewalOf, failFastNoticeOf, messageOfEvent } from './events.ts';
+import type { GroupOperation, ProcessUse } from './group/activity.ts';
+import { Group } from './group/group.ts';
 import { Served } from './group/served.ts';
 import { OpenMaps } from './map/open-maps.ts';
 import {
   AGENT_VERSION,
   BAD_LINES_MAX,
-  OPEN_REQUESTS_MAX,
   parseRequest,
   type AgentMessage,
+  type AgentMessageOf,
   type AgentRequest,
   type AgentRequestOf,
 } from './messages.ts';
+import { OpenRequests } from './open-requests.ts';
 import { ClientPool } from './pool.ts';
-import { deferred } from '../../base/ports/queues.ts';
+import { deferred, limitTo } from '../../base/ports/queues.ts';
 import type { WriteFile } from './completion.ts';
 import { whyInexact } from './exact-json.ts';
 import { Wait, ignoreRefusal, type FailureReason } from './wait.ts';
@@ -53,9 +58,11 @@ export interface AgentWorld {
   readonly writeFile: WriteFile;
   /** Asked when a client disconnects with items. Left out: it has not. */
   readonly hasClientDied?: () => Promise<boolean>;
+  /** Looks at the client's process. Left out: it cannot be seen. */
+  readonly processUse?: () => ProcessUse | null;
   /** Opens the ports and runs the master. Rejects only if the master could not start. */
   readonly run: (pool: WorkerPool, control: MasterControl) => Promise<MasterOutcome>;
-  /** Aborted to make the master leave. */
+  /** Aborted by the first stop signal, and `now` by the second. */
   readonly leave: AbortSignal;
   readonly now: AbortSignal;
   /** Builds the `report` field of `ended`. */
@@ -68,9 +75,16 @@ type OpenRequest = AgentRequestOf<'publish' | 'map-wait'> | GroupOperation;
 const EXCHANGE_HEAD = /^\s*\{[^{]*"type"\s*:\s*"exchange"/;
 /** How long an agent that ends waits for the removal of its files. */
 const CLOSE_MS = 1_000;
+/** Each may hold a file open. */
+const PUBLISHES_AT_ONCE = 256;
 const DIED = 'its program died while it held the item';
 
 const usage = (text: string): FlockstepError => new FlockstepError('E_USAGE', text);
+
+const whenAborted = (signal: AbortSignal, action: (reason: unknown) => void): void => {
+  if (signal.aborted) action(signal.reason);
+  else signal.addEventListener('abort', () => action(signal.reason), { once: true });
+};
 
 const bytesOf = (text = '', base64?: string): Buffer =>
   base64 === undefined ? Buffer.from(text, 'utf8') : Buffer.from(base64, 'base64');
@@ -102,7 +116,8 @@ export class Agent {
   private readonly drain = new AbortController();
   private readonly leaving = new AbortController();
   private readonly now = new AbortController();
-  private readonly openRequests = new Map<number, Wait>();
+  private readonly openRequests = new OpenRequests();
+  private readonly withPublishSlot = limitTo(PUBLISHES_AT_ONCE);
   private calls: Calls | null = null;
   /** Resolves when the next view's `Calls` is there. */
   private nextCalls = deferred();
@@ -112,10 +127,12 @@ export class Agent {
   private failed = false;
   private isClientGone = false;
   private readsPacked = false;
+  private outlivesSignals = false;
   /** Null until the client asks to leave. Resolves once the master has been told. */
   private askedToLeave: Promise<void> | null = null;
   /** A `leave` without `finished` is an interruption, and keeps the exit status of one. */
   private isProgramOver = false;
+  private hasOtherFinished = false;
   private readonly ending = deferred<number>();
   private onRoom = (): void => {};
 
@@ -124,20 +141,13 @@ export class Agent {
     const { clock, send, workers, writeFile } = this.world;
     this.pool = new ClientPool({ size: workers, clock, send, writeFile });
     this.maps = new OpenMaps(this.pool, send);
-    this.served = new Served((request) => {
-      send(request);
-      this.onRoom();
-    });
+    this.served = new Served(send);
     this.ended = this.ending.promise;
   }
 
-  /**
-   * False while too many requests are open. The caller should then stop reading lines. If the agent waits
-   * for a line of the client, the open requests may depend on it, so there is room.
-   */
+  /** False while the caller should read no further line. */
   get hasRoom(): boolean {
-    const awaitsClient = this.served.isAwaited || this.group?.store.isAwaited === true;
-    return awaitsClient || this.openRequests.size < OPEN_REQUESTS_MAX;
+    return this.openRequests.hasRoom;
   }
 
   /** Sets the listener that is called when `hasRoom` becomes true again. */
@@ -153,7 +163,7 @@ export class Agent {
     if (!parsed.ok) return this.refuseLine(parsed.reason, line ?? head);
     const { request } = parsed;
     try {
-      this.dispatch(checkedNumbers(request, line ?? ''));
+      this.dispatch(checkedNumbers(request, line ?? ''), line?.length ?? 0);
     } catch (error) {
       if (!isFlockstepError(error) || error.code === 'E_INVARIANT') throw error;
       if ('id' in request && !this.openRequests.has(request.id)) this.refuse(request.id, error);
@@ -183,7 +193,7 @@ export class Agent {
 
   // --- Requests ---
 
-  private dispatch(request: AgentRequest): void {
+  private dispatch(request: AgentRequest, characters: number): void {
     if (request.type === 'hello') return this.greet(request);
     if (this.state === 'new') throw usage('the first line must be hello');
     if (request.type === 'serve' || request.type === 'join') {
@@ -193,6 +203,8 @@ export class Agent {
       return;
     }
     if (this.state !== 'running') throw usage(`${request.type} comes after join`);
+    // The group judges its own operations, because a receive that is given up is no activity.
+    if (!('id' in request) || request.type === 'publish') this.group?.activity.noteActive();
     switch (request.type) {
       case 'claim':
         return this.pool.claim(request.count);
@@ -215,7 +227,7 @@ export class Agent {
       case 'read':
         return this.group?.store.noteRead(request.receipt, request.ok);
       case 'cancel':
-        return this.openRequests.get(request.id)?.cancel();
+        return this.openRequests.cancel(request.id);
       case 'leave':
         this.askedToLeave ??= this.leave(request);
         return;
@@ -224,31 +236,36 @@ export class Agent {
         if (request.kind === 'now') this.now.abort('asked to stop now');
         return;
       default:
-        return this.begin(request);
+        return this.begin(request, characters);
     }
   }
 
-  private greet({ readsPacked = false }: AgentRequestOf<'hello'>): void {
+  private greet({ readsPacked = false, outlivesSignals = false }: AgentRequestOf<'hello'>): void {
     if (this.state !== 'new') throw usage('hello comes once');
     this.state = 'greeted';
     this.readsPacked = readsPacked;
+    this.outlivesSignals = outlivesSignals;
     const { send, version, pid } = this.world;
     send({ type: 'hello', v: AGENT_VERSION, version, pid });
   }
 
   private join(): void {
     this.state = 'running';
+    whenAborted(this.world.leave, (reason) => this.onFirstSignal(reason));
+    whenAborted(this.world.now, (reason) => this.onSecondSignal(reason));
     const control: MasterControl = {
       drain: this.drain.signal,
-      leave: AbortSignal.any([this.world.leave, this.leaving.signal]),
-      now: AbortSignal.any([this.world.now, this.now.signal]),
+      leave: this.leaving.signal,
+      now: this.now.signal,
       onEvent: (event) => this.forwardEvent(event),
       calls: { onOpen: (calls) => this.onCallsOpen(calls) },
       member: this.memberHooks(),
     };
     this.world.run(this.pool, control).then(
       async (outcome) => {
-        await Promise.race([this.group?.close(), this.world.clock.sleep(CLOSE_MS)]);
+        const isOrderly = this.isProgramOver || this.drain.signal.aborted || outcome.error === null;
+        const closed = this.group?.close({ isInterrupted: !isOrderly });
+        await Promise.race([closed, this.world.clock.sleep(CLOSE_MS)]);
         this.end(outcome);
       },
       (error: unknown) => {
@@ -264,6 +281,21 @@ export class Agent {
     );
   }
 
+  /** Before the job is open, the program still waits in `join`, and has nothing to go on with. */
+  private onFirstSignal(reason: unknown): void {
+    if (!this.outlivesSignals || this.calls === null) return this.leaving.abort(reason);
+    if (this.state === 'ended') return;
+    this.pool.stopClaims();
+    this.world.send({ type: 'stopping', why: 'a signal has asked it to stop', endsClaims: true });
+    this.maps.close();
+  }
+
+  /** A batch system kills the job soon after, so the items go back while they can. */
+  private onSecondSignal(reason: unknown): void {
+    if (this.leaving.signal.aborted) this.now.abort(reason);
+    else this.pool.killAll();
+  }
+
   private memberHooks(): MemberHooks {
     return {
       onJoined: (link, view) => {
@@ -276,6 +308,11 @@ export class Agent {
             const calls = await this.openCalls();
             return calls.call(calls.endpoint, procedure, args);
           },
+          program: {
+            awaitsItem: () => this.pool.isAwaited,
+            isServing: () => this.served.isAwaited,
+            processUse: () => this.world.processUse?.() ?? null,
+          },
         });
         this.joined.resolve(this.group);
         return this.group.procedures;
@@ -284,11 +321,10 @@ export class Agent {
       hasLeft: async () => {
         const { link, finished, rosters } = await this.joined.promise;
         if (this.drain.signal.aborted) return false;
+        if (this.isProgramOver) return true;
         // With a fixed membership, the first member that finishes ends the others.
-        return (
-          this.isProgramOver ||
-          (link.isFailFast && (await finished.includeAny(rosters.current.ids)))
-        );
+        this.hasOtherFinished = link.isFailFast && (await finished.includeAny(rosters.current.ids));
+        return this.hasOtherFinished;
       },
     };
   }
@@ -298,7 +334,7 @@ export class Agent {
     this.isProgramOver = finished !== undefined;
     if (finished === true && group !== null && group.rosters.current.ids.length > 1)
       await group.finished.add(group.link.id);
-    this.leaving.abort('asked to leave');
+    this.leaving.abort(this.world.leave.reason ?? 'asked to leave');
   }
 
   private complete(request: AgentRequestOf<'complete'>): void {
@@ -311,15 +347,20 @@ export class Agent {
 
   // --- Requests that are answered asynchronously ---
 
-  private begin(request: OpenRequest): void {
+  private begin(request: OpenRequest, characters: number): void {
     const { id } = request;
     if (this.openRequests.has(id)) throw usage(`id ${id} is in use`);
+    const refusal = this.openRequests.refusalOf(request.type);
+    if (refusal !== null) {
+      if ('packed' in request) this.group?.store.discard([{ json: null, packed: request.packed }]);
+      throw refusal;
+    }
     // A call has a deadline of its own, which also says whether it was sent.
     const deadlineMs =
       'deadlineMs' in request && request.type !== 'call' ? request.deadlineMs : undefined;
     const what = request.type === 'exchange' ? request.kind : request.type;
     const wait = new Wait(what, this.world.clock, deadlineMs);
-    this.openRequests.set(id, wait);
+    this.openRequests.add(request, wait, characters);
     void this.answer(request, wait).then(
       (message) => this.close(id, () => this.world.send(message)),
       (error: unknown) => this.close(id, () => this.refuse(id, error)),
@@ -327,16 +368,16 @@ export class Agent {
   }
 
   private async answer(request: OpenRequest, wait: Wait): Promise<AgentMessage> {
-    if (request.type === 'publish') return this.publish(request);
+    if (request.type === 'publish') return this.withPublishSlot(() => this.publish(request));
     if (request.type === 'map-wait') return this.maps.wait(request, wait.signal);
     return (this.group ?? (await this.joined.promise)).answer(request, wait);
   }
 
   private close(id: number, sendAnswer: () => void): void {
-    this.openRequests.get(id)?.end();
-    if (!this.openRequests.delete(id)) return;
+    const wasFull = !this.hasRoom;
+    if (!this.openRequests.remove(id)) return;
     sendAnswer();
-    if (this.openRequests.size >= OPEN_REQUESTS_MAX - 1) this.onRoom();
+    if (wasFull) this.onRoom();
   }
 
   private async publish(request: AgentRequestOf<'publish'>): Promise<AgentMessage> {
@@ -377,18 +418,12 @@ export class Agent {
   private end(outcome: MasterOutcome): void {
     if (this.state === 'ended') return;
     this.state = 'ended';
-    const isByOther =
-      outcome.error?.code === 'E_INTERRUPTED' &&
-      this.group?.link.isFailFast === true &&
-      this.askedToLeave === null;
-    const hint = isByOther
-      ? ' (with fail-fast, a member whose program ends or dies stops all)'
-      : '';
-    const cause = outcome.error === null ? '' : `: ${outcome.error.message}${hint}`;
+    const notice = this.failFastNotice(outcome);
+    const cause = outcome.error === null ? '' : `: ${outcome.error.message}`;
     const code = outcome.error?.code ?? 'E_INTERRUPTED';
-    const gone = new FlockstepError(code, `the master has ended${cause}`);
-    for (const id of this.openRequests.keys()) this.refuse(id, gone);
-    this.openRequests.clear();
+    const gone = new FlockstepError(code, notice?.text ?? `the master has ended${cause}`);
+    if (notice !== null) this.world.send(notice);
+    for (const id of this.openRequests.removeAll()) this.refuse(id, gone);
     this.maps.close();
     this.lifetime.end();
     const error = this.failed
@@ -400,6 +435,13 @@ export class Agent {
     const ended = { type: 'ended', exitCode, error: boundedError, report };
     this.world.send({ ...ended, ...failedRenewalOf(outcome) } as AgentMessage);
     this.ending.resolve(exitCode);
+  }
+
+  /** Null unless this member ends only because another one has. Its program may not notice that for long. */
+  private failFastNotice({ error }: MasterOutcome): AgentMessageOf<'notice'> | null {
+    const isOwnEnd = this.leaving.signal.aborted || this.drain.signal.aborted;
+    if (this.group?.link.isFailFast !== true || isOwnEnd) return null;
+    return failFastNoticeOf(error, this.hasOtherFinished);
   }
 
   // --- Refusals ---

@@ -15,6 +15,11 @@ export interface AgentChannel {
    * listener may still send lines.
    */
   onProgramExit?(listener: (failure: string | Error | null) => void): void;
+  /**
+   * Calls `listener` once, when the program has nothing left to do but to wait for its agent. Until then
+   * the connection does not keep the program alive.
+   */
+  onProgramIdle?(listener: () => void): void;
   /** Tells the user of a failure that no operation has reported to the program. */
   warn?(text: string): void;
   /** Closes the connection, which makes the agent end. */

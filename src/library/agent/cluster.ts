@@ -4,15 +4,17 @@
  */
 import { FlockstepError, refuseUsage } from '../../base/records/errors.ts';
 import type { CallOptions, CallResult } from '../../protocol/rpc/index.ts';
+import { CallSite } from './call-site.ts';
 import type { AgentChannel, ItemFiles } from './channel.ts';
 import { Communicator } from './communicator.ts';
 import { GroupClient } from './group-client.ts';
-import type { AgentMessage, AgentMessageOf } from './messages.ts';
+import { FAIL_FAST, type AgentMessage, type AgentMessageOf } from './messages.ts';
 import { Item } from './item.ts';
 import { Lines, errorOfEnd } from './lines.ts';
 import { Maps, type MapOptions } from './map/maps.ts';
 import { deferred, type Deferred } from '../../base/ports/queues.ts';
 import { handledElsewhere } from '../../base/records/expected-failures.ts';
+import { Place } from './place.ts';
 import { checkProcedureName, serve } from './procedures.ts';
 import type { ArgumentsOf, Procedures, ResultOf } from './procedures.ts';
 import { Transfer } from './values/transfer.ts';
@@ -100,14 +102,8 @@ export interface Recovery {
  */
 // oxlint-disable-next-line typescript/no-explicit-any -- Only `any` lets every typed member be a `Cluster`.
 export class Cluster<P = any> {
-  /** This member's position among the current members. It shifts when one of a lower rank is gone. */
-  rank = 0;
-  /** The current number of members. */
-  size = 1;
   /** This member's identity, which never changes. Calls and messages take it in place of a rank. */
   id = '';
-  /** The ids of the current members, by rank. */
-  members: readonly string[] = [];
   /** The view number, which increases with each change of members. */
   view = 0;
   /** The id of the job, which is the same in all its runs. */
@@ -116,6 +112,7 @@ export class Cluster<P = any> {
   generation: string | null = null;
   /** Resolves when this member has ended. Rejects if its agent exited without sending `ended`. */
   readonly ended: Promise<ClusterEnd>;
+  private readonly place = new Place();
   private readonly channel: AgentChannel;
   private readonly transfer: Transfer;
   private readonly group: GroupClient;
@@ -137,6 +134,8 @@ export class Cluster<P = any> {
   private readonly opened = deferred();
   private readonly ending = deferred<ClusterEnd>();
   private readonly gone = deferred();
+  private isSignalled = false;
+  private readonly signalled = deferred<Pick<ClusterEnd, 'error'>>();
 
   private constructor(channel: AgentChannel, files: ItemFiles, options: MemberOptions) {
     this.channel = channel;
@@ -150,9 +149,39 @@ export class Cluster<P = any> {
       (error) => this.channelEnded(error),
     );
     this.transfer = new Transfer(files);
-    this.group = new GroupClient(this.lines, this.transfer, () => this.view);
-    this.maps = new Maps(this.lines, files, this.ended);
+    this.group = new GroupClient(this.lines, this.transfer, this.place);
+    this.maps = new Maps(this.lines, files, Promise.race([this.ended, this.signalled.promise]));
     channel.onProgramExit?.((failure) => this.abandon(failure));
+  }
+
+  /** This member's position among the current members. It shifts when one of a lower rank is gone. */
+  get rank(): number {
+    return this.place.readRank();
+  }
+
+  set rank(rank: number) {
+    this.place.assign({ rank });
+  }
+
+  /**
+   * The current number of members. The first collective expects the members of the moment at which the
+   * program has last read this, so it fails if another one has joined since.
+   */
+  get size(): number {
+    return this.place.readMembers().size;
+  }
+
+  set size(size: number) {
+    this.place.assign({ size });
+  }
+
+  /** The ids of the current members, by rank. */
+  get members(): readonly string[] {
+    return this.place.readMembers().members;
+  }
+
+  set members(members: readonly string[]) {
+    this.place.assign({ members });
   }
 
   /**
@@ -176,11 +205,14 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Resolves to this member's next item, or to null once the job is over or the member has left.
+   * Resolves to this member's next item, or to null once the job is over, the member has left, or a stop
+   * signal has come.
    */
   async claim({ signal }: { readonly signal?: AbortSignal } = {}): Promise<Item | null> {
     signal?.throwIfAborted();
     if (this.end !== null || this.failure !== null) return this.claimAfterEnd();
+    if (this.isSignalled) return null;
+    const site = new CallSite();
     const claimant = deferred<Item | null>();
     const withdraw = (error: unknown): void => {
       const at = this.claimants.indexOf(claimant);
@@ -198,6 +230,8 @@ export class Cluster<P = any> {
       if (this.spareClaims > 0) this.spareClaims -= 1;
       else this.lines.send({ type: 'claim', count: 1 }, withdraw);
       return await claimant.promise;
+    } catch (error) {
+      throw error === signal?.reason ? error : site.locate(error);
     } finally {
       signal?.removeEventListener('abort', abandon);
     }
@@ -303,7 +337,7 @@ export class Cluster<P = any> {
 
   /** Resolves to the value of the member `root`, on every member. The others' `value` is ignored. */
   async broadcast<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T> {
-    const isRoot = this.rank === root;
+    const isRoot = this.place.current.rank === root;
     // The root gets a copy too, so that the members stay alike if they change what they get.
     let own: unknown = null;
     const contribution = (): { value: unknown } => {
@@ -320,7 +354,7 @@ export class Cluster<P = any> {
    */
   async scatter<T>(values: readonly T[] | null, root = 0, options: WaitOptions = {}): Promise<T> {
     const contribution = (): { value: null } | { shares: readonly T[] } => {
-      if (this.rank !== root) return { value: null };
+      if (this.place.current.rank !== root) return { value: null };
       if (!Array.isArray(values)) refuseUsage('scatter: the root must give an array of values');
       return { shares: values };
     };
@@ -329,7 +363,7 @@ export class Cluster<P = any> {
 
   /** Resolves to all values, indexed by rank, on the member `root`, and to null on the others. */
   async gather<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T[] | null> {
-    const isRoot = this.rank === root;
+    const isRoot = this.place.current.rank === root;
     const values = await this.collect<T>('gather', value, options, root);
     return isRoot ? values : null;
   }
@@ -374,7 +408,7 @@ export class Cluster<P = any> {
 
   /** Returns a communicator for point-to-point messages, with the current members and their ranks. */
   communicator(): Communicator {
-    return new Communicator(this.group, this);
+    return new Communicator(this.group, this.place.readMembers());
   }
 
   /** Subscribes to future events and returns a function that unsubscribes. */
@@ -476,16 +510,20 @@ export class Cluster<P = any> {
         return this.opened.resolve();
       case 'joined':
       case 'view':
-        this.rank = message.rank;
-        this.size = message.size;
+        this.place.current = message;
         this.view = message.view;
-        this.members = message.members;
         this.id = message.members[message.rank] ?? '';
         if (message.type === 'joined') this.epoch = message.epoch;
         break;
       case 'qualified':
       case 'renewed':
         this.generation = message.generation;
+        break;
+      case 'stopping':
+        if (message.endsClaims === true) this.endClaims(message.why);
+        break;
+      case 'notice':
+        if (message.kind === FAIL_FAST.lost) this.warn(message.text);
         break;
       case 'ended':
         this.finish(message);
@@ -504,6 +542,25 @@ export class Cluster<P = any> {
     if (claimant !== undefined) return claimant.resolve(item);
     this.spareClaims -= 1;
     void item.release().catch(ignoreRefusal);
+  }
+
+  private endClaims(why: string): void {
+    this.isSignalled = true;
+    this.signalled.resolve({ error: { code: 'E_INTERRUPTED', message: why } });
+    for (const { resolve } of this.claimants.splice(0)) resolve(null);
+    this.leaveWhenIdle();
+  }
+
+  /**
+   * A loop over the items needs no `leave`, because the member ends with the job. After a stop signal the
+   * member lives on, and must not keep a program alive that has nothing left to do.
+   */
+  private leaveWhenIdle(): void {
+    this.channel.onProgramIdle?.(() => {
+      const answer = this.lines.nextAnswer();
+      if (answer === null) this.lines.send({ type: 'leave' });
+      else void answer.then(() => this.end === null && this.leaveWhenIdle());
+    });
   }
 
   private finish(ended: AgentMessageOf<'ended'>): void {
@@ -537,10 +594,14 @@ export class Cluster<P = any> {
     const { failure, end } = this;
     if (failure === null || !this.isOpen) return;
     if (this.isFailureReported || this.lines.hasReportedEnd) return;
-    this.isFailureReported = true;
     const named = Object.entries(end?.failedRenewal ?? {}).map((entry) => entry.join(' '));
     const counts = named.length === 0 ? '' : `; lock renewals: ${named.join(', ')}`;
-    this.channel.warn?.(`this member has failed: ${failure.message} [${failure.code}]${counts}`);
+    this.warn(`this member has failed: ${failure.message} [${failure.code}]${counts}`);
+  }
+
+  private warn(text: string): void {
+    this.isFailureReported = true;
+    this.channel.warn?.(text);
   }
 
   /** The agent releases the items that a leaving program has not ended. */

@@ -2,7 +2,8 @@
 import { refuseUsage } from '../../base/records/errors.ts';
 import type { GroupClient } from './group-client.ts';
 import type { AgentRequestOf } from './messages.ts';
-import type { WaitOptions } from './wait.ts';
+import type { Ranks } from './place.ts';
+import { noSuchRank, type WaitOptions } from './wait.ts';
 
 /** A message that `Communicator.receive` has taken. */
 export interface ReceivedMessage<Data = unknown> {
@@ -69,10 +70,7 @@ export class Communicator {
   private readonly recovery: number;
 
   /** @internal Use `Cluster.communicator`. */
-  constructor(
-    client: GroupClient,
-    place: { readonly rank: number; readonly view: number; readonly members: readonly string[] },
-  ) {
+  constructor(client: GroupClient, place: Ranks) {
     this.client = client;
     this.rank = place.rank;
     this.size = place.members.length;
@@ -92,7 +90,7 @@ export class Communicator {
     options: WaitOptions = {},
   ): Promise<void> {
     if (typeof to === 'number' && this.members[to] === undefined)
-      refuseUsage(`there is no master ${to} in this view`);
+      refuseUsage(`send: ${noSuchRank(to, this.size)}`);
     const receiver = typeof to === 'string' ? { member: to } : { to };
     await this.client.send({ ...receiver, tag, view: this.view }, wrapped(data), options);
   }
@@ -100,15 +98,15 @@ export class Communicator {
   /**
    * Takes the first matching message, and waits if there is none. It rejects with the reason `view` instead
    * of waiting for a member that is gone, and with `broken` for one that is recovering. Without `from`, it
-   * also rejects once any member has joined, or is gone with its work undone; a new communicator then
-   * goes on.
+   * goes on waiting when a member calls `leave`. It rejects once a member has joined or is gone without
+   * `leave`, or once nobody is left who could send.
    */
   async receive<Data = unknown>(
     filter: MessageFilter = {},
     options: WaitOptions = {},
   ): Promise<ReceivedMessage<Data>> {
     const message = await this.client.receive(
-      { type: 'receive', ...this.fieldsOf(filter) },
+      { type: 'receive', ...this.fieldsOf('receive', filter) },
       options,
     );
     const { from, sender, tag, data } = message;
@@ -117,14 +115,24 @@ export class Communicator {
     });
   }
 
-  /** Describes the first matching message without removing it. Resolves to null if none matches. */
-  probe(
+  /**
+   * Describes the first matching message without removing it. Resolves to null if none matches. It rejects
+   * as `receive` does if the sender is gone or is recovering, so that a loop which polls does not go on for
+   * ever. For a sender that has called `leave`, it resolves to null once before that.
+   */
+  async probe(
     filter: MessageFilter = {},
   ): Promise<{ readonly from: number; readonly tag: number; readonly bytes: number } | null> {
-    return this.client.probe({ type: 'probe', ...this.fieldsOf(filter) });
+    return this.client.probe({ type: 'probe', ...this.fieldsOf('probe', filter) });
   }
 
-  private fieldsOf({ from, tag }: MessageFilter): Omit<AgentRequestOf<'probe'>, 'type' | 'id'> {
+  private fieldsOf(
+    what: string,
+    { from, tag }: MessageFilter,
+  ): Omit<AgentRequestOf<'probe'>, 'type' | 'id'> {
+    // The agent judges a rank that is too high, because a member that has left may have had it.
+    if (typeof from === 'number' && from < 0)
+      refuseUsage(`${what}: ${noSuchRank(from, this.size)}`);
     return {
       view: this.view,
       recovery: this.recovery,

@@ -3,7 +3,7 @@ import { boundedText } from '../../base/records/errors.ts';
 import { assertNever } from '../../base/records/assert.ts';
 import type { CallResult } from '../../protocol/rpc/index.ts';
 import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
-import type { AgentMessage, AgentMessageOf } from './messages.ts';
+import { FAIL_FAST, type AgentMessage, type AgentMessageOf } from './messages.ts';
 
 export const answerOf = (id: number, result: CallResult): AgentMessageOf<'answer'> => {
   const answer = { type: 'answer', id, outcome: result.kind } as const;
@@ -36,11 +36,26 @@ export const failedRenewalOf = ({
   return { failedRenewal: { generation, attempts, successes, failures } };
 };
 
-const notice = (kind: AgentMessageOf<'notice'>['kind'], text: string): AgentMessage => ({
+const notice = (
+  kind: AgentMessageOf<'notice'>['kind'],
+  text: string,
+): AgentMessageOf<'notice'> => ({
   type: 'notice',
   kind,
   text: boundedText(text),
 });
+
+/** Says why fail-fast has ended this member. Null if its end has another cause. */
+export const failFastNoticeOf = (
+  error: MasterOutcome['error'],
+  hasOtherFinished: boolean,
+): AgentMessageOf<'notice'> | null => {
+  const ended = 'this member has ended because of fail-fast';
+  if (hasOtherFinished) return notice(FAIL_FAST.finished, `${ended}: another member has finished`);
+  if (error?.code === 'E_MEMBER_LOST') return notice(FAIL_FAST.lost, `${ended}: ${error.message}`);
+  if (error?.code !== 'E_INTERRUPTED') return null;
+  return notice(FAIL_FAST.lost, `${ended}: another member's program has died, or was stopped`);
+};
 
 /**
  * Converts a master's event to a message for the client. Returns null for events that clients do

@@ -5,6 +5,7 @@
 import type { CallOptions, CallResult } from '../../protocol/rpc/index.ts';
 import { SerialQueue } from '../../base/ports/queues.ts';
 import { boundedText, isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import { CallSite } from './call-site.ts';
 import { orAbort, type Lines, type Question } from './lines.ts';
 import {
   VIEW_STATUS,
@@ -12,6 +13,7 @@ import {
   type AgentMessageOf,
   type AgentRequestOf,
 } from './messages.ts';
+import type { Place } from './place.ts';
 import { checkProcedureName } from './procedures.ts';
 import { withoutMiddle, REASON_CHARACTERS_MAX } from './reasons.ts';
 import { INLINE_BYTES_MAX, type LineValue, type Transfer } from './values/transfer.ts';
@@ -35,15 +37,15 @@ export class GroupClient {
   recovery = 0;
   private readonly lines: Lines;
   private readonly transfer: Transfer;
-  private readonly viewNow: () => number;
+  private readonly place: Place;
   private readonly order = new SerialQueue();
   /** The views in which the program was last told of a change: by a collective, and by anything. */
   private readonly toldViews = { collectives: 0, ranks: 0 };
 
-  constructor(lines: Lines, transfer: Transfer, viewNow: () => number) {
+  constructor(lines: Lines, transfer: Transfer, place: Place) {
     this.lines = lines;
     this.transfer = transfer;
-    this.viewNow = viewNow;
+    this.place = place;
   }
 
   /** Runs `step` after the requests that the program has made before. */
@@ -57,7 +59,8 @@ export class GroupClient {
     options: WaitOptions,
   ): Promise<unknown[]> {
     const { collectives: toldView } = this.toldViews;
-    const head = { type: 'exchange', kind, payload: null, view: this.viewNow(), toldView };
+    const head = { type: 'exchange', kind, payload: null, view: this.place.seenView, toldView };
+    const site = new CallSite();
     let fields: () => Promise<object>;
     try {
       options.signal?.throwIfAborted();
@@ -68,7 +71,7 @@ export class GroupClient {
     const { answer } = await this.inOrder(async () => {
       try {
         const question = { ...head, ...(root === undefined ? {} : { root }), ...(await fields()) };
-        return { answer: this.lines.begin(question as Question, options) };
+        return { answer: this.lines.begin(question as Question, options, site) };
       } catch (error) {
         // The agent must count the round, or it would pair the next one with it.
         const refused = withoutMiddle(boundedText(messageOf(error)), REASON_CHARACTERS_MAX);
@@ -92,8 +95,8 @@ export class GroupClient {
       async () => ({ type: 'recover' }),
       options,
     )) as AgentMessageOf<'recovered'>;
-    this.toldViews.collectives = this.viewNow();
-    this.toldViews.ranks = this.viewNow();
+    this.toldViews.collectives = this.place.current.view;
+    this.toldViews.ranks = this.place.current.view;
     this.recovery = recovery;
     return group;
   }
@@ -124,7 +127,7 @@ export class GroupClient {
   }
 
   async probe(question: Question): Promise<AgentMessageOf<'probed'>['message']> {
-    return ((await this.lines.ask(question)) as AgentMessageOf<'probed'>).message;
+    return ((await this.told(this.lines.ask(question))) as AgentMessageOf<'probed'>).message;
   }
 
   async call(
@@ -135,11 +138,12 @@ export class GroupClient {
     checkProcedureName(procedure);
     const { guarded = false } = options;
     const head = { type: 'call', peer, procedure, guarded, toldView: this.toldViews.ranks };
+    const site = new CallSite();
     const value = await this.transfer.prepareObject(args ?? {})();
     const question = { ...head, arguments: value.json, ...packedField(value) } as Question;
-    const answer = (await this.lines.ask(question, options)) as AgentMessageOf<'answer'>;
+    const answer = (await this.lines.begin(question, options, site)) as AgentMessageOf<'answer'>;
     const { outcome, ok, status, text, packed, receipt } = answer;
-    if (status === VIEW_STATUS) this.toldViews.ranks = this.viewNow();
+    if (status === VIEW_STATUS) this.toldViews.ranks = this.place.current.view;
     if (outcome === 'unknown') return { kind: 'unknown', text, known: null };
     if (outcome === 'refused') return { kind: 'refused', status, text };
     try {
@@ -170,8 +174,9 @@ export class GroupClient {
     question: () => Promise<Question>,
     options: WaitOptions,
   ): Promise<AgentMessage> {
+    const site = new CallSite();
     const { answer } = await this.inOrder(async () => ({
-      answer: this.lines.begin(await question(), options),
+      answer: this.lines.begin(await question(), options, site),
     }));
     return this.told(orAbort(answer, options));
   }
@@ -182,8 +187,8 @@ export class GroupClient {
       return await answer;
     } catch (error) {
       if (isFlockstepError(error) && error.details.reason === 'view') {
-        this.toldViews.ranks = this.viewNow();
-        if (isCollective) this.toldViews.collectives = this.viewNow();
+        this.toldViews.ranks = this.place.current.view;
+        if (isCollective) this.toldViews.collectives = this.place.current.view;
       }
       throw error;
     }

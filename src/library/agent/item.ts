@@ -5,6 +5,7 @@
  */
 import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
 import type { Settlement } from '../../base/ports/workers.ts';
+import { CallSite } from './call-site.ts';
 import type { ItemFiles } from './channel.ts';
 import type { Lines } from './lines.ts';
 import type { AgentMessageOf, AgentRequest } from './messages.ts';
@@ -140,13 +141,14 @@ export class Item {
     if (this.outcome !== null)
       throw new FlockstepError('E_LEASE', `item ${this.name ?? this.id} was ended before`);
     this.outcome = deferred();
+    const site = new CallSite();
     const forget = this.lines.send(request, this.outcome.reject);
     try {
       return await this.outcome.promise;
     } catch (error) {
       // A refused request, such as one with too much output, leaves the item with this member.
       if (isFlockstepError(error) && error.code === 'E_USAGE') this.outcome = null;
-      throw error;
+      throw error === this.signal.reason ? error : site.locate(error);
     } finally {
       forget();
     }

@@ -4,20 +4,23 @@
  * Every promise settles, at the latest when the agent ends. A refusal rejects with the agent's
  * error code. A request whose promise was rejected may still have taken effect.
  */
+import { setMaxListeners } from 'node:events';
 import { FlockstepError, isFlockstepError, knownCode } from '../../base/records/errors.ts';
 import { isAgentMessage, whyAgentMessage } from '../../base/records/generated/agent-message.ts';
+import { CallSite } from './call-site.ts';
 import type { AgentChannel } from './channel.ts';
 import { isAgentRequest, whyAgentRequest } from '../../base/records/generated/agent-request.ts';
 import { whyUnparsable } from '../../base/strings/wire-text.ts';
 import {
   AGENT_LINE_BYTES_MAX,
   AGENT_VERSION,
+  FAIL_FAST,
   type AgentMessage,
   type AgentMessageOf,
   type AgentRequest,
 } from './messages.ts';
 import { deferred, type Deferred } from '../../base/ports/queues.ts';
-import type { WaitOptions } from './wait.ts';
+import { ignoreRefusal, type WaitOptions } from './wait.ts';
 import { exactJson } from './exact-json.ts';
 
 type WithId = Extract<AgentRequest, { id: number }>;
@@ -50,6 +53,8 @@ export class Lines {
   private refusedCode: string | null = null;
   /** The error of `ended`. */
   private cause: FlockstepError | null = null;
+  /** Why fail-fast has ended the member. */
+  private failFastText: string | null = null;
   /** The error of every request once the channel has ended. */
   private gone: FlockstepError | null = null;
 
@@ -100,7 +105,7 @@ export class Lines {
   }
 
   greet(): void {
-    this.send({ type: 'hello', v: AGENT_VERSION, readsPacked: true });
+    this.send({ type: 'hello', v: AGENT_VERSION, readsPacked: true, outlivesSignals: true });
   }
 
   /**
@@ -112,7 +117,11 @@ export class Lines {
   }
 
   /** Like `ask`, but throws E_USAGE at once if the request is invalid, and so was not sent. */
-  begin(question: Question, { signal, deadlineMs }: WaitOptions = {}): Promise<AgentMessage> {
+  begin(
+    question: Question,
+    { signal, deadlineMs }: WaitOptions = {},
+    site = new CallSite(),
+  ): Promise<AgentMessage> {
     this.lastId += 1;
     const id = this.lastId;
     const hasDeadline = deadlineMs !== undefined && deadlineMs !== Infinity;
@@ -123,13 +132,23 @@ export class Lines {
     this.questions.set(id, answer);
     this.hasReportedEnd ||= this.gone !== null;
     const forget = this.sendText(text, answer.reject, signal);
+    // A program may give one signal to thousands of operations.
+    if (signal !== undefined) setMaxListeners(0, signal);
     if (signal?.aborted === true) cancel();
     else signal?.addEventListener('abort', cancel, { once: true });
-    return answer.promise.finally(() => {
-      forget();
-      this.questions.delete(id);
-      signal?.removeEventListener('abort', cancel);
-    });
+    return answer.promise
+      .catch((error: unknown) => Promise.reject(site.locate(error) as Error))
+      .finally(() => {
+        forget();
+        this.questions.delete(id);
+        signal?.removeEventListener('abort', cancel);
+      });
+  }
+
+  /** Resolves at the next answer to a request that is open now. Null if none is open. */
+  nextAnswer(): Promise<unknown> | null {
+    const answers = Array.from(this.questions.values(), ({ promise }) => promise);
+    return answers.length === 0 ? null : Promise.race(answers).catch(ignoreRefusal);
   }
 
   close(): void {
@@ -138,6 +157,8 @@ export class Lines {
 
   private receive(line: string): void {
     const message = parseMessage(line);
+    if (message.type === 'notice' && Object.values<string>(FAIL_FAST).includes(message.kind))
+      this.failFastText = message.text;
     if (message.type === 'ended') {
       this.cause = errorOfEnd(message);
       // The agent refuses the open requests just before it sends `ended`.
@@ -161,7 +182,11 @@ export class Lines {
 
   private end(why: string): void {
     if (this.gone !== null) return;
-    const error = this.cause ?? new FlockstepError('E_CONTROL', `the agent has ended: ${why}`);
+    const { cause, failFastText } = this;
+    const text = failFastText ?? cause?.message ?? `the agent has ended: ${why}`;
+    const error = new FlockstepError(cause?.code ?? 'E_CONTROL', text, {
+      details: cause?.details ?? {},
+    });
     this.gone = error;
     this.hasReportedEnd ||= this.questions.size > 0;
     for (const { reject } of this.questions.values()) reject(error);

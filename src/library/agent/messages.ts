@@ -25,8 +25,9 @@ export const AGENT_VERSION = 1;
 export const AGENT_LINE_BYTES_MAX = 2 * 1024 * 1024;
 /** The agent ends after this many invalid lines. */
 export const BAD_LINES_MAX = 16;
-/** The agent stops reading while this many requests are unanswered. */
-export const OPEN_REQUESTS_MAX = 256;
+
+/** The kinds of the notices with which an agent says that fail-fast has ended it. */
+export const FAIL_FAST = { lost: 'fail-fast-loss', finished: 'fail-fast-finish' } as const;
 
 /** The status of a call that was not sent, because its member is gone or its rank has shifted. */
 export const VIEW_STATUS = 'VIEW';

@@ -67,11 +67,17 @@ export class ClientPool implements WorkerPool {
   private hold: boolean | null = null;
   private ended = false;
   private gone = false;
+  private takesClaims = true;
 
   constructor(options: ClientPoolOptions) {
     this.options = options;
     this.size = options.size;
     this.unclaimed = Array.from({ length: options.size }, (_, index) => index + 1);
+  }
+
+  /** Whether the client has asked for an item, and holds none. */
+  get isAwaited(): boolean {
+    return this.held.size === 0 && [...this.claims.values()].some((count) => count > 0);
   }
 
   // --- Called for the client ---
@@ -90,12 +96,19 @@ export class ClientPool implements WorkerPool {
 
   /** Claims `count` of a map's items. The job stays open until `endClaims`, also with a count of 0. */
   claimAmong(items: Wanted, count: number): void {
-    this.claims.set(items, this.claimsOf(items) + count);
+    this.claims.set(items, this.takesClaims ? this.claimsOf(items) + count : 0);
     this.matchWorkers();
   }
 
   endClaims(items: Wanted): void {
     this.claims.delete(items);
+    this.matchWorkers();
+  }
+
+  /** Ends the open claims, and ignores all later ones. The client keeps the items that it holds. */
+  stopClaims(): void {
+    this.takesClaims = false;
+    for (const items of this.claims.keys()) this.claims.set(items, 0);
     this.matchWorkers();
   }
 

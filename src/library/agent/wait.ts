@@ -18,7 +18,7 @@ export interface WaitOptions {
 /**
  * Why an operation has failed with E_EXCHANGE, as `error.details.reason` has it.
  *
- * - `view`: a member has joined or is gone.
+ * - `view`: a member has joined or is gone, or nobody is left who could send.
  * - `deadline`, `cancelled`: this member has given the operation up.
  * - `mismatch`: the members have begun different operations, or have named different roots.
  * - `broken`: an earlier collective has failed on some member. All members must call `recover`.
@@ -28,6 +28,9 @@ export type FailureReason = 'deadline' | 'view' | 'cancelled' | 'mismatch' | 'br
 
 export const groupFailure = (reason: FailureReason, text: string): FlockstepError =>
   new FlockstepError('E_EXCHANGE', boundedText(text), { details: { reason } });
+
+export const noSuchRank = (rank: number | string, size: number): string =>
+  `there is no rank ${rank}; ${size === 1 ? 'the only rank is 0' : `the ranks are 0 to ${size - 1}`}`;
 
 /**
  * For a request whose answer nobody awaits. It also ignores the E_INVARIANT with which a member has ended,

@@ -24,6 +24,12 @@ import {
 /** How long a leaving member waits for procedures, which its signal has told to end. */
 const DRAIN_MS = 500;
 
+/**
+ * How many calls of a program's procedures may be under way to one member. A session has twice as many
+ * slots, so messages and collectives never wait for such calls.
+ */
+export const PROGRAM_CALLS_MAX = 16;
+
 export type MemberCallContext = Pick<
   CallServiceContext,
   'epoch' | 'incarnation' | 'host' | 'own' | 'ports' | 'mayAct' | 'tally'
@@ -137,6 +143,7 @@ export class MemberCallService implements MemberCalls {
       random: ports.random,
       principal: { flavor: CREDENTIAL.NAMED, id: endpoint, groups: [] },
       machine: host,
+      limits: { slots: 2 * PROGRAM_CALLS_MAX },
       key: ports.clusterKey,
       onResent: this.context.tally.onResent,
     });

@@ -6,7 +6,9 @@ import dis
 import os
 import sys
 import threading
+import time
 import traceback
+import warnings
 from typing import Any, Callable, Iterator
 
 from ._flockstep_error import FlockstepError, without_middle
@@ -16,6 +18,8 @@ from ._pack import Json
 _CONTENT_BYTES_MAX = 1024 * 1024
 # Two such texts fit a line, even if each character is escaped.
 _DETAILS_CHARACTERS_MAX = 64 * 1024
+# As long as the agent waits for the end of an abandoned item.
+_ABANDONED_SECONDS = 5
 
 
 class Item:
@@ -51,29 +55,53 @@ class Item:
         settled = self._lines.wait(self._key, item=self.id, token=self.token, **request)
         return str(settled["outcome"])
 
+    def _is_held(self) -> bool:
+        lines = self._lines
+        return self._key in self._master._held and lines.gone is None and os.getpid() == lines.pid
+
     def _abandon(self) -> None:
         """The garbage collector may call this within a write, so another thread sends the line."""
         lines = self._lines
-        if self._key in self._master._held and lines.gone is None and os.getpid() == lines.pid:
+        if self._is_held():
             in_background(lambda: lines.say(None, type="abandon", item=self.id, token=self.token))
+
+    def _warn_if_kept(self) -> None:
+        time.sleep(_ABANDONED_SECONDS)
+        if self._is_held():
+            text = (
+                "this program still holds an item from an iterator such as "
+                "enumerate(master.items()), which it has left. The job waits for that item until "
+                "the program calls complete(), fail() or release()."
+            )
+            warnings.warn(text, RuntimeWarning)
 
 
 class Items(Iterator[Item]):
-    """Threads may share it. A `for` loop over it that is left early abandons its item."""
+    """Threads may share it. A `for` loop over it that is left early abandons its item.
+
+    If another iterator wraps it, `list(islice(items, 8))` looks the same from here as a `break`
+    out of `enumerate(items)`. The first must keep its items, so both only get a warning.
+    """
 
     def __init__(self, claim: Callable[[], Item | None]) -> None:
         self._claim = claim
+        self._is_wrapped = False
+        self._last: Item | None = None
 
     def __next__(self) -> Item:
-        item = self._claim()
+        item = self._last = self._claim()
         if item is None:
             raise StopIteration
         return item
 
+    def __del__(self) -> None:
+        if self._is_wrapped and self._last is not None and self._last._is_held():
+            in_background(self._last._warn_if_kept)
+
     def __iter__(self) -> Iterator[Item]:
-        # `iter` and `itertools.islice` also drop their iterator, but their caller keeps the items.
         caller = sys._getframe().f_back
         is_loop = caller and caller.f_code.co_code[caller.f_lasti] == dis.opmap["GET_ITER"]
+        self._is_wrapped = not is_loop
         return self._loop() if is_loop else self
 
     def _loop(self) -> Iterator[Item]:

@@ -102,11 +102,13 @@ class Lines:
             self.say(None, type="read", receipt=answer["receipt"], ok=False)
 
     def _read(self) -> None:
-        rest = b""
+        rest, cause = b"", None
         end = {"code": "E_CONTROL", "message": "the agent has ended"}
         while chunk := self._output.read(64 * 1024):
             *lines, rest = (rest + chunk).split(b"\n")
             for message in map(json.loads, lines):
+                if message["type"] == "notice" and message["kind"].startswith("fail-fast-"):
+                    cause = message["text"]
                 if message["type"] == "ended":
                     end = message["error"] or {**end, "code": "E_INTERRUPTED"}
                 self._take(message)
@@ -115,7 +117,7 @@ class Lines:
                 self._announce(message)
         self._output.close()
         with self._lock:
-            self.gone = FlockstepError(end["code"], end["message"])
+            self.gone = FlockstepError(end["code"], cause or end["message"])
             for answer in {*self._waiting.values(), self.items}:
                 answer.put(self.gone)
 

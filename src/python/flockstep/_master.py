@@ -18,7 +18,8 @@ import os
 import sys
 import threading
 import traceback
-from typing import Any, Callable, Iterator, Mapping, Sequence, TypeVar
+import warnings
+from typing import Any, Callable, Iterator, Mapping, Sequence, TypeVar, Union
 
 from ._collectives import Collectives, Group
 from ._flockstep_error import FlockstepError
@@ -35,6 +36,12 @@ __all__ = [
 
 _T = TypeVar("_T")
 _Self = TypeVar("_Self", bound="Master")
+_Path = Union[str, "os.PathLike[str]"]
+# A text has a unit, as in "10m".
+_Seconds = Union[float, str]
+
+# Each value of a list gets a flag of its own. The other options take a list with commas.
+_REPEATED_OPTIONS = ("input", "include", "exclude")
 
 
 class Master(Messages):
@@ -42,30 +49,60 @@ class Master(Messages):
 
     `rank`, `size` and `members` change when members join or leave. `id` never changes.
     If a failed proof of the lock has ended it, `failed_renewal` has the generation and the counts.
+
+    The keyword arguments are the options of `flockstep agent`, with times in seconds. Those that
+    the signature does not name work too.
     """
 
     def __init__(
         self,
-        dir: str | os.PathLike[str],
-        output: str | os.PathLike[str],
-        command: Sequence[str] = ("flockstep",),
+        dir: _Path,
+        output: _Path,
+        command: Sequence[str] = (),
         serve: Mapping[str, Procedure] | None = None,
         effect: str = "none",
         on_event: Callable[[Json], object] | None = None,
+        *,
+        create: bool = False,
+        quiet: bool = False,
+        size: int | None = None,
+        rank: int | None = None,
+        join: bool = False,
+        fail_fast: bool = False,
+        run_id: str | None = None,
+        member_ttl: _Seconds | None = None,
+        join_timeout: _Seconds | None = None,
+        renew_interval: _Seconds | None = None,
+        lock: str | None = None,
+        input: _Path | Sequence[_Path] | None = None,
+        workers: int | None = None,
+        timeout: _Seconds | Sequence[_Seconds] | None = None,
+        max_attempts: int | None = None,
+        feedback: bool = False,
         **options: object,
     ) -> None:
-        self.id = ""
-        self.rank, self.size, self.view = 0, 1, 0
-        self.members: tuple[str, ...] = ()
+        options.update(
+            dir=dir, output=output, create=create, quiet=quiet, size=size, rank=rank, join=join,
+            fail_fast=fail_fast, run_id=run_id, member_ttl=member_ttl, join_timeout=join_timeout,
+            renew_interval=renew_interval, lock=lock, input=input, workers=workers,
+            timeout=timeout, max_attempts=max_attempts, feedback=feedback,
+        )
+        self._dir = os.path.realpath(dir)
+        if size in (None, 1):
+            _warn_of_open_master(self._dir)
+        self.id, self.view = "", 0
         self.generation: str | None = None
         self.exit_code: int | None = None
         self.error: Json | None = None
         self.failed_renewal: Json | None = None
         # The reader replaces it whole, so an operation gets a rank and the view that it belongs to.
-        self._place = Place(self.rank, self.size, self.view, self.members)
+        self._place = Place(0, 1, 0, ())
+        # The views in which the program has last read `rank`, and `size` or `members`.
+        self._view_of_rank = self._view_of_members = 0
+        self._claims_end: FlockstepError | None = None
         self._serve, self._on_event = serve or {}, on_event
         self._held: dict[object, Item] = {}
-        words = [*command, "agent", *_flags({"dir": dir, "output": output, **options})]
+        words = [*(command or [self._default_command()]), "agent", *_flags(options)]
         self._lines = lines = Lines(words, self._take, self._announce)
         Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(lines, self._transfer)
@@ -73,7 +110,7 @@ class Master(Messages):
         _open_masters.add(self)
         lines.listen()
         try:
-            lines.say(lines.opened, type="hello", v=1, readsPacked=True)
+            lines.say(lines.opened, type="hello", v=1, readsPacked=True, outlivesSignals=True)
             for name, procedure in self._serve.items():
                 kind = effect_class_of(procedure, effect)
                 lines.say(lines.opened, type="serve", procedure=name, effect=kind)
@@ -81,6 +118,35 @@ class Master(Messages):
         except BaseException:
             self.close()
             raise
+
+    @property
+    def rank(self) -> int:
+        """This member's position. It shifts when a member of a lower rank is gone."""
+        place = self._place
+        self._view_of_rank = place.view
+        return place.rank
+
+    @rank.setter
+    def rank(self, rank: int) -> None:
+        self._place = self._place._replace(rank=rank)
+
+    @property
+    def size(self) -> int:
+        """The first collective fails if a member has joined since the program last read this."""
+        return self._read_members().size
+
+    @size.setter
+    def size(self, size: int) -> None:
+        self._place = self._place._replace(size=size)
+
+    @property
+    def members(self) -> tuple[str, ...]:
+        """The ids of the current members, by rank."""
+        return self._read_members().members
+
+    @members.setter
+    def members(self, members: tuple[str, ...]) -> None:
+        self._place = self._place._replace(members=members)
 
     def __enter__(self: _Self) -> _Self:
         return self
@@ -96,13 +162,13 @@ class Master(Messages):
         return self._close(sys.exc_info()[1], timeout)
 
     def claim(self) -> Item | None:
-        """The next item; None once the job is over or was left."""
+        """The next item; None once the job is over or was left, or a stop signal has come."""
         answer = self._lines.say(self._lines.items, type="claim", count=1).get()
         if isinstance(answer, dict):
             item = Item(self, answer)
             self._held[item._key] = item
             return item
-        if answer is self._lines.gone:
+        if answer is self._lines.gone or answer is self._claims_end:
             self._lines.items.put(answer)  # Other threads may wait too.
         if answer.code != "E_INTERRUPTED":
             raise answer
@@ -186,7 +252,8 @@ class Master(Messages):
                 raise FlockstepError("E_USAGE", text)
             return {"shares": self._transfer.shares(values)}
 
-        share: _T = self._collectives.run("scatter", place.view, root, deadline, contribute)[root]
+        view = self._seen_view(place)
+        share: _T = self._collectives.run("scatter", view, root, deadline, contribute)[root]
         return share
 
     def allreduce(
@@ -202,13 +269,25 @@ class Master(Messages):
 
     def communicator(self) -> Communicator:
         """Sends and receives with the current ranks, also after other members have left."""
-        return Communicator(self._transfer, self._place, self._collectives.recovery)
+        return Communicator(self._transfer, self._read_members(), self._collectives.recovery)
+
+    def _default_command(self) -> str:
+        return "flockstep"
+
+    def _read_members(self) -> Place:
+        place = self._place
+        self._view_of_members = place.view
+        return place
+
+    def _seen_view(self, place: Place) -> int:
+        """A rank stays the same when members join, so reading it again shows nothing new."""
+        return self._view_of_members or self._view_of_rank or place.view
 
     def _round(
         self, kind: str, place: Place, root: int | None, deadline: float | None, value: object
     ) -> list[Any]:
         contribute = functools.partial(self._transfer.fields, "payload", value)
-        return self._collectives.run(kind, place.view, root, deadline, contribute)
+        return self._collectives.run(kind, self._seen_view(place), root, deadline, contribute)
 
     def _close(self, error: BaseException | None, timeout: float | None = 60) -> int:
         if os.getpid() != self._lines.pid:
@@ -243,9 +322,10 @@ class Master(Messages):
         if kind in ("joined", "view"):
             members = tuple(message["members"])
             self._place = Place(message["rank"], message["size"], message["view"], members)
-            vars(self).update(self._place._asdict())
-            if kind == "joined":
-                self.id = members[self.rank]
+            self.view, self.id = message["view"], members[message["rank"]]
+        elif kind == "stopping" and message.get("endsClaims"):
+            self._claims_end = FlockstepError("E_INTERRUPTED", message["why"])
+            self._lines.items.put(self._claims_end)
         elif kind in ("qualified", "renewed"):
             self.generation = message["generation"]
         elif kind == "open":
@@ -292,9 +372,25 @@ def _watch_program() -> None:
     atexit.register(at_exit)
 
 
+def _warn_of_open_master(directory: str) -> None:
+    if any(each._dir == directory and each._lines.gone is None for each in list(_open_masters)):
+        text = (
+            f"this process already has an open Master in {directory}, as after a notebook's cell "
+            "has run twice. Collectives wait for that member too, so close() it first."
+        )
+        warnings.warn(text, RuntimeWarning, stacklevel=3)
+
+
 def _flags(options: Mapping[str, object]) -> Iterator[str]:
     for name, value in options.items():
-        if value is not None and value is not False:
-            yield "--" + name.replace("_", "-")
-            if value is not True:
-                yield str(value)
+        flag = "--" + name.replace("_", "-")
+        values = value if isinstance(value, (list, tuple)) else [value]
+        if value is True:
+            yield flag
+        elif value is None or value is False or not values:
+            continue
+        elif name in _REPEATED_OPTIONS:
+            for each in values:
+                yield from (flag, str(each))
+        else:
+            yield from (flag, ",".join(map(str, values)))

@@ -2,8 +2,10 @@
 from __future__ import annotations
 
 import base64
+import numbers
 from typing import Any, NamedTuple
 
+from ._flockstep_error import FlockstepError
 from ._pack import Json
 from ._transfer import Transfer
 
@@ -40,11 +42,12 @@ class Messages:
 
     def send(self, to: int | str, tag: int, data: Any, deadline: float | None = None) -> None:
         """Returns when the message is in the receiver's inbox."""
+        address = self._address("to", to, tag)
         if isinstance(data, bytes) and len(data) <= _BASE64_BYTES_MAX:
             fields = {"data": {"base64": base64.b64encode(data).decode()}}
         else:
             fields = self._transfer.fields("data", data, wrapper="json")
-        self._transfer.ask(deadline, type="send", **self._address("to", to, tag), **fields)
+        self._transfer.ask(deadline, type="send", **address, **fields)
 
     def receive(
         self, source: int | str | None = None, tag: int | None = None, deadline: float | None = None
@@ -59,11 +62,19 @@ class Messages:
         return message
 
     def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
-        """A dict with `from`, `tag` and `bytes` of the first message that fits, or None."""
+        """A dict with `from`, `tag` and `bytes` of the first message that fits, or None.
+
+        It fails as `receive` does if the sender is gone or is recovering. For a sender that has
+        finished, it returns None once before that.
+        """
         wanted = self._address("from", source, tag)
         return self._transfer.ask(None, type="probe", recovery=self._recovery, **wanted)["message"]
 
     def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
+        for name, number in (("rank", peer), ("tag", tag)):
+            if isinstance(number, numbers.Integral) and number < 0:
+                text = f"there is no {name} {number}; {name}s begin at 0, and None receives any"
+                raise FlockstepError("E_USAGE", text)
         field = "member" if isinstance(peer, str) else rank_field
         return {field: peer, "tag": tag, "view": self._view}
 

@@ -4,8 +4,7 @@ from __future__ import annotations
 import os
 import re
 import shutil
-from collections.abc import Mapping, Sequence
-from typing import Any
+from collections.abc import Mapping
 
 from . import _master
 from ._master import FlockstepError
@@ -58,9 +57,8 @@ def error_in(stderr: str) -> FlockstepError:
 
 
 class Master(_master.Master):
-    """A master whose items this program takes itself. It uses the package's own runtime."""
+    # It differs from the single file's class only in using the package's own runtime.
+    __doc__ = _master.Master.__doc__
 
-    def __init__(
-        self, dir: Any, output: Any, command: Sequence[str] = (), *args: Any, **options: Any
-    ) -> None:
-        super().__init__(dir, output, command or (find_command(),), *args, **options)
+    def _default_command(self) -> str:
+        return find_command()

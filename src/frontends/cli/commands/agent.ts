@@ -12,8 +12,14 @@ import { randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from '../../../library/agent/agent.ts';
-import { AGENT_LINE_BYTES_MAX, type AgentMessage } from '../../../library/agent/messages.ts';
-import { FlockstepError, type ErrorCode } from '../../../base/records/errors.ts';
+import type { ProcessUse } from '../../../library/agent/group/activity.ts';
+import {
+  AGENT_LINE_BYTES_MAX,
+  FAIL_FAST,
+  type AgentMessage,
+} from '../../../library/agent/messages.ts';
+import { processState, TICK_MS } from '../../../host/process/process-table.ts';
+import { boundedText, FlockstepError, type ErrorCode } from '../../../base/records/errors.ts';
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { openHost } from '../../../library/api/host.ts';
@@ -99,6 +105,11 @@ class Program {
     }, PARENT_POLL_MS).unref();
   }
 
+  use(): ProcessUse | null {
+    const state = this.parent === process.ppid ? processState(this.parent) : null;
+    return state && { usedMs: state.usedTicks * TICK_MS, isStopped: state.isStopped };
+  }
+
   /**
    * Tells a program that has died from one that has only closed the agent's input. The agent's parent
    * may be a wrapper that lives on, so this also tests whether anybody still reads the output.
@@ -125,11 +136,11 @@ const readLines = (agent: Agent, output: Output, program: Program, gone: () => v
   };
   agent.room = resume;
   output.onDrain = resume;
+  stdin.once('data', () => program.watch(gone));
   stdin.on('data', (chunk: Buffer) => {
     lines.push(chunk);
     if (!agent.hasRoom || output.isBehind) stdin.pause();
   });
-  stdin.once('data', () => program.watch(gone));
   for (const event of ['end', 'error', 'close'] as const) stdin.once(event, gone);
   process.stdout.on('error', gone);
   output.onFailure = gone;
@@ -170,6 +181,18 @@ const openAndRun = (
   };
 };
 
+/** Tells the client why the agent cannot start, because a client may not read standard error. */
+export const reportFailedStart = async (error: FlockstepError): Promise<void> => {
+  const { code, message, exitCode } = error;
+  const ended: AgentMessage = {
+    type: 'ended',
+    exitCode,
+    error: { code, message: boundedText(message) },
+    report: null,
+  };
+  await printJson(ended).catch(ignoreFailure);
+};
+
 export const agent = async (parsed: Parsed): Promise<number> => {
   const launched = placementOf(process.env);
   const settings = settingsOf(withJoinByDefault(parsed, launched), launched, {
@@ -198,6 +221,8 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     workers: settings.master.workers,
     send: (message) => {
       output.send(message);
+      // The program may compute on without another operation, and would then end without a word.
+      if (message.type === 'notice' && message.kind === FAIL_FAST.lost) printWarning(message.text);
       if (message.type !== 'ended' || message.error === null || settings.quiet) return;
       const { code, message: text } = message.error;
       // The user asked for the interruption, so it needs no message.
@@ -206,6 +231,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     },
     writeFile: writeWithParents,
     hasClientDied: () => program.hasDied(),
+    processUse: () => program.use(),
     run: openAndRun(settings, log, parsed.values),
     leave: stop.drain,
     now: stop.now,

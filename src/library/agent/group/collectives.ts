@@ -17,7 +17,7 @@ import type { GroupReply } from '../../../base/records/generated/group-reply.ts'
 import type { GroupRequest, Position } from '../../../base/records/generated/group-request.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
 import type { LineValue } from '../values/transfer.ts';
-import { Condition, groupFailure, ignoreRefusal, type Wait } from '../wait.ts';
+import { Condition, groupFailure, ignoreRefusal, noSuchRank, type Wait } from '../wait.ts';
 import { callMember, type GroupContext } from './context.ts';
 import { nameIn, type Roster } from './rosters.ts';
 import { GROUP, replyOf } from './round-keeper.ts';
@@ -47,7 +47,7 @@ const lineValuesOf = ({ kind, payload, packed, shares = [] }: Exchange): LineVal
 const checkRoot = ({ kind, root, shares }: Exchange, size: number, rank: number): void => {
   if (root === undefined) return;
   if (!['broadcast', 'gather', 'scatter'].includes(kind)) refuseUsage(`${kind} has no root`);
-  if (root >= size) refuseUsage(`there is no master ${root} in this view`);
+  if (root >= size) refuseUsage(`${kind}: ${noSuchRank(root, size)}`);
   if (kind === 'scatter' && root === rank && shares?.length !== size)
     refuseUsage(
       `scatter needs one value for each of the ${size} members, not ${shares?.length ?? 0}`,
@@ -107,7 +107,7 @@ export class Collectives {
 
   /**
    * The view whose members the program expects in this operation. Before its first operation, a program
-   * expects all members that have joined so far, and that none of them is gone.
+   * expects the members that had joined in the `view` that it has seen, and that none of them is gone.
    */
   private expectedView({ view, toldView = Infinity }: Partial<Exchange>): number {
     const { rosters } = this.context;

@@ -2,21 +2,25 @@
  * Tells a member that has done its part from one whose program has crashed. Both leave the view in the
  * same way, so the first leaves an empty file in `payloads/` before.
  */
+import type { Clock } from '../../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { withRetry } from '../../../base/ports/retry-policy.ts';
 import { layout } from '../../../base/records/layout.ts';
+import { HEARTBEAT_MS, VISIBILITY_DEADLINE_MS } from '../../../base/records/limits.ts';
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 
 const ENDING = '.finished';
 
 /** After a file error the member counts as lost, which fails a receive instead of letting it wait. */
-
 export class FinishedMembers {
   private readonly directory: SharedDirectory;
+  private readonly clock: Clock;
   private readonly known = new Set<string>();
+  private readonly verdicts = new Map<string, Promise<boolean>>();
 
-  constructor(directory: SharedDirectory) {
+  constructor(directory: SharedDirectory, clock: Clock) {
     this.directory = directory;
+    this.clock = clock;
   }
 
   async add(id: string): Promise<void> {
@@ -25,14 +29,26 @@ export class FinishedMembers {
     await this.directory.createOnce(path, Buffer.of(), options).catch(ignoreFailure);
   }
 
-  async includeAll(ids: readonly string[]): Promise<boolean> {
-    if (!ids.every((id) => this.known.has(id))) await this.list();
-    return ids.every((id) => this.known.has(id));
+  /** The member must be gone, so that the answer is final. */
+  includes(id: string): Promise<boolean> {
+    const verdict = this.verdicts.get(id) ?? this.find(id);
+    this.verdicts.set(id, verdict);
+    return verdict;
   }
 
   async includeAny(ids: readonly string[]): Promise<boolean> {
     await this.list();
     return ids.some((id) => this.known.has(id));
+  }
+
+  /** This host may see the file later than the view that has dropped its writer. */
+  private async find(id: string): Promise<boolean> {
+    const untilMs = this.clock.now() + VISIBILITY_DEADLINE_MS;
+    while (!this.known.has(id) && !(await this.includeAny([id]))) {
+      if (this.clock.now() >= untilMs) return false;
+      await this.clock.sleep(HEARTBEAT_MS);
+    }
+    return true;
   }
 
   private async list(): Promise<void> {

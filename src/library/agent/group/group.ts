@@ -5,23 +5,24 @@ import type { Clock } from '../../../base/ports/clock.ts';
 import { assertNever } from '../../../base/records/assert.ts';
 import { isGroupRequest, whyGroupRequest } from '../../../base/records/generated/group-request.ts';
 import type { View } from '../../../base/records/record-kinds.ts';
-import type { AgentMessage, AgentRequestOf } from '../messages.ts';
+import type { AgentMessage } from '../messages.ts';
 import type { Wait } from '../wait.ts';
+import { Activity, type GroupOperation, type ProgramWatch } from './activity.ts';
 import { Callee, type CallBuiltIn } from './callee.ts';
-import { callProcedure } from './caller.ts';
+import { Caller } from './caller.ts';
 import { Collectives } from './collectives.ts';
 import { procedureOf, type GroupContext } from './context.ts';
 import { FinishedMembers } from './finished-members.ts';
+import { IdleMembers } from './idle-members.ts';
 import { Inbox } from './inbox.ts';
+import { Outbox } from './outbox.ts';
 import { Recoveries } from './recoveries.ts';
 import { Rosters } from './rosters.ts';
 import { GROUP, RoundKeeper } from './round-keeper.ts';
+import { Senders } from './senders.ts';
 import type { Served } from './served.ts';
+import { StateFile } from './state-file.ts';
 import { ValueStore } from './value-store.ts';
-
-export type GroupOperation = AgentRequestOf<
-  'call' | 'exchange' | 'recover' | 'send' | 'receive' | 'probe'
->;
 
 export interface GroupOptions {
   readonly clock: Clock;
@@ -29,6 +30,7 @@ export interface GroupOptions {
   readonly readsPacked: boolean;
   readonly isLeaving: () => boolean;
   readonly callBuiltIn: CallBuiltIn;
+  readonly program: ProgramWatch;
 }
 
 export class Group implements GroupContext {
@@ -38,24 +40,33 @@ export class Group implements GroupContext {
   readonly recoveries = new Recoveries();
   readonly store: ValueStore;
   readonly finished: FinishedMembers;
+  readonly activity: Activity;
   /** What this agent serves to the others. */
   readonly procedures: readonly Procedure[];
   private readonly collectives: Collectives;
   private readonly keeper: RoundKeeper;
   private readonly inbox: Inbox;
+  private readonly outbox: Outbox;
+  private readonly caller: Caller;
   private readonly callee: Callee;
+  private readonly stateFile: StateFile;
 
   constructor(link: MemberLink, view: View, options: GroupOptions) {
-    const { clock, served, readsPacked, isLeaving, callBuiltIn } = options;
+    const { clock, served, readsPacked, isLeaving, callBuiltIn, program } = options;
     const { id, directory } = link;
     this.link = link;
     this.clock = clock;
     this.rosters = new Rosters(id, view);
     this.store = new ValueStore({ directory, clock, id, readsPacked });
-    this.finished = new FinishedMembers(directory);
+    this.finished = new FinishedMembers(directory, clock);
+    this.activity = new Activity(clock, program);
     this.collectives = new Collectives(this, isLeaving);
     this.keeper = new RoundKeeper(this, this.collectives);
-    this.inbox = new Inbox(this, this.finished);
+    const senders = new Senders(this, this.finished);
+    const idle = new IdleMembers(this, this.activity);
+    this.inbox = new Inbox(this, senders, idle);
+    this.outbox = new Outbox(this, senders);
+    this.caller = new Caller(this);
     this.callee = new Callee(this, served, callBuiltIn);
     this.procedures = [
       procedureOf(GROUP, [isGroupRequest, whyGroupRequest], (request, { from, signal }) =>
@@ -63,37 +74,53 @@ export class Group implements GroupContext {
       ),
       this.inbox.procedure,
       this.callee.procedure,
+      idle.procedure,
     ];
+    this.stateFile = new StateFile(this, this.activity, () => this.inbox.unreceived);
   }
 
   enter(view: View): void {
     this.rosters.enter(view);
     this.keeper.onView();
     this.inbox.onView();
+    this.caller.onView();
   }
 
   async answer(request: GroupOperation, wait: Wait): Promise<AgentMessage> {
+    let answer: AgentMessage | null = null;
+    this.activity.begin(request);
+    try {
+      answer = await this.perform(request, wait);
+      return answer;
+    } finally {
+      const hasFoundNothing = answer?.type === 'probed' && answer.message === null;
+      this.activity.end(request, answer === null ? wait.signal.aborted : hasFoundNothing);
+    }
+  }
+
+  async close(how: { readonly isInterrupted: boolean }): Promise<void> {
+    const { callee, inbox, store, stateFile } = this;
+    await Promise.all([callee.close(), inbox.discardAll(), store.idle(), stateFile.close(how)]);
+  }
+
+  private async perform(request: GroupOperation, wait: Wait): Promise<AgentMessage> {
     const { id } = request;
     switch (request.type) {
       case 'call':
-        return callProcedure(this, request, wait.signal);
+        return this.caller.call(request, wait.signal);
       case 'exchange':
         return this.collectives.exchange(request, wait);
       case 'recover':
         return this.recoveries.during(this.collectives.recover(id, wait));
       case 'send':
-        await this.inbox.send(request, wait);
+        await this.outbox.send(request, wait);
         return { type: 'sent', id };
       case 'receive':
         return this.inbox.receive(request, wait);
       case 'probe':
-        return { type: 'probed', id, message: this.inbox.probe(request) };
+        return { type: 'probed', id, message: await this.inbox.probe(request) };
       default:
         return assertNever(request, 'request');
     }
-  }
-
-  async close(): Promise<void> {
-    await Promise.all([this.callee.close(), this.inbox.discardAll(), this.store.idle()]);
   }
 }

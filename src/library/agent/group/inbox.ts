@@ -1,83 +1,88 @@
 /**
- * Point-to-point messages. The sender calls `flockstep.message`, which puts the message into the
+ * Receives point-to-point messages. The sender calls `flockstep.message`, which puts the message into the
  * receiver's inbox. `receive` selects from it by sender and tag.
  *
  * Messages from one sender to one receiver arrive in order, each at most once. They are kept by the
- * sender's id, so they stay when anybody joins or leaves, the sender included. The inbox is bounded,
- * and a sender waits while it is full.
+ * sender's id, so they stay when anybody joins or leaves, the sender included. Each sender has room of its
+ * own, and waits while that is full.
  *
  * A recovery separates messages, as a new communicator does in MPI: a program that repeats a round must not
  * take what was sent for the failed one. Only a communicator from before the recovery still gets those.
  */
 import type { Procedure } from '../../../protocol/rpc/index.ts';
-import { deferred, SerialQueue, type Deferred } from '../../../base/ports/queues.ts';
-import { messageOf, refuseUsage } from '../../../base/records/errors.ts';
+import { deferred, type Deferred } from '../../../base/ports/queues.ts';
+import { FlockstepError } from '../../../base/records/errors.ts';
 import {
   isGroupMessage,
   whyGroupMessage,
   type GroupMessage,
 } from '../../../base/records/generated/group-message.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
-import { Condition, groupFailure, unlessAborted, type Wait } from '../wait.ts';
-import { callMember, procedureOf, type GroupContext } from './context.ts';
-import type { FinishedMembers } from './finished-members.ts';
-import { nameIn, type Roster } from './rosters.ts';
+import { Condition, type Wait } from '../wait.ts';
+import { procedureOf, type GroupContext } from './context.ts';
+import type { IdleMembers } from './idle-members.ts';
+import type { Failure, Senders, Source } from './senders.ts';
 import { carriedBytes, type Carried } from './value-store.ts';
 
-const MESSAGE = 'flockstep.message';
-export const INBOX_MESSAGES_MAX = 1024;
-/** The files of large values do not count. */
-const INBOX_BYTES_MAX = 8 * 1024 * 1024;
+export const MESSAGE = 'flockstep.message';
+/** The room of one sender. The files of large values do not count. */
+const ROOM = { messages: 1024, bytes: 8 * 1024 * 1024 };
 /** A full inbox holds a call for at most this long, so that a sender that has given up frees its slot. */
 const HELD_MS_MAX = 1_000;
+/** The interval at which a receive that may be hopeless asks whether all members are idle. */
+const IDLE_CHECK_MS = 1_000;
+const UNRECEIVED_SHOWN = 3;
 
 interface Stored {
   readonly sender: string;
   /** The sender's rank when the message arrived. */
   readonly rank: number;
   readonly tag: number;
-  readonly value: Carried;
+  /** Null if it was dropped to make room. */
+  value: Carried | null;
   /** The sender's last recovery. */
   readonly recovery: number;
   /** The recovery that has made the message old, or Infinity. */
   oldSince: number;
 }
 
-interface Filter {
-  /** The ranks that the program means. */
-  readonly roster: Roster;
-  readonly from: number | string | undefined;
+interface Filter extends Source {
   readonly tag: number | undefined;
   readonly recovery: number;
 }
 
-const recoveringFailure = (what: string, roster: Roster, id: string): Error =>
-  groupFailure('broken', `${what}: ${nameIn(roster, id)} is recovering; call recover() too`);
+/** What the inbox knows of one sender. */
+interface Account {
+  /** The highest sequence number that has arrived. */
+  sequence: number;
+  messages: number;
+  bytes: number;
+}
+
+const sizeOf = (value: Carried): number => {
+  if ('file' in value) return value.bytes;
+  return 'text' in value
+    ? Buffer.byteLength(value.text)
+    : Buffer.byteLength(value.base64, 'base64');
+};
 
 export class Inbox {
   readonly procedure: Procedure;
   private readonly context: GroupContext;
-  private readonly finished: FinishedMembers;
+  private readonly senders: Senders;
+  private readonly idle: IdleMembers;
   private readonly stored: Stored[] = [];
-  private storedBytes = 0;
+  private readonly accounts = new Map<string, Account>();
   private readonly receivers = new Map<Filter, Deferred<Stored>>();
   private readonly roomMade = new Condition();
-  /** The highest sequence number received from each member. */
-  private readonly lastReceived = new Map<string, number>();
-  /**
-   * The members to which this member has sent a message, and from which it has received none since. They
-   * may owe it an answer.
-   */
-  private readonly written = new Set<string>();
-  private lastSent = 0;
   private markedRecovery = 0;
-  /** Serializes the sends to each member, which keeps their order. */
-  private readonly sends = new SerialQueue();
+  private isWatchingIdle = false;
 
-  constructor(context: GroupContext, finished: FinishedMembers) {
+  constructor(context: GroupContext, senders: Senders, idle: IdleMembers) {
     this.context = context;
-    this.finished = finished;
+    this.senders = senders;
+    this.idle = idle;
     context.recoveries.onChange = () => this.onRecovery();
     this.procedure = procedureOf(
       MESSAGE,
@@ -86,9 +91,20 @@ export class Inbox {
     );
   }
 
+  /** The first messages that the program has not received, by sender and tag. */
+  get unreceived(): MemberState['unreceived'] {
+    const kinds = new Map<string, MemberState['unreceived'][number]>();
+    for (const { sender, tag, oldSince } of this.stored) {
+      if (oldSince < Infinity) continue;
+      const { count = 0 } = kinds.get(`${sender} ${tag}`) ?? {};
+      kinds.set(`${sender} ${tag}`, { sender, tag, count: count + 1 });
+    }
+    return [...kinds.values()].slice(0, UNRECEIVED_SHOWN);
+  }
+
   onView(): void {
     const { rosters } = this.context;
-    for (const id of this.lastReceived.keys()) if (!rosters.has(id)) this.lastReceived.delete(id);
+    for (const id of this.accounts.keys()) if (!rosters.has(id)) this.accounts.delete(id);
     for (const filter of this.receivers.keys()) void this.failIfHopeless(filter);
   }
 
@@ -111,47 +127,6 @@ export class Inbox {
       message.oldSince = Math.min(message.oldSince, number);
   }
 
-  /** Resolves when the message is in the receiver's inbox. */
-  async send(request: AgentRequestOf<'send'>, wait: Wait): Promise<void> {
-    const { rosters, store } = this.context;
-    const { tag, view } = request;
-    const to = request.member ?? request.to ?? refuseUsage('send needs `to` or `member`');
-    const given = { json: request.data, packed: request.packed };
-    const what = `message to ${to}`;
-    const known = view === undefined ? rosters.told() : rosters.at(view);
-    let id: string;
-    try {
-      id = rosters.recipient(what, to, { view });
-    } catch (error) {
-      store.discard([given]);
-      ignoreFailure(error);
-      // The member may have left before, or may be yet to join.
-      throw view === undefined ? groupFailure('view', messageOf(error)) : error;
-    }
-    const recovery = this.context.recoveries.last.number;
-    this.written.add(id);
-    const deliver = async (): Promise<void> => {
-      const value = await store.carry(given);
-      // The number is used up even if the outcome stays unknown, so that the receiver drops a
-      // delayed message which a later one has overtaken.
-      this.lastSent += 1;
-      const args: GroupMessage = { sequence: this.lastSent, recovery, tag, value };
-      while (!wait.signal.aborted && rosters.has(id)) {
-        const call = { procedure: MESSAGE, args, signal: wait.signal };
-        const result = await callMember(this.context, id, call);
-        if (result === null && rosters.has(id)) wait.signal.throwIfAborted();
-        if (result !== null && 'isAccepted' in result && result.isAccepted === true) return;
-        if (!this.context.recoveries.isAwaitedBy(id)) continue;
-        void store.release(value);
-        throw recoveringFailure(what, rosters.current, id);
-      }
-      void store.release(value);
-      wait.signal.throwIfAborted();
-      throw rosters.viewFailure(what, known);
-    };
-    await unlessAborted(this.sends.run(deliver, id), wait.signal);
-  }
-
   async receive(
     request: AgentRequestOf<'receive'>,
     wait: Wait,
@@ -160,36 +135,44 @@ export class Inbox {
     const filter = this.filterOf(request);
     const message = this.take(filter) ?? (await this.awaitMessage(filter, wait));
     const { sender, tag, value } = message;
+    const from = this.rankOf(message, filter) ?? -1;
+    if (value === null)
+      throw new FlockstepError(
+        'E_RECORD',
+        `receive: a message from member ${from} with tag ${tag} was sent before a recovery, and ` +
+          'was dropped to make room for newer ones; a new communicator gets only those',
+      );
     const { json, ...fields } = await store.deliverOnce(value);
-    const head = { id: request.id, from: this.rankOf(message, filter) ?? -1, sender, tag };
     const data = json as AgentMessageOf<'received'>['data'];
-    return { type: 'received', ...head, data, ...fields };
+    return { type: 'received', id: request.id, from, sender, tag, data, ...fields };
   }
 
-  probe(request: AgentRequestOf<'probe'>): AgentMessageOf<'probed'>['message'] {
+  async probe(request: AgentRequestOf<'probe'>): Promise<AgentMessageOf<'probed'>['message']> {
     const filter = this.filterOf(request);
-    const found = this.stored.find((message) => this.matches(filter, message));
+    const failure =
+      this.find(filter) === undefined
+        ? await this.senders.failureOfProbe(filter, filter.tag)
+        : null;
+    // A message may have arrived meanwhile.
+    const found = this.find(filter);
+    if (found === undefined && failure !== null) throw failure();
     if (found === undefined) return null;
     const { tag, value } = found;
-    const bytes =
-      'file' in value
-        ? value.bytes
-        : 'text' in value
-          ? Buffer.byteLength(value.text)
-          : Buffer.byteLength(value.base64, 'base64');
+    const bytes = value === null ? 0 : sizeOf(value);
     return { from: this.rankOf(found, filter) ?? -1, tag, bytes };
   }
 
   /** Removes the files of the messages that the program has not received. */
   async discardAll(): Promise<void> {
-    await Promise.all(this.stored.map(({ value }) => this.context.store.release(value)));
+    const values = this.stored.flatMap(({ value }) => value ?? []);
+    await Promise.all(values.map((value) => this.context.store.release(value)));
   }
 
   private filterOf(request: AgentRequestOf<'receive' | 'probe'>): Filter {
     const { rosters, recoveries } = this.context;
     const { view, from, member, tag, recovery = recoveries.last.number } = request;
-    const roster = view === undefined ? rosters.told() : rosters.at(view);
-    return { roster, from: member ?? from, tag, recovery };
+    const roster = rosters.meant(view);
+    return { roster, isFixed: view !== undefined, from: member ?? from, tag, recovery };
   }
 
   /**
@@ -212,24 +195,30 @@ export class Inbox {
     return rank !== null && (from ?? rank) === rank;
   }
 
+  private find(filter: Filter): Stored | undefined {
+    return this.stored.find((message) => this.matches(filter, message));
+  }
+
   private take(filter: Filter): Stored | undefined {
-    const message = this.stored.find((each) => this.matches(filter, each));
-    if (message !== undefined) this.remove(message);
+    const message = this.find(filter);
+    if (message === undefined) return undefined;
+    this.stored.splice(this.stored.indexOf(message), 1);
+    this.freeRoom(message);
     return message;
   }
 
-  private remove(message: Stored): void {
-    this.stored.splice(this.stored.indexOf(message), 1);
-    this.storedBytes -= carriedBytes(message.value);
+  private freeRoom({ sender, value }: Stored): void {
+    const account = this.accounts.get(sender);
+    if (account === undefined || value === null) return;
+    account.messages -= 1;
+    account.bytes -= carriedBytes(value);
     this.roomMade.notifyAll();
   }
 
   private async awaitMessage(filter: Filter, wait: Wait): Promise<Stored> {
     wait.signal.throwIfAborted();
     const arrival = deferred<Stored>();
-    const giveUp = (): void => {
-      if (this.receivers.delete(filter)) arrival.reject(wait.signal.reason);
-    };
+    const giveUp = (): void => this.fail(filter, () => wait.signal.reason as Error);
     wait.signal.addEventListener('abort', giveUp, { once: true });
     this.receivers.set(filter, arrival);
     this.roomMade.notifyAll();
@@ -237,77 +226,84 @@ export class Inbox {
     return arrival.promise;
   }
 
-  private async failIfHopeless(filter: Filter): Promise<void> {
-    const { rosters, recoveries } = this.context;
-    const { roster, from } = filter;
-    const sender = typeof from === 'number' ? roster.ids[from] : from;
-    const fail = (failure: () => Error): void => {
-      this.receivers.get(filter)?.reject(failure());
-      this.receivers.delete(filter);
-    };
-    const hasChanged = sender === undefined ? roster !== rosters.current : !rosters.has(sender);
-    if (hasChanged && !(from === undefined && (await this.haveAllFinished(roster)))) {
-      const remedy = from === undefined ? 'a new communicator has the current members' : '';
-      return fail(() => rosters.viewFailure('receive', roster, remedy));
-    }
-    const senders = sender === undefined ? roster.ids : [sender];
-    const recovering = senders.find((id) => recoveries.isAwaitedBy(id));
-    if (recovering !== undefined) fail(() => recoveringFailure('receive', roster, recovering));
+  /** Does nothing if the receive has ended meanwhile, or if there is no failure. */
+  private fail(filter: Filter, failure: Failure | null): void {
+    if (failure === null) return;
+    this.receivers.get(filter)?.reject(failure());
+    this.receivers.delete(filter);
   }
 
-  /**
-   * Whether a receive from anybody may go on, although the members have changed: some are left, none is
-   * new, and those that are gone have finished. One that has not answered this member's last message may
-   * have left from a `finally` block, so it does not count as finished.
-   */
-  private async haveAllFinished(roster: Roster): Promise<boolean> {
-    const { ids } = this.context.rosters.current;
-    if (ids.length === 1 || !ids.every((id) => roster.ids.includes(id))) return false;
-    const gone = roster.ids.filter((id) => !ids.includes(id));
-    return !gone.some((id) => this.written.has(id)) && this.finished.includeAll(gone);
+  private async failIfHopeless(filter: Filter): Promise<void> {
+    this.fail(filter, await this.senders.failureOfReceive(filter));
+    if (!this.isWatchingIdle) await this.failOnceAllAreIdle();
+  }
+
+  private async failOnceAllAreIdle(): Promise<void> {
+    const { senders, receivers } = this;
+    const { rosters, clock } = this.context;
+    const mayFail = (filter: Filter): boolean => senders.failureIfAllIdle(filter) !== null;
+    if (rosters.current === rosters.first) return;
+    this.isWatchingIdle = true;
+    do {
+      await clock.sleep(IDLE_CHECK_MS);
+      if ([...receivers.keys()].some(mayFail) && (await this.idle.includeAll()))
+        for (const filter of receivers.keys()) this.fail(filter, senders.failureIfAllIdle(filter));
+    } while (receivers.size > 0);
+    this.isWatchingIdle = false;
   }
 
   private async accept({ sequence, ...sent }: GroupMessage, sender: string): Promise<boolean> {
     const { clock, rosters } = this.context;
-    const message = {
-      ...sent,
-      sender,
-      rank: rosters.current.ids.indexOf(sender),
-      oldSince: Infinity,
+    const rank = rosters.current.ids.indexOf(sender);
+    const message = { ...sent, sender, rank, oldSince: Infinity };
+    const account = this.accounts.get(sender) ?? { sequence: 0, messages: 0, bytes: 0 };
+    this.accounts.set(sender, account);
+    const tryAccept = (): boolean => {
+      if (sequence <= account.sequence) return true;
+      if (!this.tryPlace(message, account)) return false;
+      account.sequence = sequence;
+      this.senders.noteArrived(sender);
+      return true;
     };
-    if (this.tryAccept(message, sequence)) return true;
-    this.dropOld();
-    await this.roomMade.waitUpTo(clock, HELD_MS_MAX);
-    return this.tryAccept(message, sequence);
+    if (tryAccept()) return true;
+    this.dropOld(sender);
+    // The room of another sender is no reason to answer.
+    const untilMs = clock.now() + HELD_MS_MAX;
+    while (!tryAccept()) {
+      if (clock.now() >= untilMs) return false;
+      await this.roomMade.waitUpTo(clock, Math.ceil(untilMs - clock.now()));
+    }
+    return true;
   }
 
-  /** A program that never asks for the messages from before a recovery must not lose its inbox to them. */
-  private dropOld(): void {
-    for (const message of this.stored.filter(({ oldSince }) => oldSince < Infinity)) {
-      this.remove(message);
+  /**
+   * A program that never asks for the messages from before a recovery must not lose a sender's room to
+   * them. Their entries stay, so that an older communicator learns of the loss instead of waiting.
+   */
+  private dropOld(sender: string): void {
+    for (const message of this.stored) {
+      if (message.sender !== sender || message.oldSince === Infinity || message.value === null)
+        continue;
+      this.freeRoom(message);
       void this.context.store.release(message.value);
+      message.value = null;
     }
   }
 
-  /** False if the inbox is full and no receive waits for this message. */
-  private tryAccept(message: Stored, sequence: number): boolean {
-    if (sequence <= (this.lastReceived.get(message.sender) ?? 0)) return true;
+  /** False if the sender's room is full and no receive waits for this message. */
+  private tryPlace(message: Stored & { readonly value: Carried }, account: Account): boolean {
     this.markIfOld(message);
-    const bytes = carriedBytes(message.value);
-    const receiver = [...this.receivers].find(([filter]) => this.matches(filter, message));
-    if (receiver !== undefined) {
-      const [filter, arrival] = receiver;
+    for (const [filter, arrival] of this.receivers) {
+      if (!this.matches(filter, message)) continue;
       this.receivers.delete(filter);
       arrival.resolve(message);
-    } else if (
-      this.stored.length < INBOX_MESSAGES_MAX &&
-      this.storedBytes + bytes <= INBOX_BYTES_MAX
-    ) {
-      this.stored.push(message);
-      this.storedBytes += bytes;
-    } else return false;
-    this.lastReceived.set(message.sender, sequence);
-    this.written.delete(message.sender);
+      return true;
+    }
+    const bytes = account.bytes + carriedBytes(message.value);
+    if (account.messages >= ROOM.messages || bytes > ROOM.bytes) return false;
+    this.stored.push(message);
+    account.messages += 1;
+    account.bytes = bytes;
     return true;
   }
 }

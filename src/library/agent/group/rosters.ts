@@ -4,10 +4,11 @@
  * Ranks shift when a member is gone. Until a failure with the reason `view` or a recovery has told the
  * program so, a rank never reaches another member than before.
  */
+import { rankOfEndpoint } from '../../../protocol/rpc/index.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import { refuseUsage, type FlockstepError } from '../../../base/records/errors.ts';
 import type { View } from '../../../base/records/record-kinds.ts';
-import { Condition, groupFailure } from '../wait.ts';
+import { Condition, groupFailure, noSuchRank } from '../wait.ts';
 
 export interface Roster {
   /** The first view in which this agent saw these members. */
@@ -29,6 +30,11 @@ const rosterOf = ({ view, members }: View, before?: Roster): Roster => {
   const roster: Roster = { view, ids, hosts, digest, growth: hasGrown ? before.growth : {} };
   roster.growth.latest = roster;
   return roster;
+};
+
+const rankOf = (peer: number | string): number | string => {
+  const rank = typeof peer === 'string' ? rankOfEndpoint(peer) : peer;
+  return Number.isNaN(rank) ? peer : rank;
 };
 
 export class Rosters {
@@ -88,15 +94,31 @@ export class Rosters {
     return roster.growth.latest ?? roster;
   }
 
+  /** The ranks of a communicator's view, or else those that the program knows. */
+  meant(view: number | undefined): Roster {
+    return view === undefined ? this.told() : this.at(view);
+  }
+
+  /** `peer` is a rank, the endpoint of a rank, or an id. Undefined if the roster has no such rank. */
+  idOf(peer: number | string, roster: Roster): string | undefined {
+    const rank = rankOf(peer);
+    return typeof rank === 'number' ? roster.ids[rank] : rank;
+  }
+
   /** From now on, ranks are those of this view. */
   tell(view = this.view): void {
     this.toldView = view;
   }
 
-  /** Tells the program the current ranks, and returns the failure that says how they came about. */
-  viewFailure(what: string, known: Roster, remedy = ''): FlockstepError {
+  /**
+   * Tells the program the current ranks, and returns the failure that says how they came about. If the
+   * member `cause` is given, the failure names no other one that is gone.
+   */
+  viewFailure(what: string, known: Roster, remedy = '', cause?: string): FlockstepError {
     this.tell();
-    const gone = known.ids.filter((id) => !this.has(id)).map((id) => nameIn(known, id));
+    const gone = known.ids
+      .filter((id) => !this.has(id) && id === (cause ?? id))
+      .map((id) => nameIn(known, id));
     const { length } = this.current.ids;
     const names = `${gone.slice(0, 3).join(', ')}${gone.length > 3 ? ' and others' : ''}`;
     const hasJoined = this.current.ids.some((id) => !known.ids.includes(id));
@@ -113,9 +135,11 @@ export class Rosters {
    */
   recipient(
     what: string,
-    peer: number | string,
+    given: number | string,
     ranks: { readonly view?: number | undefined; readonly toldView?: number | undefined },
+    remedyForShift: string,
   ): string {
+    const peer = rankOf(given);
     const known = ranks.view === undefined ? this.told(ranks.toldView) : this.at(ranks.view);
     if (typeof peer === 'string') {
       if (!this.has(peer)) throw groupFailure('view', `${what}: member ${peer} is gone`);
@@ -123,9 +147,9 @@ export class Rosters {
     }
     const successor = ranks.view === undefined ? this.current.ids[peer] : undefined;
     const id = known.ids[peer] ?? successor;
-    if (id === undefined) return refuseUsage(`there is no master ${peer} in this view`);
-    if (!this.has(id) || (successor ?? id) !== id)
-      throw this.viewFailure(what, known, 'the id of a member never changes');
+    if (id === undefined) return refuseUsage(`${what}: ${noSuchRank(peer, known.ids.length)}`);
+    if (!this.has(id)) throw this.viewFailure(what, known, remedyForShift, id);
+    if ((successor ?? id) !== id) throw this.viewFailure(what, known, remedyForShift);
     return id;
   }
 }

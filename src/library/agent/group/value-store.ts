@@ -58,11 +58,6 @@ export class ValueStore {
     this.prefix = parts.directory.hostPath(pathOf(`${parts.id}.`));
   }
 
-  /** Whether the client owes the answer to a receipt. */
-  get isAwaited(): boolean {
-    return this.receipts.size > 0;
-  }
-
   /** Takes a value from the client. Throws E_USAGE for a file that is not the client's. */
   async carry({ json, packed }: LineValue, bytesMax = CARRIED_BYTES_MAX): Promise<Carried> {
     if (packed !== undefined && 'path' in packed) return this.fileOf(packed);

@@ -21,6 +21,7 @@ export class OpenMaps {
   private readonly pool: ClientPool;
   private readonly send: (message: AgentMessage) => void;
   private readonly maps = new Map<number, OpenMap>();
+  private isClosed = false;
 
   constructor(pool: ClientPool, send: (message: AgentMessage) => void) {
     this.pool = pool;
@@ -39,6 +40,7 @@ export class OpenMaps {
 
   async wait({ id, map }: AgentRequestOf<'map-wait'>, signal: AbortSignal): Promise<AgentMessage> {
     const open = this.find(map);
+    if (this.isClosed) throw new FlockstepError('E_INTERRUPTED', `map ${map} was cancelled`);
     if (open.isAwaited) throw usage(map, 'has an open map-wait');
     open.isAwaited = true;
     const over = new AbortController();
@@ -56,8 +58,9 @@ export class OpenMaps {
     }
   }
 
-  /** Ends all waits, when the master has ended. */
+  /** Ends all waits and refuses later ones, once this member takes no more items. */
   close(): void {
+    this.isClosed = true;
     for (const { closed } of this.maps.values()) closed.abort();
   }
 

@@ -1,0 +1,90 @@
+/**
+ * The requests of a client that have no answer yet, and their limits.
+ *
+ * An operation between members may wait for one that the client has not sent yet, so the agent never stops
+ * reading because of them. It refuses those that are over the limit instead. A `publish` ends without
+ * anybody's help, so too many of those only make the client wait.
+ */
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { Wait } from './wait.ts';
+
+export const OPEN_REQUESTS_MAX = 100_000;
+/** The files of large values do not count. */
+const OPEN_CHARACTERS_MAX = 512 * 1024 * 1024;
+
+class Load {
+  count = 0;
+  characters = 0;
+
+  get isFull(): boolean {
+    return this.count >= OPEN_REQUESTS_MAX || this.characters >= OPEN_CHARACTERS_MAX;
+  }
+}
+
+interface OpenRequest {
+  readonly wait: Wait;
+  readonly load: Load | null;
+  readonly characters: number;
+}
+
+export class OpenRequests {
+  private readonly requests = new Map<number, OpenRequest>();
+  private readonly publishes = new Load();
+  private readonly operations = new Load();
+
+  /** False while the agent should read no further line. */
+  get hasRoom(): boolean {
+    return !this.publishes.isFull;
+  }
+
+  has(id: number): boolean {
+    return this.requests.has(id);
+  }
+
+  /** The error for a request of this type that is over the limit, or null. */
+  refusalOf(type: string): FlockstepError | null {
+    const { operations } = this;
+    if (this.loadOf(type) !== operations || !operations.isFull) return null;
+    const megabytes = Math.round(operations.characters / 1e6);
+    return new FlockstepError(
+      'E_BUDGET',
+      `${type}: this member has ${operations.count} open sends, receives and calls with ${megabytes} MB, ` +
+        'which is the limit; await some of them first',
+    );
+  }
+
+  add({ id, type }: { id: number; type: string }, wait: Wait, characters: number): void {
+    const load = this.loadOf(type);
+    this.requests.set(id, { wait, load, characters });
+    if (load === null) return;
+    load.count += 1;
+    load.characters += characters;
+  }
+
+  cancel(id: number): void {
+    this.requests.get(id)?.wait.cancel();
+  }
+
+  /** Returns false if the request is no longer open. */
+  remove(id: number): boolean {
+    const request = this.requests.get(id);
+    if (request === undefined) return false;
+    request.wait.end();
+    if (request.load !== null) {
+      request.load.count -= 1;
+      request.load.characters -= request.characters;
+    }
+    return this.requests.delete(id);
+  }
+
+  /** Returns the ids of the requests. */
+  removeAll(): number[] {
+    return [...this.requests.keys()].filter((id) => this.remove(id));
+  }
+
+  /** A collective has no limit, because the members would no longer agree on the round after a refusal. */
+  private loadOf(type: string): Load | null {
+    if (type === 'publish') return this.publishes;
+    return ['send', 'receive', 'call'].includes(type) ? this.operations : null;
+  }
+}
