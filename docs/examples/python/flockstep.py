@@ -27,6 +27,7 @@ import io
 import itertools
 import json
 import math
+import numbers
 import operator
 import os
 import queue
@@ -34,7 +35,9 @@ import re
 import subprocess
 import sys
 import threading
+import time
 import traceback
+import warnings
 from typing import (
     Any, Callable, Dict, Iterator, Mapping, NamedTuple, NoReturn, Sequence, TypeVar, Union
 )
@@ -347,11 +350,13 @@ class Lines:
             self.say(None, type="read", receipt=answer["receipt"], ok=False)
 
     def _read(self) -> None:
-        rest = b""
+        rest, cause = b"", None
         end = {"code": "E_CONTROL", "message": "the agent has ended"}
         while chunk := self._output.read(64 * 1024):
             *lines, rest = (rest + chunk).split(b"\n")
             for message in map(json.loads, lines):
+                if message["type"] == "notice" and message["kind"].startswith("fail-fast-"):
+                    cause = message["text"]
                 if message["type"] == "ended":
                     end = message["error"] or {**end, "code": "E_INTERRUPTED"}
                 self._take(message)
@@ -360,7 +365,7 @@ class Lines:
                 self._announce(message)
         self._output.close()
         with self._lock:
-            self.gone = FlockstepError(end["code"], end["message"])
+            self.gone = FlockstepError(end["code"], cause or end["message"])
             for answer in {*self._waiting.values(), self.items}:
                 answer.put(self.gone)
 
@@ -738,6 +743,8 @@ def _valid_root(root: int) -> int:
 _CONTENT_BYTES_MAX = 1024 * 1024
 # Two such texts fit a line, even if each character is escaped.
 _DETAILS_CHARACTERS_MAX = 64 * 1024
+# As long as the agent waits for the end of an abandoned item.
+_ABANDONED_SECONDS = 5
 
 
 class Item:
@@ -773,29 +780,53 @@ class Item:
         settled = self._lines.wait(self._key, item=self.id, token=self.token, **request)
         return str(settled["outcome"])
 
+    def _is_held(self) -> bool:
+        lines = self._lines
+        return self._key in self._master._held and lines.gone is None and os.getpid() == lines.pid
+
     def _abandon(self) -> None:
         """The garbage collector may call this within a write, so another thread sends the line."""
         lines = self._lines
-        if self._key in self._master._held and lines.gone is None and os.getpid() == lines.pid:
+        if self._is_held():
             in_background(lambda: lines.say(None, type="abandon", item=self.id, token=self.token))
+
+    def _warn_if_kept(self) -> None:
+        time.sleep(_ABANDONED_SECONDS)
+        if self._is_held():
+            text = (
+                "this program still holds an item from an iterator such as "
+                "enumerate(master.items()), which it has left. The job waits for that item until "
+                "the program calls complete(), fail() or release()."
+            )
+            warnings.warn(text, RuntimeWarning)
 
 
 class Items(Iterator[Item]):
-    """Threads may share it. A `for` loop over it that is left early abandons its item."""
+    """Threads may share it. A `for` loop over it that is left early abandons its item.
+
+    If another iterator wraps it, `list(islice(items, 8))` looks the same from here as a `break`
+    out of `enumerate(items)`. The first must keep its items, so both only get a warning.
+    """
 
     def __init__(self, claim: Callable[[], Item | None]) -> None:
         self._claim = claim
+        self._is_wrapped = False
+        self._last: Item | None = None
 
     def __next__(self) -> Item:
-        item = self._claim()
+        item = self._last = self._claim()
         if item is None:
             raise StopIteration
         return item
 
+    def __del__(self) -> None:
+        if self._is_wrapped and self._last is not None and self._last._is_held():
+            in_background(self._last._warn_if_kept)
+
     def __iter__(self) -> Iterator[Item]:
-        # `iter` and `itertools.islice` also drop their iterator, but their caller keeps the items.
         caller = sys._getframe().f_back
         is_loop = caller and caller.f_code.co_code[caller.f_lasti] == dis.opmap["GET_ITER"]
+        self._is_wrapped = not is_loop
         return self._loop() if is_loop else self
 
     def _loop(self) -> Iterator[Item]:
@@ -857,11 +888,12 @@ class Messages:
 
     def send(self, to: int | str, tag: int, data: Any, deadline: float | None = None) -> None:
         """Returns when the message is in the receiver's inbox."""
+        address = self._address("to", to, tag)
         if isinstance(data, bytes) and len(data) <= _BASE64_BYTES_MAX:
             fields = {"data": {"base64": base64.b64encode(data).decode()}}
         else:
             fields = self._transfer.fields("data", data, wrapper="json")
-        self._transfer.ask(deadline, type="send", **self._address("to", to, tag), **fields)
+        self._transfer.ask(deadline, type="send", **address, **fields)
 
     def receive(
         self, source: int | str | None = None, tag: int | None = None, deadline: float | None = None
@@ -876,11 +908,19 @@ class Messages:
         return message
 
     def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
-        """A dict with `from`, `tag` and `bytes` of the first message that fits, or None."""
+        """A dict with `from`, `tag` and `bytes` of the first message that fits, or None.
+
+        It fails as `receive` does if the sender is gone or is recovering. For a sender that has
+        finished, it returns None once before that.
+        """
         wanted = self._address("from", source, tag)
         return self._transfer.ask(None, type="probe", recovery=self._recovery, **wanted)["message"]
 
     def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
+        for name, number in (("rank", peer), ("tag", tag)):
+            if isinstance(number, numbers.Integral) and number < 0:
+                text = f"there is no {name} {number}; {name}s begin at 0, and None receives any"
+                raise FlockstepError("E_USAGE", text)
         field = "member" if isinstance(peer, str) else rank_field
         return {field: peer, "tag": tag, "view": self._view}
 
@@ -980,6 +1020,12 @@ __all__ = [
 
 _T = TypeVar("_T")
 _Self = TypeVar("_Self", bound="Master")
+_Path = Union[str, "os.PathLike[str]"]
+# A text has a unit, as in "10m".
+_Seconds = Union[float, str]
+
+# Each value of a list gets a flag of its own. The other options take a list with commas.
+_REPEATED_OPTIONS = ("input", "include", "exclude")
 
 
 class Master(Messages):
@@ -987,30 +1033,60 @@ class Master(Messages):
 
     `rank`, `size` and `members` change when members join or leave. `id` never changes.
     If a failed proof of the lock has ended it, `failed_renewal` has the generation and the counts.
+
+    The keyword arguments are the options of `flockstep agent`, with times in seconds. Those that
+    the signature does not name work too.
     """
 
     def __init__(
         self,
-        dir: str | os.PathLike[str],
-        output: str | os.PathLike[str],
-        command: Sequence[str] = ("flockstep",),
+        dir: _Path,
+        output: _Path,
+        command: Sequence[str] = (),
         serve: Mapping[str, Procedure] | None = None,
         effect: str = "none",
         on_event: Callable[[Json], object] | None = None,
+        *,
+        create: bool = False,
+        quiet: bool = False,
+        size: int | None = None,
+        rank: int | None = None,
+        join: bool = False,
+        fail_fast: bool = False,
+        run_id: str | None = None,
+        member_ttl: _Seconds | None = None,
+        join_timeout: _Seconds | None = None,
+        renew_interval: _Seconds | None = None,
+        lock: str | None = None,
+        input: _Path | Sequence[_Path] | None = None,
+        workers: int | None = None,
+        timeout: _Seconds | Sequence[_Seconds] | None = None,
+        max_attempts: int | None = None,
+        feedback: bool = False,
         **options: object,
     ) -> None:
-        self.id = ""
-        self.rank, self.size, self.view = 0, 1, 0
-        self.members: tuple[str, ...] = ()
+        options.update(
+            dir=dir, output=output, create=create, quiet=quiet, size=size, rank=rank, join=join,
+            fail_fast=fail_fast, run_id=run_id, member_ttl=member_ttl, join_timeout=join_timeout,
+            renew_interval=renew_interval, lock=lock, input=input, workers=workers,
+            timeout=timeout, max_attempts=max_attempts, feedback=feedback,
+        )
+        self._dir = os.path.realpath(dir)
+        if size in (None, 1):
+            _warn_of_open_master(self._dir)
+        self.id, self.view = "", 0
         self.generation: str | None = None
         self.exit_code: int | None = None
         self.error: Json | None = None
         self.failed_renewal: Json | None = None
         # The reader replaces it whole, so an operation gets a rank and the view that it belongs to.
-        self._place = Place(self.rank, self.size, self.view, self.members)
+        self._place = Place(0, 1, 0, ())
+        # The views in which the program has last read `rank`, and `size` or `members`.
+        self._view_of_rank = self._view_of_members = 0
+        self._claims_end: FlockstepError | None = None
         self._serve, self._on_event = serve or {}, on_event
         self._held: dict[object, Item] = {}
-        words = [*command, "agent", *_flags({"dir": dir, "output": output, **options})]
+        words = [*(command or [self._default_command()]), "agent", *_flags(options)]
         self._lines = lines = Lines(words, self._take, self._announce)
         Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(lines, self._transfer)
@@ -1018,7 +1094,7 @@ class Master(Messages):
         _open_masters.add(self)
         lines.listen()
         try:
-            lines.say(lines.opened, type="hello", v=1, readsPacked=True)
+            lines.say(lines.opened, type="hello", v=1, readsPacked=True, outlivesSignals=True)
             for name, procedure in self._serve.items():
                 kind = effect_class_of(procedure, effect)
                 lines.say(lines.opened, type="serve", procedure=name, effect=kind)
@@ -1026,6 +1102,35 @@ class Master(Messages):
         except BaseException:
             self.close()
             raise
+
+    @property
+    def rank(self) -> int:
+        """This member's position. It shifts when a member of a lower rank is gone."""
+        place = self._place
+        self._view_of_rank = place.view
+        return place.rank
+
+    @rank.setter
+    def rank(self, rank: int) -> None:
+        self._place = self._place._replace(rank=rank)
+
+    @property
+    def size(self) -> int:
+        """The first collective fails if a member has joined since the program last read this."""
+        return self._read_members().size
+
+    @size.setter
+    def size(self, size: int) -> None:
+        self._place = self._place._replace(size=size)
+
+    @property
+    def members(self) -> tuple[str, ...]:
+        """The ids of the current members, by rank."""
+        return self._read_members().members
+
+    @members.setter
+    def members(self, members: tuple[str, ...]) -> None:
+        self._place = self._place._replace(members=members)
 
     def __enter__(self: _Self) -> _Self:
         return self
@@ -1041,13 +1146,13 @@ class Master(Messages):
         return self._close(sys.exc_info()[1], timeout)
 
     def claim(self) -> Item | None:
-        """The next item; None once the job is over or was left."""
+        """The next item; None once the job is over or was left, or a stop signal has come."""
         answer = self._lines.say(self._lines.items, type="claim", count=1).get()
         if isinstance(answer, dict):
             item = Item(self, answer)
             self._held[item._key] = item
             return item
-        if answer is self._lines.gone:
+        if answer is self._lines.gone or answer is self._claims_end:
             self._lines.items.put(answer)  # Other threads may wait too.
         if answer.code != "E_INTERRUPTED":
             raise answer
@@ -1131,7 +1236,8 @@ class Master(Messages):
                 raise FlockstepError("E_USAGE", text)
             return {"shares": self._transfer.shares(values)}
 
-        share: _T = self._collectives.run("scatter", place.view, root, deadline, contribute)[root]
+        view = self._seen_view(place)
+        share: _T = self._collectives.run("scatter", view, root, deadline, contribute)[root]
         return share
 
     def allreduce(
@@ -1147,13 +1253,25 @@ class Master(Messages):
 
     def communicator(self) -> Communicator:
         """Sends and receives with the current ranks, also after other members have left."""
-        return Communicator(self._transfer, self._place, self._collectives.recovery)
+        return Communicator(self._transfer, self._read_members(), self._collectives.recovery)
+
+    def _default_command(self) -> str:
+        return "flockstep"
+
+    def _read_members(self) -> Place:
+        place = self._place
+        self._view_of_members = place.view
+        return place
+
+    def _seen_view(self, place: Place) -> int:
+        """A rank stays the same when members join, so reading it again shows nothing new."""
+        return self._view_of_members or self._view_of_rank or place.view
 
     def _round(
         self, kind: str, place: Place, root: int | None, deadline: float | None, value: object
     ) -> list[Any]:
         contribute = functools.partial(self._transfer.fields, "payload", value)
-        return self._collectives.run(kind, place.view, root, deadline, contribute)
+        return self._collectives.run(kind, self._seen_view(place), root, deadline, contribute)
 
     def _close(self, error: BaseException | None, timeout: float | None = 60) -> int:
         if os.getpid() != self._lines.pid:
@@ -1188,9 +1306,10 @@ class Master(Messages):
         if kind in ("joined", "view"):
             members = tuple(message["members"])
             self._place = Place(message["rank"], message["size"], message["view"], members)
-            vars(self).update(self._place._asdict())
-            if kind == "joined":
-                self.id = members[self.rank]
+            self.view, self.id = message["view"], members[message["rank"]]
+        elif kind == "stopping" and message.get("endsClaims"):
+            self._claims_end = FlockstepError("E_INTERRUPTED", message["why"])
+            self._lines.items.put(self._claims_end)
         elif kind in ("qualified", "renewed"):
             self.generation = message["generation"]
         elif kind == "open":
@@ -1237,9 +1356,25 @@ def _watch_program() -> None:
     atexit.register(at_exit)
 
 
+def _warn_of_open_master(directory: str) -> None:
+    if any(each._dir == directory and each._lines.gone is None for each in list(_open_masters)):
+        text = (
+            f"this process already has an open Master in {directory}, as after a notebook's cell "
+            "has run twice. Collectives wait for that member too, so close() it first."
+        )
+        warnings.warn(text, RuntimeWarning, stacklevel=3)
+
+
 def _flags(options: Mapping[str, object]) -> Iterator[str]:
     for name, value in options.items():
-        if value is not None and value is not False:
-            yield "--" + name.replace("_", "-")
-            if value is not True:
-                yield str(value)
+        flag = "--" + name.replace("_", "-")
+        values = value if isinstance(value, (list, tuple)) else [value]
+        if value is True:
+            yield flag
+        elif value is None or value is False or not values:
+            continue
+        elif name in _REPEATED_OPTIONS:
+            for each in values:
+                yield from (flag, str(each))
+        else:
+            yield from (flag, ",".join(map(str, values)))

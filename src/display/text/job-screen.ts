@@ -13,7 +13,8 @@ import {
   type Sort,
   type Failure,
 } from './job-tables.ts';
-import { absentLines, headline, rateText } from './status-text.ts';
+import { groupHeadline, memberLines } from './group.ts';
+import { absentLines, headline, isGroupWithoutItems, rateText } from './status-text.ts';
 import { bar } from './progress.ts';
 import { withinSelection } from './selection-text.ts';
 
@@ -51,7 +52,7 @@ const hostKey = ({ host }: HostRow): string => `host ${host}`;
 const failureKey = ({ item, host }: Failure): string => `item ${item} ${host}`;
 
 const busyHosts = ({ status, sort }: Pick<JobScreen, 'status' | 'sort'>): HostRow[] =>
-  status.state === 'running'
+  status.state === 'running' && !isGroupWithoutItems(status)
     ? sorted(
         hostRows(status.masters).filter((row) => !isIdle(row)),
         sort,
@@ -77,6 +78,8 @@ export const entriesOf = (screen: Pick<JobScreen, 'status' | 'sort'>): Entry[] =
 
 const KEYS = 'q quit   up/down choose   enter output   s sort   p pause   c cancel   ? keys';
 const ABSENT_LINES_MAX = 3;
+/** The lines around the rows of a group's members: two headlines, a head, an empty line and the keys. */
+const GROUP_SCREEN_LINES = 5;
 const MARK = '> ';
 const INDENT = '  ';
 
@@ -170,15 +173,31 @@ const headLines = (status: Status, columns: number): Line[] => {
   return parts.map((text) => ({ text, how: 'bold' }));
 };
 
+/** The members take the screen, or half of it if the job has items too. */
+const groupLines = (status: Status, rows: number): Line[] => {
+  const { group, state } = status;
+  if (group === undefined || state !== 'running') return [];
+  const room = isGroupWithoutItems(status) ? rows : Math.floor(rows / 2);
+  const [head = '', ...members] = memberLines(group, room - GROUP_SCREEN_LINES);
+  return [
+    { text: groupHeadline(group), how: group.deadlock === undefined ? 'green' : 'red' },
+    { text: `${INDENT}${head}`, how: 'bold' },
+    ...members.map((text) => ({ text: `${INDENT}${text}` })),
+  ];
+};
+
 export const jobLines = (screen: JobScreen, size: Size): Line[] => {
   const { status, remark } = screen;
   const { columns, rows } = size;
   const hosts = busyHosts(screen);
-  const idle = status.state === 'running' ? hostRows(status.masters).filter(isIdle) : [];
+  const hasItems = !isGroupWithoutItems(status);
+  const idle =
+    status.state === 'running' && hasItems ? hostRows(status.masters).filter(isIdle) : [];
   const failures = newestFailures(status);
   const top: Line[] = [
     ...headLines(status, columns),
-    { text: progressLine(status), how: 'green' },
+    ...(hasItems ? [{ text: progressLine(status), how: 'green' as const }] : []),
+    ...groupLines(status, rows),
     ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map((text) => ({
       text,
     })),

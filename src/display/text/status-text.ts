@@ -2,6 +2,7 @@
 import type { Status } from '../../base/records/generated/status.ts';
 import { leftText } from '../../protocol/master/rules/time-left.ts';
 import { campaignLines } from './campaign.ts';
+import { groupHeadline, memberLines } from './group.ts';
 import {
   hostRows,
   idleLine,
@@ -34,11 +35,19 @@ const NOW_SECONDS = 1;
 const isStopping = ({ state, masters }: Status): boolean =>
   state === 'running' && masters.some(({ alive, lifecycle }) => alive && lifecycle === 'draining');
 
+const hasOpenItems = ({ items }: Status): boolean => items.pending + items.leased > 0;
+
+/** The members of such a group only communicate, so the lines about items and workers say nothing. */
+export const isGroupWithoutItems = ({ group, items }: Status): boolean =>
+  group !== undefined && items.items === 0;
+
 const stateText = (status: Status): string => {
   const { state, paused } = status;
   if (isStopping(status)) return 'stopping once its commands have ended';
   if (state === 'resumable' && status.allocations?.trouble !== undefined)
     return 'no master is at work, and whether batch jobs are queued is unknown';
+  if (status.group?.interrupted === true && !hasOpenItems(status))
+    return 'interrupted before its programs had finished';
   if (state === 'failed' && status.items.items === 0) return 'ended by a failure';
   if (paused !== true) return STATES[state];
   return state === 'running'
@@ -205,9 +214,12 @@ export const statusText = (status: Status, columns: number): string => {
   // Only root's overview says what each host is doing.
   const hasOverview = state === 'running' && masters.some(({ workers }) => workers !== undefined);
   const silent = masters.filter(({ alive, lifecycle }) => !alive && lifecycle !== 'left');
+  const group = state === 'running' ? status.group : undefined;
+  const hasItems = !isGroupWithoutItems(status);
   return [
     headline(status),
-    itemsLine(status),
+    ...(group === undefined ? [] : [`  group  ${groupHeadline(group)}`]),
+    ...(hasItems ? [itemsLine(status)] : []),
     ...delayedLines(status),
     ...outsideLines(status.items, status.incomplete).map((line) => `         ${line}`),
     ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map(
@@ -217,8 +229,9 @@ export const statusText = (status: Status, columns: number): string => {
     ...queue,
     `  lock   ${lockText(proof)}`,
     ...(abort === null ? [] : [`  ended  by master ${abort.rank}, ${abort.code}: ${abort.text}`]),
-    ...(hasOverview ? tableLines(hostRows(masters), columns) : []),
-    ...masterLines(hasOverview ? silent : masters),
+    ...(group === undefined ? [] : memberLines(group, MASTERS_SHOWN).map((line) => `  ${line}`)),
+    ...(hasOverview && hasItems ? tableLines(hostRows(masters), columns) : []),
+    ...(group !== undefined && !hasItems ? [] : masterLines(hasOverview ? silent : masters)),
     ...absent,
     ...failureLines(failures ?? [], columns),
     ...commandLines(status),

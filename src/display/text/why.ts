@@ -11,6 +11,7 @@ import { ERRORS, knownCode } from '../../base/records/errors.ts';
 import { leftText } from '../../protocol/master/rules/time-left.ts';
 import { duration, plural, shellWords } from '../../base/strings/words.ts';
 import { isLocalOrMissing } from '../../base/records/lock-texts.ts';
+import { groupText, lastWaitsText } from './group.ts';
 
 interface CauseText {
   readonly text: string;
@@ -158,9 +159,50 @@ const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-clien
   };
 };
 
+const heldUpRemedy = ({ group }: Of<'held-up-group'>): string => {
+  const stopped = group.members.find(({ state }) => state === 'stopped');
+  if (stopped !== undefined)
+    return (
+      `Continue the program of rank ${stopped.rank} with \`fg\` or \`kill -CONT\`: ` +
+      `it is the parent of process ${stopped.pid} on ${stopped.host}.`
+    );
+  const hosts = group.members.filter(({ state }) => state === 'silent').map(({ host }) => host);
+  return (
+    `Look at ${someOf([...new Set(hosts)])}. Once a silent member counts as lost (--member-ttl), ` +
+    'the operations that wait for it fail, and the others can recover.'
+  );
+};
+
+const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
+  const awaited = new Set(members.flatMap(({ waits }) => waits.flatMap(({ ranks }) => ranks)));
+  const member = members.find(({ state, rank }) => state === 'computes' && awaited.has(rank));
+  return member === undefined
+    ? ''
+    : `If rank ${member.rank} should be done by now, look at its program: ` +
+        `it is the parent of process ${member.pid} on ${member.host}.`;
+};
+
 const SENTENCES: {
   readonly [K in Cause['kind']]: (cause: Of<K>, place: JobArguments) => CauseText;
 } = {
+  deadlock: ({ group }) => ({
+    text: groupText(group),
+    remedy:
+      'End the program, and correct it: all members must call the collectives in the same order, ' +
+      'and each receive needs a send that can come before it.',
+  }),
+  'held-up-group': (cause) => ({ text: groupText(cause.group), remedy: heldUpRemedy(cause) }),
+  'working-group': (cause) => ({ text: groupText(cause.group), remedy: workingRemedy(cause) }),
+  'interrupted-group': ({ group, gone }) => ({
+    text: [
+      'The group was interrupted: no member is alive, and their programs had not finished.',
+      lastWaitsText(group),
+      goneText(gone),
+    ]
+      .filter((part) => part !== '')
+      .join(' '),
+    remedy: 'See the output of the programs or of their batch job, and start them again.',
+  }),
   finished: ({ done, failed }, { typed }) => ({
     text: `The job is finished: ${done} done, ${failed} failed.`,
     remedy:

@@ -66,9 +66,11 @@ const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
   const isOver = (id: string): boolean =>
     found.live.length === 0 &&
     (former.has(id) || latest.members.some(({ incarnation }) => incarnation === id));
-  removeIn(layout.payloads, (name) =>
-    name.endsWith('.json') ? former.has(stemOf(name)) || isOld(name) : isOver(stemOf(name)),
-  );
+  removeIn(layout.payloads, (name) => {
+    // The states of the latest members say whether their group was interrupted.
+    if (name.endsWith('.state')) return former.has(stemOf(name));
+    return name.endsWith('.json') ? former.has(stemOf(name)) || isOld(name) : isOver(stemOf(name));
+  });
   if (found.job !== null) {
     const calls = layout.calls(found.job.view.epoch);
     for (const id of directory.listFresh(calls) ?? [])

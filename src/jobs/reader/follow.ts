@@ -7,7 +7,8 @@
  *   searching   the views, the overview and root's register       4 every 2 s
  *   ended       the views                                         1 every 3 s
  *
- * An exploration adds 3 requests every 2 s until it has ended.
+ * An exploration adds 3 requests every 2 s until it has ended. A group adds a listing every 2 s, and a read
+ * for each member whose state has changed.
  *
  * Lost and refused hosts are looked up in each new view, and twice a minute.
  *
@@ -26,6 +27,7 @@ import {
 import { absentHosts } from './absent-hosts.ts';
 import { livenessFromOverview } from './liveness.ts';
 import { hasEnded } from '../../protocol/members/rules/register.ts';
+import { MemberStateReader, type MemberStates } from './member-states.ts';
 import { openJob, type JobReader } from './open.ts';
 import { readState, stateFromOverview, type JobState } from './state.ts';
 import { notesOf } from './why/logs.ts';
@@ -37,6 +39,7 @@ const POLL_MS = { live: 1_000, searching: 2_000, ended: 3_000 };
 const RECHECK_MS = 10_000;
 const ABSENT_MS = 30_000;
 const COVERAGE_MS = 2_000;
+const MEMBER_STATES_MS = 2_000;
 
 export class JobFollower {
   private hasSuspended = false;
@@ -55,10 +58,13 @@ export class JobFollower {
   private recheckedAtMs: number | null = null;
   private coverage: CoverageTotals | null = null;
   private coverageAtMs = Number.NEGATIVE_INFINITY;
+  private readonly stateReader: MemberStateReader;
+  private memberStatesAtMs = performance.now();
 
   private constructor(job: JobReader, state: JobState) {
     this.job = job;
     this.latest = state;
+    this.stateReader = new MemberStateReader(job.directory);
     this.overviewAtMs = performance.now();
     this.latestAtMs = this.overviewAtMs;
     this.hasSuspended = this.mayContinue();
@@ -191,7 +197,18 @@ export class JobFollower {
     if (isDue) this.absentAtMs = performance.now();
     const absent = isDue ? absentHosts(job.directory, job.view) : latest.absent;
     const liveness = { members, ageMs, watchedMs: 0 };
-    this.latest = stateFromOverview(overview, liveness, { ...records, absent });
+    const memberStates = this.memberStates(isSameView);
+    const state = stateFromOverview(overview, liveness, { ...records, absent });
+    this.latest = { ...state, ...(memberStates && { memberStates }) };
     this.latestAtMs = performance.now();
+  }
+
+  /** Members publish their first state before root writes an overview, so one look shows that there are none. */
+  private memberStates(isSameView: boolean): MemberStates | null {
+    const { memberStates = null } = this.latest;
+    const isDue = performance.now() - this.memberStatesAtMs >= MEMBER_STATES_MS;
+    if (isSameView && (memberStates === null || !isDue)) return memberStates;
+    this.memberStatesAtMs = performance.now();
+    return this.stateReader.read(this.job.view);
   }
 }

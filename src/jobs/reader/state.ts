@@ -18,7 +18,9 @@ import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
 import { absentHosts } from './absent-hosts.ts';
 import { latestFailures, type Failure } from './latest-failures.ts';
 import { NO_REGISTER, type MemberLiveness, type ViewLiveness } from './liveness.ts';
+import { MemberStateReader, type MemberStates } from './member-states.ts';
 import type { JobReader } from './open.ts';
+import { isInterrupted } from './rules/group.ts';
 import { hasRunFailed, openCount, type AbsentHost } from './rules/why.ts';
 
 export type MasterState = View['members'][number] &
@@ -42,6 +44,10 @@ export interface JobState extends JobProgress {
   readonly phase: 'running' | 'done' | 'failed' | 'resumable';
   /** The index is the rank. */
   readonly masters: readonly MasterState[];
+  /** What the masters' programs do. Present if the masters are the members of a group. */
+  readonly memberStates?: MemberStates;
+  /** No member of the group is alive, and their programs had not finished. */
+  readonly isInterrupted?: boolean;
   /** Newest first; none once the job is done. */
   readonly absent: readonly AbsentHost[];
   /**
@@ -136,10 +142,24 @@ export const readState = async (
   job: JobReader,
   { isDiagnosis = false } = {},
 ): Promise<JobState> => {
-  const state = await readProgress(job, isDiagnosis);
+  const state = withMemberStates(job, await readProgress(job, isDiagnosis));
   const totals = isDiagnosis ? null : await job.coverage();
   if (totals === null) return state;
   return { ...state, campaign: campaignOf(totals, job.ports.clock.wall()) };
+};
+
+/** A group may have no items, or more to do than those, so the ledger cannot say that it is done. */
+const withMemberStates = (job: JobReader, state: JobState): JobState => {
+  const memberStates = new MemberStateReader(job.directory).read(job.view);
+  if (memberStates === null) return state;
+  const members = state.masters.map(({ lifecycle }, rank) => ({
+    lifecycle,
+    hasState: memberStates[rank] !== null,
+  }));
+  const isOver = state.phase === 'done' || state.phase === 'resumable';
+  return isOver && isInterrupted(members, state.items.items)
+    ? { ...state, memberStates, phase: 'resumable', isInterrupted: true }
+    : { ...state, ...(state.phase === 'running' && { memberStates }) };
 };
 
 const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobState> => {

@@ -1,6 +1,7 @@
 /** Renders a job's state as the record of `status --json`, which `status` and `top` also display. */
 import type { Status } from '../../base/records/generated/status.ts';
 import { printable } from '../../base/strings/words.ts';
+import { groupOf, type Group } from './rules/group.ts';
 import type { JobState, MasterState } from './state.ts';
 
 const seconds = (ms: number): number => Math.round(Math.max(0, ms)) / 1000;
@@ -42,8 +43,20 @@ const proofOf = ({ proof }: JobState): Status['proof'] => {
   return { view, generation, verified, clients, error: printable(error), lock };
 };
 
+/** Null unless the masters are the members of a group. */
+export const groupIn = ({ masters, memberStates, isInterrupted }: JobState): Group | null => {
+  if (memberStates === undefined) return null;
+  const observed = masters.map(({ incarnation, host, pid, alive, lifecycle, silentMs }, rank) => {
+    const state = memberStates[rank] ?? null;
+    const known = { incarnation, host: printable(host), pid, isAlive: alive, lifecycle, silentMs };
+    return { ...known, state: state === 'unreadable' ? null : state };
+  });
+  return { ...groupOf(observed, Date.now()), ...(isInterrupted === true && { interrupted: true }) };
+};
+
 export const statusOf = (state: JobState): Status => {
   const { view, phase, recent, leftMs, abort, ageMs } = state;
+  const group = groupIn(state);
   return {
     schema: 'flockstep-status-v1',
     exitCode: phase === 'running' || phase === 'done' ? 0 : 1,
@@ -54,6 +67,7 @@ export const statusOf = (state: JobState): Status => {
     watchedSeconds: seconds(state.watchedMs),
     masters: state.masters.map((master) => masterOf(master, ageMs)),
     ...(state.absent.length === 0 ? {} : { absent: absentOf(state) }),
+    ...(group && { group }),
     items: state.items,
     proof: proofOf(state),
     abort:

@@ -9,6 +9,7 @@
 import type { LedgerCounts } from '../../../base/records/items/item.ts';
 import { ERRORS, knownCode } from '../../../base/records/errors.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
+import type { Group } from './group.ts';
 import { slowClientsOf, type MeasuredDelays, type SlowClients } from './slow-clients.ts';
 import { hasEnded } from '../../../protocol/members/rules/register.ts';
 
@@ -105,6 +106,8 @@ export interface FreeSpace {
 
 export interface JobDiagnosis {
   readonly masters: readonly MasterFacts[];
+  /** Present if the masters are the members of a group. */
+  readonly group?: Group;
   /** Newest first. */
   readonly absent?: readonly AbsentHost[];
   /** Null if the masters have not created the ledger yet. */
@@ -153,7 +156,18 @@ type MasterTrouble<K extends string> = K extends string
     }
   : never;
 
+type GroupCause<K extends string> = K extends string
+  ? { readonly kind: K; readonly group: Group }
+  : never;
+
 export type Cause =
+  /** A group is held up if a member is silent or its program is suspended. */
+  | GroupCause<'deadlock' | 'held-up-group' | 'working-group'>
+  | {
+      readonly kind: 'interrupted-group';
+      readonly group: Group;
+      readonly gone: readonly MasterFacts[];
+    }
   | { readonly kind: 'finished'; readonly done: number; readonly failed: number }
   | { readonly kind: 'disk-full'; readonly path: string; readonly said: string }
   | {
@@ -218,6 +232,7 @@ const HARMLESS: ReadonlySet<CauseKind> = new Set([
   'ending',
   'paused',
   'waits-for-inputs',
+  'working-group',
 ]);
 
 export const needsAction = (kind: CauseKind): boolean => !HARMLESS.has(kind);
@@ -310,7 +325,8 @@ const noLiveMaster = (job: JobDiagnosis, left: number): Cause => {
   const failed = job.masters.find(({ failure }) => failure !== null)?.failure;
   const { code = '', text = '' } = job.abort ?? failed ?? ended ?? {};
   const gone = job.masters.filter((master) => master.process === 'absent' && !hasEnded(master));
-  const { isCutShort, failedProof } = job;
+  const { isCutShort, failedProof, group } = job;
+  if (group?.interrupted === true && left === 0) return { kind: 'interrupted-group', group, gone };
   const isOfProof = failedProof !== undefined && PROOF_CODES.has(code);
   const known = { left, code, said: text, gone, isCutShort, hasNoItems: job.items?.items === 0 };
   const cause = { kind: 'nobody-works', ...known } as const;
@@ -411,12 +427,35 @@ const absences = ({ absent = [] }: JobDiagnosis): Cause[] =>
     return hosts.length === 0 ? [] : { kind: `${wanted}-hosts` as const, hosts };
   });
 
+const hasOperationsOpen = ({ members }: Group): boolean =>
+  members.some(({ waits }) => waits.some(({ type }) => type !== 'claim'));
+
+/** A silent member alone has a cause of its own, which says more. */
+const stuckGroups = ({ group }: JobDiagnosis): Cause[] => {
+  if (group === undefined) return [];
+  if (group.deadlock !== undefined) return [{ kind: 'deadlock', group }];
+  const has = (wanted: string): boolean => group.members.some(({ state }) => state === wanted);
+  const isHeldUp = has('stopped') || (has('silent') && hasOperationsOpen(group));
+  return isHeldUp ? [{ kind: 'held-up-group', group }] : [];
+};
+
+/** Members that only process items are explained by the items. */
+const workingGroups = (job: JobDiagnosis): Cause[] => {
+  const { group, items } = job;
+  if (group === undefined || stuckGroups(job).length > 0) return [];
+  const hasItems = items !== null && openCount(items) > 0;
+  const computes = group.members.some(({ state }) => state === 'computes');
+  const isShown = hasOperationsOpen(group) || (computes && !hasItems);
+  return isShown ? [{ kind: 'working-group', group }] : [];
+};
+
 const causesWhileRunning = (facts: WhyFacts, job: JobDiagnosis): Cause[] => {
   const silent = silentMasters(job);
   const isSure = ({ kind }: Cause): boolean => kind !== 'silent-master';
   const proof = firstProof(job);
   const slow = proof.length === 0 ? slowProofs(job) : [];
   const troubles = [
+    ...stuckGroups(job),
     ...silent.filter(isSure),
     ...proof,
     ...lateCalls(job.notes),
@@ -433,7 +472,10 @@ const causesWhileRunning = (facts: WhyFacts, job: JobDiagnosis): Cause[] => {
       ? [{ kind: 'slow-files' as const, readMs: facts.readMs }]
       : []),
   ];
-  const main = troubles.length > 0 ? troubles : [untroubled(job)];
+  const working = workingGroups(job);
+  const hasItems = job.items !== null && openCount(job.items) > 0;
+  const isExplained = troubles.length > 0 || (working.length > 0 && !hasItems);
+  const main = [...troubles, ...(isExplained ? [] : [untroubled(job)]), ...working];
   return [...main, ...(slow.length > 0 ? [] : slowClients(job)), ...absences(job)];
 };
 
@@ -446,7 +488,8 @@ export const causesOf = (facts: WhyFacts): readonly Cause[] => {
   if (masters.some(({ isAlive }) => isAlive)) return [...first, ...causesWhileRunning(facts, job)];
   const isAborted = hasRunFailed(job.abort, items);
   const isOver = items !== null && openCount(items) === 0 && !job.isCutShort && !isAborted;
-  if (isOver && arrivals(facts).length === 0)
+  const isInterrupted = job.group?.interrupted === true;
+  if (isOver && !isInterrupted && arrivals(facts).length === 0)
     return [{ kind: 'finished', done: items.done - (items.earlier ?? 0), failed: items.failed }];
   const asleep = silentMasters(job).filter(({ kind }) => kind !== 'dead-master');
   if (first.length > 0) return [...first, ...asleep];

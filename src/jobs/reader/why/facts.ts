@@ -31,6 +31,7 @@ import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters
 import { recentDelays } from '../../../protocol/proof/delays.ts';
 import { evidenceName } from '../../../protocol/proof/rules/evidence.ts';
 import { readState, type JobState } from '../state.ts';
+import { groupIn } from '../status-record.ts';
 
 const READS = 9;
 /** The logs of at most this many masters are read, starting with those that hold the most items. */
@@ -160,8 +161,18 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
   const work = root?.work;
   const durations = [...logs.commands.values()].flatMap((commands) => commands.durations);
   const lastFailure = (each: string): string => logs.commands.get(each)?.lastFailure ?? '';
+  const masters = masterFacts(directory, state, watched, lastFailure);
+  // These facts show a silent master sooner than the state does.
+  const group = groupIn({
+    ...state,
+    masters: state.masters.map((master, rank) => {
+      const { isAlive = false, silentMs = null } = masters[rank] ?? {};
+      return { ...master, alive: isAlive, silentMs };
+    }),
+  });
   return {
-    masters: masterFacts(directory, state, watched, lastFailure),
+    masters,
+    ...(group && { group }),
     absent: state.absent.map((it) => ({
       ...it,
       host: printable(it.host),

@@ -45,10 +45,12 @@ const failure = (code: string, text: string, isFinal = false): Verdict => {
   return { exitCode: error.exitCode, error, isFinal };
 };
 
-const verdictOfJob = ({ state, items, abort, epoch }: Status): Verdict => {
+const verdictOfJob = ({ state, items, abort, epoch, group }: Status): Verdict => {
   if (state === 'done') return { exitCode: items.failed > 0 ? 1 : 0, error: null, isFinal: true };
   if (epoch === null) return failure('E_DIRECTORY', 'no job has begun in this directory');
   if (abort !== null) return failure(abort.code, abort.text);
+  if (group?.interrupted === true)
+    return failure('E_INTERRUPTED', 'no member is alive, and their programs had not finished');
   return failure('E_INTERRUPTED', 'work is left, and no master is alive');
 };
 

@@ -1,0 +1,232 @@
+/** Says what the members of a group do, for `status`, `top` and `why`. */
+import { fit, widthOf } from '../../base/strings/columns.ts';
+import { plural } from '../../base/strings/words.ts';
+import type { Group, Member, Wait } from '../../jobs/reader/rules/group.ts';
+import { roughly } from './job-tables.ts';
+
+const NAMES_SHOWN = 6;
+const SENTENCES_MAX = 6;
+/** Longer chains of "which" are hard to read. */
+const CHAIN_MAX = 3;
+const HOST_COLUMNS_MAX = 24;
+
+const listOf = (names: readonly string[]): string => {
+  const isCut = names.length > NAMES_SHOWN;
+  const shown = isCut ? [...names.slice(0, NAMES_SHOWN), 'others'] : names;
+  return [shown.slice(0, -1).join(', '), ...shown.slice(-1)].filter(Boolean).join(' and ');
+};
+
+/** For example "ranks 0 and 2 to 63". The ranks must be in ascending order. */
+export const ranksText = (ranks: readonly number[]): string => {
+  const runs: number[][] = [];
+  for (const rank of ranks)
+    if (runs.at(-1)?.at(-1) === rank - 1) runs.at(-1)?.push(rank);
+    else runs.push([rank]);
+  const names = runs.flatMap((run) =>
+    run.length > 3 ? `${run[0]} to ${run.at(-1)}` : run.map(String),
+  );
+  return `${ranks.length === 1 ? 'rank' : 'ranks'} ${listOf(names)}`;
+};
+
+const withHosts = ({ members }: Group, ranks: readonly number[]): string => {
+  const hosts = members.filter(({ rank }) => ranks.includes(rank)).map(({ host }) => host);
+  const names = listOf([...new Set(hosts)]);
+  return `${ranksText(ranks)}${names === '' ? '' : ` (${names})`}`;
+};
+
+const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+
+const messagesText = ({ count, tag }: { count: number; tag?: number }): string =>
+  `${count === 1 ? 'a message' : `${count} messages`}${tag === undefined ? '' : ` with tag ${tag}`}`;
+
+/** Continues "waits". `whom` names the wait's ranks. */
+const objectOf = (wait: Wait, whom = ranksText(wait.ranks)): string => {
+  const { type, name, ranks, count } = wait;
+  if (type === 'claim') return 'for an item';
+  if (type === 'collective' || type === 'recover')
+    return `in ${name ?? type}${ranks.length === 0 ? '' : ` for ${whom}`}`;
+  const partner = ranks.length === 0 ? 'any rank' : whom;
+  if (type === 'send') return `to send ${messagesText(wait)} to ${partner}`;
+  if (type !== 'call')
+    return `for ${messagesText(type === 'probe' ? { ...wait, count: 1 } : wait)} from ${partner}`;
+  const calls = `${count === 1 ? 'a call' : `${count} calls`}${name === undefined ? '' : ` of ${name}`}`;
+  return `in ${calls} on ${partner}`;
+};
+
+/** Continues "has". */
+const lastingOf = (wait: Wait, whom?: string): string =>
+  `${wait.type === 'probe' ? 'polled' : 'waited'} ${roughly(wait.seconds)} ${objectOf(wait, whom)}`;
+
+/** The wait that says most about a member that has several. */
+const mainWaitOf = ({ state, waits }: Member): Wait | undefined => {
+  if (state !== 'waits' && state !== 'computes') return undefined;
+  const round = waits.find(({ type }) => type === 'collective' || type === 'recover');
+  return round ?? waits.find(({ type }) => type !== 'claim' && type !== 'probe') ?? waits[0];
+};
+
+/** What a member does apart from waiting. It continues "rank 1" or, in the plural, "ranks 1 and 2". */
+const conditionOf = ({ state, silentSeconds }: Member, isPlural = false): string => {
+  const [has, is] = isPlural ? ['have', 'are'] : ['has', 'is'];
+  const since = silentSeconds === undefined ? '' : ` for ${roughly(silentSeconds)}`;
+  return {
+    computes: isPlural ? 'compute' : 'computes',
+    waits: isPlural ? 'wait' : 'waits',
+    stopped: `${is} suspended by a signal`,
+    silent: `${has} given no sign of life${since}`,
+    ended: `${has} ended`,
+    unknown: `${is} alive`,
+  }[state];
+};
+
+/** Writes sentences that follow each wait to the member that it is for. Each member appears once. */
+class Account {
+  private readonly group: Group;
+  private readonly untold: Set<Member>;
+
+  constructor(group: Group) {
+    this.group = group;
+    this.untold = new Set(group.members);
+  }
+
+  sentences(): string[] {
+    const sentences: string[] = [];
+    while (this.untold.size > 0 && sentences.length < SENTENCES_MAX)
+      sentences.push(sentence(this.tellAlike()));
+    if (this.untold.size > 0)
+      sentences.push(`\`flockstep status\` lists the ${plural(this.untold.size, 'other member')}.`);
+    return sentences;
+  }
+
+  /** Tells of the largest set of members that do the same. Members that wait come first. */
+  private tellAlike(): string {
+    const sets = new Map<string, Member[]>();
+    for (const member of this.untold) {
+      const wait = mainWaitOf(member);
+      const key = `${member.state} ${wait === undefined ? '' : objectOf(wait)}`;
+      sets.set(key, [...(sets.get(key) ?? []), member]);
+    }
+    const weightOf = ([first, ...others]: readonly Member[]): number => {
+      const wait = first && mainWaitOf(first);
+      return wait === undefined ? 0 : others.length + (wait.type === 'collective' ? 1.5 : 1);
+    };
+    const [members = []] = [...sets.values()].toSorted((a, b) => weightOf(b) - weightOf(a));
+    for (const member of members) this.untold.delete(member);
+    const ranks = members.map(({ rank }) => rank);
+    const [first] = members as [Member];
+    const isPlural = members.length > 1;
+    const waits = members.flatMap((member) => mainWaitOf(member) ?? []);
+    const [wait] = waits.toSorted((a, b) => a.seconds - b.seconds);
+    if (wait === undefined)
+      return `${withHosts(this.group, ranks)} ${conditionOf(first, isPlural)}`;
+    const meanwhile = first.state === 'computes' ? `${conditionOf(first, isPlural)}, and ` : '';
+    const lasting = lastingOf(wait, this.tellAwaited(wait, 1));
+    return `${ranksText(ranks)} ${meanwhile}${isPlural ? 'have' : 'has'} ${lasting}`;
+  }
+
+  /** Names the ranks of a wait. If it has one, also says what that member does. */
+  private tellAwaited({ ranks }: Wait, depth: number): string {
+    const [member, ...others] = [...this.untold].filter(({ rank }) => ranks.includes(rank));
+    if (member === undefined) return ranksText(ranks);
+    const name = withHosts(this.group, ranks);
+    if (ranks.length > 1 || others.length > 0 || depth > CHAIN_MAX) return name;
+    this.untold.delete(member);
+    const wait = mainWaitOf(member);
+    if (wait === undefined) return `${name}, which ${conditionOf(member)}`;
+    const meanwhile = member.state === 'computes' ? 'computes and ' : '';
+    const object = objectOf(wait, this.tellAwaited(wait, depth + 1));
+    return `${name}, which ${meanwhile}${wait.type === 'probe' ? 'polls' : 'waits'} ${object}`;
+  }
+}
+
+/** A message that nobody takes often has the wrong tag or the wrong receiver. */
+const unreceivedSentences = ({ members }: Group): string[] =>
+  members
+    .filter(({ state, unreceived }) => state === 'waits' && unreceived.length > 0)
+    .slice(0, 2)
+    .map(({ rank, unreceived }) => {
+      const texts = unreceived.map(
+        (each) =>
+          `${messagesText(each)} from ${each.rank === null ? 'a former member' : `rank ${each.rank}`}`,
+      );
+      return `Rank ${rank} has not received ${listOf(texts)}, though ${
+        unreceived.length === 1 && unreceived[0]?.count === 1 ? 'it is' : 'they are'
+      } in its inbox.`;
+    });
+
+const circleText = (circle: readonly number[]): string => {
+  const [first] = circle;
+  if (circle.length === 1) return `only rank ${first} itself could end its wait`;
+  const ranks = ranksText(circle.toSorted((a, b) => a - b));
+  return `${ranks} wait for each other${circle.length > 2 ? ' in a circle' : ''}`;
+};
+
+/** Who waits for whom, in a few sentences. */
+export const groupText = (group: Group): string =>
+  [
+    ...(group.deadlock === undefined ? [] : [`Probable deadlock: ${circleText(group.deadlock)}.`]),
+    ...new Account(group).sentences(),
+    ...unreceivedSentences(group),
+  ].join(' ');
+
+/** What the members of an interrupted group were waiting for; '' if none was. */
+export const lastWaitsText = ({ members }: Group): string => {
+  const sets = new Map<string, number[]>();
+  for (const member of members) {
+    const wait = mainWaitOf({ ...member, state: 'waits' });
+    // Without live members, a round cannot tell which of them had not begun it.
+    const isRound = wait?.type === 'collective' || wait?.type === 'recover';
+    const object = wait && objectOf(isRound ? { ...wait, ranks: [] } : wait);
+    if (object !== undefined) sets.set(object, [...(sets.get(object) ?? []), member.rank]);
+  }
+  const texts = Array.from(
+    sets,
+    ([object, ranks]) =>
+      `${ranksText(ranks)} ${ranks.length === 1 ? 'was' : 'were'} waiting ${object}`,
+  );
+  return texts.length === 0 ? '' : `At the end, ${texts.slice(0, SENTENCES_MAX).join('; ')}.`;
+};
+
+/** For example "3 members: 2 waiting, 1 computing". */
+export const groupHeadline = ({ members, deadlock }: Group): string => {
+  const words: Readonly<Record<Member['state'], string>> = {
+    waits: 'waiting',
+    computes: 'computing',
+    stopped: 'suspended',
+    silent: 'silent',
+    ended: 'ended',
+    unknown: 'alive',
+  };
+  const counts = Object.entries(words).flatMap(([state, word]) => {
+    const { length } = members.filter((member) => member.state === state);
+    return length === 0 ? [] : `${length} ${word}`;
+  });
+  const circle = deadlock === undefined ? '' : `; probable deadlock: ${circleText(deadlock)}`;
+  return `${plural(members.length, 'member')}: ${counts.join(', ')}${circle}`;
+};
+
+const activityOf = (member: Member): string => {
+  if (mainWaitOf(member) === undefined) return conditionOf(member);
+  const waits = member.waits.map((wait) => `has ${lastingOf(wait)}`);
+  return [...(member.state === 'computes' ? ['computes'] : []), ...waits].join('; ');
+};
+
+/**
+ * A table with a row for each member, of at most `rowsMax` rows below its head. If not all fit, the
+ * members that do not wait are kept, because the others wait for them.
+ */
+export const memberLines = ({ members }: Group, rowsMax: number): string[] => {
+  const isCut = members.length > rowsMax;
+  const shown = members
+    .toSorted((a, b) => Number(a.state === 'waits') - Number(b.state === 'waits'))
+    .slice(0, isCut ? Math.max(0, rowsMax - 1) : rowsMax)
+    .toSorted((a, b) => a.rank - b.rank);
+  const hosts = ['host', ...shown.map(({ host }) => host)];
+  const width = Math.min(HOST_COLUMNS_MAX, Math.max(...hosts.map(widthOf)));
+  const lineOf = (rank: string, host: string, activity: string): string =>
+    `${rank.padStart('rank'.length)}  ${fit(host, width)}  ${activity}`;
+  return [
+    lineOf('rank', 'host', 'program'),
+    ...shown.map((member) => lineOf(`${member.rank}`, member.host, activityOf(member))),
+    ...(isCut ? [`and ${plural(members.length - shown.length, 'more member')}`] : []),
+  ];
+};

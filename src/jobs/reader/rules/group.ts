@@ -1,0 +1,142 @@
+/**
+ * Derives from the members' published states who waits for whom, and whether the waits form a circle.
+ *
+ * Not guaranteed: that a circle is a deadlock. The states are not of one moment, and a program that seems
+ * idle may wait for a timer, a child process or a deadline.
+ */
+import type { MemberState } from '../../../base/records/generated/member-state.ts';
+import type { Status } from '../../../base/records/generated/status.ts';
+import { hasEnded } from '../../../protocol/members/rules/register.ts';
+
+export type Group = NonNullable<Status['group']>;
+export type Member = Group['members'][number];
+export type Wait = Member['waits'][number];
+
+/** A member of the latest view, as a reader has found it. */
+export interface ObservedMember {
+  readonly incarnation: string;
+  readonly host: string;
+  readonly pid: number;
+  readonly isAlive: boolean;
+  readonly lifecycle: string | null;
+  readonly silentMs: number | null;
+  readonly state: MemberState | null;
+}
+
+const seconds = (ms: number): number => Math.round(ms) / 1000;
+
+const isRound = ({ type }: Pick<Wait, 'type'>): boolean =>
+  type === 'collective' || type === 'recover';
+
+const stateOf = (member: ObservedMember): Member['state'] => {
+  if (hasEnded(member)) return 'ended';
+  return member.isAlive ? (member.state?.program ?? 'unknown') : 'silent';
+};
+
+/** The ids by rank. A program goes on using the ranks of its communicator after members have left. */
+const ranksOf = (observed: readonly ObservedMember[]): readonly string[] => {
+  const current = observed.map(({ incarnation }) => incarnation);
+  const known = observed.flatMap(({ state }) => (state?.ranks === undefined ? [] : [state.ranks]));
+  return known.find((ids) => current.every((id) => ids.includes(id))) ?? current;
+};
+
+/** The members for which a round waits. Root decides each round, so a silent member counts anyway. */
+const missingFrom = (observed: readonly ObservedMember[], type: Wait['type']): string[] =>
+  observed
+    .filter(({ isAlive, state }) => !isAlive || !state?.waits.some((wait) => wait.type === type))
+    .map(({ incarnation }) => incarnation);
+
+const membersOf = (observed: readonly ObservedMember[], nowMs: number): Member[] => {
+  const ranks = new Map(ranksOf(observed).map((id, rank) => [id, rank]));
+  const missing = {
+    collective: missingFrom(observed, 'collective'),
+    recover: missingFrom(observed, 'recover'),
+  };
+  return observed.map((member) => {
+    const { incarnation, host, pid, isAlive, silentMs, state } = member;
+    const ageMs = Math.max(0, nowMs - (state?.at ?? nowMs));
+    const waits = (state?.waits ?? []).map(({ members, waitedMs, ...wait }): Wait => {
+      const ids =
+        wait.type === 'collective' || wait.type === 'recover'
+          ? missing[wait.type].filter((id) => id !== incarnation)
+          : members;
+      const awaited = ids.flatMap((id) => ranks.get(id) ?? []).toSorted((a, b) => a - b);
+      return { ...wait, ranks: awaited, seconds: seconds(waitedMs + ageMs) };
+    });
+    const unreceived = (state?.unreceived ?? []).map(({ sender, ...message }) => ({
+      rank: ranks.get(sender) ?? null,
+      ...message,
+    }));
+    return {
+      rank: ranks.get(incarnation) ?? 0,
+      host,
+      pid,
+      incarnation,
+      state: stateOf(member),
+      ...(!isAlive && silentMs !== null && { silentSeconds: seconds(silentMs) }),
+      waits,
+      unreceived,
+    };
+  });
+};
+
+const hasClaim = ({ waits }: Member): boolean => waits.some(({ type }) => type === 'claim');
+
+/** The members that could end this wait. An open claim ends once all members have one. */
+const partnersOf = (member: Member, wait: Wait, members: readonly Member[]): number[] => {
+  if (wait.ranks.length > 0 || isRound(wait)) return wait.ranks;
+  return members
+    .filter((other) => other !== member && !(wait.type === 'claim' && hasClaim(other)))
+    .map(({ rank }) => rank);
+};
+
+/** The members that only wait, and whose waits no other member can end. */
+const stuckAmong = (members: readonly Member[]): Map<number, Member> => {
+  const stuck = new Map(
+    members.filter(({ state }) => state === 'waits').map((it) => [it.rank, it]),
+  );
+  const mayEnd = (member: Member, wait: Wait): boolean => {
+    const partners = partnersOf(member, wait, members);
+    const isFree = (rank: number): boolean => !stuck.has(rank);
+    if (isRound(wait)) return partners.every(isFree);
+    return partners.some(isFree) || (wait.type === 'claim' && partners.length === 0);
+  };
+  for (let before = 0; before !== stuck.size;) {
+    before = stuck.size;
+    for (const member of stuck.values())
+      if (member.waits.some((wait) => mayEnd(member, wait))) stuck.delete(member.rank);
+  }
+  return stuck;
+};
+
+/** The ranks of one circle, each of which waits for the next. Empty if every wait may end. */
+const circleAmong = (members: readonly Member[]): number[] => {
+  const stuck = stuckAmong(members);
+  const path: number[] = [];
+  let [member] = stuck.values();
+  while (member !== undefined && !path.includes(member.rank)) {
+    const waiter = member;
+    path.push(waiter.rank);
+    const partners = waiter.waits.flatMap((wait) => partnersOf(waiter, wait, members));
+    member = stuck.get(partners.find((rank) => stuck.has(rank)) ?? waiter.rank);
+  }
+  return member === undefined ? [] : path.slice(path.indexOf(member.rank));
+};
+
+/** `nowMs` is the reader's wall clock. */
+export const groupOf = (observed: readonly ObservedMember[], nowMs: number): Group => {
+  const members = membersOf(observed, nowMs);
+  const deadlock = circleAmong(members);
+  return { members, ...(deadlock.length > 0 && { deadlock }) };
+};
+
+/**
+ * Whether a group without a live member has ended before its programs had finished. A program that has
+ * finished removes its state. Where all items are done, a member that has left in order counts as finished
+ * too, because a loop over the items needs no other end.
+ */
+export const isInterrupted = (
+  members: readonly { readonly lifecycle: string | null; readonly hasState: boolean }[],
+  itemCount: number,
+): boolean =>
+  members.every(({ lifecycle, hasState }) => hasState && (itemCount === 0 || lifecycle !== 'left'));
