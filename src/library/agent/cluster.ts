@@ -135,7 +135,8 @@ export class Cluster<P = any> {
   private readonly ending = deferred<ClusterEnd>();
   private readonly gone = deferred();
   private isSignalled = false;
-  private readonly signalled = deferred<Pick<ClusterEnd, 'error'>>();
+  /** Settles when a stop signal or the member's end has ended all claims. */
+  private readonly claimsEnded = deferred<Pick<ClusterEnd, 'error'>>();
 
   private constructor(channel: AgentChannel, files: ItemFiles, options: MemberOptions) {
     this.channel = channel;
@@ -150,7 +151,8 @@ export class Cluster<P = any> {
     );
     this.transfer = new Transfer(files);
     this.group = new GroupClient(this.lines, this.transfer, this.place);
-    this.maps = new Maps(this.lines, files, Promise.race([this.ended, this.signalled.promise]));
+    this.maps = new Maps(this.lines, files, this.claimsEnded.promise);
+    this.ended.then(this.claimsEnded.resolve, this.claimsEnded.reject);
     channel.onProgramExit?.((failure) => this.abandon(failure));
   }
 
@@ -546,7 +548,7 @@ export class Cluster<P = any> {
 
   private endClaims(why: string): void {
     this.isSignalled = true;
-    this.signalled.resolve({ error: { code: 'E_INTERRUPTED', message: why } });
+    this.claimsEnded.resolve({ error: { code: 'E_INTERRUPTED', message: why } });
     for (const { resolve } of this.claimants.splice(0)) resolve(null);
     this.leaveWhenIdle();
   }

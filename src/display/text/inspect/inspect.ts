@@ -81,6 +81,7 @@ import {
 import {
   describeSchemaless,
   describeMarker,
+  describeMemberState,
   describeLog,
   describeListing,
   describeSnapshot,
@@ -213,6 +214,7 @@ const ROWS: ReadonlyMap<string, Row> = new Map<string, Row>([
   ),
   ...rows('outbox', OUTBOX_LINES, describeOutbox, INSPECT_BYTES_MAX),
   ...rows('mark', ['flockstep-directory-v1'], describeMarker),
+  ...rows('state of a member', ['flockstep-member-state-v1'], describeMemberState),
   ...rows('notes', ['flockstep-note-v1'], describeNotes, INSPECT_BYTES_MAX),
   ...rows('log', ['flockstep-log-v1'], describeLog, INSPECT_BYTES_MAX),
   ...rows('snapshot', readableVersions(SNAPSHOT), describeSnapshot, INSPECT_BYTES_MAX),

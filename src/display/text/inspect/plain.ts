@@ -11,6 +11,7 @@ import { BINARY, TEXT } from '../../../base/records/items/snapshot-forms.ts';
 import { STORED_LISTING } from '../../../base/records/generated/stored-listing.ts';
 import { isLogIndex } from '../../../base/records/generated/log-index.ts';
 import { isLogRecord, type LogRecord } from '../../../base/records/generated/log-record.ts';
+import { isMemberState } from '../../../base/records/generated/member-state.ts';
 import { isNote, type Note } from '../../../base/records/generated/note.ts';
 import {
   fact,
@@ -31,6 +32,16 @@ export const describeMarker = (bytes: Uint8Array): Description | string => {
   return isDirectory(mark) && text === `${JSON.stringify(mark)}\n`
     ? { headline: 'marks its directory as one of flockstep' }
     : 'its text is not the expected one';
+};
+
+export const describeMemberState = (bytes: Uint8Array): Description | string => {
+  const state = parseJson(textOf(bytes));
+  if (!isMemberState(state)) return 'it does not fit its schema';
+  const waits = state.waits.map(({ type, name }) => name ?? type).join(', ');
+  return {
+    headline: `state of a member's program: ${state.program}`,
+    facts: [waits !== '' && fact('waits in', waits)],
+  };
 };
 
 /**
