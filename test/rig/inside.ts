@@ -2,7 +2,7 @@
  * One rig from its start to its end; the first process of the rig's namespaces. When it ends, for
  * whatever reason, the kernel ends what it has started, and its mounts and networks are gone.
  *
- *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|replaced|operations|faults|shell] [FAULT…]
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|replaced|operations|patterns|faults|shell] [FAULT…]
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD kmeans PROJECT
  *
  * Everything of the rig stands below PLACE, as whoever is inside sees it: no record names a directory
@@ -16,6 +16,7 @@ import { arch, availableParallelism, loadavg, release } from 'node:os';
 import { join } from 'node:path';
 import { notRun, plansOf, runFault, type FaultRecord } from './faults.ts';
 import { bagJob, demoJob, lastEvidence, slowCalls, treeJob } from './jobs.ts';
+import { runPatterns } from './patterns.ts';
 import { run } from './processes.ts';
 import { output, type Rig, type RigSpec } from './rig.ts';
 import { rigNamed } from './catalogue.ts';
@@ -152,6 +153,8 @@ const examine = async (
     return { ...facts, calls: await step('durable calls', () => seeDurableCalls(rig)) };
   if (options.depth === 'kmeans')
     return { ...facts, kmeans: await runKmeans(rig, options.directory, options.only[0] ?? '') };
+  if (options.depth === 'patterns')
+    return { ...facts, patterns: await runPatterns(rig, options.directory) };
   if (options.depth === 'items') {
     const tree = await step('small job', () => doJob(rig, treeJob(options.directory)));
     const bag = await step('small items', () => doJob(rig, bagJob(options.directory)));

@@ -14,7 +14,7 @@ export const MEMBERS = 3;
 const CENTRES = 4;
 const ROUND_AFTER_DEATH = 4;
 /** In a guest kernel on a busy machine, a member may need more than a minute to start. */
-const PATIENT = ['FLOCKSTEP_JOIN_TIMEOUT=600', 'FLOCKSTEP_CLUSTER_TIMEOUT=240'];
+export const PATIENT = ['FLOCKSTEP_JOIN_TIMEOUT=600', 'FLOCKSTEP_CLUSTER_TIMEOUT=240'];
 
 export interface Death {
   /** With null, nobody dies. */

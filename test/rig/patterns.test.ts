@@ -1,0 +1,23 @@
+/** docs/how-to/patterns.md: its programs give the results of sequential ones, on real clients. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { inLongForm } from '../support/long.ts';
+import { PATTERNS } from '../support/patterns.ts';
+import { missingCloudpickle } from '../support/python.ts';
+import { reasonToSkip, RIGS } from './catalogue.ts';
+import { launchRig } from './launch.ts';
+
+test('the page shows the outputs of sequential programs', () => {
+  for (const { shown, sequential } of PATTERNS) assert.equal(shown, sequential());
+});
+
+const systems = new Set(['moosefs', ...inLongForm('nfs4.2')]);
+for (const spec of RIGS.filter(({ name }) => systems.has(name)))
+  test(
+    `${spec.name}: a farm, a halo exchange, a ring and a polling loop are right in both languages`,
+    { skip: reasonToSkip(spec) || missingCloudpickle },
+    async () => {
+      const { status, record } = await launchRig(spec.name, 'patterns');
+      assert.equal(status, 0, record?.failed);
+    },
+  );
