@@ -111,6 +111,8 @@ test('a map returns values as the function has made them, and refuses what would
   const [member] = (await start(t, { masters: 1 })).members as [TestMember];
   const values = [undefined, null, -0, '', '\ud800\0{}', 'é'.repeat(50_000), Buffer.from('ab')];
   assert.deepEqual(await member.map(values, (value) => value), values);
+  const numbers = [NaN, 'NaN', -Infinity, 1n, 1, { seed: 2n ** 64n + 1n }];
+  assert.deepEqual(await member.map(numbers, (value) => value), numbers);
   assert.deepEqual(await member.map([], square), []);
   await assert.rejects(
     member.map([1, new Date()], (value) => value),

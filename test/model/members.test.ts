@@ -374,10 +374,32 @@ for (const lost of [0, 2])
       },
     ));
 
+test('a state that JSON cannot hold fails its call, and the stored one stays', () => {
+  const keep = {
+    effect: 'journal',
+    initialState: 0,
+    decide: (result: unknown, effect: object) =>
+      ({ outcome: { ok: true, result }, effect }) as const,
+    reduce: (_: unknown, effect: unknown) => effect,
+  } as const;
+  return withCluster(
+    { masters: 1, memberOf: () => ({ procedures: { keep } }) },
+    async ({ members: [member] }) => {
+      assert.ok(member !== undefined);
+      for (const least of [Infinity, NaN, 1n])
+        assert.match(
+          JSON.stringify(await member.call(0, 'keep', { least })),
+          /SERVERFAULT.*stored as JSON.*value\.least is one/,
+        );
+      assert.deepEqual(await member.call(0, 'keep', {}), { kind: 'replied', ok: true, result: 0 });
+    },
+  );
+});
+
 test('a value that JSON would change is refused, and a refused completion leaves the item held', () =>
   withCluster({ masters: 1, inputs: { a: '1' } }, async ({ members: [member] }) => {
     assert.ok(member !== undefined);
-    for (const value of [NaN, [Infinity], 2n ** 60n, new Map([[1, 2]])])
+    for (const value of [new Date(0), [new Set()], new Map([[1, 2]])])
       await assert.rejects(member.broadcast(value), code('E_USAGE'));
     assert.equal(await member.broadcast(2 ** 60), 2 ** 60);
     const item = await member.claim();

@@ -55,15 +55,15 @@ test(
   async (context) => {
     const { python, ended } = programsIn(context);
     const said = python(String.raw`
-with member(serve={"large": lambda *_: {"seed": 2**60 + 1}}) as m:
-    for value in [2**60 + 1, {"a": [-2**64]}, float("nan")] * 16:
+with member(serve={"unfit": lambda *_: {"seed": {1}}}) as m:
+    for value in [{1}, {"a": [1j]}, range(2)] * 16:
         try:
             print("accepted", m.broadcast(value))
         except FlockstepError as error:
             assert error.code == "E_USAGE"
     exact = [2**53 - 1, 0.1, 1e300, '\\" 1152921504606846977', "\U0001F600"]
     assert m.broadcast(exact) == exact
-    assert "too large" in m.call(0, "large", {})["text"]
+    assert "is a set" in m.call(0, "unfit", {})["text"]
     m.publish("long", "1")
     m.claim().complete("y" * (2**20 - 3) + "END")
     m.publish("bad", "2")

@@ -66,6 +66,7 @@ describe('members in Python', SUITE, () => {
         const summed = await cluster.call(0, 'sumOf', share);
         assert.deepEqual(summed, { kind: 'replied', ok: true, result: (8999 * 9000) / 2 });
         assert.match(JSON.stringify(await cluster.call(0, 'always_fails', {})), /not today/);
+        await cluster.broadcast(await cluster.broadcast(null), 1);
         await cluster.barrier();
         await cluster.leave();
       };

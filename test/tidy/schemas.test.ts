@@ -11,7 +11,7 @@ import { projectRoot } from './files.ts';
 const PUBLISHED: Readonly<Record<string, string>> = {
   'agent-message': 'a868d355fc0e3266cf409152b379c6bee4440d1bed2159cb06356f47f75c618b',
   'agent-request': '07a07e7bfee0ee0aa7a881432c4b1448671788f8bddb36298c4d6f256096c9a1',
-  'packed-header': '35d7fd671c94082eb94baac01f4c88c2ebcf7d9ecd28374dd41cbcbf76892114',
+  'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
   result: '4b66b0276e7cdfb5eede858b3209b5b0e67508d50a80aae9b40ff3d3c98b3f1b',
   status: 'd086166cb05e6507e2a54bee06c8227d54d11348b4d379c8f40a15b230ce95a5',

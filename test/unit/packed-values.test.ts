@@ -17,6 +17,8 @@ test('a value arrives as it was sent, however its bytes are cut into chunks', ()
   const leaf = fc.oneof(
     fc.jsonValue({ maxDepth: 1 }).map((value) => JSON.parse(JSON.stringify(value)) as unknown),
     fc.constantFrom(undefined, -0, 2 ** 60, '\ud800', '\n'),
+    fc.constantFrom(NaN, Infinity, -Infinity, 0n, -1n, 2n ** 2048n - 1n, -(2n ** 2048n)),
+    fc.bigInt(),
     fc.float64Array(),
     fc.float32Array(),
     fc.int16Array(),
@@ -40,6 +42,18 @@ test('a value arrives as it was sent, however its bytes are cut into chunks', ()
   );
 });
 
+test('the bytes of a value stay the same, because they identify the calls of a map', () => {
+  const marks = [
+    '{"path":["a",0],"type":"undefined"}',
+    '{"path":["a",1],"type":"float"}',
+    '{"path":["b"],"type":"undefined"}',
+  ];
+  assert.equal(
+    String(bytesOf({ a: [undefined, 2 ** 60], b: undefined })),
+    `{"value":{"a":[null,1152921504606847000]},"marks":[${marks.join()}]}\n`,
+  );
+});
+
 test('a part of a larger array arrives with memory of its own', () => {
   const part = unpack(bytesOf(Float64Array.of(1, 2, 3, 4).subarray(1, 3))) as Float64Array;
   assert.deepEqual([part, part.byteOffset, part.buffer.byteLength], [Float64Array.of(2, 3), 0, 16]);
@@ -51,7 +65,7 @@ test('whatever would change is refused, with its place', () => {
   }
   class List extends Array {}
   const values = [new Date(), new Point(), new List(), new Map(), /a/, new ArrayBuffer(1)];
-  for (const value of [...values, NaN, Infinity, 1n, () => 1, Symbol('s'), { [Symbol('s')]: 1 }])
+  for (const value of [...values, Object(1n), () => 1, Symbol('s'), { [Symbol('s')]: 1 }])
     assert.throws(() => pack({ list: [0, value] }), {
       code: 'E_USAGE',
       message: /^value\.list\[1\] is /,

@@ -68,6 +68,32 @@ test('typed arrays and bytes go to Python without NumPy, and back', { skip: PLAI
   });
 });
 
+test('infinities, NaN and integers of any size go to Python and back', { skip: PLAIN.skip }, () => {
+  // A double prints the digits of the last, and is another number.
+  const same = [NaN, Infinity, -Infinity, 2n ** 53n + 1n, -(2n ** 64n), 1700000000123456800n];
+  const expression = `[float("nan"), float("inf"), float("-inf"), 2**53 + 1, -2**64,
+    1700000000123456800, 7, 2**53, -10**20]`;
+  const sent = [...same, 7n, 2n ** 53n, -(10n ** 20n)];
+  assert.deepEqual(throughPython(PLAIN, sent, expression), [...same, 7, 2 ** 53, -1e20]);
+  const huge = -(7n ** 20_000n);
+  const program = `import packing, sys
+assert packing.unpacked(sys.stdin.buffer.read()) == -7**20000
+sys.stdout.buffer.write(packing.packed(-7**20000))`;
+  assert.ok(unpack(python(['-c', program], Buffer.concat(pack(huge)))) === huge);
+});
+
+test('a reader that ignores `number` gets the number or fails', { skip: PLAIN.skip }, () => {
+  const withoutField = (value: unknown): Buffer =>
+    Buffer.from(String(Buffer.concat(pack(value))).replaceAll('"number":', '"unknown":'));
+  const program = 'import packing, sys; print(packing.unpacked(sys.stdin.buffer.read()))';
+  const read = (value: unknown): string => String(python(['-c', program], withoutField(value)));
+  assert.equal(
+    read([NaN, -Infinity, 1n, 2n ** 64n + 1n]),
+    '[nan, -inf, 1, 18446744073709551617]\n',
+  );
+  assert.throws(() => read(2n ** 2048n), /FlockstepError: .*an integer of more than 2048 bits/);
+});
+
 test('tuples and keys of Python arrive as lists and texts', { skip: PLAIN.skip }, () => {
   const answer = '{1: (1.0, bytearray(b"a")), None: (), False: 0, 0.5: 1}';
   assert.deepEqual(throughPython(PLAIN, null, 'None', answer), {

@@ -3,7 +3,7 @@ import { messageOf, refuseUsage } from '../../base/records/errors.ts';
 import type { Lines } from './lines.ts';
 import type { AgentMessageOf, AgentRequestOf } from './messages.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
-import { partsOf } from './values/pack.ts';
+import { partsOf, placeOf } from './values/pack.ts';
 import type { Transfer } from './values/transfer.ts';
 
 /**
@@ -143,8 +143,12 @@ type Ran = Pick<Decision, 'outcome'> & Partial<Record<'state' | 'effect', unknow
 /** Throws E_USAGE, because the journal holds only JSON. */
 const plainJson = (what: string, value: unknown): unknown => {
   const { json, marks } = partsOf(value);
-  if (marks.some(({ bytes }) => bytes !== undefined))
-    refuseUsage(`the ${what} of a procedure is stored as JSON, and cannot have typed arrays`);
+  const unfit = marks.find(({ bytes, number }) => (bytes ?? number) !== undefined);
+  if (unfit !== undefined)
+    refuseUsage(
+      `the ${what} of a procedure is stored as JSON, and cannot have typed arrays, NaN, infinities ` +
+        `or a bigint: ${placeOf(unfit.path)} is one`,
+    );
   return json;
 };
 

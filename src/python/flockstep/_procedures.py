@@ -80,6 +80,8 @@ def _stored(value: object) -> Any:
     parts = Parts(value)
     if not parts.is_json(_STORED_BYTES_MAX):
         raise FlockstepError(
-            "E_USAGE", "a state or an effect is JSON of at most 1 MB: no tuples, arrays or bytes"
+            "E_USAGE",
+            "a state or an effect is JSON of at most 1 MB: "
+            "no tuples, arrays, bytes, NaN, infinities or integers beyond 2**53",
         )
     return parts.json

@@ -80,7 +80,9 @@ def _place_of(root: list[Any], mark: Json) -> tuple[Any, Any]:
 def _restore(root: list[Any], mark: Json) -> None:
     """The mark `undefined` needs nothing: its place has null, or is absent."""
     holder, key = _place_of(root, mark)
-    if mark["type"] == "negative-zero":
+    if "number" in mark:
+        holder[key] = int(mark["number"], 16) if "0x" in mark["number"] else float(mark["number"])
+    elif mark["type"] == "negative-zero":
         holder[key] = -0.0
     elif mark["type"] == "float":
         holder[key] = float(holder[key])
@@ -112,8 +114,10 @@ def _read_numbers(source: _Source, mark: Json) -> Any:
         numpy = importlib.import_module("numpy")
     except ImportError:
         return _read_without_numpy(source, mark)
-    numbers = numpy.empty(shape, numpy.dtype(dtype).newbyteorder("<"))
+    numbers = numpy.empty(shape, dtype)
     source.fill(numbers.reshape(-1).view("uint8"))
+    if sys.byteorder == "big":
+        numbers.byteswap(inplace=True)
     return numbers[()] if kind == "scalar" else numbers
 
 

@@ -23,6 +23,13 @@ def failure_of(function, *arguments):
     raise AssertionError(f"{function.__name__} has returned {value!r}")
 
 
+def text_of_failure(function):
+    try:
+        return f"it has returned {function()!r}"
+    except flockstep.FlockstepError as error:
+        return str(error)
+
+
 def check(got, expected):
     assert repr(got) == repr(expected), repr(got)[:1000]
 
@@ -43,6 +50,9 @@ def beside_typescript():
         assert message == (1, 2, bytes(100_000)) and message.sender == m.members[1]
         answer = m.call(1, "twice", {"numbers": ramp[:9000]})
         assert (answer["result"] == 2 * ramp[:9000]).all()
+        numbers = [time.time_ns() | 1, numpy.random.default_rng().bit_generator.state, -numpy.inf]
+        m.broadcast(numbers)
+        check(m.broadcast(None, root=1), numbers)
         m.barrier()
 
 
@@ -138,6 +148,12 @@ def beside_release():
             m.send(other, 0, data)
             assert m.receive(other).data == data
         assert m.call(other, "echo", {"x": 1.0})["result"] == {"x": 1}
+        check(m.broadcast(1700000000123456800, root=1), 1700000000123456800)
+        for unfit in (float("inf"), 2**60 + 1):
+            if m.rank == 1:
+                m.send(0, 0, unfit)
+            else:
+                assert "too old" in text_of_failure(m.receive)
         m.barrier()
 
 

@@ -19,6 +19,7 @@ from unittest import mock
 from flockstep import FlockstepError
 from flockstep._items import Items
 from flockstep._pack import ELEMENTS, Parts
+from flockstep._procedures import _stored
 from flockstep._transfer import Transfer, value_of
 from flockstep._unpack import unpack
 
@@ -64,6 +65,7 @@ class Plain(Case):
         for value in [
             None, b"", bytearray(b"a"), array.array("d"), arrays, keys, ((1, (2,)),), nested(200),
             {"__proto__": b"\n", "2": "\ud800", "1": "\\ud800 \U0001F600"}, [2**53, -10**20],
+            (float("nan"), {1: float("-inf")}), 2**53 + 1, {2**64: (-2**64,)}, 10**700,
         ]:
             self.assertEqual(repr(unpacked(packed(value))), repr(value))
 
@@ -78,16 +80,22 @@ class Plain(Case):
 
     def test_what_would_change_is_refused_with_its_place(self):
         for value in [
-            float("nan"), float("-inf"), 2**53 + 1, -2**64, 10**400, {1}, datetime.date.min, 1j,
+            {1}, datetime.date.min, 1j, 1 << 2**30,
             range(2), object(), {(1, 2): 0}, {float("inf"): 0}, {1: 0, "1": 0}, "\ud83d\ude00",
         ]:
             self.assert_raises("E_USAGE", "value['a'][1] is ", Parts, {"a": [0, value]})
-        self.assert_raises("E_USAGE", "as it is: put it into a NumPy array", Parts, 2**64 - 1)
-        self.assert_raises("E_USAGE", "as it is: send it as a text", Parts, 2**64 + 1)
+        if hasattr(sys, "get_int_max_str_digits"):
+            self.assert_raises("E_USAGE", "a key of too many digits", Parts, {10**5000: 0})
         self.assert_raises("E_USAGE", "value[0] is a set", Parts, [set()], "json")
         loop = []
         loop.append(loop)
         self.assert_raises("E_USAGE", "contains itself", Parts, loop)
+
+    def test_a_state_has_only_numbers_that_the_agent_writes_again(self):
+        kept = [2**53, 10**20, 1700000000123456800]
+        self.assertEqual(repr(_stored(kept)), repr(kept))
+        for value in [float("inf"), float("nan"), 2**53 + 1, 10**700, (1700000000123456800,)]:
+            self.assert_raises("E_USAGE", "is JSON", _stored, [value])
 
     def test_more_than_two_gibibytes_are_refused(self):
         quarter = bytes(2**29)
@@ -101,6 +109,7 @@ class Plain(Case):
             fields = self.transfer.fields("payload", value)
             self.assertEqual((fields["payload"], list(fields["packed"])), (None, ["base64"]))
             self.assertEqual(repr(value_of(None, fields["packed"])), repr(value))
+        self.assertIn("packed", self.transfer.fields("payload", 1700000000123456800))
         self.assertEqual(self.transfer.fields("result", 5)["result"], {})
         self.assertIn("path", self.transfer.fields("payload", "x" * 32767)["packed"])
         shares = self.transfer.shares([bytes(9000), bytes(7000), 1, 2])
@@ -175,6 +184,7 @@ class WithNumpy(Case):
                 self.assertIs(type(got), numpy.ndarray)
                 self.assertEqual((got.dtype, got.shape), (cube.dtype, sent.shape))
                 self.assertTrue((got == sent).all() and got.flags.writeable)
+                self.assertEqual(memoryview(got).format, memoryview(cube).format)
             scalar = unpacked(packed(cube[1, 1, 1]))
             self.assertEqual(scalar, cube[1, 1, 1])
             self.assertIs(type(scalar), float if dtype == "float64" else cube.dtype.type)

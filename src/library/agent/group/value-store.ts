@@ -17,7 +17,7 @@ import { layout } from '../../../base/records/layout.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { nextPollMs } from '../../../protocol/members/rules/pace.ts';
-import { damagedValue, parseHeader } from '../values/pack.ts';
+import { damagedValue, parseHeader, survivesJson } from '../values/pack.ts';
 import type { LineValue } from '../values/transfer.ts';
 
 export type { Carried };
@@ -102,13 +102,17 @@ export class ValueStore {
     }
   }
 
-  /** Throws E_RECORD for a damaged value, and E_USAGE for one that has arrays. */
+  /** Throws E_RECORD for a damaged value, and E_USAGE for one that JSON cannot hold. */
   async readJson(value: Carried): Promise<unknown> {
     if ('text' in value) return JSON.parse(value.text);
     const bytes = 'file' in value ? await this.read(value) : Buffer.from(value.base64, 'base64');
     const header = parseHeader(bytes.subarray(0, bytes.indexOf(0x0a) + 1));
     if (header.marks.some((mark) => mark.bytes !== undefined))
       refuseUsage('a value with arrays has arrived, for which this client is too old');
+    if (!header.marks.every(survivesJson))
+      refuseUsage(
+        'a value with NaN, an infinity or a large integer has arrived, for which this client is too old',
+      );
     return header.value;
   }
 

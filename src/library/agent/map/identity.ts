@@ -11,7 +11,7 @@ import type { MapCall, MapOutcome } from '../../../base/ports/map-calls.ts';
 import { FlockstepError, isFlockstepError } from '../../../base/records/errors.ts';
 import { mapCallKeyOf } from '../../../base/records/items/map-call.ts';
 import { withoutMiddle } from '../reasons.ts';
-import { packParts, partsOf, sizeOf, type Parts } from '../values/pack.ts';
+import { jsonTextOf, packParts, partsOf, sizeOf, type Parts } from '../values/pack.ts';
 
 const SHOWN_CHARACTERS_MAX = 200;
 
@@ -41,8 +41,9 @@ export class MapHistory {
 export const digestOf = ({ file, stdout }: MapOutcome): string =>
   file?.sha256 ?? hash('sha256', stdout);
 
-const shownOf = ({ json, arrays }: Parts): string => {
-  const text = withoutMiddle(JSON.stringify(json), SHOWN_CHARACTERS_MAX);
+const shownOf = (parts: Parts): string => {
+  const { json, arrays } = parts;
+  const text = withoutMiddle(jsonTextOf(parts), SHOWN_CHARACTERS_MAX);
   if (arrays.length === 0) return text;
   return `${json === null ? 'an array of' : `${text} with`} ${sizeOf(arrays)} bytes`;
 };

@@ -16,11 +16,13 @@ export const VALUE_BYTES_MAX = 2 * 1024 ** 3;
 /** Deeper values are refused, because Python and the walk here both recurse. */
 const DEPTH_MAX = 200;
 const NEWLINE = 0x0a;
+/** Python may be set to refuse the decimal digits of a longer integer. */
+const DECIMAL_BITS_MAX = 2048;
 
 type Mark = PackedHeader['marks'][number];
 type Path = (string | number)[];
 
-/** A value taken apart. `arrays` are views of the value's own memory. */
+/** A value taken apart. `json` may have a `bigint`. `arrays` are views of the value's own memory. */
 export interface Parts {
   readonly json: unknown;
   readonly marks: readonly Mark[];
@@ -28,17 +30,14 @@ export interface Parts {
 }
 
 const nameOf = (value: unknown): string => {
-  if (typeof value === 'number') return String(value);
   if (typeof value !== 'object' || value === null) return `a ${typeof value}`;
   const { constructor } = Object.getPrototypeOf(value) as { constructor?: { name?: string } };
   return `an instance of ${constructor?.name || 'a class'}`;
 };
 
-const remedyFor = (value: unknown): string => {
-  if (typeof value === 'number') return 'put it into a Float64Array';
-  if (typeof value === 'bigint') return 'put it into a BigInt64Array, or send it as a text';
-  return 'send plain objects, arrays, typed arrays, texts and numbers';
-};
+/** Names a place for a message, as in `value.sums[0]`. */
+export const placeOf = (path: Readonly<Path>): string =>
+  `value${path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('')}`;
 
 /** Also true for the plain objects of another realm, such as a `vm` context. */
 const isPlain = (value: object): boolean => {
@@ -64,7 +63,10 @@ class Walk {
     // JSON has only the shortest digits of such a number, which Python would read as another integer.
     if (Number.isInteger(value) && !Number.isSafeInteger(value))
       return this.mark({ type: 'float' }, value);
-    if (typeof value === 'number' && Number.isFinite(value)) return value;
+    if (Number.isFinite(value)) return value;
+    if (typeof value === 'number')
+      return this.mark({ type: 'float', number: String(value) }, String(value));
+    if (typeof value === 'bigint') return this.visitInteger(value);
     if (typeof value !== 'object') return this.refuse(value);
     if (this.path.length >= DEPTH_MAX)
       throw new FlockstepError(
@@ -88,6 +90,15 @@ class Walk {
     const json = this.visit(value);
     this.path.pop();
     return json;
+  }
+
+  /** A reader that ignores `number` gets the digits, or fails to make a float of the text. */
+  private visitInteger(value: bigint): bigint | string {
+    const digits = (value < 0n ? -value : value).toString(16);
+    const number = `${value < 0n ? '-' : ''}0x${digits}`;
+    return digits.length * 4 <= DECIMAL_BITS_MAX
+      ? this.mark({ type: 'integer', number }, value)
+      : this.mark({ type: 'float', number }, `an integer of more than ${DECIMAL_BITS_MAX} bits`);
   }
 
   private visitList(list: readonly unknown[]): unknown[] {
@@ -116,12 +127,10 @@ class Walk {
   }
 
   private refuse(value: unknown): never {
-    const place = this.path
-      .slice(this.wrappers)
-      .map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`));
     throw new FlockstepError(
       'E_USAGE',
-      `value${place.join('')} is ${nameOf(value)}, which would not arrive as it is: ${remedyFor(value)}`,
+      `${placeOf(this.path.slice(this.wrappers))} is ${nameOf(value)}, which would not arrive as it is: ` +
+        'send plain objects, arrays, typed arrays, texts and numbers',
     );
   }
 }
@@ -139,9 +148,21 @@ export const partsOf = (value: unknown, wrappers = 0): Parts => {
 export const sizeOf = (chunks: readonly Uint8Array[]): number =>
   chunks.reduce((sum, { length }) => sum + length, 0);
 
-const headerOf = ({ json, marks }: Parts): Buffer => {
+const textWithIntegers = (json: unknown): string => {
+  if (typeof json === 'bigint') return String(json);
+  if (typeof json !== 'object' || json === null) return JSON.stringify(json ?? null);
+  if (Array.isArray(json)) return `[${json.map(textWithIntegers).join()}]`;
+  const fields = Object.entries(json).filter(([, each]) => each !== undefined);
+  return `{${fields.map(([key, each]) => `${JSON.stringify(key)}:${textWithIntegers(each)}`).join()}}`;
+};
+
+/** `JSON.stringify` is faster, but cannot write a `bigint`. */
+export const jsonTextOf = ({ json, marks }: Parts): string =>
+  marks.some(({ type }) => type === 'integer') ? textWithIntegers(json) : JSON.stringify(json);
+
+const headerOf = (parts: Parts): Buffer => {
   try {
-    return Buffer.from(`${JSON.stringify({ value: json, marks })}\n`);
+    return Buffer.from(`{"value":${jsonTextOf(parts)},"marks":${JSON.stringify(parts.marks)}}\n`);
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     throw new FlockstepError('E_BUDGET', 'the value has too much JSON: use typed arrays');
@@ -176,6 +197,17 @@ export const parseHeader = (line: Uint8Array): PackedHeader => {
   }
   if (!isPackedHeader(header)) throw damagedValue(whyPackedHeader());
   return header;
+};
+
+const numberOf = (text: string): number | bigint => {
+  if (text.startsWith('-')) return -numberOf(text.slice(1));
+  return text.startsWith('0x') ? BigInt(text) : Number(text);
+};
+
+/** Whether the mark's number keeps its digits when its place is parsed and written again. */
+export const survivesJson = ({ type, number }: Mark): boolean => {
+  if (number === undefined) return true;
+  return type === 'integer' && String(Number(numberOf(number))) === String(numberOf(number));
 };
 
 const arrayOf = (mark: Mark, buffer: ArrayBuffer): unknown => {
@@ -246,6 +278,8 @@ export class Unpacker {
     for (const mark of this.header.marks) {
       const array = mark.bytes === undefined ? undefined : this.arrays[next++];
       if (array !== undefined) value = withValueAt(value, mark.path, arrayOf(mark, array.buffer));
+      else if (mark.number !== undefined)
+        value = withValueAt(value, mark.path, numberOf(mark.number));
       else if (mark.type === 'undefined') value = withValueAt(value, mark.path, undefined);
       else if (mark.type === 'negative-zero') value = withValueAt(value, mark.path, -0);
     }
