@@ -1769,4 +1769,20 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['model/time-limits'],
     pattern: /end the job/,
   },
+  {
+    name: 'older-client-gets-a-rounded-integer',
+    file: 'library/agent/group/value-store.ts',
+    text: '!header.marks.every(survivesJson)',
+    replacement: 'false',
+    tests: ['process/python-group'],
+    pattern: /released single file/,
+  },
+  {
+    name: 'member-takes-the-torchrun-of-its-master',
+    file: 'jobs/site/launcher.ts',
+    text: ' || hasTorchrunOfMaster(environment)',
+    replacement: '',
+    tests: ['process/agent-programs'],
+    pattern: /torchrun of their command/,
+  },
 ];

@@ -77,6 +77,29 @@ with member(serve={"unfit": lambda *_: {"seed": {1}}}) as m:
   },
 );
 
+test('members meet under the torchrun of their command, and not under that of its master', (context) => {
+  const { root, run } = setUp(context);
+  const options = `{ dir: 'job', output: 'sums', create: true, joinTimeoutMs: 30_000 }`;
+  writeFileSync(
+    join(root, 'member.mjs'),
+    `import { join } from ${JSON.stringify(join(repository, 'dist/library/index.js'))};
+    const member = await join(${options});
+    console.log(member.rank, 'of', member.size);
+    await member.barrier();
+    await member.leave();`,
+  );
+  const member = `'${process.execPath}' member.mjs`;
+  const torchrun = (id: string, rank: number): string =>
+    `TORCHELASTIC_RUN_ID=${id} RANK=${rank} WORLD_SIZE=2`;
+  writeFileSync(
+    join(root, 'command.sh'),
+    `${member} >inherited
+    ${torchrun('inner', 0)} ${member} >first & ${torchrun('inner', 1)} ${member} >second; wait`,
+  );
+  run(`${torchrun('outer', 1)} flockstep run --output out --max-attempts 1 -- sh command.sh ::: a`);
+  assert.equal(run('cat inherited first second').stdout, '0 of 1\n0 of 2\n1 of 2\n');
+});
+
 test(
   'the last content of a name is current, and one that comes back does not run again',
   { skip },

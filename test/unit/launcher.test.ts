@@ -9,6 +9,7 @@ import { quotaIn } from '../../src/jobs/site/control-group.ts';
 import {
   isInSlurmShell,
   LAUNCHERS,
+  memberPlacementOf,
   placementOf,
   runIdOf,
   type Launched,
@@ -481,6 +482,49 @@ test('--size alone is enough where the environment is incomplete or contradicts 
   assert.deepEqual(placed(inherited, '--size', '4'), [null, 4, '77']);
   const torque = { PBS_JOBID: '5.head', PBS_TASKNUM: '2', PBS_VNODENUM: '1' };
   assert.deepEqual(placed(torque, '--size', '2'), [null, 2, '5.head']);
+});
+
+/** As torchrun 2.14 sets them for the second of two processes on one host. */
+const TORCHRUN = {
+  RANK: '1',
+  WORLD_SIZE: '2',
+  LOCAL_WORLD_SIZE: '2',
+  MASTER_ADDR: 'localhost',
+  MASTER_PORT: '29500',
+  TORCHELASTIC_RUN_ID: 'none',
+  TORCHELASTIC_RESTART_COUNT: '0',
+  TORCHELASTIC_ERROR_FILE: '/tmp/torchelastic_a/none_b/attempt_0/1/error.json',
+};
+
+const underTorchrun = (more: Record<string, string>) =>
+  placeOfMaster({}, memberPlacementOf({ ...TORCHRUN, ...more }));
+
+test('a member takes the place from torchrun, whatever has started that', () => {
+  const mpirun = { OMPI_COMM_WORLD_RANK: '0', OMPI_COMM_WORLD_SIZE: '3' };
+  for (const outer of [{}, SLURM, mpirun]) {
+    const { rank, size } = underTorchrun(outer);
+    assert.deepEqual([rank, size], [1, 2]);
+  }
+  assert.equal(isInSlurmShell({ ...SLURM, ...TORCHRUN, SLURM_PTY_PORT: '1' }, true), false);
+  assert.throws(() => underTorchrun({ RANK: '2' }), /torchrun.*RANK=2 does not fit/);
+  assert.equal(underTorchrun({ ...SLURM, RANK: '0', WORLD_SIZE: '1' }).size, 4);
+  assert.equal(memberPlacementOf({ RANK: '1', WORLD_SIZE: '2' }).kind, 'none');
+  assert.equal(placementOf(TORCHRUN).kind, 'none', 'a master ignores it');
+});
+
+test('the processes of one torchrun have one run, also after a restart, and another launch has another', () => {
+  const runOf = (more: Record<string, string>): string => underTorchrun(more).run;
+  const withLogs = (path: string): string =>
+    runOf({ TORCHELASTIC_ERROR_FILE: `/tmp/torchelastic_${path}/error.json` });
+  assert.equal(withLogs('a/none_b/attempt_1/0'), runOf({}));
+  assert.notEqual(withLogs('c/none_d/attempt_0/1'), runOf({}));
+  const hosts = { WORLD_SIZE: '4', SLURM_JOB_ID: '7' };
+  const other = { MASTER_ADDR: 'n1', TORCHELASTIC_RESTART_COUNT: '1', TORCHELASTIC_ERROR_FILE: '' };
+  assert.equal(runOf({ ...hosts, ...other }), runOf(hosts));
+  for (const name of ['SLURM_JOB_ID', 'MASTER_PORT', 'TORCHELASTIC_RUN_ID'])
+    assert.notEqual(runOf({ ...hosts, [name]: '8' }), runOf(hosts), name);
+  const named = { ...hosts, TORCHELASTIC_RUN_ID: 'train' };
+  assert.equal(runOf({ ...named, SLURM_JOB_ID: '8' }), runOf(named));
 });
 
 test('the shell of srun --pty is told from the tasks that it starts', () => {

@@ -10,6 +10,8 @@ import { createHash } from 'node:crypto';
 import type { Environment } from '../../base/records/environment.ts';
 import { MASTERS_MAX } from '../../base/records/limits.ts';
 import { isRunId } from '../../base/records/ids.ts';
+import { variablesOf } from '../../host/process/process-group.ts';
+import { processState } from '../../host/process/process-table.ts';
 
 interface Launcher {
   readonly name: string;
@@ -124,6 +126,16 @@ export const LAUNCHERS: readonly Launcher[] = [
     run: [['_CONDOR_REMOTE_SPOOL_DIR']],
   },
 ];
+
+/** Only members read it. Other programs set RANK and WORLD_SIZE too, and mean something else. */
+const TORCHRUN = {
+  name: 'torchrun',
+  rank: 'RANK',
+  size: ['WORLD_SIZE'],
+  local: ['LOCAL_WORLD_SIZE'],
+  when: ['TORCHELASTIC_RUN_ID', 'RANK', 'WORLD_SIZE'],
+  run: [],
+} satisfies Launcher;
 
 /**
  * Variables that name a batch job or an array, for tasks that are started one by one. `when` must
@@ -281,6 +293,49 @@ export const placementOf = (given: Environment): Launched => {
   return chosen === null ? { kind: 'none', run: job } : { kind: 'task', placement: chosen, job };
 };
 
+/**
+ * Whether the variables of torchrun have come through a master, whose commands are each a job of their
+ * own. Otherwise torchrun is a part of the command: an ancestor with its mark, and without these values.
+ */
+const hasTorchrunOfMaster = (environment: Environment): boolean => {
+  if (environment['FLOCKSTEP_HOST'] === undefined) return false;
+  const isIn = (variables: readonly string[], name: string): boolean =>
+    environment[name] === undefined || variables.includes(`${name}=${environment[name]}`);
+  for (let pid = process.ppid; ; pid = processState(pid)?.parent ?? 0) {
+    const variables = variablesOf(pid);
+    if (!isIn(variables, 'FLOCKSTEP_HOST')) return true;
+    if (![...TORCHRUN.when, 'TORCHELASTIC_ERROR_FILE'].every((name) => isIn(variables, name)))
+      return false;
+  }
+};
+
+/**
+ * The id of torchrun may be "none", so more must tell launches apart. Each torchrun has a random
+ * directory of logs, which names the launch if there is only one host. MASTER_ADDR is left out, because
+ * hosts may spell it differently. So is the count of restarts: each host keeps its own, and another run
+ * would be refused while the agents from before the restart are still leaving.
+ */
+const runOfTorchrun = (environment: Environment, task: Placement, job: string | null): string => {
+  const { TORCHELASTIC_RUN_ID: id = '', MASTER_PORT: port = '' } = environment;
+  const [logs = ''] =
+    /^.*(?=\/attempt_\d+\/)/.exec(environment['TORCHELASTIC_ERROR_FILE'] ?? '') ?? [];
+  if (task.localSize === task.size) return runIdOf([id, port, logs]);
+  return runIdOf(id === 'none' && job !== null ? [id, port, job] : [id, port]);
+};
+
+/**
+ * The place of a member of a group. Another launcher starts one torchrun on each host, so it does not
+ * describe the processes of that torchrun, unless there is only one.
+ */
+export const memberPlacementOf = (environment: Environment): Launched => {
+  const task = readLauncher(TORCHRUN, environment);
+  if (task === null || environment['WORLD_SIZE'] === '1' || hasTorchrunOfMaster(environment))
+    return placementOf(environment);
+  const job = batchRun(environment);
+  if ('refusal' in task) return { kind: 'refused', reason: task.refusal, run: job };
+  return { kind: 'task', placement: { ...task, run: runOfTorchrun(environment, task, job) }, job };
+};
+
 /** An environment that contradicts itself counts, so that the contradiction is reported. */
 export const isOneOfSeveral = (launched: Launched): boolean =>
   launched.kind === 'task' ? launched.placement.size > 1 : launched.kind === 'refused';
@@ -290,7 +345,7 @@ export const isOneOfSeveral = (launched: Launched): boolean =>
  * tasks do not run what the user types. A later `srun` inherits the variable, but gives no terminal.
  */
 export const isInSlurmShell = (environment: Environment, hasTerminal: boolean): boolean => {
-  const launched = placementOf(environment);
+  const launched = memberPlacementOf(environment);
   const isOfSlurm = launched.kind === 'task' && launched.placement.launcher === 'Slurm';
   return isOfSlurm && hasTerminal && environment['SLURM_PTY_PORT'] !== undefined;
 };

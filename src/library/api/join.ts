@@ -11,7 +11,7 @@ import { Cluster, type ClusterEvent, type MemberOptions } from '../agent/cluster
 import type { AgentChannel } from '../agent/channel.ts';
 import type { Procedures } from '../agent/procedures.ts';
 import { memberFiles } from '../../host/fs/member-files.ts';
-import { isInSlurmShell, isOneOfSeveral, placementOf } from '../../jobs/site/launcher.ts';
+import { isInSlurmShell, isOneOfSeveral, memberPlacementOf } from '../../jobs/site/launcher.ts';
 import { FlockstepError, isFlockstepError, messageOf } from '../../base/records/errors.ts';
 import { Child } from '../../host/process/child.ts';
 import { forEachLine } from '../../base/strings/lines.ts';
@@ -34,7 +34,7 @@ export interface JoinOptions<P = Procedures> extends MemberOptions<P> {
   readonly create?: boolean;
   /**
    * The number of members, who all meet before `join` resolves. Default: the number of tasks that a
-   * launcher such as mpirun or srun has started. Without one, this member joins whoever is there.
+   * launcher such as mpirun, srun or torchrun has started. Without one, this member joins whoever is there.
    */
   readonly size?: number;
   /** Default: the launcher's rank, or else a race on the directory decides. */
@@ -87,7 +87,7 @@ const STDERR_CHARACTERS_MAX = 2000;
 const isPlacedByLauncher = ({ size, join }: JoinOptions<unknown>): boolean =>
   size === undefined &&
   join !== true &&
-  isOneOfSeveral(placementOf(process.env)) &&
+  isOneOfSeveral(memberPlacementOf(process.env)) &&
   !isInSlurmShell(process.env, [0, 1, 2].some(isatty));
 
 const isInUse = (error: unknown): boolean => isFlockstepError(error) && error.code === 'E_IN_USE';

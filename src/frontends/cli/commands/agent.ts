@@ -27,7 +27,7 @@ import { reportOf } from '../../../jobs/reader/report-record.ts';
 import { jsonText } from '../../../display/text/format.ts';
 import { silentLog } from '../../../base/ports/log.ts';
 import { runMaster } from '../../../protocol/master/master.ts';
-import { placementOf } from '../../../jobs/site/launcher.ts';
+import { memberPlacementOf } from '../../../jobs/site/launcher.ts';
 import { FiguresPublisher } from '../../run/figures.ts';
 import { MetricsAndNotify } from '../../run/metrics-and-notify.ts';
 import { eventLine } from '../../../display/text/progress.ts';
@@ -194,7 +194,7 @@ export const reportFailedStart = async (error: FlockstepError): Promise<void> =>
 };
 
 export const agent = async (parsed: Parsed): Promise<number> => {
-  const launched = placementOf(process.env);
+  const launched = memberPlacementOf(process.env);
   const settings = settingsOf(withJoinByDefault(parsed, launched), launched, {
     directory: workingDirectory(),
     processors: availableParallelism(),
