@@ -75,14 +75,17 @@ test('a refused value fails the round for all, unless every member refuses', asy
   const { a, b } = await start(context, 2);
   await all([a, b], (each) => assert.rejects(each.exchange(new Date()), { code: 'E_USAGE' }));
   assert.deepEqual(await all([a, b], (each) => each.allreduce(1, add)), [2, 2]);
-  await assert.rejects(a.exchange(NaN), { code: 'E_USAGE' });
-  await assert.rejects(b.exchange(1), { ...failure('broken'), message: /member 0 .* is NaN/ });
+  await assert.rejects(a.exchange(new Map()), { code: 'E_USAGE' });
+  await assert.rejects(b.exchange(1), {
+    ...failure('broken'),
+    message: /member 0 .* is an instance of Map/,
+  });
   await all([a, b], (each) => assert.rejects(each.exchange(2), failure('broken')));
 });
 
 test('a program that ends because of its own failure is gone, which the others may repeat', async (context) => {
   const { a, b, c } = await start(context, 3);
-  await assert.rejects(c.exchange(NaN), { code: 'E_USAGE' });
+  await assert.rejects(c.exchange(new Map()), { code: 'E_USAGE' });
   void c.leave();
   await all([a, b], (each) => assert.rejects(each.exchange(1), failure('view')));
   assert.deepEqual(await all([a, b], (each) => each.allreduce(1, add)), [2, 2]);
@@ -172,15 +175,6 @@ test('a communicator keeps its ranks and messages when others leave', async (con
   await fromAnybody;
   await last.send(0, 9, 'again');
   assert.equal((await fromLast).data, 'again');
-});
-
-test('a receive from anybody fails if a member leaves without answering the last message to it', async (context) => {
-  const { a, b } = await start(context, 3);
-  const world = a.communicator();
-  await world.send(1, 0, 'a task');
-  const failed = assert.rejects(world.receive(), failure('view'));
-  await b.leave();
-  await failed;
 });
 
 test('a recovery ends the wait for a recovering member, and separates the messages before it', async (context) => {

@@ -27,7 +27,6 @@ import io
 import itertools
 import json
 import math
-import numbers
 import operator
 import os
 import queue
@@ -79,6 +78,10 @@ ELEMENTS = {
 
 _VALUE_BYTES_MAX = 2 * 1024**3
 _DEPTH_MAX = 200
+# Python may be set to refuse the decimal digits of a longer integer.
+_DECIMAL_BITS_MAX = 2048
+# The limit of JavaScript's bigint.
+_INTEGER_BITS_MAX = 2**30
 # An envelope adds levels of its own to a value, and the agent limits their sum.
 _INLINE_DEPTH_MAX = 24
 _SURROGATE = re.compile("[\ud800-\udfff]")
@@ -94,6 +97,8 @@ class Parts:
         self._marks: list[Json] = []
         self._arrays: list[memoryview] = []
         self._array_bytes = 0
+        # The marks of integers whose digits the agent would write again.
+        self._spare_marks = 0
         self._path: list[str | int] = []
         # Whether the agent would refuse the JSON, and whether it would write it another way.
         self._is_refused = self._is_rewritten = False
@@ -103,7 +108,7 @@ class Parts:
 
     def is_json(self, bytes_max: int) -> bool:
         """Whether the JSON alone, as a part of a request, brings an equal value to the agent."""
-        is_plain = not self._is_refused and not self._marks
+        is_plain = not self._is_refused and len(self._marks) == self._spare_marks
         return is_plain and len(self._text) <= bytes_max and b'"__proto__":' not in self._text
 
     def is_exact_json(self, bytes_max: int) -> bool:
@@ -138,20 +143,31 @@ class Parts:
             self._refuse(f"a {type(value).__name__}", "send dicts, lists, arrays, texts or numbers")
         return None
 
-    def _visit_float(self, value: float) -> float:
+    def _visit_float(self, value: float) -> float | str:
         if not math.isfinite(value):
-            self._refuse(float.__repr__(value), "put it into a NumPy array or an array.array")
+            text = json.dumps(value)
+            self._mark(type="float", number=text)
+            return text
         if value.is_integer():
             self._is_rewritten = True
         return value
 
-    def _visit_integer(self, value: int) -> int:
-        """JavaScript must print the digits again, from the double that it has read."""
+    def _visit_integer(self, value: int) -> int | str:
+        """It needs no mark if a double holds it, and JavaScript prints that with these digits."""
         size = abs(int(value))
-        if size > 2**53 and (size >= 10**21 or decimal.Decimal(repr(float(size))) != size):
-            in_array = "put it into a NumPy array, or " if -2**63 <= value < 2**64 else ""
-            self._refuse("too large an integer", f"{in_array}send it as a text")
-        return value
+        if size <= 2**53:
+            return value
+        if size < 10**21 and decimal.Decimal(repr(float(size))) == size:
+            if float(size) == size:
+                return value
+            self._spare_marks += 1
+            self._is_rewritten = True
+        if size.bit_length() > _INTEGER_BITS_MAX:
+            self._refuse("an integer of more than 128 MiB", "send it as bytes")
+        # A reader that ignores `number` gets the digits, or fails to make a float of the text.
+        has_digits = size.bit_length() <= _DECIMAL_BITS_MAX
+        self._mark(type="integer" if has_digits else "float", number=hex(value))
+        return value if has_digits else f"an integer of more than {_DECIMAL_BITS_MAX} bits"
 
     def _visit_text(self, value: str) -> str:
         if not value.isascii() and _SURROGATE.search(value):
@@ -191,8 +207,11 @@ class Parts:
                 self._is_rewritten = True
             return self._visit_text(key)
         if key is None or isinstance(key, int) or (isinstance(key, float) and math.isfinite(key)):
-            return json.dumps(key)
-        self._refuse(f"a dict with the key {key!r}", "use texts or Python's numbers as keys")
+            try:
+                return json.dumps(key)
+            except ValueError:
+                self._refuse("a dict with a key of too many digits", "use hex(key)")
+        self._refuse(f"a dict with the key {key!r}", "use texts or Python's finite numbers as keys")
 
     def _visit_at(self, key: str | int, value: object) -> Any:
         self._path.append(key)
@@ -473,7 +492,9 @@ def _place_of(root: list[Any], mark: Json) -> tuple[Any, Any]:
 def _restore(root: list[Any], mark: Json) -> None:
     """The mark `undefined` needs nothing: its place has null, or is absent."""
     holder, key = _place_of(root, mark)
-    if mark["type"] == "negative-zero":
+    if "number" in mark:
+        holder[key] = int(mark["number"], 16) if "0x" in mark["number"] else float(mark["number"])
+    elif mark["type"] == "negative-zero":
         holder[key] = -0.0
     elif mark["type"] == "float":
         holder[key] = float(holder[key])
@@ -505,8 +526,10 @@ def _read_numbers(source: _Source, mark: Json) -> Any:
         numpy = importlib.import_module("numpy")
     except ImportError:
         return _read_without_numpy(source, mark)
-    numbers = numpy.empty(shape, numpy.dtype(dtype).newbyteorder("<"))
+    numbers = numpy.empty(shape, dtype)
     source.fill(numbers.reshape(-1).view("uint8"))
+    if sys.byteorder == "big":
+        numbers.byteswap(inplace=True)
     return numbers[()] if kind == "scalar" else numbers
 
 
@@ -918,7 +941,7 @@ class Messages:
 
     def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
         for name, number in (("rank", peer), ("tag", tag)):
-            if isinstance(number, numbers.Integral) and number < 0:
+            if isinstance(number, int) and number < 0:
                 text = f"there is no {name} {number}; {name}s begin at 0, and None receives any"
                 raise FlockstepError("E_USAGE", text)
         field = "member" if isinstance(peer, str) else rank_field
@@ -1007,7 +1030,9 @@ def _stored(value: object) -> Any:
     parts = Parts(value)
     if not parts.is_json(_STORED_BYTES_MAX):
         raise FlockstepError(
-            "E_USAGE", "a state or an effect is JSON of at most 1 MB: no tuples, arrays or bytes"
+            "E_USAGE",
+            "a state or an effect is JSON of at most 1 MB: "
+            "no tuples, arrays, bytes, NaN, infinities or integers beyond 2**53",
         )
     return parts.json
 

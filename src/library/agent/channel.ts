@@ -16,10 +16,10 @@ export interface AgentChannel {
    */
   onProgramExit?(listener: (failure: string | Error | null) => void): void;
   /**
-   * Calls `listener` once, when the program has nothing left to do but to wait for its agent. Until then
-   * the connection does not keep the program alive.
+   * Calls `listener` once, when the program has nothing left to do. `awaitsAgent` says whether it waits for
+   * a message of the agent.
    */
-  onProgramIdle?(listener: () => void): void;
+  onProgramIdle?(awaitsAgent: () => boolean, listener: () => void): void;
   /** Tells the user of a failure that no operation has reported to the program. */
   warn?(text: string): void;
   /** Closes the connection, which makes the agent end. */

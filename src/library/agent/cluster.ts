@@ -550,19 +550,12 @@ export class Cluster<P = any> {
     this.isSignalled = true;
     this.claimsEnded.resolve({ error: { code: 'E_INTERRUPTED', message: why } });
     for (const { resolve } of this.claimants.splice(0)) resolve(null);
-    this.leaveWhenIdle();
-  }
-
-  /**
-   * A loop over the items needs no `leave`, because the member ends with the job. After a stop signal the
-   * member lives on, and must not keep a program alive that has nothing left to do.
-   */
-  private leaveWhenIdle(): void {
-    this.channel.onProgramIdle?.(() => {
-      const answer = this.lines.nextAnswer();
-      if (answer === null) this.lines.send({ type: 'leave' });
-      else void answer.then(() => this.end === null && this.leaveWhenIdle());
-    });
+    // A loop over the items needs no `leave`, because the member ends with the job. Now that the member
+    // lives on, it must not keep such a program alive.
+    this.channel.onProgramIdle?.(
+      () => this.lines.hasOpenQuestions || this.items.size > 0,
+      () => this.lines.send({ type: 'leave' }),
+    );
   }
 
   private finish(ended: AgentMessageOf<'ended'>): void {

@@ -20,7 +20,7 @@ import {
   type AgentRequest,
 } from './messages.ts';
 import { deferred, type Deferred } from '../../base/ports/queues.ts';
-import { ignoreRefusal, type WaitOptions } from './wait.ts';
+import type { WaitOptions } from './wait.ts';
 import { exactJson } from './exact-json.ts';
 
 type WithId = Extract<AgentRequest, { id: number }>;
@@ -145,10 +145,8 @@ export class Lines {
       });
   }
 
-  /** Resolves at the next answer to a request that is open now. Null if none is open. */
-  nextAnswer(): Promise<unknown> | null {
-    const answers = Array.from(this.questions.values(), ({ promise }) => promise);
-    return answers.length === 0 ? null : Promise.race(answers).catch(ignoreRefusal);
+  get hasOpenQuestions(): boolean {
+    return this.questions.size > 0;
   }
 
   close(): void {

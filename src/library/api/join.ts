@@ -6,6 +6,7 @@
  * member keeps this process alive until the member has ended. The other members may notice a killed
  * agent only after the member TTL.
  */
+import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
 import { Cluster, type ClusterEvent, type MemberOptions } from '../agent/cluster.ts';
 import type { AgentChannel } from '../agent/channel.ts';
@@ -84,6 +85,8 @@ export interface JoinOptions<P = Procedures> extends MemberOptions<P> {
 /** This much of the agent's standard error is kept, as the cause if it exits without a message. */
 const STDERR_CHARACTERS_MAX = 2000;
 
+const IDLE_LOOK_MS = 100;
+
 const isPlacedByLauncher = ({ size, join }: JoinOptions<unknown>): boolean =>
   size === undefined &&
   join !== true &&
@@ -103,6 +106,24 @@ const warnOfReuse = (): ((event: ClusterEvent) => void) => {
     hasWarned = true;
     process.emitWarning(event.text, 'ResumeWarning');
   };
+};
+
+/** The directories of this process's members that have joined whoever is there. */
+const joinedDirectories = new Set<{ readonly dir: string }>();
+
+/** A notebook's cell that runs twice leaves a member behind, for which every collective would wait. */
+const warnOfSecondMember = (options: JoinOptions<unknown>, { ended }: Cluster): void => {
+  if (options.size !== undefined || options.join === true) return;
+  const own = { dir: resolve(options.dir) };
+  if ([...joinedDirectories].some(({ dir }) => dir === own.dir))
+    process.emitWarning(
+      `this process already has a member in ${own.dir}, and collectives wait for that one too; ` +
+        'call its leave() first, or give join: true if both are to take part',
+      'SecondMemberWarning',
+    );
+  joinedDirectories.add(own);
+  const forget = (): void => void joinedDirectories.delete(own);
+  ended.then(forget, forget);
 };
 
 const specOf = (options: JoinOptions<unknown>): JobSpec => {
@@ -173,6 +194,19 @@ class ProcessChannel implements AgentChannel {
     void this.child.ended.then(onProgramExit(listener));
   }
 
+  onProgramIdle(awaitsAgent: () => boolean, listener: () => void): void {
+    const look = (): void => {
+      // The timer keeps the event loop alive, which goes on reading the agent's messages.
+      if (awaitsAgent()) return void setTimeout(() => {}, IDLE_LOOK_MS);
+      process.off('beforeExit', look);
+      this.child.keepAlive(true);
+      listener();
+    };
+    this.child.keepAlive(false);
+    process.on('beforeExit', look);
+    void this.child.ended.then(() => process.off('beforeExit', look));
+  }
+
   warn(text: string): void {
     process.emitWarning(text, 'MemberFailureWarning');
   }
@@ -198,7 +232,9 @@ export const join = async <P extends Procedures = Procedures>(
     throw new FlockstepError('E_USAGE', 'dir and output are paths');
   const member = { ...options, onEvent: options.onEvent ?? warnOfReuse() };
   try {
-    return await Cluster.enter(new ProcessChannel(specOf(options)), memberFiles, member);
+    const cluster = await Cluster.enter(new ProcessChannel(specOf(options)), memberFiles, member);
+    warnOfSecondMember(options, cluster);
+    return cluster;
   } catch (error) {
     if (!isInUse(error) || !isPlacedByLauncher(options)) throw error;
     const remedy = "a launcher's tasks begin a run of their own, unless they give join: true";

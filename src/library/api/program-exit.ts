@@ -49,5 +49,6 @@ export const relayStopSignals = (agent: Child): void => {
     env: {},
     stdio: ['pipe', 'ignore', 'ignore'],
   });
+  relay.keepAlive(false);
   void agent.exited.then(() => relay.process.stdin?.end());
 };

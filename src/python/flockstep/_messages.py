@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import base64
-import numbers
 from typing import Any, NamedTuple
 
 from ._flockstep_error import FlockstepError
@@ -72,7 +71,7 @@ class Messages:
 
     def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
         for name, number in (("rank", peer), ("tag", tag)):
-            if isinstance(number, numbers.Integral) and number < 0:
+            if isinstance(number, int) and number < 0:
                 text = f"there is no {name} {number}; {name}s begin at 0, and None receives any"
                 raise FlockstepError("E_USAGE", text)
         field = "member" if isinstance(peer, str) else rank_field

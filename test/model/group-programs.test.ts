@@ -1,0 +1,227 @@
+/** What groups promise to programs in which nobody dies: one situation for each rule, in memory. */
+import assert from 'node:assert/strict';
+import { test, type TestContext } from 'node:test';
+import type { Cluster } from '../../src/index.ts';
+import { deferred } from '../../src/base/ports/queues.ts';
+import type { MemberState } from '../../src/base/records/generated/member-state.ts';
+import { startCluster, type ClusterOptions, type TestMember } from '../../src/testing/index.ts';
+
+const TTL_MS = 4_000;
+const add = (left: number, right: number): number => left + right;
+const failure = (reason: string, message = /./) => ({
+  code: 'E_EXCHANGE',
+  details: { reason },
+  message,
+});
+
+const start = async (context: TestContext, masters: number, more: Partial<ClusterOptions> = {}) => {
+  const options = { memberTtlMs: TTL_MS };
+  const cluster = await startCluster({ masters, clients: 2, options, ...more });
+  context.after(() => cluster.close());
+  const { files } = cluster.world ?? assert.fail('the cluster is simulated');
+  const [a, b, c] = cluster.members as [TestMember, TestMember, TestMember];
+  const stateFiles = ({ id }: Cluster): string[] =>
+    (files.pristineNames('shared/payloads') ?? []).filter(
+      (name) => name.startsWith(id) && name.endsWith('.state'),
+    );
+  const stateOf = (member: Cluster): MemberState => {
+    const [name, ...others] = stateFiles(member);
+    assert.deepEqual(others, []);
+    return JSON.parse(Buffer.from(files.pristine(`shared/payloads/${name}`) ?? []).toString());
+  };
+  return { cluster, a, b, c, stateFiles, stateOf };
+};
+
+const LOOKS: Readonly<Record<string, (member: Cluster) => unknown>> = {
+  rank: (member) => member.rank,
+  size: (member) => member.size,
+  members: (member) => member.members,
+  'a communicator': (member) => member.communicator(),
+};
+
+for (const [what, look] of Object.entries(LOOKS))
+  test(`P-300: the first collective fails if a member has joined since the program read ${what}`, async (context) => {
+    const { cluster, a } = await start(context, 1, { join: true });
+    look(a);
+    const b = await cluster.add();
+    const late = b.allreduce(1, add);
+    await assert.rejects(a.allreduce(1, add), failure('view', /a member has joined/));
+    assert.deepEqual(await Promise.all([a.allreduce(1, add), late]), [2, 2]);
+  });
+
+test('P-300: reading the size again accepts a newcomer, but reading the rank does not', async (context) => {
+  const { cluster, a } = await start(context, 1, { join: true });
+  assert.equal(a.size, 1);
+  const b = await cluster.add();
+  assert.deepEqual([a.size, b.size], [2, 2]);
+  assert.deepEqual(await Promise.all([a, b].map((each) => each.allreduce(1, add))), [2, 2]);
+
+  const other = await start(context, 1, { join: true });
+  assert.equal(other.a.size, 1);
+  await other.cluster.add();
+  assert.equal(other.a.rank, 0);
+  await assert.rejects(other.a.allreduce(1, add), failure('view'));
+});
+
+test('P-301: a receive from anybody outlasts a stopped worker for as long as another one computes', async (context) => {
+  const { cluster, a, b, c } = await start(context, 3);
+  const [root, slow] = [a.communicator(), c.communicator()];
+  await root.send(1, 0, 'stop');
+  const next = root.receive();
+  await b.leave();
+  await cluster.sleep(60_000);
+  await slow.send(0, 1, 'result');
+  assert.equal((await next).data, 'result');
+  const last = assert.rejects(root.receive(), failure('view', /all other members have finished/));
+  await c.leave();
+  await last;
+});
+
+const IDLE_WORKERS: Readonly<Record<string, (member: Cluster) => Promise<unknown>>> = {
+  'in a receive': (member) => member.communicator().receive(),
+  'in a barrier': (member) => member.barrier().catch(() => member.barrier()),
+  'for an item': (member) => member.claim(),
+  'in receives with a deadline': async (member) => {
+    for (let turn = 0; turn < 100; turn += 1)
+      await assert.rejects(
+        member.communicator().receive({ from: 0 }, { deadlineMs: 500 }),
+        failure('deadline'),
+      );
+  },
+};
+
+for (const [how, wait] of Object.entries(IDLE_WORKERS))
+  test(`P-301: a task that a finished worker has not answered fails the receive once the other waits ${how}`, async (context) => {
+    const { cluster, a, b, c } = await start(context, 3);
+    const root = a.communicator();
+    await root.send(1, 0, 'a task');
+    await b.leave();
+    await cluster.sleep(1_000);
+    const sinceMs = cluster.now;
+    wait(c).catch(() => undefined);
+    const expected = failure('view', /member 1 .* has finished without answering/);
+    await assert.rejects(root.receive({}, { deadlineMs: 30_000 }), expected);
+    assert.ok(cluster.now - sinceMs >= 5_000);
+  });
+
+test('P-301: a receive from anybody goes on among idle members if no finished one owes an answer', async (context) => {
+  const { a, b, c } = await start(context, 3);
+  const root = a.communicator();
+  await b.leave();
+  c.communicator()
+    .receive()
+    .catch(() => undefined);
+  await assert.rejects(root.receive({}, { deadlineMs: 30_000 }), failure('deadline'));
+});
+
+test('a probe ends a loop over the last messages of a finished member, and fails after that', async (context) => {
+  const { cluster, a, b } = await start(context, 3);
+  const world = a.communicator();
+  await b.communicator().send(0, 1, 'last');
+  await b.leave();
+  await cluster.sleep(1_000);
+  assert.equal((await world.probe({ from: 1 }))?.tag, 1);
+  await world.receive({ from: 1 });
+  assert.equal(await world.probe({ from: 1 }), null);
+  await assert.rejects(world.probe({ from: 1 }), failure('view', /member 1 .* is gone/));
+  assert.deepEqual([await world.probe(), await world.probe()], [null, null]);
+});
+
+test('a probe fails if its sender is recovering or lost', async (context) => {
+  const { cluster, a, b } = await start(context, 3);
+  const world = a.communicator();
+  b.recover().catch(() => undefined);
+  await cluster.sleep(2_000);
+  for (const filter of [{ from: 1 }, {}])
+    await assert.rejects(world.probe(filter), failure('broken'));
+  assert.equal(await world.probe({ from: 2 }), null);
+  b.kill();
+  await cluster.sleep(3 * TTL_MS);
+  for (const filter of [{ from: 1 }, {}])
+    await assert.rejects(world.probe(filter), failure('view'));
+});
+
+test('a rank that a communicator lacks is refused in every operation', async (context) => {
+  const { a } = await start(context, 2);
+  const world = a.communicator();
+  for (const rank of [-1, 2]) {
+    const expected = {
+      code: 'E_USAGE',
+      message: new RegExp(`no rank ${rank}; the ranks are 0 to 1`),
+    };
+    await assert.rejects(world.send(rank, 0, null), expected);
+    await assert.rejects(world.receive({ from: rank }), expected);
+    await assert.rejects(world.probe({ from: rank }), expected);
+  }
+});
+
+test('an older communicator learns of a message that was dropped after a recovery', async (context) => {
+  const { a, b } = await start(context, 2);
+  const older = a.communicator();
+  const block = 'x'.repeat(30_000);
+  const fitting = 279;
+  for (let count = 0; count < fitting; count += 1) await b.communicator().send(0, 1, block);
+  await Promise.all([a.recover(), b.recover()]);
+  await b.communicator().send(0, 2, block);
+  assert.equal((await a.communicator().receive()).tag, 2);
+  await assert.rejects(older.receive({ from: 1, tag: 1 }), {
+    code: 'E_RECORD',
+    message: /dropped/,
+  });
+});
+
+test('slow calls hold up no collective or message, and a call that waits for its turn keeps its deadline', async (context) => {
+  const gate = deferred();
+  const procedures = { slow: { effect: 'outside', run: () => gate.promise } } as const;
+  const { cluster, a, b } = await start(context, 2, { memberOf: () => ({ procedures }) });
+  const calls = Array.from({ length: 100 }, () => b.call(0, 'slow', {}));
+  await cluster.sleep(1_000);
+  const limit = { deadlineMs: 5_000 };
+  await Promise.all([a.barrier(limit), b.barrier(limit), b.communicator().send(0, 0, null, limit)]);
+  const sinceMs = cluster.now;
+  const late = await b.call(0, 'slow', {}, { deadlineMs: 300 });
+  assert.ok(late.kind === 'refused' && late.status === 'DEADLINE' && cluster.now - sinceMs < 400);
+  gate.resolve();
+  for (const answer of await Promise.all(calls)) assert.equal(answer.kind, 'replied');
+});
+
+test('P-302: quick operations write no state, a lasting one writes one, and a good end removes it', async (context) => {
+  const { cluster, a, b, c, stateFiles, stateOf } = await start(context, 3);
+  const first = stateFiles(a);
+  for (let round = 0; round < 20; round += 1) {
+    const waiting = [a.barrier(), b.barrier()];
+    await cluster.sleep(1_000);
+    await Promise.all([...waiting, c.barrier()]);
+  }
+  assert.deepEqual(stateFiles(a), first);
+  await c.communicator().send(0, 8, null);
+  const receives = [1, 2].map((from) => a.communicator().receive({ from, tag: 7 }));
+  await cluster.sleep(4_000);
+  const lasting = stateFiles(a);
+  const { program, waits, unreceived } = stateOf(a);
+  assert.deepEqual(
+    { program, unreceived, waits: waits.map((wait) => ({ ...wait, waitedMs: 0 })) },
+    {
+      program: 'waits',
+      unreceived: [{ sender: c.id, tag: 8, count: 1 }],
+      waits: [{ type: 'receive', members: [b.id, c.id], tag: 7, count: 2, waitedMs: 0 }],
+    },
+  );
+  await cluster.sleep(60_000);
+  assert.deepEqual(stateFiles(a), lasting);
+  await Promise.all([...receives, ...[b, c].map((each) => each.communicator().send(0, 7, null))]);
+  await cluster.sleep(1_500);
+  assert.deepEqual([stateOf(a).program, stateOf(a).waits], ['computes', []]);
+  await a.leave();
+  assert.deepEqual(stateFiles(a), []);
+});
+
+test('P-302: a member that polls computes, and says for what it polls', async (context) => {
+  const { cluster, a, b, stateOf } = await start(context, 2);
+  for (let turn = 0; turn < 10; turn += 1) {
+    await a.communicator().probe({ from: 1 });
+    await cluster.sleep(500);
+  }
+  const { program, waits } = stateOf(a);
+  assert.deepEqual([program, waits[0]?.type, waits[0]?.members], ['computes', 'probe', [b.id]]);
+});
