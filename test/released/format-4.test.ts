@@ -9,7 +9,10 @@ import { askUntil, flockstep, reportIn, type Running } from '../process/cli-help
 import { imitateSlurm } from '../process/imitated-slurm.ts';
 import { command } from '../support/command.ts';
 import { temporaryDirectory } from '../support/fs.ts';
+import { inLongForm } from '../support/long.ts';
 import { filesBelow, folder } from './support.ts';
+
+const WITH_KEPT_ITEMS = 'state-399451b.tgz';
 
 /** `steered` has the cancelled item and the two added ones. */
 const RELEASES = [
@@ -34,6 +37,13 @@ const RELEASES = [
     edges: 14,
     steered: ['55', '61', '62'],
   },
+  ...inLongForm({
+    archive: WITH_KEPT_ITEMS,
+    steeredDone: 16,
+    explored: 11,
+    edges: 16,
+    steered: ['55', '61', '62'],
+  }),
 ] as const;
 const REQUESTS = 'state-7f1ba5e-requests.tgz';
 
@@ -245,11 +255,16 @@ describe('jobs that the releases since 7f1ba5e stored', { concurrency: 3 }, () =
       [RELEASES[2].archive, 'pipeline'],
       [RELEASES[2].archive, 'python'],
       [RELEASES[2].archive, 'shared'],
+      [WITH_KEPT_ITEMS, 'kept'],
+      [WITH_KEPT_ITEMS, 'group'],
+      ...inLongForm('steered', 'campaign', 'pipeline', 'python', 'shared').map(
+        (job) => [WITH_KEPT_ITEMS, job] as const,
+      ),
       [REQUESTS, 'added'],
       [REQUESTS, 'queued'],
     ] as const) {
       const job = new Job(context, archive, name);
-      const paths = filesBelow(join(job.path, 'out/.flockstep'))
+      const paths = filesBelow(join(job.path, name === 'group' ? 'job' : 'out/.flockstep'))
         .map((path) => relative(job.path, path))
         .filter((path) => /\.(json|jsonl|ndjson)$/.test(path));
       const { stdout } = await command(['inspect', '--json', ...paths], {

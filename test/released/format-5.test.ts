@@ -6,21 +6,17 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { readResults } from 'flockstep';
 import { command } from '../support/command.ts';
-import { linesIn, temporaryDirectory } from '../support/fs.ts';
+import { linesIn } from '../support/fs.ts';
+import { inLongForm } from '../support/long.ts';
 import { cleanEnvironment, CLI } from '../support/processes.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
-import { contentIn, folder, resultsIn } from './support.ts';
+import { contentIn, resultsIn, unpack } from './support.ts';
 
 const RELEASES = [
   { archive: 'state-f8b0a56.tgz', unfinished: 19 },
   { archive: 'state-eefef21.tgz', unfinished: 18 },
+  ...inLongForm({ archive: 'state-399451b.tgz', unfinished: 9 }),
 ] as const;
-
-const unpack = (context: TestContext, archive: string, name: string): string => {
-  const root = temporaryDirectory(context);
-  execFileSync('tar', ['xzf', join(folder, archive), '-C', root, name]);
-  return join(root, name);
-};
 
 /** The only file of each result, by the item's name. */
 const contentsIn = (output: string): Map<string, string> =>
@@ -78,8 +74,8 @@ const SHARED_STEPS = [
   },
 ] as const;
 
-test('a finished pipeline with a freed step shows its lines, runs nothing and exports', async (context) => {
-  const cwd = unpack(context, 'state-eefef21.tgz', 'shared');
+const checkShared = async (context: TestContext, archive: string): Promise<void> => {
+  const cwd = unpack(context, archive, 'shared');
   const print = async (line: string, ...more: string[]): Promise<string> => {
     const { status, stdout, stderr } = await command([...line.split(' '), ...more], { cwd });
     assert.equal(status, 0, stderr);
@@ -102,4 +98,8 @@ test('a finished pipeline with a freed step shows its lines, runs nothing and ex
       linesIn(join(cwd, exported, 'all/vcf')).join(' '),
       'ann genome bob genome cat genome',
     );
-});
+};
+
+for (const archive of ['state-eefef21.tgz', ...inLongForm('state-399451b.tgz')])
+  test(`a finished pipeline of ${archive} with a freed step shows its lines, runs nothing and exports`, (context) =>
+    checkShared(context, archive));

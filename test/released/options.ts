@@ -1,16 +1,28 @@
 /**
- * Every option that a program could give at release 818a2a4, as it had to write them: this file compiles
- * as long as such a program does.
+ * Every option that a program could give at release 818a2a4, as it had to write them, and those that the
+ * releases up to 399451b added: this file compiles as long as such a program does.
  */
 import { join } from 'node:path';
 import {
   silentLog,
+  type CallOptions,
+  type CompletionOptions,
+  type FollowOptions,
   type HostOptions,
   type JoinOptions,
+  type MapOptions,
   type MasterControl,
   type MasterOptions,
   type MemberOptions,
+  type MessageFilter,
+  type OpenJobOptions,
+  type QualificationHostOptions,
+  type QualificationOptions,
+  type ResultsOptions,
+  type SubmitOptions,
+  type WaitOptions,
 } from 'flockstep';
+import type { ClusterOptions } from 'flockstep/testing';
 
 export interface Place {
   readonly path: string;
@@ -109,3 +121,158 @@ export const joinOptions = (place: Place, size: number, rank: number): JoinOptio
   renewIntervalMs: 0,
   shutdownGraceMs: 30_000,
 });
+
+// The options of release 399451b. They are only compiled, so some of them exclude each other.
+
+const { signal } = new AbortController();
+
+export const leastMasterOptions: MasterOptions = { command: ['cat'] };
+
+export const laterMasterOptions: MasterOptions = {
+  command: ['cat', '@@'],
+  placeholder: '@@',
+  workdir: '{out}',
+  makes: ['made/{id}'],
+  lock: 'auto',
+  renewWhole: true,
+  laterTimeoutsMs: [120_000],
+  memoryPerItemBytes: [1024, 2048],
+  memoryCapacityBytes: 4096,
+  enforceMemory: true,
+  outputBytesMax: 1024,
+  retryOn: [3, 'timeout'],
+  retryDelaysMs: [1000],
+  maxFailures: { percent: 10 },
+  maxTime: { ms: 60_000, why: 'the allocation ends' },
+  killGraceMs: 2000,
+  maxInterruptions: 3,
+  oncePerContent: true,
+  rerun: 'changed',
+  retryFailed: true,
+};
+
+export const laterHostOptions: HostOptions = {
+  output: 'out',
+  input: ['in', 'list'],
+  include: ['*.txt'],
+  exclude: ['*.raw'],
+  nullSeparated: true,
+  isLocal: true,
+  results: 'table',
+  rehash: true,
+  maxOutBytes: 1024,
+  maxOutFiles: 100,
+  equipment: { setup: 'true', cpus: 2, delayMs: 1000 },
+};
+
+export const laterControls: readonly MasterControl[] = [
+  {},
+  { onCounters: (read) => void read(), onRan: () => {} },
+];
+
+export const qualificationHostOptions: QualificationHostOptions = {
+  dir: 'job',
+  output: 'out',
+  create: true,
+  probeTimeoutMs: 10_000,
+  log: silentLog,
+};
+
+export const qualificationOptions: QualificationOptions = {
+  run: 'released',
+  size: 2,
+  rank: 0,
+  epoch: null,
+  carrier: 'auto',
+  lock: 'flock',
+  joinTimeoutMs: 60_000,
+  memberTtlMs: 10_000,
+  clusterTimeoutMs: 30_000,
+  renewals: 1,
+};
+
+export const laterJoinOptions: JoinOptions = {
+  dir: 'job',
+  output: 'out',
+  input: ['in', 'list'],
+  join: true,
+  failFast: true,
+  epoch: 'a'.repeat(64),
+  laterTimeoutsMs: [120_000],
+  retryOn: ['exit', 'timeout'],
+  retryDelaysMs: [1000],
+  maxFailures: '10%',
+  lock: 'auto',
+  clusterKey: 'key',
+  metrics: 'metrics.prom',
+  procedures: {
+    who: { effect: 'none', run: (_args, from, caller) => [from, caller] },
+    take: {
+      effect: 'journal',
+      initialState: 0,
+      decide: (state, _args, { from, mark }) => ({
+        outcome: { ok: true, result: [state, from, mark] },
+        effect: 1,
+      }),
+      reduce: (state, effect) => Number(state) + Number(effect),
+    },
+    act: {
+      effect: 'marked',
+      deadlineMs: 60_000,
+      prepare: () => ({ outcome: { ok: false, text: 'not today' }, effect: null }),
+      apply: () => {},
+      isApplied: (_effect, mark) => mark === '',
+    },
+  },
+};
+
+export const waitOptions: WaitOptions = { signal, deadlineMs: 60_000 };
+export const callOptions: CallOptions = { signal, deadlineMs: 60_000, guarded: false };
+export const mapOptions: MapOptions = { concurrency: 2, version: 'second', signal };
+export const completionOptions: CompletionOptions = { stdout: Uint8Array.of(0), exitStatus: 0 };
+export const messageFilters: readonly MessageFilter[] = [{ from: 0, tag: 1 }, { from: 'an id' }];
+export const followOptions: FollowOptions = { wait: false, fields: true, signal };
+
+export const openJobOptions: OpenJobOptions = {
+  dir: 'job',
+  clusterKey: 'key',
+  answerTimeoutMs: 10_000,
+  onMessage: (text) => void text.length,
+};
+
+export const submitOptions: SubmitOptions = {
+  ...openJobOptions,
+  command: ['cat', '{}'],
+  output: 'out',
+  nodes: 2,
+  time: '2h',
+  flags: ['--partition', 'long'],
+  input: ['in'],
+  include: ['*.txt'],
+  exclude: ['*.raw'],
+  eachLine: 'lines.txt',
+  table: 'runs.csv',
+  values: ['a', 1],
+  rows: [{ name: 'a', size: 1, isLarge: false }],
+  retryFailed: true,
+};
+
+export const resultsOptions: ResultsOptions = {
+  output: 'out',
+  dir: 'job',
+  unfinished: true,
+  lastLines: false,
+  fields: true,
+};
+
+export const clusterOptions: ClusterOptions = {
+  masters: 2,
+  join: true,
+  inputs: { text: 'one', bytes: Uint8Array.of(0) },
+  options: { memberTtlMs: 4000 },
+  memberOf: () => memberOptions,
+  directory: 'cluster',
+  seed: 'seven',
+  clients: 2,
+  faults: { locks: [{ mode: 'honest' }] },
+};

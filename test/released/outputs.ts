@@ -11,7 +11,7 @@ import { begun, flockstep, makeGround, waitUntil } from '../process/cli-helpers.
 import { imitateSlurm } from '../process/imitated-slurm.ts';
 import { command as runCommand } from '../support/command.ts';
 import { addValue, type Fields } from './fields.ts';
-import { filesBelow, folder } from './support.ts';
+import { filesBelow, folder, unpack } from './support.ts';
 
 const COLUMNS =
   'input,#,status,exit,signal,duration,attempts,host,worker,start,last,reason,out,item,path';
@@ -140,6 +140,15 @@ const addSharedJob = async (context: TestContext, fields: Fields): Promise<void>
   ]);
 };
 
+/** The calls of a map, and a command with a directory of its own. */
+const addMappedJob = async (context: TestContext, fields: Fields): Promise<void> => {
+  const print = printerIn(unpack(context, 'state-399451b.tgz', 'group'));
+  addLines(fields, 'map-jsonl', await print('results out --dir job --jsonl'));
+  await addReports(fields, print, 'workdir', [
+    'run --output new --workdir {} --makes {}.txt --dry-run -- ls ::: a',
+  ]);
+};
+
 /** A job with a master that answers. */
 const addLiveJob = async (context: TestContext, fields: Fields): Promise<void> => {
   const ground = makeGround(context, 3);
@@ -175,6 +184,7 @@ const addAgent = async (context: TestContext, fields: Fields): Promise<void> => 
   assert.ok(agent !== undefined);
   await agent.ask({ type: 'publish', name: 'first', content: 'text' });
   await agent.ask({ type: 'exchange', kind: 'barrier', payload: 1 });
+  await agent.ask({ type: 'recover' });
   await agent.ask({ type: 'send', to: 0, tag: 1, data: 'text' });
   await agent.ask({ type: 'probe' });
   await agent.ask({ type: 'receive' });
@@ -198,6 +208,7 @@ export const OUTPUTS = [
   addFormat4Jobs,
   addFormat5Jobs,
   addSharedJob,
+  addMappedJob,
   addLiveJob,
   addSubmittedJob,
 ];

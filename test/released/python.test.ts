@@ -8,6 +8,7 @@ import { main } from '../process/agent-helpers.ts';
 import { makeGround } from '../process/cli-helpers.ts';
 import { missingPrograms, start } from '../process/targets/support.ts';
 import { temporaryDirectory } from '../support/fs.ts';
+import { skipUnlessLong } from '../support/long.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
 import { folder, resultsIn } from './support.ts';
 
@@ -66,10 +67,95 @@ const runTwoMembers = async (context: TestContext, client: string): Promise<void
   );
 };
 
-for (const client of ['flockstep.py', 'flockstep-eefef21.py'])
+for (const client of ['flockstep.py', 'flockstep-eefef21.py', 'flockstep-399451b.py'])
   test(`two members in Python, with ${client}`, { skip }, (context) =>
     runTwoMembers(context, client),
   );
+
+/** A member that misses a message or a change of the group waits without end. */
+const GROUP_TIMEOUT_MS = 300_000;
+
+const PRINTED_BY_ALL = {
+  exchanged: '[(0, 1.0), (1, 1.0), (2, 1.0)]',
+  sum: '6',
+  ramp: "('d', True)",
+  tickets: '[1, 2, 3]',
+  large: 'True',
+  empty: 'None',
+};
+
+const PRINTED_BY_SURVIVORS = {
+  failure: "('E_EXCHANGE', 'view')",
+  gone: '[(1, True)]',
+  survivors: '[0, 2]',
+};
+
+/** What `group.py` prints on each rank. */
+const PRINTED = [
+  {
+    ...PRINTED_BY_ALL,
+    ...PRINTED_BY_SURVIVORS,
+    place: '(0, 3, True)',
+    gathered: 'None',
+    share: String.raw`b'\xff'`,
+    probed: '(2, 1)',
+    received: "(2, 1, {'from': array('B', [2])}, True)",
+    group: '(0, 2, True, ())',
+    last: 'None',
+  },
+  {
+    ...PRINTED_BY_ALL,
+    place: '(1, 3, True)',
+    gathered: 'None',
+    share: "{1: 'a'}",
+    probed: '(0, 1)',
+    received: "(0, 1, {'from': array('B', [0])}, True)",
+  },
+  {
+    ...PRINTED_BY_ALL,
+    ...PRINTED_BY_SURVIVORS,
+    place: '(2, 3, True)',
+    gathered: "[array('h', [0, -1]), array('h', [1, -1]), array('h', [2, -1])]",
+    share: 'None',
+    probed: '(1, 1)',
+    received: "(1, 1, {'from': array('B', [1])}, True)",
+    group: '(1, 2, True, ())',
+    last: "'last words'",
+  },
+];
+
+/** A client in `path` is imported before the package. */
+const runGroup = async (context: TestContext, python: string, path: string): Promise<void> => {
+  copyFileSync(join(folder, 'group.py'), join(path, 'group.py'));
+  const options = { dir: join(path, 'coordination'), output: join(path, 'out'), create: true };
+  const printed = await Promise.all(
+    PRINTED.map(async (_, rank) => {
+      const plan = [[process.execPath, main], { ...options, size: 3, rank, renew_interval: 0 }];
+      const words = [python, join(path, 'group.py'), JSON.stringify(plan)];
+      const member = start(context, words, { PYTHONPATH: PACKAGE_PATH });
+      const { status, stdout, stderr } = await member.ended;
+      assert.equal(status, 0, stderr);
+      return JSON.parse(stdout) as unknown;
+    }),
+  );
+  assert.deepEqual(printed, PRINTED);
+};
+
+test(
+  'three members with flockstep-399451b.py: collectives, arrays, messages and a recovery',
+  { skip, timeout: GROUP_TIMEOUT_MS },
+  (context) => {
+    const path = temporaryDirectory(context);
+    copyFileSync(join(folder, 'flockstep-399451b.py'), join(path, 'flockstep.py'));
+    return runGroup(context, 'python3', path);
+  },
+);
+
+test(
+  'the same three members with the package',
+  { skip: skipUnlessLong || missingCloudpickle, timeout: GROUP_TIMEOUT_MS },
+  (context) => runGroup(context, PYTHON, temporaryDirectory(context)),
+);
 
 test(
   'the calls of an executor keep their keys and names',

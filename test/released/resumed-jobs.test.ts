@@ -21,7 +21,7 @@ import { join, resolve } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { readResults, type ItemResult } from 'flockstep';
 import { flockstep, reportIn, waitUntil, type Running } from '../process/cli-helpers.ts';
-import { isLong } from '../support/long.ts';
+import { inLongForm, isLong } from '../support/long.ts';
 import { MountGround, mountsMissing } from '../support/mounts.ts';
 import { folder } from './support.ts';
 
@@ -53,6 +53,7 @@ const FORMAT_3 = { archive: 'state-e09b61c.tgz', words: ofDirectory };
 const FORMAT_4 = { archive: 'state-7f1ba5e.tgz', words: ofDirectory };
 const FORMAT_5 = { archive: 'state-f8b0a56.tgz', words: ofDirectory };
 const WITH_SOURCES = { archive: 'state-eefef21.tgz', words: ofDirectory };
+const WITH_KEPT_ITEMS = { archive: 'state-399451b.tgz', words: ofDirectory };
 
 const ofTable = ({ inputs }: Place): string[] => [
   ...['--table', `${inputs}runs.csv`, '--results', 'table'],
@@ -99,6 +100,14 @@ const JOBS: readonly StoredJob[] = [
   { ...WITH_SOURCES, name: 'killed', finished: 13, done: 54, failed: 6 },
   { ...WITH_SOURCES, name: 'table', words: ofTable, finished: 10, done: 60, failed: 0 },
   { ...WITH_SOURCES, name: 'tree', words: ofTree, finished: 14, done: 63, failed: 0 },
+  // Its masters died with many committed items, whose files were stored before the commit.
+  { ...WITH_KEPT_ITEMS, name: 'killed', finished: 20, done: 54, failed: 6 },
+  ...inLongForm(
+    { ...WITH_KEPT_ITEMS, name: 'finished', finished: 40, done: 36, failed: 4 },
+    { ...WITH_KEPT_ITEMS, name: 'interrupted', finished: 28, done: 54, failed: 6 },
+    { ...WITH_KEPT_ITEMS, name: 'table', words: ofTable, finished: 28, done: 60, failed: 0 },
+    { ...WITH_KEPT_ITEMS, name: 'tree', words: ofTree, finished: 19, done: 63, failed: 0 },
+  ),
 ];
 
 interface Relocation {

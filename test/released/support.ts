@@ -1,7 +1,10 @@
 /** What the tests of released behaviour share. They know the product by its package name and its command line. */
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { TestContext } from 'node:test';
+import { temporaryDirectory } from '../support/fs.ts';
 
 /** The sources of these tests, with the files that are not compiled. */
 export const folder = resolve(import.meta.dirname, '../../../test/released');
@@ -12,6 +15,13 @@ export const rowsOf = (list: string): string[][] =>
     .trim()
     .split('\n')
     .map((line) => line.split(' '));
+
+/** Unpacks one job of an archive into a temporary directory, and returns its path. */
+export const unpack = (context: TestContext, archive: string, name: string): string => {
+  const root = temporaryDirectory(context);
+  execFileSync('tar', ['xzf', join(folder, archive), '-C', root, name]);
+  return join(root, name);
+};
 
 export const sha256 = (content: string | Uint8Array): string =>
   createHash('sha256').update(content).digest('hex');
