@@ -9,12 +9,12 @@ import { projectRoot } from './files.ts';
 
 /** Change a digest only after reading the schema's diff: a published field is a promise. */
 const PUBLISHED: Readonly<Record<string, string>> = {
-  'agent-message': 'a868d355fc0e3266cf409152b379c6bee4440d1bed2159cb06356f47f75c618b',
-  'agent-request': '07a07e7bfee0ee0aa7a881432c4b1448671788f8bddb36298c4d6f256096c9a1',
+  'agent-message': '9e38618824a71b4e1b150943bc24ef337833f2bd9cab4c071ed83561c889793a',
+  'agent-request': '5400718ead334ecef6526ad78add9b53eaef18e524b3a49e070e4482adb725c4',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
   result: '4b66b0276e7cdfb5eede858b3209b5b0e67508d50a80aae9b40ff3d3c98b3f1b',
-  status: 'd086166cb05e6507e2a54bee06c8227d54d11348b4d379c8f40a15b230ce95a5',
+  status: 'b1905e492bdd154f883998bdc9418d92f2426b9981f4d39bc49d6df728a27c3b',
 };
 
 /** Shorter blocks, such as a list of strings with its limits, are equal by coincidence. */

@@ -89,7 +89,7 @@ export interface Recovery {
  * taken part in it. Otherwise it rejects with E_EXCHANGE, and the survivors go on with `recover`.
  *
  * Values arrive as they were sent: JSON, typed arrays and `Buffer`s, also within objects, up to 2 GiB.
- * Whatever would change, such as a `Date`, a `Map` or `NaN`, is refused with E_USAGE.
+ * Whatever would change, such as a `Date` or a `Map`, is refused with E_USAGE.
  *
  * `P` is the type of the procedures, which `call` follows. A `Cluster` without it takes any member.
  *

@@ -42,7 +42,7 @@ export interface JoinOptions<P = Procedures> extends MemberOptions<P> {
   readonly rank?: number;
   /** Joins the members in the directory or begins alone, also under a launcher. Excludes `size`. */
   readonly join?: boolean;
-  /** Ends all members when one is lost or leaves, as MPI does, instead of letting them recover. */
+  /** Ends all members when one is lost or leaves. Their programs get an error from the next operation. */
   readonly failFast?: boolean;
   /** The name under which the members meet. Default: the id of the launcher's job. */
   readonly run?: string;

@@ -26,7 +26,7 @@ const DRAIN_MS = 500;
 
 /**
  * How many calls of a program's procedures may be under way to one member. A session has twice as many
- * slots, so messages and collectives never wait for such calls.
+ * slots, so messages and collectives never wait for such calls [P-304].
  */
 export const PROGRAM_CALLS_MAX = 16;
 
