@@ -116,8 +116,11 @@ describe('programs in JavaScript', { concurrency: 2 }, () => {
     const [ended] = await endsOf(members, [1]);
     assert.equal(ended?.stdout, '7\n8\n9\n10\n');
     assert.match(ended?.stderr ?? '', /SecondMemberWarning: this process already has a member/);
-    const waited = await startCli(context, ['wait', join(root, 'out')]).ended;
+    const run = (...words: string[]) => startCli(context, [...words, join(root, 'out')]).ended;
+    const waited = await run('wait');
     assert.equal(waited.status, 75);
     assert.match(waited.stderr, /their programs had not finished/);
+    assert.equal((await run('gc', '--yes')).status, 0);
+    assert.match((await run('status')).stdout, /interrupted/);
   });
 });

@@ -73,7 +73,6 @@ describe('hung groups', { skip: missingCloudpickle, concurrency: 3 }, () => {
       'The group was interrupted: no member is alive, and their programs had not finished. At the end, ' +
         'ranks 0 and 2 were waiting in barrier; rank 1 was waiting for a message from rank 0.',
     );
-    await run('gc', '--yes');
     const ended = await run('status');
     assert.match(
       ended.stdout,
