@@ -114,17 +114,68 @@ test('P-301: a receive from anybody goes on among idle members if no finished on
   await assert.rejects(root.receive({}, { deadlineMs: 30_000 }), failure('deadline'));
 });
 
-test('a probe ends a loop over the last messages of a finished member, and fails after that', async (context) => {
-  const { cluster, a, b } = await start(context, 3);
-  const world = a.communicator();
-  await b.communicator().send(0, 1, 'last');
+test('P-301: a member that polls is idle once it has answered its task, and not before', async (context) => {
+  const { cluster, a, b, c } = await start(context, 3);
+  const [root, worker] = [a.communicator(), c.communicator()];
+  await Promise.all([1, 2].map((rank) => root.send(rank, 0, 'a task')));
   await b.leave();
-  await cluster.sleep(1_000);
-  assert.equal((await world.probe({ from: 1 }))?.tag, 1);
-  await world.receive({ from: 1 });
-  assert.equal(await world.probe({ from: 1 }), null);
-  await assert.rejects(world.probe({ from: 1 }), failure('view', /member 1 .* is gone/));
-  assert.deepEqual([await world.probe(), await world.probe()], [null, null]);
+  const poll = async (turns: number): Promise<void> => {
+    for (let turn = 0; turn < turns; turn += 1) {
+      await worker.probe({ from: 0, tag: 9 });
+      await cluster.sleep(500);
+    }
+  };
+  const result = root.receive();
+  await poll(30);
+  await worker.send(0, 1, 'result');
+  assert.equal((await result).data, 'result');
+  await Promise.all([
+    poll(20),
+    assert.rejects(root.receive({}, { deadlineMs: 9_000 }), failure('view')),
+  ]);
+});
+
+const GOOD_ENDS: Readonly<Record<string, (member: Cluster) => Promise<unknown>>> = {
+  finished: (member) => member.leave(),
+  'been disposed of': (member) => member[Symbol.asyncDispose](),
+};
+
+for (const [how, end] of Object.entries(GOOD_ENDS))
+  test(`a probe for a member that has ${how} fails only if the program polls for nothing else`, async (context) => {
+    const { cluster, a, b } = await start(context, 3);
+    const world = a.communicator();
+    await b.communicator().send(0, 1, 'last');
+    await end(b);
+    await cluster.sleep(1_000);
+    assert.equal((await world.probe({ from: 1 }))?.tag, 1);
+    await world.receive({ from: 1 });
+    for (const from of [1, 2, 1, 2, 1]) assert.equal(await world.probe({ from }), null);
+    await assert.rejects(
+      world.probe({ from: 1 }),
+      failure('view', /member 1 .* no message from it/),
+    );
+    assert.deepEqual([await world.probe(), await world.probe()], [null, null]);
+  });
+
+test('a receive from a finished member says so, and names its tag', async (context) => {
+  const { a, b } = await start(context, 2);
+  const expected = failure(
+    'view',
+    /member 1 .* has finished, and the inbox has no message from it with tag 7$/,
+  );
+  await Promise.all([
+    assert.rejects(a.communicator().receive({ from: 1, tag: 7 }), expected),
+    b.leave(),
+  ]);
+});
+
+test('a filter that names its sender in another way is refused, and the result of a probe is a filter', async (context) => {
+  const { a } = await start(context, 1);
+  const world = a.communicator();
+  await world.send(0, 3, 'own');
+  for (const filter of [0, { source: 0 }, { from: '0' }, { from: [0] }, { tag: 'three' }])
+    await assert.rejects(world.receive(filter as object), { code: 'E_USAGE' });
+  assert.equal((await world.receive((await world.probe()) ?? {})).data, 'own');
 });
 
 test('a probe fails if its sender is recovering or lost', async (context) => {
@@ -214,6 +265,18 @@ test('P-302: quick operations write no state, a lasting one writes one, and a go
   assert.deepEqual([stateOf(a).program, stateOf(a).waits], ['computes', []]);
   await a.leave();
   assert.deepEqual(stateFiles(a), []);
+});
+
+test('P-302: the state of a lost member stays until a program has learnt of the loss and has finished', async (context) => {
+  const { cluster, a, b, c, stateFiles } = await start(context, 3);
+  const world = a.communicator();
+  c.kill();
+  await cluster.sleep(3 * TTL_MS);
+  await b.leave();
+  assert.equal(stateFiles(c).length, 1);
+  await assert.rejects(world.receive({ from: 2 }), failure('view'));
+  await a.leave();
+  assert.deepEqual(stateFiles(c), []);
 });
 
 test('P-302: a member that polls computes, and says for what it polls', async (context) => {

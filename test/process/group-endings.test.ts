@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
 import { temporaryDirectory } from '../support/fs.ts';
-import { signalEach, withDescendants } from '../support/processes.ts';
+import { CLI, signalEach, withDescendants } from '../support/processes.ts';
 import { missingCloudpickle } from '../support/python.ts';
 import { waitUntil } from '../support/wait.ts';
 import { startPrograms } from './python-programs.ts';
@@ -45,8 +45,17 @@ describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () 
       assert.equal(stdout, "[['published'], ['published']]\n75\n");
   });
 
+  test('P-303: after a caught signal, a wait that no member can end fails', async (context) => {
+    const { root, members } = startPrograms(context, 'warned_while_waiting', null);
+    await awaitFiles(root, 'joined');
+    signalAll(members, 'SIGTERM');
+    assert.equal((await endsOf(members))[0]?.stdout, 'E_INTERRUPTED\n');
+  });
+
   test('P-301: a worker that computes beside an open receive is not idle, and the group is then done', async (context) => {
-    const { output, members } = startPrograms(context, 'computing_worker', 3);
+    const { output, members } = startPrograms(context, 'computing_worker', 3, {
+      command: ['sh', '-c', '"$@"; :', 'a wrapper', process.execPath, CLI],
+    });
     assert.equal((await endsOf(members))[0]?.stdout, 'result\n');
     assert.match(
       (await startCli(context, ['status', output]).ended).stdout,
@@ -69,7 +78,7 @@ describe('programs in Python', { skip: missingCloudpickle, concurrency: 2 }, () 
   });
 });
 
-const PRELUDE = `import { writeFileSync } from 'node:fs';
+const PRELUDE = `import { existsSync, writeFileSync } from 'node:fs';
 import { join } from ${JSON.stringify(join(repository, 'dist/library/index.js'))};
 const place = { dir: 'job', output: 'out', create: true };
 `;
@@ -99,6 +108,29 @@ describe('programs in JavaScript', { concurrency: 2 }, () => {
     await awaitFiles(root, 'holds');
     signalAll(members, 'SIGTERM');
     assert.equal((await endsOf(members))[0]?.stdout, "published\nE_INTERRUPTED\n[ 'last' ] 75\n");
+  });
+
+  test('a send travels while its program blocks, and exit(0) is a good end', async (context) => {
+    const { root, members } = startScript(
+      context,
+      `const rank = Number(process.argv[2] ?? 0);
+      if (rank === 0) (await import('node:child_process')).fork('program.mjs', ['1']);
+      const member = await join({ ...place, size: 2, rank, failfast: true });
+      const world = member.communicator();
+      if (rank === 1) writeFileSync((await world.receive()).data, '');
+      else {
+        const sent = world.send(1, 0, 'arrived');
+        while (!existsSync('arrived'));
+        await sent;
+      }
+      await member.barrier();
+      process.exit(0);`,
+    );
+    assert.match(
+      (await endsOf(members))[0]?.stderr ?? '',
+      /ignores the option failfast; it has failFast/,
+    );
+    assert.equal((await startCli(context, ['wait', join(root, 'out')]).ended).status, 0);
   });
 
   test('errors have the line of their call, a second member gets a warning, and a crash is no good end', async (context) => {

@@ -119,7 +119,7 @@ test('what cannot be joined rejects with the code of the agent', async (context)
   };
   const options = optionsOf(ground, 1, 0);
   await assert.rejects(join({ ...options, create: false }), code('E_DIRECTORY'));
-  await assert.rejects(join({ ...options, rank: 4 }), code('E_CONTROL'));
+  await assert.rejects(join({ ...options, rank: 4 }), code('E_USAGE'));
   await assert.rejects(
     join({ ...options, procedures: { 'flockstep.stop': { effect: 'none', run: () => ({}) } } }),
     code('E_USAGE'),

@@ -71,7 +71,7 @@ test('what cannot be joined raises the code of the agent', { skip }, async (cont
   const ground = makeGround(context, 0);
   const options = { dir: join(ground.path, 'absent'), output: ground.output, size: 1, rank: 0 };
   assert.equal((await member(context, options)).error, 'E_DIRECTORY');
-  assert.equal((await member(context, { ...options, dance: true })).error, 'E_CONTROL');
+  assert.equal((await member(context, { ...options, dance: true })).error, 'E_USAGE');
 });
 
 test('the client needs nothing but the standard library', { skip }, () => {

@@ -10,11 +10,11 @@ import { projectRoot } from './files.ts';
 /** Change a digest only after reading the schema's diff: a published field is a promise. */
 const PUBLISHED: Readonly<Record<string, string>> = {
   'agent-message': '9e38618824a71b4e1b150943bc24ef337833f2bd9cab4c071ed83561c889793a',
-  'agent-request': '5400718ead334ecef6526ad78add9b53eaef18e524b3a49e070e4482adb725c4',
+  'agent-request': 'd00488ce8441d98c08943d4c6ccac8144911d9e384ea12bc300589ffa97eff0d',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
   result: '4b66b0276e7cdfb5eede858b3209b5b0e67508d50a80aae9b40ff3d3c98b3f1b',
-  status: 'b1905e492bdd154f883998bdc9418d92f2426b9981f4d39bc49d6df728a27c3b',
+  status: '301512320aee75f577ee6952b8a071798b9ab8850028cc51001071bc048bfef6',
 };
 
 /** Shorter blocks, such as a list of strings with its limits, are equal by coincidence. */

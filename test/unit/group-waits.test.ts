@@ -2,8 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberState } from '../../src/base/records/generated/member-state.ts';
-import { groupText, lastWaitsText, memberLines } from '../../src/display/text/group.ts';
-import { groupOf, isInterrupted, type ObservedMember } from '../../src/jobs/reader/rules/group.ts';
+import { groupText, interruptionText, memberLines } from '../../src/display/text/group.ts';
+import {
+  groupOf,
+  interruptedGroupOf,
+  type ObservedMember,
+} from '../../src/jobs/reader/rules/group.ts';
 
 type Wait = MemberState['waits'][number];
 type Program = Partial<MemberState> & { readonly isSilent?: true };
@@ -124,21 +128,22 @@ test('a table that is cut keeps the member for which the others wait', () => {
   ]);
 });
 
-test('an interrupted group says what its members were waiting for', () => {
-  const dead = [IN_ALLREDUCE, receives(0), COMPUTES].map((each) => ({
-    ...each,
-    isSilent: true as const,
-  }));
+test('an interrupted group names its members by the ranks that each of them knew', () => {
+  const left = (rank: number, program: Program): [string, MemberState] => [
+    idOf(rank),
+    {
+      host: 'node',
+      pid: 1,
+      rank,
+      waits: [],
+      ranks: [0, 1, 2, 3].map(idOf),
+      ...program,
+    } as MemberState,
+  ];
+  const states = new Map([left(3, COMPUTES), left(2, receives(1)), left(0, IN_ALLREDUCE)]);
   assert.equal(
-    lastWaitsText(group(...dead)),
-    'At the end, rank 0 was waiting in allreduce; rank 1 was waiting for a message from rank 0.',
+    interruptionText(interruptedGroupOf(states)),
+    'The group was interrupted: no member is alive, and ranks 0, 2 and 3 (node) had not finished. ' +
+      'At the end, rank 0 was waiting in allreduce; rank 2 was waiting for a message from rank 1.',
   );
-});
-
-test('a group is interrupted unless one of its last members has finished', () => {
-  const killed = { lifecycle: 'running', hasState: true };
-  const crashed = { lifecycle: 'left', hasState: true };
-  const finished = { lifecycle: 'left', hasState: false };
-  assert.ok(isInterrupted([killed, crashed], 0) && isInterrupted([killed], 5));
-  assert.ok(!isInterrupted([killed, finished], 0) && !isInterrupted([crashed], 5));
 });

@@ -21,12 +21,14 @@ const enter = async () => {
     },
     memberFiles,
   );
+  const place = { rank: 0, size: 1, view: 1, members: ['0'.repeat(32)] };
+  agent.say({ type: 'joined', ...place, epoch: '0'.repeat(64), resumed: false });
   agent.say({ type: 'open', valuePrefix: 'values' });
   const end = (code: string): void => {
     agent.say({ type: 'ended', exitCode: 70, error: { code, message: 'the cause' }, report: null });
     agent.exit('its standard error');
   };
-  return { member: Object.assign(await entered, { view: 1 }), agent, end, warnings };
+  return { member: await entered, agent, end, warnings };
 };
 
 test('a failure while no operation is open gives one warning, and leave resolves', async () => {

@@ -933,16 +933,16 @@ class Messages:
     def probe(self, source: int | str | None = None, tag: int | None = None) -> Any:
         """A dict with `from`, `tag` and `bytes` of the first message that fits, or None.
 
-        It fails as `receive` does if the sender is gone or is recovering. For a sender that has
-        finished, it returns None once before that.
+        It fails as `receive` does if the sender is lost or is recovering, and if the program
+        polls for nothing but members that have finished.
         """
         wanted = self._address("from", source, tag)
         return self._transfer.ask(None, type="probe", recovery=self._recovery, **wanted)["message"]
 
     def _address(self, rank_field: str, peer: int | str | None, tag: int | None) -> Json:
-        for name, number in (("rank", peer), ("tag", tag)):
-            if isinstance(number, int) and number < 0:
-                text = f"there is no {name} {number}; {name}s begin at 0, and None receives any"
+        for name, number in (("rank", None if isinstance(peer, str) else peer), ("tag", tag)):
+            if number is not None and not (hasattr(number, "__index__") and number >= 0):
+                text = f"there is no {name} {repr(number)[:80]}; a {name} is a whole number from 0"
                 raise FlockstepError("E_USAGE", text)
         field = "member" if isinstance(peer, str) else rank_field
         return {field: peer, "tag": tag, "view": self._view}
@@ -1119,7 +1119,8 @@ class Master(Messages):
         _open_masters.add(self)
         lines.listen()
         try:
-            lines.say(lines.opened, type="hello", v=1, readsPacked=True, outlivesSignals=True)
+            traits = {"readsPacked": True, "outlivesSignals": True, "pid": lines.pid}
+            lines.say(lines.opened, type="hello", v=1, **traits)
             for name, procedure in self._serve.items():
                 kind = effect_class_of(procedure, effect)
                 lines.say(lines.opened, type="serve", procedure=name, effect=kind)

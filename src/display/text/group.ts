@@ -168,14 +168,19 @@ export const groupText = (group: Group): string =>
     ...unreceivedSentences(group),
   ].join(' ');
 
-/** What the members of an interrupted group were waiting for; '' if none was. */
-export const lastWaitsText = ({ members }: Group): string => {
+/** Says which programs of an interrupted group had not finished, and what they were waiting for. */
+export const interruptionText = (group: Group): string => {
+  const ranks = [...new Set(group.members.map(({ rank }) => rank))];
+  const which = ranks.length === 0 ? 'its programs' : withHosts(group, ranks);
+  const head = `The group was interrupted: no member is alive, and ${which} had not finished.`;
+  return `${head} ${lastWaitsText(group)}`.trimEnd();
+};
+
+const lastWaitsText = ({ members }: Group): string => {
   const sets = new Map<string, number[]>();
   for (const member of members) {
     const wait = mainWaitOf({ ...member, state: 'waits' });
-    // Without live members, a round cannot tell which of them had not begun it.
-    const isRound = wait?.type === 'collective' || wait?.type === 'recover';
-    const object = wait && objectOf(isRound ? { ...wait, ranks: [] } : wait);
+    const object = wait && objectOf(wait);
     if (object !== undefined) sets.set(object, [...(sets.get(object) ?? []), member.rank]);
   }
   const texts = Array.from(

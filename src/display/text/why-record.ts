@@ -60,8 +60,11 @@ export const hangingRecord = (step: string, waitedMs: number): Why => ({
   ],
 });
 
-const figuresOf = ({ items: counts, readMs }: Why): string[] => {
+const OF_GROUPS = new Set(['deadlock', 'held-up-group', 'working-group', 'interrupted-group']);
+
+const figuresOf = ({ items: counts, readMs, causes }: Why): string[] => {
   const figures: string[] = [];
+  if (counts?.items === 0 && OF_GROUPS.has(causes[0]?.cause ?? '')) return figures;
   if (counts !== null) {
     const { done, committing, failed, pending, leased, items } = withinSelection(counts);
     figures.push(

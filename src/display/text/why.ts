@@ -11,7 +11,7 @@ import { ERRORS, knownCode } from '../../base/records/errors.ts';
 import { leftText } from '../../protocol/master/rules/time-left.ts';
 import { duration, plural, shellWords } from '../../base/strings/words.ts';
 import { isLocalOrMissing } from '../../base/records/lock-texts.ts';
-import { groupText, lastWaitsText } from './group.ts';
+import { groupText, interruptionText } from './group.ts';
 
 interface CauseText {
   readonly text: string;
@@ -176,6 +176,8 @@ const heldUpRemedy = ({ group }: Of<'held-up-group'>): string => {
 const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
   const awaited = new Set(members.flatMap(({ waits }) => waits.flatMap(({ ranks }) => ranks)));
   const member = members.find(({ state, rank }) => state === 'computes' && awaited.has(rank));
+  if (members.every(({ waits }) => waits.length === 0))
+    return 'If the programs should have ended: one in TypeScript lives until it calls leave().';
   return member === undefined
     ? ''
     : `If rank ${member.rank} should be done by now, look at its program: ` +
@@ -194,13 +196,7 @@ const SENTENCES: {
   'held-up-group': (cause) => ({ text: groupText(cause.group), remedy: heldUpRemedy(cause) }),
   'working-group': (cause) => ({ text: groupText(cause.group), remedy: workingRemedy(cause) }),
   'interrupted-group': ({ group, gone }) => ({
-    text: [
-      'The group was interrupted: no member is alive, and their programs had not finished.',
-      lastWaitsText(group),
-      goneText(gone),
-    ]
-      .filter((part) => part !== '')
-      .join(' '),
+    text: `${interruptionText(group)} ${goneText(gone)}`.trimEnd(),
     remedy: 'See the output of the programs or of their batch job, and start them again.',
   }),
   finished: ({ done, failed }, { typed }) => ({

@@ -3,13 +3,13 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { isMemberState, type MemberState } from '../../base/records/generated/member-state.ts';
 import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
+import { stateFileOf } from '../../base/records/member-state.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { parseJson } from '../../base/strings/json.ts';
 
-/** By rank. An entry is null for a member without a file, and 'unreadable' if its file cannot be read. */
-export type MemberStates = readonly (MemberState | 'unreadable' | null)[];
+/** By the members' ids. A state is null if its file cannot be read. */
+export type MemberStates = ReadonlyMap<string, MemberState | null>;
 
-const NAME = /^([0-9a-f]{32})\.([1-9][0-9]{0,15})\.state$/;
 /** A member may replace its file between the listing and the read. */
 const ATTEMPTS = 2;
 
@@ -22,35 +22,34 @@ export class MemberStateReader {
     this.directory = directory;
   }
 
-  /** Null if no member has a state: the masters run commands, or their programs have all finished. */
-  read(view: View): MemberStates | null {
-    let states = this.readOnce(view);
-    for (let attempt = 1; attempt < ATTEMPTS && states.includes('unreadable'); attempt += 1)
-      states = this.readOnce(view);
-    return states.every((state) => state === null) ? null : states;
+  /**
+   * The states of the members of `view`, or without one, all that the last run has left. Null if there is
+   * none: the masters run commands, or their programs have all finished.
+   */
+  read(view?: View): MemberStates | null {
+    const ids = view && new Set(view.members.map(({ incarnation }) => incarnation));
+    let states = this.readOnce(ids);
+    for (let attempt = 1; attempt < ATTEMPTS && [...states.values()].includes(null); attempt += 1)
+      states = this.readOnce(ids);
+    return states.size === 0 ? null : states;
   }
 
-  private readOnce({ members }: View): MemberStates {
-    const numbers = new Map<string, number[]>();
-    for (const name of this.directory.listFresh(layout.payloads) ?? []) {
-      const [, id, number] = NAME.exec(name) ?? [];
-      if (id !== undefined) numbers.set(id, [...(numbers.get(id) ?? []), Number(number)]);
-    }
+  private readOnce(ids: ReadonlySet<string> | undefined): MemberStates {
+    const files = (this.directory.listFresh(layout.payloads) ?? [])
+      .flatMap((name) => stateFileOf(name) ?? [])
+      .filter(({ id }) => ids?.has(id) !== false);
     const before = this.known;
     this.known = new Map();
-    return members.map(({ incarnation }) => {
-      const own = numbers.get(incarnation);
-      if (own === undefined) return null;
-      // The newest file may be half written, and then the one before it is still there.
-      for (const number of own.toSorted((a, b) => b - a)) {
-        const path = layout.memberState(incarnation, number);
-        const state = before.get(path) ?? this.readFile(path);
-        if (state === null) continue;
-        this.known.set(path, state);
-        return state;
-      }
-      return 'unreadable';
-    });
+    const states = new Map<string, MemberState | null>();
+    // The newest file may be half written, and then the one before it is still there.
+    for (const { id, number } of files.toSorted((a, b) => b.number - a.number)) {
+      const path = layout.memberState(id, number);
+      if ((states.get(id) ?? null) !== null) continue;
+      const state = before.get(path) ?? this.readFile(path);
+      states.set(id, state);
+      if (state !== null) this.known.set(path, state);
+    }
+    return states;
   }
 
   private readFile(path: string): MemberState | null {

@@ -20,7 +20,6 @@ import { latestFailures, type Failure } from './latest-failures.ts';
 import { NO_REGISTER, type MemberLiveness, type ViewLiveness } from './liveness.ts';
 import { MemberStateReader, type MemberStates } from './member-states.ts';
 import type { JobReader } from './open.ts';
-import { isInterrupted } from './rules/group.ts';
 import { hasRunFailed, openCount, type AbsentHost } from './rules/why.ts';
 
 export type MasterState = View['members'][number] &
@@ -150,16 +149,18 @@ export const readState = async (
 
 /** A group may have no items, or more to do than those, so the ledger cannot say that it is done. */
 const withMemberStates = (job: JobReader, state: JobState): JobState => {
-  const memberStates = new MemberStateReader(job.directory).read(job.view);
+  const { phase, masters, items } = state;
+  if (phase === 'failed') return state;
+  const memberStates = new MemberStateReader(job.directory).read(
+    phase === 'running' ? job.view : undefined,
+  );
   if (memberStates === null) return state;
-  const members = state.masters.map(({ lifecycle }, rank) => ({
-    lifecycle,
-    hasState: memberStates[rank] !== null,
-  }));
-  const isOver = state.phase === 'done' || state.phase === 'resumable';
-  return isOver && isInterrupted(members, state.items.items)
-    ? { ...state, memberStates, phase: 'resumable', isInterrupted: true }
-    : { ...state, ...(state.phase === 'running' && { memberStates }) };
+  if (phase === 'running') return { ...state, memberStates };
+  // A loop over the items needs no good end, and the others take over the items of a lost member.
+  const wasKilled = ({ incarnation, lifecycle }: MasterState): boolean =>
+    memberStates.has(incarnation) && lifecycle !== 'left';
+  const isInterrupted = items.items === 0 || masters.every(wasKilled);
+  return isInterrupted ? { ...state, memberStates, phase: 'resumable', isInterrupted } : state;
 };
 
 const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobState> => {

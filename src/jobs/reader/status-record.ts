@@ -1,7 +1,7 @@
 /** Renders a job's state as the record of `status --json`, which `status` and `top` also display. */
 import type { Status } from '../../base/records/generated/status.ts';
 import { printable } from '../../base/strings/words.ts';
-import { groupOf, type Group } from './rules/group.ts';
+import { groupOf, interruptedGroupOf, type Group } from './rules/group.ts';
 import type { JobState, MasterState } from './state.ts';
 
 const seconds = (ms: number): number => Math.round(Math.max(0, ms)) / 1000;
@@ -46,12 +46,12 @@ const proofOf = ({ proof }: JobState): Status['proof'] => {
 /** Null unless the masters are the members of a group. */
 export const groupIn = ({ masters, memberStates, isInterrupted }: JobState): Group | null => {
   if (memberStates === undefined) return null;
-  const observed = masters.map(({ incarnation, host, pid, alive, lifecycle, silentMs }, rank) => {
-    const state = memberStates[rank] ?? null;
-    const known = { incarnation, host: printable(host), pid, isAlive: alive, lifecycle, silentMs };
-    return { ...known, state: state === 'unreadable' ? null : state };
+  if (isInterrupted === true) return interruptedGroupOf(memberStates);
+  const observed = masters.map(({ incarnation, host, pid, alive, lifecycle, silentMs }) => {
+    const state = memberStates.get(incarnation) ?? null;
+    return { incarnation, host: printable(host), pid, isAlive: alive, lifecycle, silentMs, state };
   });
-  return { ...groupOf(observed, Date.now()), ...(isInterrupted === true && { interrupted: true }) };
+  return groupOf(observed, Date.now());
 };
 
 export const statusOf = (state: JobState): Status => {

@@ -58,8 +58,8 @@ export interface AgentWorld {
   readonly writeFile: WriteFile;
   /** Asked when a client disconnects with items. Left out: it has not. */
   readonly hasClientDied?: () => Promise<boolean>;
-  /** Looks at the client's process. Left out: it cannot be seen. */
-  readonly processUse?: () => ProcessUse | null;
+  /** Looks at the client's process, with the pid that it has given. Left out: it cannot be seen. */
+  readonly processUse?: (pid: number | undefined) => ProcessUse | null;
   /** Opens the ports and runs the master. Rejects only if the master could not start. */
   readonly run: (pool: WorkerPool, control: MasterControl) => Promise<MasterOutcome>;
   /** Aborted by the first stop signal, and `now` by the second. */
@@ -126,8 +126,7 @@ export class Agent {
   private badLines = 0;
   private failed = false;
   private isClientGone = false;
-  private readsPacked = false;
-  private outlivesSignals = false;
+  private hello: AgentRequestOf<'hello'> | null = null;
   /** Null until the client asks to leave. Resolves once the master has been told. */
   private askedToLeave: Promise<void> | null = null;
   /** A `leave` without `finished` is an interruption, and keeps the exit status of one. */
@@ -175,6 +174,7 @@ export class Agent {
   clientGone(): void {
     if (this.state === 'ended' || this.isClientGone) return;
     this.isClientGone = true;
+    this.group?.stateFile.freeze();
     if (this.state !== 'running')
       return this.end({ exitCode: 0, error: null, rank: null, summary: null });
     const { hasClientDied, leave } = this.world;
@@ -240,11 +240,10 @@ export class Agent {
     }
   }
 
-  private greet({ readsPacked = false, outlivesSignals = false }: AgentRequestOf<'hello'>): void {
+  private greet(hello: AgentRequestOf<'hello'>): void {
     if (this.state !== 'new') throw usage('hello comes once');
     this.state = 'greeted';
-    this.readsPacked = readsPacked;
-    this.outlivesSignals = outlivesSignals;
+    this.hello = hello;
     const { send, version, pid } = this.world;
     send({ type: 'hello', v: AGENT_VERSION, version, pid });
   }
@@ -283,11 +282,14 @@ export class Agent {
 
   /** Before the job is open, the program still waits in `join`, and has nothing to go on with. */
   private onFirstSignal(reason: unknown): void {
-    if (!this.outlivesSignals || this.calls === null) return this.leaving.abort(reason);
+    if (this.hello?.outlivesSignals !== true || this.calls === null)
+      return this.leaving.abort(reason);
     if (this.state === 'ended') return;
     this.pool.stopClaims();
     this.world.send({ type: 'stopping', why: 'a signal has asked it to stop', endsClaims: true });
     this.maps.close();
+    // A program may rely on the signal to end its wait, and other members on the end of this one's claims.
+    void this.group?.idle.awaitAll().then(() => this.leaving.abort(reason));
   }
 
   /** A batch system kills the job soon after, so the items go back while they can. */
@@ -302,7 +304,7 @@ export class Agent {
         this.group = new Group(link, view, {
           clock: this.world.clock,
           served: this.served,
-          readsPacked: this.readsPacked,
+          readsPacked: this.hello?.readsPacked === true,
           isLeaving: () => this.askedToLeave !== null || this.isClientGone,
           callBuiltIn: async (procedure, args) => {
             const calls = await this.openCalls();
@@ -311,7 +313,7 @@ export class Agent {
           program: {
             awaitsItem: () => this.pool.isAwaited,
             isServing: () => this.served.isAwaited,
-            processUse: () => this.world.processUse?.() ?? null,
+            processUse: () => this.world.processUse?.(this.hello?.pid) ?? null,
           },
         });
         this.joined.resolve(this.group);
@@ -319,11 +321,12 @@ export class Agent {
       },
       onView: (view) => this.group?.enter(view),
       hasLeft: async () => {
-        const { link, finished, rosters } = await this.joined.promise;
+        const { link, departures, rosters } = await this.joined.promise;
         if (this.drain.signal.aborted) return false;
         if (this.isProgramOver) return true;
         // With a fixed membership, the first member that finishes ends the others.
-        this.hasOtherFinished = link.isFailFast && (await finished.includeAny(rosters.current.ids));
+        this.hasOtherFinished =
+          link.isFailFast && (await departures.hasAnyFinished(rosters.current.ids));
         return this.hasOtherFinished;
       },
     };
@@ -332,8 +335,9 @@ export class Agent {
   private async leave({ finished }: AgentRequestOf<'leave'>): Promise<void> {
     const { group } = this;
     this.isProgramOver = finished !== undefined;
-    if (finished === true && group !== null && group.rosters.current.ids.length > 1)
-      await group.finished.add(group.link.id);
+    group?.stateFile.freeze();
+    if (finished !== undefined && group !== null && group.rosters.current.ids.length > 1)
+      await group.departures.announce(group.link.id, finished ? 'finished' : 'left');
     this.leaving.abort(this.world.leave.reason ?? 'asked to leave');
   }
 
@@ -421,7 +425,10 @@ export class Agent {
     const notice = this.failFastNotice(outcome);
     const cause = outcome.error === null ? '' : `: ${outcome.error.message}`;
     const code = outcome.error?.code ?? 'E_INTERRUPTED';
-    const gone = new FlockstepError(code, notice?.text ?? `the master has ended${cause}`);
+    const ending = this.isProgramOver
+      ? 'this member has left while the operation was open'
+      : 'the master has ended';
+    const gone = new FlockstepError(code, notice?.text ?? `${ending}${cause}`);
     if (notice !== null) this.world.send(notice);
     for (const id of this.openRequests.removeAll()) this.refuse(id, gone);
     this.maps.close();

@@ -11,10 +11,10 @@ export interface AgentChannel {
    */
   listen(onLine: (line: string) => void, onEnd: (why: string) => void): void;
   /**
-   * Calls `listener` if the program exits while it is connected, with its failure or with null. The
-   * listener may still send lines.
+   * Calls `listener` if the program exits while it is connected, with its failure or null, and its exit
+   * status. The listener may still send lines.
    */
-  onProgramExit?(listener: (failure: string | Error | null) => void): void;
+  onProgramExit?(listener: (failure: string | Error | null, status: number) => void): void;
   /**
    * Calls `listener` once, when the program has nothing left to do. `awaitsAgent` says whether it waits for
    * a message of the agent.

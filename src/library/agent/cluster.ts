@@ -153,7 +153,7 @@ export class Cluster<P = any> {
     this.group = new GroupClient(this.lines, this.transfer, this.place);
     this.maps = new Maps(this.lines, files, this.claimsEnded.promise);
     this.ended.then(this.claimsEnded.resolve, this.claimsEnded.reject);
-    channel.onProgramExit?.((failure) => this.abandon(failure));
+    channel.onProgramExit?.((failure, status) => this.abandon(failure, status));
   }
 
   /** This member's position among the current members. It shifts when one of a lower rank is gone. */
@@ -600,8 +600,9 @@ export class Cluster<P = any> {
   }
 
   /** The agent releases the items that a leaving program has not ended. */
-  private abandon(failure: string | Error | null): void {
-    if (failure === null) this.lines.send({ type: 'leave' });
+  private abandon(failure: string | Error | null, exitStatus?: number): void {
+    if (failure === null)
+      this.lines.send({ type: 'leave', ...(exitStatus === 0 && { finished: false }) });
     else for (const item of this.items.values()) item.fail(failure).catch(ignoreRefusal);
   }
 

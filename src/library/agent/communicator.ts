@@ -2,6 +2,7 @@
 import { refuseUsage } from '../../base/records/errors.ts';
 import type { GroupClient } from './group-client.ts';
 import type { AgentRequestOf } from './messages.ts';
+import { checkFilter, checkPeer, checkTag } from './operands.ts';
 import type { Ranks } from './place.ts';
 import { noSuchRank, type WaitOptions } from './wait.ts';
 
@@ -89,6 +90,8 @@ export class Communicator {
     data: unknown,
     options: WaitOptions = {},
   ): Promise<void> {
+    checkPeer('send', to, this.size);
+    checkTag('send', tag);
     if (typeof to === 'number' && this.members[to] === undefined)
       refuseUsage(`send: ${noSuchRank(to, this.size)}`);
     const receiver = typeof to === 'string' ? { member: to } : { to };
@@ -117,8 +120,8 @@ export class Communicator {
 
   /**
    * Describes the first matching message without removing it. Resolves to null if none matches. It rejects
-   * as `receive` does if the sender is gone or is recovering, so that a loop which polls does not go on for
-   * ever. For a sender that has called `leave`, it resolves to null once before that.
+   * as `receive` does if the sender is lost or is recovering, and if the program polls for nothing but
+   * members that have left.
    */
   async probe(
     filter: MessageFilter = {},
@@ -128,11 +131,12 @@ export class Communicator {
 
   private fieldsOf(
     what: string,
-    { from, tag }: MessageFilter,
+    filter: MessageFilter,
   ): Omit<AgentRequestOf<'probe'>, 'type' | 'id'> {
-    // The agent judges a rank that is too high, because a member that has left may have had it.
-    if (typeof from === 'number' && from < 0)
-      refuseUsage(`${what}: ${noSuchRank(from, this.size)}`);
+    checkFilter(what, filter);
+    const { from = null, tag } = filter;
+    if (from !== null) checkPeer(what, from, this.size);
+    if (tag !== undefined) checkTag(what, tag);
     return {
       view: this.view,
       recovery: this.recovery,

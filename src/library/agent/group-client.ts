@@ -1,10 +1,18 @@
 /**
  * The client's side of collectives, messages and calls. The agent has their rules. This side copies each
  * value when the program passes it, and keeps the order of requests while large values are written.
+ *
+ * A request without a large value goes to the agent within the program's call, because the program may
+ * block its event loop before it awaits the answer.
  */
 import type { CallOptions, CallResult } from '../../protocol/rpc/index.ts';
 import { SerialQueue } from '../../base/ports/queues.ts';
-import { boundedText, isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import {
+  boundedText,
+  isFlockstepError,
+  messageOf,
+  refuseUsage,
+} from '../../base/records/errors.ts';
 import { CallSite } from './call-site.ts';
 import { orAbort, type Lines, type Question } from './lines.ts';
 import {
@@ -16,7 +24,12 @@ import {
 import type { Place } from './place.ts';
 import { checkProcedureName } from './procedures.ts';
 import { withoutMiddle, REASON_CHARACTERS_MAX } from './reasons.ts';
-import { INLINE_BYTES_MAX, type LineValue, type Transfer } from './values/transfer.ts';
+import {
+  INLINE_BYTES_MAX,
+  type LineValue,
+  type Outgoing,
+  type Transfer,
+} from './values/transfer.ts';
 import { ignoreRefusal, type WaitOptions } from './wait.ts';
 
 export interface Collective {
@@ -32,6 +45,23 @@ const packedField = ({ packed }: LineValue): Pick<LineValue, 'packed'> & object 
 
 const shareOf = (value: LineValue): object => ({ payload: value.json, ...packedField(value) });
 
+type Eventually<T> = T | Promise<T>;
+
+/** Like `then`, but calls `next` at once if the value is there. */
+const whenThere = <T, R>(value: Eventually<T>, next: (value: T) => R): Eventually<R> =>
+  value instanceof Promise ? value.then(next) : next(value);
+
+/** The shares of a scatter, from `done.length` on. It writes one file at a time. */
+const sharesOf = (outgoing: readonly Outgoing[], done: object[] = []): Eventually<object[]> => {
+  for (const each of outgoing.slice(done.length)) {
+    const value = each();
+    if (value instanceof Promise)
+      return value.then((written) => sharesOf(outgoing, [...done, shareOf(written)]));
+    done.push(shareOf(value));
+  }
+  return done;
+};
+
 export class GroupClient {
   /** Identifies the program's last recovery. */
   recovery = 0;
@@ -39,6 +69,7 @@ export class GroupClient {
   private readonly transfer: Transfer;
   private readonly place: Place;
   private readonly order = new SerialQueue();
+  private queued = 0;
   /** The views in which the program was last told of a change: by a collective, and by anything. */
   private readonly toldViews = { collectives: 0, ranks: 0 };
 
@@ -49,8 +80,15 @@ export class GroupClient {
   }
 
   /** Runs `step` after the requests that the program has made before. */
-  inOrder<T>(step: () => T | Promise<T>): Promise<T> {
-    return this.order.run(async () => step());
+  async inOrder<T>(step: () => Eventually<T>): Promise<T> {
+    let task = step;
+    if (this.queued === 0) {
+      const begun = step();
+      if (!(begun instanceof Promise)) return begun;
+      task = () => begun;
+    }
+    this.queued += 1;
+    return this.order.run(async () => task()).finally(() => (this.queued -= 1));
   }
 
   /** Resolves to the values by rank. The agent leaves out those that this member does not need. */
@@ -61,22 +99,31 @@ export class GroupClient {
     const { collectives: toldView } = this.toldViews;
     const head = { type: 'exchange', kind, payload: null, view: this.place.seenView, toldView };
     const site = new CallSite();
-    let fields: () => Promise<object>;
+    let fields: () => Eventually<object>;
     try {
       options.signal?.throwIfAborted();
+      if (root !== undefined && !(Number.isInteger(root) && root >= 0))
+        refuseUsage(`${kind}: the root is a rank, such as 0`);
       fields = this.prepare(contribution());
     } catch (error) {
       fields = () => Promise.reject(error as Error);
     }
-    const { answer } = await this.inOrder(async () => {
+    const begin = (given: object): { answer: Promise<AgentMessage> } => {
+      const question = { ...head, ...(root === undefined ? {} : { root }), ...given };
+      return { answer: this.lines.begin(question as Question, options, site) };
+    };
+    // The agent must count the round, or it would pair the next one with it.
+    const refuse = (error: unknown): never => {
+      const refused = withoutMiddle(boundedText(messageOf(error)), REASON_CHARACTERS_MAX);
+      this.lines.ask({ ...head, refused } as unknown as Question).catch(ignoreRefusal);
+      throw error;
+    };
+    const { answer } = await this.inOrder(() => {
       try {
-        const question = { ...head, ...(root === undefined ? {} : { root }), ...(await fields()) };
-        return { answer: this.lines.begin(question as Question, options, site) };
+        const begun = whenThere(fields(), begin);
+        return begun instanceof Promise ? begun.catch(refuse) : begun;
       } catch (error) {
-        // The agent must count the round, or it would pair the next one with it.
-        const refused = withoutMiddle(boundedText(messageOf(error)), REASON_CHARACTERS_MAX);
-        this.lines.ask({ ...head, refused } as unknown as Question).catch(ignoreRefusal);
-        throw error;
+        return refuse(error);
       }
     });
     const { payloads, packed, receipt } = (await this.told(
@@ -92,7 +139,7 @@ export class GroupClient {
   async recover(options: WaitOptions): Promise<AgentMessageOf<'recovered'>['group']> {
     options.signal?.throwIfAborted();
     const { group, recovery } = (await this.ask(
-      async () => ({ type: 'recover' }),
+      () => ({ type: 'recover' }),
       options,
     )) as AgentMessageOf<'recovered'>;
     this.toldViews.collectives = this.place.current.view;
@@ -108,11 +155,9 @@ export class GroupClient {
   ): Promise<void> {
     options.signal?.throwIfAborted();
     const outgoing = this.transfer.prepare(data, INLINE_BYTES_MAX, 1);
-    const question = async (): Promise<Question> => {
-      const value = await outgoing();
-      return { type: 'send', ...head, data: value.json, ...packedField(value) } as Question;
-    };
-    await this.ask(question, options);
+    const questionOf = (value: LineValue): Question =>
+      ({ type: 'send', ...head, data: value.json, ...packedField(value) }) as Question;
+    await this.ask(() => whenThere(outgoing(), questionOf), options);
   }
 
   async receive(
@@ -156,28 +201,24 @@ export class GroupClient {
     }
   }
 
-  private prepare(given: ReturnType<Collective['contribution']>): () => Promise<object> {
+  private prepare(given: ReturnType<Collective['contribution']>): () => Eventually<object> {
     if ('value' in given) {
       const outgoing = this.transfer.prepare(given.value ?? null);
-      return async () => shareOf(await outgoing());
+      return () => whenThere(outgoing(), shareOf);
     }
     const bytesMax = INLINE_BYTES_MAX / given.shares.length;
     const outgoing = Array.from(given.shares, (share) => this.transfer.prepare(share, bytesMax));
-    return async () => {
-      const shares: object[] = [];
-      for (const each of outgoing) shares.push(shareOf(await each()));
-      return { shares };
-    };
+    return () => whenThere(sharesOf(outgoing), (shares) => ({ shares }));
   }
 
   private async ask(
-    question: () => Promise<Question>,
+    question: () => Eventually<Question>,
     options: WaitOptions,
   ): Promise<AgentMessage> {
     const site = new CallSite();
-    const { answer } = await this.inOrder(async () => ({
-      answer: this.lines.begin(await question(), options, site),
-    }));
+    const { answer } = await this.inOrder(() =>
+      whenThere(question(), (given) => ({ answer: this.lines.begin(given, options, site) })),
+    );
     return this.told(orAbort(answer, options));
   }
 

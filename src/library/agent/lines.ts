@@ -4,7 +4,6 @@
  * Every promise settles, at the latest when the agent ends. A refusal rejects with the agent's
  * error code. A request whose promise was rejected may still have taken effect.
  */
-import { setMaxListeners } from 'node:events';
 import { FlockstepError, isFlockstepError, knownCode } from '../../base/records/errors.ts';
 import { isAgentMessage, whyAgentMessage } from '../../base/records/generated/agent-message.ts';
 import { CallSite } from './call-site.ts';
@@ -36,6 +35,18 @@ export const errorOfEnd = ({
   if (error === null) return null;
   const details = failedRenewal === undefined ? {} : { failedRenewal };
   return new FlockstepError(knownCode(error.code), error.message, { details });
+};
+
+const cancelsBySignal = new WeakMap<AbortSignal, Set<() => void>>();
+
+/** A program may give one signal to thousands of operations, and a signal searches its listeners for each. */
+const cancelsOf = (signal: AbortSignal): Set<() => void> => {
+  const known = cancelsBySignal.get(signal);
+  if (known !== undefined) return known;
+  const cancels = new Set<() => void>();
+  cancelsBySignal.set(signal, cancels);
+  signal.addEventListener('abort', () => cancels.forEach((cancel) => cancel()), { once: true });
+  return cancels;
 };
 
 export class Lines {
@@ -105,7 +116,13 @@ export class Lines {
   }
 
   greet(): void {
-    this.send({ type: 'hello', v: AGENT_VERSION, readsPacked: true, outlivesSignals: true });
+    this.send({
+      type: 'hello',
+      v: AGENT_VERSION,
+      readsPacked: true,
+      outlivesSignals: true,
+      pid: process.pid,
+    });
   }
 
   /**
@@ -132,16 +149,15 @@ export class Lines {
     this.questions.set(id, answer);
     this.hasReportedEnd ||= this.gone !== null;
     const forget = this.sendText(text, answer.reject, signal);
-    // A program may give one signal to thousands of operations.
-    if (signal !== undefined) setMaxListeners(0, signal);
+    const cancels = signal === undefined ? null : cancelsOf(signal);
     if (signal?.aborted === true) cancel();
-    else signal?.addEventListener('abort', cancel, { once: true });
+    else cancels?.add(cancel);
     return answer.promise
       .catch((error: unknown) => Promise.reject(site.locate(error) as Error))
       .finally(() => {
         forget();
         this.questions.delete(id);
-        signal?.removeEventListener('abort', cancel);
+        cancels?.delete(cancel);
       });
   }
 

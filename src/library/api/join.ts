@@ -10,6 +10,7 @@ import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
 import { Cluster, type ClusterEvent, type MemberOptions } from '../agent/cluster.ts';
 import type { AgentChannel } from '../agent/channel.ts';
+import { warnOfIgnored } from '../agent/operands.ts';
 import type { Procedures } from '../agent/procedures.ts';
 import { memberFiles } from '../../host/fs/member-files.ts';
 import { isInSlurmShell, isOneOfSeveral, memberPlacementOf } from '../../jobs/site/launcher.ts';
@@ -84,6 +85,51 @@ export interface JoinOptions<P = Procedures> extends MemberOptions<P> {
 
 /** This much of the agent's standard error is kept, as the cause if it exits without a message. */
 const STDERR_CHARACTERS_MAX = 2000;
+
+/** The compiler checks that this has every option. */
+const OPTION_NAMES = {
+  dir: true,
+  output: true,
+  input: true,
+  create: true,
+  size: true,
+  rank: true,
+  join: true,
+  failFast: true,
+  run: true,
+  epoch: true,
+  workers: true,
+  timeoutMs: true,
+  laterTimeoutsMs: true,
+  maxAttempts: true,
+  retryOn: true,
+  retryDelaysMs: true,
+  maxFailures: true,
+  feedback: true,
+  memberTtlMs: true,
+  joinTimeoutMs: true,
+  clusterTimeoutMs: true,
+  renewIntervalMs: true,
+  lock: true,
+  shutdownGraceMs: true,
+  clusterKey: true,
+  metrics: true,
+  procedures: true,
+  onEvent: true,
+  signal: true,
+} satisfies Record<keyof JoinOptions, true>;
+
+/** A program may pass an object that has settings of its own too, so an unknown option is no error. */
+const warnOfUnknownOptions = (options: object): void => {
+  for (const name of Object.keys(options).filter((each) => !Object.hasOwn(OPTION_NAMES, each))) {
+    const meant = Object.keys(OPTION_NAMES).find((known) =>
+      known.toLowerCase().startsWith(name.toLowerCase().replaceAll('_', '')),
+    );
+    warnOfIgnored(
+      `join ignores the option ${name}${meant === undefined ? '' : `; it has ${meant}`}`,
+    );
+  }
+};
 
 const IDLE_LOOK_MS = 100;
 
@@ -230,6 +276,7 @@ export const join = async <P extends Procedures = Procedures>(
 ): Promise<Cluster<P>> => {
   if (options.dir === '' || options.output === '')
     throw new FlockstepError('E_USAGE', 'dir and output are paths');
+  warnOfUnknownOptions(options);
   const member = { ...options, onEvent: options.onEvent ?? warnOfReuse() };
   try {
     const cluster = await Cluster.enter(new ProcessChannel(specOf(options)), memberFiles, member);

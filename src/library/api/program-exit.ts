@@ -1,7 +1,7 @@
 /** Tells the members of a program why it exits. It only observes, and changes neither output nor status. */
 import { Child } from '../../host/process/child.ts';
 
-type Listener = (failure: string | Error | null) => void;
+type Listener = (failure: string | Error | null, status: number) => void;
 
 /** The statuses with which a program exits after HUP, INT and TERM. */
 const STATUSES_OF_STOPPED = [129, 130, 143];
@@ -19,7 +19,7 @@ const onUncaught = (error: Error): void => {
 const onExit = (status: number): void => {
   const isOrderly = status === 0 || STATUSES_OF_STOPPED.includes(status);
   const failure = uncaught ?? (isOrderly ? null : `its program exited with status ${status}`);
-  for (const listener of listeners) listener(failure);
+  for (const listener of listeners) listener(failure, status);
 };
 
 /** Returns a function that removes the listener. */

@@ -110,7 +110,8 @@ class Master(Messages):
         _open_masters.add(self)
         lines.listen()
         try:
-            lines.say(lines.opened, type="hello", v=1, readsPacked=True, outlivesSignals=True)
+            traits = {"readsPacked": True, "outlivesSignals": True, "pid": lines.pid}
+            lines.say(lines.opened, type="hello", v=1, **traits)
             for name, procedure in self._serve.items():
                 kind = effect_class_of(procedure, effect)
                 lines.say(lines.opened, type="serve", procedure=name, effect=kind)

@@ -96,6 +96,13 @@ def warned():
     print(m.exit_code)
 
 
+def warned_while_waiting():
+    signal.signal(signal.SIGTERM, lambda *_: None)
+    with member() as m:
+        open("joined", "w").close()
+        print(failure_of(m.receive).code)
+
+
 def fail_fast():
     with member(fail_fast=True) as m:
         m.barrier()

@@ -105,8 +105,13 @@ class Program {
     }, PARENT_POLL_MS).unref();
   }
 
-  use(): ProcessUse | null {
-    const state = this.parent === process.ppid ? processState(this.parent) : null;
+  /** A wrapper may stand between the program and the agent. A container may give `pid` another meaning. */
+  use(pid = process.ppid): ProcessUse | null {
+    if (this.parent !== process.ppid) return null;
+    const parent = processState(this.parent);
+    let state = parent;
+    while (state !== null && state.pid !== pid) state = processState(state.parent);
+    state ??= parent;
     return state && { usedMs: state.usedTicks * TICK_MS, isStopped: state.isStopped };
   }
 
@@ -231,7 +236,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
     },
     writeFile: writeWithParents,
     hasClientDied: () => program.hasDied(),
-    processUse: () => program.use(),
+    processUse: (pid) => program.use(pid),
     run: openAndRun(settings, log, parsed.values),
     leave: stop.drain,
     now: stop.now,

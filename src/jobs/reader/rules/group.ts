@@ -6,6 +6,7 @@
  */
 import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
+import { printable } from '../../../base/strings/words.ts';
 import { hasEnded } from '../../../protocol/members/rules/register.ts';
 
 export type Group = NonNullable<Status['group']>;
@@ -37,7 +38,8 @@ const stateOf = (member: ObservedMember): Member['state'] => {
 const ranksOf = (observed: readonly ObservedMember[]): readonly string[] => {
   const current = observed.map(({ incarnation }) => incarnation);
   const known = observed.flatMap(({ state }) => (state?.ranks === undefined ? [] : [state.ranks]));
-  return known.find((ids) => current.every((id) => ids.includes(id))) ?? current;
+  const longest = known.toSorted((a, b) => b.length - a.length);
+  return longest.find((ids) => current.every((id) => ids.includes(id))) ?? current;
 };
 
 /** The members for which a round waits. Root decides each round, so a silent member counts anyway. */
@@ -131,12 +133,20 @@ export const groupOf = (observed: readonly ObservedMember[], nowMs: number): Gro
 };
 
 /**
- * Whether a group without a live member has ended before its programs had finished. A program that has
- * finished removes its state. Where all items are done, a member that has left in order counts as finished
- * too, because a loop over the items needs no other end.
+ * The members of an interrupted group, from the states that they have left. Views change while members
+ * die, so each state is read with the ranks that its own program knew.
  */
-export const isInterrupted = (
-  members: readonly { readonly lifecycle: string | null; readonly hasState: boolean }[],
-  itemCount: number,
-): boolean =>
-  members.every(({ lifecycle, hasState }) => hasState && (itemCount === 0 || lifecycle !== 'left'));
+export const interruptedGroupOf = (states: ReadonlyMap<string, MemberState | null>): Group => {
+  const members = [...states].flatMap(([incarnation, state]): Member[] => {
+    if (state === null) return [];
+    const { rank, host, pid, ranks = [] } = state;
+    const waits = state.waits.map(({ members: ids, waitedMs, ...wait }): Wait => {
+      const awaited = ranks.flatMap((id, index) => (ids.includes(id) ? [index] : []));
+      return { ...wait, ranks: awaited, seconds: seconds(waitedMs) };
+    });
+    return [
+      { rank, host: printable(host), pid, incarnation, state: 'ended', waits, unreceived: [] },
+    ];
+  });
+  return { members: members.toSorted((a, b) => a.rank - b.rank), interrupted: true };
+};

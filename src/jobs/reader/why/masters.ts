@@ -19,9 +19,10 @@ import { isAlive, watchForLife, incarnationsIn } from '../liveness.ts';
 import type { JobReader } from '../open.ts';
 import type { JobState } from '../state.ts';
 import { hasEnded } from '../../../protocol/members/rules/register.ts';
+import { BUSY_MS } from '../../../protocol/steering/register-watch.ts';
 import { unlessFailing } from '../../../base/records/expected-failures.ts';
 
-/** A master is silent if root has not seen it for the longer of this time and `SILENT_BEATS`. */
+/** How long a master that waits to join is watched for a sign of life. */
 const SILENT_MS = 1_500;
 const SILENT_BEATS = 3;
 const BEATS_WATCHED = 1.5;
@@ -35,9 +36,10 @@ export interface Watched {
   readonly processes: ReadonlyMap<number, ProcessFacts>;
 }
 
+/** The overview has root's heartbeat interval. Each other member chooses its own, which may be longer. */
 const isRecentlySeen = (overview: Overview | null, rank: number): boolean => {
   const silentMs = overview?.members[rank]?.silentMs ?? Number.POSITIVE_INFINITY;
-  return silentMs <= Math.max(SILENT_MS, SILENT_BEATS * (overview?.beatMs ?? 0));
+  return silentMs <= Math.max(BUSY_MS, SILENT_BEATS * (overview?.beatMs ?? 0));
 };
 
 const isGone = (process: ProcessFacts | undefined): boolean =>

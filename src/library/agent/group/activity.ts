@@ -57,6 +57,8 @@ export class Activity {
   /** The messages for which the program has looked in vain, again and again. */
   private readonly polls = new Map<string, Lasting & { readonly lastMs: number }>();
   private activeAtMs: number;
+  /** The same, apart from probes. */
+  private workedAtMs: number;
   private gaveUpAtMs = Number.NEGATIVE_INFINITY;
   private sampled: { readonly atMs: number; readonly usedMs: number } | null = null;
 
@@ -64,6 +66,7 @@ export class Activity {
     this.clock = clock;
     this.program = program;
     this.activeAtMs = clock.now();
+    this.workedAtMs = this.activeAtMs;
   }
 
   /** For how long the program has done nothing but wait. */
@@ -71,6 +74,14 @@ export class Activity {
     const isWaiting = this.open.size > 0 || this.program.awaitsItem();
     const isBusy = this.isComputing || this.program.isServing();
     return isWaiting && !isBusy ? this.clock.now() - this.activeAtMs : 0;
+  }
+
+  /** For how long the program has done nothing but poll, as of its last poll. */
+  get pollingMs(): number {
+    let longestMs = 0;
+    for (const { sinceMs, lastMs } of this.polls.values())
+      longestMs = Math.max(longestMs, lastMs - Math.max(sinceMs, this.workedAtMs));
+    return longestMs;
   }
 
   /** Since when the program has been idle with an open claim, or null. */
@@ -90,11 +101,14 @@ export class Activity {
 
   noteActive(): void {
     this.activeAtMs = this.clock.now();
+    this.workedAtMs = this.activeAtMs;
   }
 
   begin(request: GroupOperation): void {
     const nowMs = this.clock.now();
-    if (request.type !== 'receive' || nowMs - this.gaveUpAtMs > REPEAT_MS) this.noteActive();
+    if (request.type !== 'receive' && request.type !== 'probe') this.noteActive();
+    else if (request.type === 'probe' || nowMs - this.gaveUpAtMs > REPEAT_MS)
+      this.activeAtMs = nowMs;
     this.open.set(request, nowMs);
   }
 
@@ -103,10 +117,12 @@ export class Activity {
     const nowMs = this.clock.now();
     const beganMs = this.open.get(request) ?? nowMs;
     this.open.delete(request);
-    if (request.type === 'receive' && isInVain) this.gaveUpAtMs = nowMs;
-    else this.noteActive();
-    if (request.type !== 'receive' && request.type !== 'probe') return;
-    if (!isInVain) return this.polls.clear();
+    if (request.type !== 'receive' && request.type !== 'probe') return this.noteActive();
+    if (!isInVain) {
+      this.polls.clear();
+      return this.noteActive();
+    }
+    if (request.type === 'receive') this.gaveUpAtMs = nowMs;
     const { sinceMs = beganMs } = this.polls.get(keyOf(request)) ?? {};
     this.polls.set(keyOf(request), {
       request: { ...request, type: 'probe' },

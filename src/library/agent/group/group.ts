@@ -12,7 +12,7 @@ import { Callee, type CallBuiltIn } from './callee.ts';
 import { Caller } from './caller.ts';
 import { Collectives } from './collectives.ts';
 import { procedureOf, type GroupContext } from './context.ts';
-import { FinishedMembers } from './finished-members.ts';
+import { Departures } from './departures.ts';
 import { IdleMembers } from './idle-members.ts';
 import { Inbox } from './inbox.ts';
 import { Outbox } from './outbox.ts';
@@ -39,7 +39,8 @@ export class Group implements GroupContext {
   readonly rosters: Rosters;
   readonly recoveries = new Recoveries();
   readonly store: ValueStore;
-  readonly finished: FinishedMembers;
+  readonly departures: Departures;
+  readonly idle: IdleMembers;
   readonly activity: Activity;
   /** What this agent serves to the others. */
   readonly procedures: readonly Procedure[];
@@ -49,7 +50,7 @@ export class Group implements GroupContext {
   private readonly outbox: Outbox;
   private readonly caller: Caller;
   private readonly callee: Callee;
-  private readonly stateFile: StateFile;
+  readonly stateFile: StateFile;
 
   constructor(link: MemberLink, view: View, options: GroupOptions) {
     const { clock, served, readsPacked, isLeaving, callBuiltIn, program } = options;
@@ -58,13 +59,13 @@ export class Group implements GroupContext {
     this.clock = clock;
     this.rosters = new Rosters(id, view);
     this.store = new ValueStore({ directory, clock, id, readsPacked });
-    this.finished = new FinishedMembers(directory, clock);
+    this.departures = new Departures(directory, clock);
     this.activity = new Activity(clock, program);
     this.collectives = new Collectives(this, isLeaving);
     this.keeper = new RoundKeeper(this, this.collectives);
-    const senders = new Senders(this, this.finished);
-    const idle = new IdleMembers(this, this.activity);
-    this.inbox = new Inbox(this, senders, idle);
+    const senders = new Senders(this, this.departures);
+    this.idle = new IdleMembers(this, this.activity);
+    this.inbox = new Inbox(this, senders, this.idle);
     this.outbox = new Outbox(this, senders);
     this.caller = new Caller(this);
     this.callee = new Callee(this, served, callBuiltIn);
@@ -74,9 +75,9 @@ export class Group implements GroupContext {
       ),
       this.inbox.procedure,
       this.callee.procedure,
-      idle.procedure,
+      this.idle.procedure,
     ];
-    this.stateFile = new StateFile(this, this.activity, () => this.inbox.unreceived);
+    this.stateFile = new StateFile(this, view, { activity: this.activity, inbox: this.inbox });
   }
 
   enter(view: View): void {

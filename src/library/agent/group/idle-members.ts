@@ -10,6 +10,8 @@ import { callMember, procedureOf, type GroupContext } from './context.ts';
 const IDLE = 'flockstep.idle';
 /** For how long all members must have been idle together. */
 export const ALL_IDLE_MS = 5_000;
+/** The interval at which a member asks for that, while its answer matters. */
+export const IDLE_CHECK_MS = 1_000;
 
 const isEmpty = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && Object.keys(value).length === 0;
@@ -26,18 +28,26 @@ export class IdleMembers {
     this.activity = activity;
     this.procedure = procedureOf(IDLE, [isEmpty, () => 'it has no arguments'], async () => ({
       idleMs: Math.floor(activity.idleMs),
+      pollingMs: Math.floor(activity.pollingMs),
     }));
   }
 
-  async includeAll(): Promise<boolean> {
+  /** Resolves once all members are idle. */
+  async awaitAll(): Promise<void> {
+    do await this.context.clock.sleep(IDLE_CHECK_MS);
+    while (!(await this.includeAll(() => false)));
+  }
+
+  /** `isPollIdle` says whether a member counts as idle while it does nothing but poll. */
+  async includeAll(isPollIdle: (id: string) => boolean): Promise<boolean> {
     const { rosters, clock } = this.context;
     const { current, ownId } = rosters;
     if (this.activity.idleMs < ALL_IDLE_MS) return false;
     if (this.busy !== undefined && rosters.has(this.busy))
-      if ((await this.ask(this.busy)) < ALL_IDLE_MS) return false;
+      if ((await this.ask(this.busy, isPollIdle(this.busy))) < ALL_IDLE_MS) return false;
     const others = current.ids.filter((id) => id !== ownId);
     const sinceMs = clock.now();
-    const answers = await Promise.all(others.map((id) => this.ask(id)));
+    const answers = await Promise.all(others.map((id) => this.ask(id, isPollIdle(id))));
     // Each answer is of some moment since then, so this leaves a time that all the waits have in common.
     const leastMs = ALL_IDLE_MS + clock.now() - sinceMs;
     this.busy = others.find((_, index) => (answers[index] ?? 0) < leastMs);
@@ -47,10 +57,11 @@ export class IdleMembers {
   }
 
   /** The agent of an earlier release cannot answer. It counts as idle, so that no receive waits for ever. */
-  private async ask(id: string): Promise<number> {
+  private async ask(id: string, isPollIdle: boolean): Promise<number> {
     try {
       const result = await callMember(this.context, id, { procedure: IDLE, args: {} });
-      return result !== null && 'idleMs' in result ? Number(result.idleMs) : 0;
+      const { idleMs = 0, pollingMs = 0 }: { idleMs?: number; pollingMs?: number } = result ?? {};
+      return Math.max(idleMs, isPollIdle ? pollingMs : 0);
     } catch (error) {
       ignoreRefusal(error);
       return Infinity;

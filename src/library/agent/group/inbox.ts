@@ -21,8 +21,8 @@ import type { MemberState } from '../../../base/records/generated/member-state.t
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
 import { Condition, type Wait } from '../wait.ts';
 import { procedureOf, type GroupContext } from './context.ts';
-import type { IdleMembers } from './idle-members.ts';
-import type { Failure, Senders, Source } from './senders.ts';
+import { IDLE_CHECK_MS, type IdleMembers } from './idle-members.ts';
+import type { Failure, Senders, Wanted } from './senders.ts';
 import { carriedBytes, type Carried } from './value-store.ts';
 
 export const MESSAGE = 'flockstep.message';
@@ -30,8 +30,6 @@ export const MESSAGE = 'flockstep.message';
 const ROOM = { messages: 1024, bytes: 8 * 1024 * 1024 };
 /** A full inbox holds a call for at most this long, so that a sender that has given up frees its slot. */
 const HELD_MS_MAX = 1_000;
-/** The interval at which a receive that may be hopeless asks whether all members are idle. */
-const IDLE_CHECK_MS = 1_000;
 const UNRECEIVED_SHOWN = 3;
 
 interface Stored {
@@ -47,8 +45,7 @@ interface Stored {
   oldSince: number;
 }
 
-interface Filter extends Source {
-  readonly tag: number | undefined;
+interface Filter extends Wanted {
   readonly recovery: number;
 }
 
@@ -134,6 +131,7 @@ export class Inbox {
     const { store } = this.context;
     const filter = this.filterOf(request);
     const message = this.take(filter) ?? (await this.awaitMessage(filter, wait));
+    this.senders.noteUsefulLook();
     const { sender, tag, value } = message;
     const from = this.rankOf(message, filter) ?? -1;
     if (value === null)
@@ -150,13 +148,12 @@ export class Inbox {
   async probe(request: AgentRequestOf<'probe'>): Promise<AgentMessageOf<'probed'>['message']> {
     const filter = this.filterOf(request);
     const failure =
-      this.find(filter) === undefined
-        ? await this.senders.failureOfProbe(filter, filter.tag)
-        : null;
+      this.find(filter) === undefined ? await this.senders.failureOfProbe(filter) : null;
     // A message may have arrived meanwhile.
     const found = this.find(filter);
     if (found === undefined && failure !== null) throw failure();
     if (found === undefined) return null;
+    this.senders.noteUsefulLook();
     const { tag, value } = found;
     const bytes = value === null ? 0 : sizeOf(value);
     return { from: this.rankOf(found, filter) ?? -1, tag, bytes };
@@ -242,11 +239,13 @@ export class Inbox {
     const { senders, receivers } = this;
     const { rosters, clock } = this.context;
     const mayFail = (filter: Filter): boolean => senders.failureIfAllIdle(filter) !== null;
+    // A member that polls may be working on a task, unless it has answered the last message to it.
+    const isWorkless = (id: string): boolean => !senders.owes(id);
     if (rosters.current === rosters.first) return;
     this.isWatchingIdle = true;
     do {
       await clock.sleep(IDLE_CHECK_MS);
-      if ([...receivers.keys()].some(mayFail) && (await this.idle.includeAll()))
+      if ([...receivers.keys()].some(mayFail) && (await this.idle.includeAll(isWorkless)))
         for (const filter of receivers.keys()) this.fail(filter, senders.failureIfAllIdle(filter));
     } while (receivers.size > 0);
     this.isWatchingIdle = false;

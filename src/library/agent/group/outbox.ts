@@ -33,7 +33,7 @@ export class Outbox {
     const known = rosters.meant(view);
     let id: string;
     try {
-      id = rosters.recipient(what, to, { view }, view === undefined ? FIXED_RANKS : '');
+      id = rosters.recipient(what, to, { view }, FIXED_RANKS);
     } catch (error) {
       store.discard([given]);
       ignoreFailure(error);
@@ -59,7 +59,12 @@ export class Outbox {
       }
       void store.release(value);
       wait.signal.throwIfAborted();
-      throw rosters.viewFailure(what, known);
+      throw rosters.lossFailure(
+        what,
+        { roster: known, isFixed: view !== undefined },
+        id,
+        'is gone',
+      );
     };
     await unlessAborted(this.sends.run(deliver, id), wait.signal);
   }

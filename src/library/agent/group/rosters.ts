@@ -110,15 +110,10 @@ export class Rosters {
     this.toldView = view;
   }
 
-  /**
-   * Tells the program the current ranks, and returns the failure that says how they came about. If the
-   * member `cause` is given, the failure names no other one that is gone.
-   */
-  viewFailure(what: string, known: Roster, remedy = '', cause?: string): FlockstepError {
+  /** Tells the program the current ranks, and returns the failure that says how they came about. */
+  viewFailure(what: string, known: Roster, remedy = ''): FlockstepError {
     this.tell();
-    const gone = known.ids
-      .filter((id) => !this.has(id) && id === (cause ?? id))
-      .map((id) => nameIn(known, id));
+    const gone = known.ids.filter((id) => !this.has(id)).map((id) => nameIn(known, id));
     const { length } = this.current.ids;
     const names = `${gone.slice(0, 3).join(', ')}${gone.length > 3 ? ' and others' : ''}`;
     const hasJoined = this.current.ids.some((id) => !known.ids.includes(id));
@@ -127,6 +122,28 @@ export class Rosters {
       gone.length === 0 ? unnamed : `${names} ${gone.length === 1 ? 'is' : 'are'} gone`;
     const now = `this member now has rank ${this.rank} of ${length}`;
     return groupFailure('view', `${what}: ${change}, and ${now}${remedy && `; ${remedy}`}`);
+  }
+
+  /** Like `viewFailure`, for one member. `how` continues its name. */
+  lossFailure(
+    what: string,
+    ranks: { roster: Roster; isFixed: boolean },
+    id: string,
+    how: string,
+  ): FlockstepError {
+    this.tell();
+    const now = `; this member now has rank ${this.rank} of ${this.current.ids.length}`;
+    return groupFailure(
+      'view',
+      `${what}: ${nameIn(ranks.roster, id)} ${how}${ranks.isFixed ? '' : now}`,
+    );
+  }
+
+  /** The members that have gone, and of whose loss the program has been told. */
+  get toldLosses(): string[] {
+    const told = this.at(this.toldView);
+    const before = this.history.filter(({ view }) => view < told.view).flatMap(({ ids }) => ids);
+    return [...new Set(before)].filter((id) => !told.ids.includes(id));
   }
 
   /**
@@ -148,13 +165,16 @@ export class Rosters {
     const successor = ranks.view === undefined ? this.current.ids[peer] : undefined;
     const id = known.ids[peer] ?? successor;
     if (id === undefined) return refuseUsage(`${what}: ${noSuchRank(peer, known.ids.length)}`);
-    if (!this.has(id)) throw this.viewFailure(what, known, remedyForShift, id);
-    if ((successor ?? id) !== id) throw this.viewFailure(what, known, remedyForShift);
+    if (!this.has(id) && ranks.view !== undefined)
+      throw this.lossFailure(what, { roster: known, isFixed: true }, id, 'is gone');
+    if (!this.has(id) || (successor ?? id) !== id)
+      throw this.viewFailure(what, known, remedyForShift);
     return id;
   }
 }
 
 export const nameIn = ({ ids, hosts }: Roster, id: string): string => {
   const rank = ids.indexOf(id);
+  if (rank < 0) return `member ${id}`;
   return `member ${rank} (host ${hosts[rank] ?? 'unknown'})`;
 };

@@ -8,17 +8,18 @@
 import { FlockstepError } from '../../../base/records/errors.ts';
 import { groupFailure, noSuchRank } from '../wait.ts';
 import type { GroupContext } from './context.ts';
-import type { FinishedMembers } from './finished-members.ts';
+import type { Departure, Departures } from './departures.ts';
 import { ALL_IDLE_MS } from './idle-members.ts';
 import { nameIn, type Roster } from './rosters.ts';
 
-/** The senders that a receive or a probe names. */
-export interface Source {
+/** The messages for which a receive or a probe asks. */
+export interface Wanted {
   /** The ranks that the program means. */
   readonly roster: Roster;
   /** Whether these are the ranks of a communicator. */
   readonly isFixed: boolean;
   readonly from: number | string | undefined;
+  readonly tag: number | undefined;
 }
 
 /** Makes the error only when it is thrown, because a failure with `view` tells the program new ranks. */
@@ -31,15 +32,19 @@ export const recoveringFailure = (what: string, roster: Roster, id: string): Err
 
 export class Senders {
   private readonly context: GroupContext;
-  private readonly finished: FinishedMembers;
+  private readonly departures: Departures;
   /** The members to which this member has sent a message, and from which it has received none since. */
   private readonly owing = new Set<string>();
-  /** The probes that have found the messages of a finished member used up. */
-  private readonly usedUp = new Set<string>();
+  /** The probes for members that have left, since the program last looked for a message that can come. */
+  private readonly futileProbes = new Set<string>();
 
-  constructor(context: GroupContext, finished: FinishedMembers) {
+  constructor(context: GroupContext, departures: Departures) {
     this.context = context;
-    this.finished = finished;
+    this.departures = departures;
+  }
+
+  owes(id: string): boolean {
+    return this.owing.has(id);
   }
 
   noteSent(id: string): void {
@@ -50,15 +55,20 @@ export class Senders {
     this.owing.delete(id);
   }
 
+  /** The program has got a message, or has looked for one that may yet come. */
+  noteUsefulLook(): void {
+    this.futileProbes.clear();
+  }
+
   /** Why a receive must not wait, or null. */
-  async failureOfReceive(source: Source): Promise<Failure | null> {
+  async failureOfReceive(wanted: Wanted): Promise<Failure | null> {
     const { rosters } = this.context;
-    const { roster, from } = source;
-    if (from !== undefined) return this.failureOfOne('receive', source, from);
+    const { roster, from } = wanted;
+    if (from !== undefined) return this.failureOfOne('receive', wanted, from);
     if (roster !== rosters.current) {
       if (!rosters.current.ids.every((id) => roster.ids.includes(id)))
         return () => rosters.viewFailure('receive', roster, NEW_COMMUNICATOR);
-      const loss = await this.lossIn('receive', roster);
+      const loss = await this.lossIn('receive', wanted, ['left', 'lost']);
       if (loss !== null) return loss;
       if (rosters.current.ids.length === 1)
         return () => this.nobodyLeft('all other members have finished');
@@ -67,30 +77,31 @@ export class Senders {
   }
 
   /**
-   * Why a probe must not say that there is no message yet, or null. A probe does not wait, so it may go on
-   * after members have joined or finished. The loop that takes the last messages of a finished member ends
-   * with one probe that finds nothing, so only a second such probe fails.
+   * Why a probe must not say that there is no message yet, or null. A program may poll each worker in
+   * turn, or take the last messages of one, after that worker has left in order. So such a probe fails only
+   * if the program repeats it without having looked for any message that can come.
    */
-  async failureOfProbe(source: Source, tag: number | undefined): Promise<Failure | null> {
+  async failureOfProbe(wanted: Wanted): Promise<Failure | null> {
     const { rosters } = this.context;
-    const { roster, from, isFixed } = source;
-    if (from === undefined)
-      return (
-        (await this.lossIn('probe', roster)) ?? this.recoveryAmong('probe', roster, roster.ids)
-      );
-    const id = rosters.idOf(from, roster);
-    // The member may be yet to join.
-    if (id === undefined && !isFixed) return null;
-    const key = `${id} ${tag}`;
-    const isGone = id !== undefined && !rosters.has(id);
-    if (!isGone || this.usedUp.has(key) || !(await this.finished.includes(id)))
-      return this.failureOfOne('probe', source, from);
-    this.usedUp.add(key);
-    return null;
+    const { roster, from, tag, isFixed } = wanted;
+    const id = from === undefined ? undefined : rosters.idOf(from, roster);
+    if (id !== undefined && !rosters.has(id) && (await this.departures.of(id)) !== 'lost') {
+      const key = `${id} ${tag}`;
+      if (this.futileProbes.has(key)) return this.failureOfOne('probe', wanted, id);
+      this.futileProbes.add(key);
+      return null;
+    }
+    this.noteUsefulLook();
+    if (from === undefined) {
+      const loss = await this.lossIn('probe', wanted, ['lost']);
+      return loss ?? this.recoveryAmong('probe', roster, roster.ids);
+    }
+    // Without a communicator, the member may be yet to join.
+    return id === undefined && !isFixed ? null : this.failureOfOne('probe', wanted, from);
   }
 
   /** The failure of a receive from anybody if all members are idle; null if it may wait even then. */
-  failureIfAllIdle({ roster, from }: Source): Failure | null {
+  failureIfAllIdle({ roster, from }: Wanted): Failure | null {
     if (from !== undefined) return null;
     const owing = this.goneFrom(roster).find((id) => this.owing.has(id));
     if (owing === undefined) return null;
@@ -101,16 +112,22 @@ export class Senders {
       );
   }
 
-  private failureOfOne(what: string, source: Source, from: number | string): Failure | null {
+  private async failureOfOne(
+    what: string,
+    wanted: Wanted,
+    from: number | string,
+  ): Promise<Failure | null> {
     const { rosters } = this.context;
-    const { roster, isFixed } = source;
+    const { roster, isFixed, tag } = wanted;
     const id = rosters.idOf(from, roster);
     if (id === undefined) {
       const text = `${what}: ${noSuchRank(from, roster.ids.length)}`;
       return () => (isFixed ? new FlockstepError('E_USAGE', text) : groupFailure('view', text));
     }
-    if (!rosters.has(id)) return () => rosters.viewFailure(what, roster, '', id);
-    return this.recoveryAmong(what, roster, [id]);
+    if (rosters.has(id)) return this.recoveryAmong(what, roster, [id]);
+    const how = (await this.departures.hasAnyFinished([id])) ? 'has finished' : 'is gone';
+    const rest = `the inbox has no message from it${tag === undefined ? '' : ` with tag ${tag}`}`;
+    return () => rosters.lossFailure(what, wanted, id, `${how}, and ${rest}`);
   }
 
   private goneFrom(roster: Roster): string[] {
@@ -118,13 +135,17 @@ export class Senders {
     return roster === rosters.current ? [] : roster.ids.filter((id) => !rosters.has(id));
   }
 
-  private async lossIn(what: string, roster: Roster): Promise<Failure | null> {
-    const gone = this.goneFrom(roster);
-    const verdicts = await Promise.all(gone.map((id) => this.finished.includes(id)));
-    const lost = gone.find((_, index) => verdicts[index] === false);
+  private async lossIn(
+    what: string,
+    wanted: Wanted,
+    losses: readonly Departure[],
+  ): Promise<Failure | null> {
+    const gone = this.goneFrom(wanted.roster);
+    const departures = await Promise.all(gone.map((id) => this.departures.of(id)));
+    const lost = gone[departures.findIndex((departure) => losses.includes(departure))];
     if (lost === undefined) return null;
-    const remedy = `it has not called leave(), so its work may be undone; ${NEW_COMMUNICATOR}`;
-    return () => this.context.rosters.viewFailure(what, roster, remedy, lost);
+    const how = `is gone without having called leave(), so its work may be undone; ${NEW_COMMUNICATOR}`;
+    return () => this.context.rosters.lossFailure(what, wanted, lost, how);
   }
 
   private recoveryAmong(what: string, roster: Roster, ids: readonly string[]): Failure | null {

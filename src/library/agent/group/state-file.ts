@@ -3,21 +3,24 @@
  * and writes only after a change, so a quick operation costs no file call.
  *
  * Each state is a new file, because not every file system shows another host a rewritten one in time. The
- * last file stays unless the program has ended in good order, which tells an interrupted group from one
- * that is done.
+ * last file stays unless the program has ended in good order, or another one has learnt of its loss and
+ * has then ended in good order. So the files that a run leaves say that its group was interrupted.
  */
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import { layout } from '../../../base/records/layout.ts';
+import { stateFileOf } from '../../../base/records/member-state.ts';
+import type { View } from '../../../base/records/record-kinds.ts';
 import { LASTING_MS, type Activity, type GroupOperation, type Lasting } from './activity.ts';
 import type { GroupContext } from './context.ts';
+import type { Inbox } from './inbox.ts';
 import type { Rosters } from './rosters.ts';
 
 const LOOK_MS = 1_000;
 
 /** It has `sinceMs` in place of `waitedMs`, so it stays equal while a wait goes on. */
 type OpenWait = Omit<MemberState['waits'][number], 'waitedMs'> & { readonly sinceMs: number };
-type Unreceived = MemberState['unreceived'];
+type State = Omit<MemberState, 'schema' | 'at' | 'waits'> & { readonly waits: readonly OpenWait[] };
 
 /** The id of the member that an operation names. */
 const partnerOf = (rosters: Rosters, request: GroupOperation): string | undefined => {
@@ -68,32 +71,57 @@ const summaryOf = (waits: readonly OpenWait[]): OpenWait[] => {
 export class StateFile {
   private readonly context: GroupContext;
   private readonly activity: Activity;
-  private readonly unreceived: () => Unreceived;
+  private readonly inbox: Inbox;
+  private readonly own: Pick<MemberState, 'host' | 'pid'>;
   private readonly closed = new AbortController();
   private readonly running: Promise<void>;
   private number = 0;
   private written: { readonly path: string; readonly content: string } | null = null;
 
-  constructor(context: GroupContext, activity: Activity, unreceived: () => Unreceived) {
+  constructor(context: GroupContext, view: View, sources: { activity: Activity; inbox: Inbox }) {
+    const { host = '', pid = 0 } = view.members[context.rosters.rank] ?? {};
     this.context = context;
-    this.activity = activity;
-    this.unreceived = unreceived;
-    this.running = this.run();
+    this.activity = sources.activity;
+    this.inbox = sources.inbox;
+    this.own = { host, pid };
+    this.running = this.run(view);
+  }
+
+  /** Keeps the state as it is. What a program's end does to its operations says nothing of the program. */
+  freeze(): void {
+    this.closed.abort('closed');
   }
 
   async close({ isInterrupted }: { readonly isInterrupted: boolean }): Promise<void> {
-    this.closed.abort('closed');
+    this.freeze();
     await this.running;
-    if (!isInterrupted && this.written !== null) await this.remove(this.written.path);
+    if (isInterrupted) return;
+    if (this.written !== null) await this.remove(this.written.path);
+    const lost = this.context.rosters.toldLosses;
+    if (lost.length > 0) await this.removeStatesOf((id) => lost.includes(id));
   }
 
-  private async run(): Promise<void> {
-    while (!this.closed.signal.aborted) {
+  private async removeStatesOf(isOver: (id: string) => boolean): Promise<void> {
+    try {
+      for (const name of this.context.link.directory.listFresh(layout.payloads) ?? []) {
+        const file = stateFileOf(name);
+        if (file !== null && isOver(file.id)) await this.remove(`${layout.payloads}/${name}`);
+      }
+    } catch (error) {
+      ignoreFailure(error);
+    }
+  }
+
+  private async run({ cause }: View): Promise<void> {
+    const { rosters } = this.context;
+    if (cause.kind === 'founded' && rosters.rank === 0)
+      await this.removeStatesOf((id) => !rosters.has(id));
+    do {
       this.activity.sample();
       // The next look tries again after a file error, and no operation depends on this file.
       await this.publish().catch(ignoreFailure);
       await this.context.clock.sleep(LOOK_MS, this.closed.signal);
-    }
+    } while (!this.closed.signal.aborted);
   }
 
   private async publish(): Promise<void> {
@@ -128,23 +156,25 @@ export class StateFile {
     return this.context.link.directory.remove(path).catch(ignoreFailure);
   }
 
-  private state(): Omit<MemberState, 'schema' | 'at' | 'waits'> & { waits: OpenWait[] } {
+  private state(): State {
     const { rosters } = this.context;
     const { lasting, claimSinceMs, idleMs, isStopped } = this.activity;
     const waits = lasting.map((each) => waitOf(rosters, each));
     if (claimSinceMs !== null)
       waits.push({ type: 'claim', members: [], count: 1, sinceMs: claimSinceMs });
     const isWaiting = idleMs >= LASTING_MS && waits.length > 0;
-    const [roster = rosters.current] = lasting.flatMap(({ request }) =>
+    const [roster = rosters.told()] = lasting.flatMap(({ request }) =>
       request.type === 'send' || request.type === 'receive' || request.type === 'probe'
         ? rosters.meant(request.view)
         : [],
     );
     return {
+      ...this.own,
+      rank: roster.ids.indexOf(rosters.ownId),
       program: isStopped ? 'stopped' : isWaiting ? 'waits' : 'computes',
       waits: summaryOf(waits),
-      unreceived: isWaiting ? this.unreceived() : [],
-      ...(roster !== rosters.current && { ranks: [...roster.ids] }),
+      unreceived: isWaiting ? this.inbox.unreceived : [],
+      ...(waits.length > 0 && { ranks: [...roster.ids] }),
     };
   }
 }

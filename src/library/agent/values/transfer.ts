@@ -14,7 +14,7 @@ export interface LineValue {
 }
 
 /** A copy of a value, taken when the program passed it. The function writes its file, if it needs one. */
-export type Outgoing = () => Promise<LineValue>;
+export type Outgoing = () => LineValue | Promise<LineValue>;
 
 /** A larger value gets a file. As base64, this much still fits an envelope. */
 export const INLINE_BYTES_MAX = 32 * 1024;
@@ -60,7 +60,7 @@ export class Transfer {
     const inline = isJson
       ? { json: parts.json }
       : { json: null, packed: { base64: bytes.toString('base64') } };
-    return async () => inline;
+    return () => inline;
   }
 
   /** Like `prepare`, for a field of a request that holds only objects. */

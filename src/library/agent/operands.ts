@@ -1,0 +1,49 @@
+/**
+ * Checks the operands of a program's operations. JavaScript checks no types, and an operand in the wrong
+ * place or under the wrong name would be ignored: a receive would then take a message from anybody.
+ */
+import { inspect } from 'node:util';
+import { refuseUsage } from '../../base/records/errors.ts';
+import { isIncarnation } from '../../base/records/ids.ts';
+import { noSuchRank } from './wait.ts';
+
+/** A filter may be the result of `probe` or `receive`. */
+const FILTER_KEYS = new Set(['from', 'tag', 'bytes', 'data']);
+
+const warned = new Set<string>();
+
+const shown = (value: unknown): string =>
+  inspect(value, { depth: 0, breakLength: Infinity }).slice(0, 80);
+
+/** Each text is printed once. */
+export const warnOfIgnored = (text: string): void => {
+  if (!warned.has(text)) process.emitWarning(text, 'IgnoredOptionWarning');
+  warned.add(text);
+};
+
+/** Throws E_USAGE unless `peer` could be a rank or is an id. The agent knows whether it is a member. */
+export const checkPeer = (what: string, peer: unknown, size: number): void => {
+  if (typeof peer === 'string' ? isIncarnation(peer) : Number.isInteger(peer)) {
+    if (Number(peer) < 0) refuseUsage(`${what}: ${noSuchRank(Number(peer), size)}`);
+  } else refuseUsage(`${what}: ${shown(peer)} is neither a rank nor the id of a member`);
+};
+
+export const checkTag = (what: string, tag: unknown): void => {
+  if (!Number.isInteger(tag) || Number(tag) < 0)
+    refuseUsage(`${what}: the tag is a whole number from 0, not ${shown(tag)}`);
+};
+
+/** Throws E_USAGE if the filter may have been meant to name a sender, and does not. */
+export const checkFilter = (what: string, filter: unknown): void => {
+  if (typeof filter !== 'object' || filter === null)
+    refuseUsage(`${what} takes an object such as { from: 1, tag: 7 }, not ${shown(filter)}`);
+  const unknown = Object.keys(filter).find((key) => !FILTER_KEYS.has(key));
+  if (unknown === undefined) return;
+  const isOption = unknown === 'deadlineMs' || unknown === 'signal';
+  const remedy = isOption
+    ? 'give it in a second argument of receive'
+    : 'a filter has `from` and `tag`';
+  if (!isOption && !('from' in filter))
+    refuseUsage(`${what}: \`${unknown}\` is unknown; ${remedy}`);
+  warnOfIgnored(`${what} ignores \`${unknown}\` in its filter; ${remedy}`);
+};
