@@ -20,14 +20,13 @@ const start = async (context: TestContext, masters: number, more: Partial<Cluste
   context.after(() => cluster.close());
   const { files } = cluster.world ?? assert.fail('the cluster is simulated');
   const [a, b, c] = cluster.members as [TestMember, TestMember, TestMember];
+  const folder = `shared/epochs/${a.epoch}/members`;
   const stateFiles = ({ id }: Cluster): string[] =>
-    (files.pristineNames('shared/payloads') ?? []).filter(
-      (name) => name.startsWith(id) && name.endsWith('.state'),
-    );
+    (files.pristineNames(folder) ?? []).filter((name) => name.startsWith(id));
   const stateOf = (member: Cluster): MemberState => {
     const [name, ...others] = stateFiles(member);
     assert.deepEqual(others, []);
-    return JSON.parse(Buffer.from(files.pristine(`shared/payloads/${name}`) ?? []).toString());
+    return JSON.parse(Buffer.from(files.pristine(`${folder}/${name}`) ?? []).toString());
   };
   return { cluster, a, b, c, stateFiles, stateOf };
 };

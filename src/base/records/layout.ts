@@ -22,8 +22,6 @@ export const layout = {
   payloads: 'payloads',
   /** `root` is the writer's incarnation, so that the name is never used again once it is dropped. */
   payload: (root: string, digest: string): SharedPath => `payloads/${root}.${digest}.json`,
-  /** See library/agent/group/state-file.ts. */
-  memberState: (id: string, number: number): SharedPath => `payloads/${id}.${number}.state`,
   /**
    * See protocol/steering/log.ts. It is outside the epochs, because a stop also binds masters that have
    * none yet.
@@ -163,6 +161,10 @@ export const layout = {
   /** A stored input that keeps its file name, in a directory of its own. */
   namedInput: (epoch: string, id: string, name: { digest: string; leaf: string }): SharedPath =>
     `epochs/${epoch}/inputs/${id.slice(0, 2)}/${id}-${name.digest}/${name.leaf}`,
+  /** See library/agent/group/state-file.ts. */
+  memberStates: (epoch: string): SharedPath => `epochs/${epoch}/members`,
+  memberState: (epoch: string, id: string, number: number): SharedPath =>
+    `epochs/${epoch}/members/${id}.${number}.json`,
   calls: (epoch: string): SharedPath => `epochs/${epoch}/calls`,
   /** The journal of a replier, if it is kept in the state root. */
   callJournal: (epoch: string, endpoint: string): SharedPath =>

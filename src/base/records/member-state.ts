@@ -1,8 +1,8 @@
 /** The names of the files in which the members of a group publish their states (`layout.memberState`). */
 
-const NAME = /^([0-9a-f]{32})\.([1-9][0-9]{0,15})\.state$/;
+const NAME = /^([0-9a-f]{32})\.([1-9][0-9]{0,15})\.json$/;
 
-/** Null for any other name in `payloads/`. */
+/** Null for any other name. */
 export const stateFileOf = (
   name: string,
 ): { readonly id: string; readonly number: number } | null => {

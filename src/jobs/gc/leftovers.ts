@@ -13,7 +13,6 @@ import { invitationPath, invitationsIn } from '../../protocol/members/invitation
 import { memberOf } from '../../protocol/members/rules/view.ts';
 import { readRecordOnce } from '../../base/ports/record-reader.ts';
 import { layout } from '../../base/records/layout.ts';
-import { stateFileOf } from '../../base/records/member-state.ts';
 import { ROSTER, type View } from '../../base/records/record-kinds.ts';
 import type { CollectionPorts, Plan } from './plan.ts';
 import type { Survey } from './survey.ts';
@@ -54,7 +53,7 @@ const formerMasters = (ports: CollectionPorts, found: Survey, latest: Latest): S
 
 const stemOf = (name: string): string => name.split('.')[0] ?? '';
 
-const planMasters = (plan: Plan, found: Survey, latest: Latest, isJobKept: boolean): void => {
+const planMasters = (plan: Plan, found: Survey, latest: Latest): void => {
   const { directory } = plan.ports;
   const former = formerMasters(plan.ports, found, latest);
   const removeIn = (folder: string, isDead: (name: string) => boolean): void => {
@@ -67,11 +66,9 @@ const planMasters = (plan: Plan, found: Survey, latest: Latest, isJobKept: boole
   const isOver = (id: string): boolean =>
     found.live.length === 0 &&
     (former.has(id) || latest.members.some(({ incarnation }) => incarnation === id));
-  removeIn(layout.payloads, (name) => {
-    // These say that the last run was interrupted. The next run removes them.
-    if (stateFileOf(name) !== null) return !isJobKept;
-    return name.endsWith('.json') ? former.has(stemOf(name)) || isOld(name) : isOver(stemOf(name));
-  });
+  removeIn(layout.payloads, (name) =>
+    name.endsWith('.json') ? former.has(stemOf(name)) || isOld(name) : isOver(stemOf(name)),
+  );
   if (found.job !== null) {
     const calls = layout.calls(found.job.view.epoch);
     for (const id of directory.listFresh(calls) ?? [])
@@ -125,13 +122,7 @@ const planPartialPickles = (plan: Plan, { partialPickles }: Survey): void => {
 
 /** `retirement` is the view that an earlier step of the plan creates, if any. */
 export const planLeftovers = (plan: Plan, found: Survey, retirement: Latest | null): void => {
-  const latest = retirement ?? found.views.at(-1) ?? { view: 0, members: [] };
-  planMasters(
-    plan,
-    found,
-    latest,
-    found.live.length > 0 || (retirement === null && found.job !== null),
-  );
+  planMasters(plan, found, retirement ?? found.views.at(-1) ?? { view: 0, members: [] });
   if (retirement === null && found.job !== null) planLocks(plan, found.job.view);
   if (found.live.length > 0) return;
   planTemporary(plan);

@@ -209,6 +209,6 @@ export class JobFollower {
     const isDue = performance.now() - this.memberStatesAtMs >= MEMBER_STATES_MS;
     if (isSameView && (memberStates === null || !isDue)) return memberStates;
     this.memberStatesAtMs = performance.now();
-    return this.stateReader.read(this.job.view);
+    return this.stateReader.read(this.job, 'view');
   }
 }

@@ -4,8 +4,8 @@ import { isMemberState, type MemberState } from '../../base/records/generated/me
 import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { stateFileOf } from '../../base/records/member-state.ts';
-import type { View } from '../../base/records/record-kinds.ts';
 import { parseJson } from '../../base/strings/json.ts';
+import type { JobReader } from './open.ts';
 
 /** By the members' ids. A state is null if its file cannot be read. */
 export type MemberStates = ReadonlyMap<string, MemberState | null>;
@@ -23,19 +23,21 @@ export class MemberStateReader {
   }
 
   /**
-   * The states of the members of `view`, or without one, all that the last run has left. Null if there is
-   * none: the masters run commands, or their programs have all finished.
+   * The states of the members of the job's view, or all that its last run has left. Null if there is none:
+   * the masters run commands, or their programs have all finished.
    */
-  read(view?: View): MemberStates | null {
-    const ids = view && new Set(view.members.map(({ incarnation }) => incarnation));
-    let states = this.readOnce(ids);
+  read(job: JobReader, which: 'view' | 'all'): MemberStates | null {
+    if (!job.hasMemberStates()) return null;
+    const { epoch, members } = job.view;
+    const ids = which === 'all' ? null : new Set(members.map(({ incarnation }) => incarnation));
+    let states = this.readOnce(epoch, ids);
     for (let attempt = 1; attempt < ATTEMPTS && [...states.values()].includes(null); attempt += 1)
-      states = this.readOnce(ids);
+      states = this.readOnce(epoch, ids);
     return states.size === 0 ? null : states;
   }
 
-  private readOnce(ids: ReadonlySet<string> | undefined): MemberStates {
-    const files = (this.directory.listFresh(layout.payloads) ?? [])
+  private readOnce(epoch: string, ids: ReadonlySet<string> | null): MemberStates {
+    const files = (this.directory.listFresh(layout.memberStates(epoch)) ?? [])
       .flatMap((name) => stateFileOf(name) ?? [])
       .filter(({ id }) => ids?.has(id) !== false);
     const before = this.known;
@@ -43,7 +45,7 @@ export class MemberStateReader {
     const states = new Map<string, MemberState | null>();
     // The newest file may be half written, and then the one before it is still there.
     for (const { id, number } of files.toSorted((a, b) => b.number - a.number)) {
-      const path = layout.memberState(id, number);
+      const path = layout.memberState(epoch, id, number);
       if ((states.get(id) ?? null) !== null) continue;
       const state = before.get(path) ?? this.readFile(path);
       states.set(id, state);

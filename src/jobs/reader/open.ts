@@ -154,6 +154,11 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
     return (await readLogEnd(this.ports, this.view.epoch)).state;
   }
 
+  /** Whether programs have been its members, in this run or an earlier one. */
+  hasMemberStates(): boolean {
+    return this.#has('members');
+  }
+
   hasAdditions(): boolean {
     return this.#has('additions');
   }

@@ -152,7 +152,8 @@ const withMemberStates = (job: JobReader, state: JobState): JobState => {
   const { phase, masters, items } = state;
   if (phase === 'failed') return state;
   const memberStates = new MemberStateReader(job.directory).read(
-    phase === 'running' ? job.view : undefined,
+    job,
+    phase === 'running' ? 'view' : 'all',
   );
   if (memberStates === null) return state;
   if (phase === 'running') return { ...state, memberStates };

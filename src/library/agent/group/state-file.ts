@@ -102,10 +102,12 @@ export class StateFile {
   }
 
   private async removeStatesOf(isOver: (id: string) => boolean): Promise<void> {
+    const { directory, epoch } = this.context.link;
     try {
-      for (const name of this.context.link.directory.listFresh(layout.payloads) ?? []) {
+      for (const name of directory.listFresh(layout.memberStates(epoch)) ?? []) {
         const file = stateFileOf(name);
-        if (file !== null && isOver(file.id)) await this.remove(`${layout.payloads}/${name}`);
+        if (file !== null && isOver(file.id))
+          await this.remove(layout.memberState(epoch, file.id, file.number));
       }
     } catch (error) {
       ignoreFailure(error);
@@ -113,15 +115,21 @@ export class StateFile {
   }
 
   private async run({ cause }: View): Promise<void> {
-    const { rosters } = this.context;
+    const { rosters, clock } = this.context;
+    await this.look();
     if (cause.kind === 'founded' && rosters.rank === 0)
       await this.removeStatesOf((id) => !rosters.has(id));
-    do {
-      this.activity.sample();
-      // The next look tries again after a file error, and no operation depends on this file.
-      await this.publish().catch(ignoreFailure);
-      await this.context.clock.sleep(LOOK_MS, this.closed.signal);
-    } while (!this.closed.signal.aborted);
+    for (;;) {
+      await clock.sleep(LOOK_MS, this.closed.signal);
+      if (this.closed.signal.aborted) return;
+      await this.look();
+    }
+  }
+
+  /** The next look tries again after a file error, and no operation depends on this file. */
+  private look(): Promise<void> {
+    this.activity.sample();
+    return this.publish().catch(ignoreFailure);
   }
 
   private async publish(): Promise<void> {
@@ -138,8 +146,9 @@ export class StateFile {
         waitedMs: Math.round(clock.now() - sinceMs),
       })),
     };
+    if (this.written === null) await link.directory.makeDirectory(layout.memberStates(link.epoch));
     this.number += 1;
-    const path = layout.memberState(link.id, this.number);
+    const path = layout.memberState(link.epoch, link.id, this.number);
     const bytes = Buffer.from(`${JSON.stringify(record)}\n`);
     try {
       await link.directory.createOnce(path, bytes, { durable: false, alone: true });
