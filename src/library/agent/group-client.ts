@@ -113,10 +113,10 @@ export class GroupClient {
       return { answer: this.lines.begin(question as Question, options, site) };
     };
     // The agent must count the round, or it would pair the next one with it.
-    const refuse = (error: unknown): never => {
-      const refused = withoutMiddle(boundedText(messageOf(error)), REASON_CHARACTERS_MAX);
+    const refuse = (cause: unknown): never => {
+      const refused = withoutMiddle(boundedText(messageOf(cause)), REASON_CHARACTERS_MAX);
       this.lines.ask({ ...head, refused } as unknown as Question).catch(ignoreRefusal);
-      throw error;
+      throw cause;
     };
     const { answer } = await this.inOrder(() => {
       try {

@@ -187,8 +187,8 @@ const openAndRun = (
 };
 
 /** Tells the client why the agent cannot start, because a client may not read standard error. */
-export const reportFailedStart = async (error: FlockstepError): Promise<void> => {
-  const { code, message, exitCode } = error;
+export const reportFailedStart = async (cause: FlockstepError): Promise<void> => {
+  const { code, message, exitCode } = cause;
   const ended: AgentMessage = {
     type: 'ended',
     exitCode,
