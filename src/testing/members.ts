@@ -117,12 +117,13 @@ export type Deliver = (action: () => void) => void;
 
 /**
  * An in-process channel between a member and its agent. `toAgent` and `toMember` schedule the
- * delivery of lines.
+ * delivery of lines. Like a pipe, it holds the member's lines back while the agent has no room.
  */
 class DirectChannel implements AgentChannel {
   private readonly agent: Agent;
   private readonly toAgent: Deliver;
   private readonly watcher: LineWatcher | undefined;
+  private readonly unread: string[] = [];
   private onLine: (line: string) => void = () => {};
   private onEnd: (why: string) => void = () => {};
 
@@ -135,12 +136,16 @@ class DirectChannel implements AgentChannel {
       toMember(() => this.onLine(line));
     };
     this.agent = new Agent({ ...world, send });
+    this.agent.room = () => toAgent(() => this.read());
     void this.agent.ended.then((status) => toMember(() => this.end(`exit status ${status}`)));
   }
 
   send(line: string, signal?: AbortSignal): void {
     this.watcher?.request(line, signal);
-    this.toAgent(() => this.agent.receive(line));
+    this.toAgent(() => {
+      this.unread.push(line);
+      this.read();
+    });
   }
 
   listen(onLine: (line: string) => void, onEnd: (why: string) => void): void {
@@ -156,5 +161,13 @@ class DirectChannel implements AgentChannel {
   end(why: string): void {
     this.watcher?.end();
     this.onEnd(why);
+  }
+
+  private read(): void {
+    while (this.agent.hasRoom) {
+      const line = this.unread.shift();
+      if (line === undefined) return;
+      this.agent.receive(line);
+    }
   }
 }
