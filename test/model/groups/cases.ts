@@ -2,11 +2,14 @@
 import type { Answer } from './check-pairs.ts';
 import { isOrderly } from './checker.ts';
 import { endOf, Facts, hasReturned } from './facts.ts';
-import { KINDS, type History, type Operation, type Tagged } from './history.ts';
+import { KINDS, type History, type Operation, type Receive, type Tagged } from './history.ts';
 import type { Scenario } from './scenario.ts';
 
 /** Counts how often each case occurs in a history. */
-export const casesOf = ({ style, rounds }: Scenario, history: History): Record<string, number> => {
+export const casesOf = (
+  { style, size, rounds }: Scenario,
+  history: History,
+): Record<string, number> => {
   const { operations, incidents, views } = history;
   const facts = new Facts(history);
   const collectives = facts.all('collective');
@@ -32,6 +35,13 @@ export const casesOf = ({ style, rounds }: Scenario, history: History): Record<s
       ({ round, kind, members }) =>
         rounds[round ?? -1]?.shape === shape && kind !== 'barrier' && members.length > 2,
     ).length;
+  const firsts = collectives.filter(
+    (each) => each.round === 0 && facts.all('collective', each.member)[0] === each,
+  );
+  const hasGrown = (member: string, at: number): boolean =>
+    facts.seen(member, at).some((members) => members.length > size);
+  const hasSeenFinish = ({ member, ranks, ended }: Receive): boolean =>
+    ranks.some((id) => ended?.members.includes(id) === false && facts.hasFinished(id, member));
   return {
     ...Object.fromEntries(
       KINDS.map((kind) => [kind, done.filter((each) => each.kind === kind).length]),
@@ -62,6 +72,17 @@ export const casesOf = ({ style, rounds }: Scenario, history: History): Record<s
     'members changed during a collective': collectives.filter((each) =>
       hasChanged(each.member, each.began.at, endOf(each)),
     ).length,
+    'first collectives failed by an unseen newcomer': failed(
+      'view',
+      firsts.filter(
+        ({ member, began }) =>
+          hasGrown(member, began.at) && !hasGrown(member, facts.lookedAt(member, began.at)),
+      ),
+    ),
+    'first collectives that expect a newcomer': firsts.filter(
+      ({ member, began, failure }) =>
+        hasGrown(member, facts.lookedAt(member, began.at)) && failure?.reason !== 'view',
+    ).length,
     'collectives under a second root': done.filter(
       (each) => facts.seen(each.member)[0]?.[0] !== each.members[0],
     ).length,
@@ -78,6 +99,11 @@ export const casesOf = ({ style, rounds }: Scenario, history: History): Record<s
     'messages of a member that is gone': deliveries.filter(
       ({ send, receive }) => !receive.members.includes(send.member),
     ).length,
+    'receives from anybody that outlast a finished member': facts
+      .all('receive')
+      .filter(
+        (each) => each.from === null && hasSeenFinish(each) && each.failure?.reason !== 'view',
+      ).length,
     'calls replied over a change': answers.filter(
       ({ call, ok }) => ok === true && hasChanged(call.member, call.began.at, endOf(call)),
     ).length,
@@ -105,7 +131,7 @@ const SHOWN_OF_RESULT = ['op', 'data', 'kind', 'status', 'text', 'members', 'gon
 
 /** One line for each entry, in their order. Members are shown as m0, m1 and so on. */
 export const describeHistory = (history: History, violations: readonly string[]): string => {
-  const { operations, views, incidents, damaged } = history;
+  const { operations, views, looks, incidents, damaged } = history;
   const resultOf = ({ result, failure }: Operation): string =>
     failure === undefined
       ? JSON.stringify(result ?? null, SHOWN_OF_RESULT)
@@ -114,6 +140,7 @@ export const describeHistory = (history: History, violations: readonly string[])
       : `${failure.reason}: ${failure.text}`;
   const entries = [
     ...views.map((view) => ({ ...view, text: `sees ${view.members.join()}` })),
+    ...looks.map((look) => ({ ...look, text: 'looks' })),
     ...incidents.map((incident) => ({ ...incident, text: incident.kind })),
     ...operations.flatMap((each) => {
       const { id, type, member, began, ended } = each;

@@ -20,7 +20,7 @@ const stepsOf = (facts: Facts, member?: string): (Collective | Recover)[] =>
 
 /**
  * The members that the program expects: those of its last recovery or failure with `view`. At first it
- * expects everybody whom it has seen.
+ * expects everybody whom it had seen when it last looked, also those that were gone by then.
  */
 const toldBefore = (facts: Facts, { member, began }: Collective): readonly string[] => {
   const steps = stepsOf(facts, member);
@@ -30,7 +30,8 @@ const toldBefore = (facts: Facts, { member, began }: Collective): readonly strin
       (each.type === 'recover' ? hasReturned(each) : each.failure?.reason === 'view'),
   );
   if (telling?.type === 'recover') return recoveryOf(telling).members;
-  return telling?.ended?.members ?? [...new Set(facts.seen(member, steps[0]?.began.at).flat())];
+  const lookedAt = facts.lookedAt(member, steps[0]?.began.at ?? began.at);
+  return telling?.ended?.members ?? [...new Set(facts.seen(member, lookedAt).flat())];
 };
 
 /** The values in a result by the ranks of their senders, or null if it has the wrong form. */
@@ -98,7 +99,9 @@ const hasCauseToBreak = (facts: Facts, operation: Collective | Recover): boolean
     if (other.type === 'recover') return !hasReturned(other) || endOf(other) > began.at;
     if (other.flaw === 'unfit-for-all') return hasChanged || facts.hasSeenLoss(member, 0, Infinity);
     const isOwn = isGivenUp(other) || other.failure?.reason === 'E_RECORD';
-    return isOwn || other.flaw !== null || other.round === null;
+    // Root fails the round if the file of its outcome is hit while it is being written.
+    const isHit = other.failure !== undefined && facts.history.damaged.includes(other.id);
+    return isOwn || isHit || other.flaw !== null || other.round === null;
   };
   return stepsOf(facts).some(
     (other) => other.began.at < endOf(operation) && endOf(other) > (sinceAt ?? 0) && isCause(other),
@@ -114,6 +117,15 @@ const isExplained = (facts: Facts, operation: Collective | Recover): boolean => 
   if (failure?.reason === 'E_USAGE') return operation.flaw?.startsWith('unfit') === true;
   if (failure?.reason === 'E_RECORD')
     return facts.history.damaged.some((id) => facts.history.operations[id]?.type === 'collective');
+  // Those that have joined before the program's last look do not fail its first collective.
+  if (stepsOf(facts, member)[0] === operation && operation.round !== null) {
+    const told = toldBefore(facts, operation);
+    const seen = facts.seen(member, endOf(operation));
+    const hasChanged =
+      seen.flat().some((id) => !told.includes(id)) ||
+      facts.hasSeenLoss(member, 0, endOf(operation));
+    return failure?.reason === 'view' && hasChanged;
+  }
   const isNewcomer = operation.round === null;
   const sizes = new Set(facts.seen(member, endOf(operation)).map((members) => members.join()));
   return failure?.reason === 'view' && (sizes.size > 1 || isNewcomer);

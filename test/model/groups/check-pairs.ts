@@ -1,7 +1,7 @@
 /** Rule 3: the messages and calls between two healthy members do not depend on a third. */
 import { isDeepStrictEqual } from 'node:util';
 import { endOf, hasReturned, isGivenUp, type Facts } from './facts.ts';
-import type { Call, Receive, Send, Tagged } from './history.ts';
+import type { Call, Receive, Send, Sight, Tagged } from './history.ts';
 
 interface Message {
   readonly from: number;
@@ -19,6 +19,10 @@ export interface Answer {
 
 /** How long a receive may outlast the moment at which its member has seen the sender go. */
 const NOTICE_MS = 1_000;
+/** How long a member looks for the sign that another one has called `leave`. */
+const VERDICT_MS = 2_000;
+/** How long all members wait before a receive gives up on an answer that a finished member owes. */
+const ALL_IDLE_MS = 5_000;
 
 const messageOf = (receive: Receive): Message | undefined => receive.result as Message | undefined;
 
@@ -97,9 +101,38 @@ const checkArrival = (facts: Facts, receive: Receive, waiting: readonly Send[]):
   facts.demand(overtaken === undefined, receive, `has got ${send.id} before ${overtaken?.id}`);
 };
 
+/** Whether a receive from anybody may fail with `view`. A member that has finished is no cause by itself. */
+const mayHaveNoSender = (facts: Facts, receive: Receive): boolean => {
+  const { member, ranks, began, ended } = receive;
+  const since = facts.seen(member, endOf(receive)).slice(facts.seen(member, began.at).length - 1);
+  const gone = ranks.filter((id) => since.at(-1)?.includes(id) === false);
+  const wasSentTo = (id: string): boolean => facts.all('send', member).some(({ to }) => to === id);
+  return (
+    since.flat().some((id) => !ranks.includes(id)) ||
+    gone.some((id) => !facts.hasFinished(id, member)) ||
+    (gone.length > 0 && gone.length === ranks.length - 1) ||
+    (gone.some(wasSentTo) && (ended?.ms ?? 0) - began.ms >= ALL_IDLE_MS)
+  );
+};
+
+/** By when a receive must have ended because of this view. */
+const dueMsOf = (
+  facts: Facts,
+  { member, from, ranks }: Receive,
+  { members, ms }: Sight,
+): number => {
+  if (from !== null) return members.includes(from) ? Infinity : ms + NOTICE_MS;
+  if (members.some((id) => !ranks.includes(id))) return ms + NOTICE_MS;
+  const gone = ranks.filter((id) => !members.includes(id));
+  const hasCalledLeave = (id: string): boolean =>
+    facts.history.incidents.some((each) => each.member === id && each.kind === 'finishing');
+  const isHopeless = !gone.every(hasCalledLeave) || (gone.length > 0 && members.join() === member);
+  return isHopeless ? ms + VERDICT_MS + NOTICE_MS : Infinity;
+};
+
 /** A member's receives follow one another. */
 const checkReceive = (facts: Facts, receive: Receive): void => {
-  const { member, from, ranks, failure, began, ended } = receive;
+  const { member, from, failure, began, ended } = receive;
   const { damaged, views, incidents } = facts.history;
   if (ended === undefined) return;
   const taken = facts
@@ -118,7 +151,7 @@ const checkReceive = (facts: Facts, receive: Receive): void => {
     return facts.demand(isDamaged, receive, 'has lost a value');
   }
   const hasChanged =
-    from === null ? !isDeepStrictEqual(ranks, ended.members) : !ended.members.includes(from);
+    from === null ? mayHaveNoSender(facts, receive) : !ended.members.includes(from);
   const isExplained =
     (failure.reason === 'view' && hasChanged) ||
     (failure.reason === 'broken' && isSenderRecovering(facts, receive)) ||
@@ -130,16 +163,15 @@ const checkReceive = (facts: Facts, receive: Receive): void => {
     facts.demand(missed === undefined, receive, `has not got message ${missed?.id}`);
   }
   if (
-    from === null ||
     incidents.some(
       (each) => each.member === member && each.at < ended.at && each.kind !== 'draining',
     )
   )
     return;
-  const loss = views.find(
-    (view) => view.member === member && view.at > began.at && !view.members.includes(from),
-  );
-  facts.demand(ended.ms < (loss?.ms ?? Infinity) + NOTICE_MS, receive, 'has outlasted its sender');
+  const dues = views
+    .filter((view) => view.member === member && view.at > began.at)
+    .map((view) => dueMsOf(facts, receive, view));
+  facts.demand(ended.ms < Math.min(...dues), receive, 'has outlasted its senders');
 };
 
 /** A rank is refused only until a refusal has told the caller of the last loss. */

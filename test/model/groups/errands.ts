@@ -37,7 +37,7 @@ export class Errands {
 
   constructor(context: ProgramContext) {
     this.context = context;
-    this.first = context.member.communicator();
+    this.first = context.recorder.communicator(context.member);
     this.running = Promise.all([this.runErrands(), this.listen()]);
   }
 
@@ -52,7 +52,8 @@ export class Errands {
       const world = this.first;
       // A receive from a member that is gone must end by itself.
       const mayReceive = async (): Promise<boolean> =>
-        !member.members.includes(from) || (await world.probe({ from }).catch(() => null)) !== null;
+        !recorder.membersOf(member).includes(from) ||
+        (await world.probe({ from }).catch(() => null)) !== null;
       const isKnown = recorder.history.views.some(
         (view) => view.member === member.id && view.members.includes(from),
       );
@@ -87,7 +88,7 @@ export class Errands {
 
   private async send({ peer, by, tag, shape, isUnfit, limit }: Errand): Promise<void> {
     const { member, recorder, random } = this.context;
-    const world = by === 'told-rank' ? this.first : member.communicator();
+    const world = by === 'told-rank' ? this.first : recorder.communicator(member);
     const rank = Math.floor(peer * world.size);
     const to = world.members[rank] ?? '';
     const valueOf = (op: number): Tagged => drawValue(random, op, isUnfit ? 'unfit' : shape);
@@ -97,13 +98,13 @@ export class Errands {
       (op) => ({ type: 'send', to, tag, isUnfit, value: valueOf(op) }),
       ({ value }, options) => world.send(by === 'id' ? to : rank, tag, value, options),
     );
-    if (failure?.reason === 'view') this.context.ranks = member.members;
+    if (failure?.reason === 'view') this.context.ranks = recorder.membersOf(member);
   }
 
   private async call(errand: Errand, procedure: Call['procedure']): Promise<void> {
     const { member, recorder, random } = this.context;
     const { peer, by, shape, isUnfit, limit, runMs } = errand;
-    const ranks = by === 'rank' ? member.members : this.context.ranks;
+    const ranks = by === 'rank' ? recorder.look(member) : this.context.ranks;
     const rank = Math.floor(peer * ranks.length);
     const to = ranks[rank] ?? '';
     const isByRank = by !== 'id';
@@ -116,14 +117,15 @@ export class Errands {
         member.call(isByRank ? rank : to, procedure, { value, runMs, caller: member.id }, options),
     );
     const answer = result as CallResult | undefined;
-    if (answer?.kind === 'refused' && answer.status === 'VIEW') this.context.ranks = member.members;
+    if (answer?.kind === 'refused' && answer.status === 'VIEW')
+      this.context.ranks = recorder.membersOf(member);
   }
 
   /** Receives with one filter after another. Between them, messages stay in the inbox. */
   private async listen(): Promise<void> {
     const { member, recorder, random } = this.context;
     while (this.isOn) {
-      const world = random.chance(0.3) ? this.first : member.communicator();
+      const world = random.chance(0.3) ? this.first : recorder.communicator(member);
       const rank = random.below(world.size);
       const filter = {
         ...random.pick([{}, { from: rank }, { from: world.members[rank] ?? '' }]),
@@ -152,7 +154,7 @@ export class Errands {
       () => ({ type: 'receive', from, tag, ranks: world.members, isByFirst: world === this.first }),
       (_, options) => world.receive(filter, options),
     );
-    if (operation.failure?.reason === 'view') this.context.ranks = member.members;
+    if (operation.failure?.reason === 'view') this.context.ranks = recorder.membersOf(member);
     return operation;
   }
 }

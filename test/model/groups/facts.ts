@@ -11,7 +11,7 @@ export const OWN_END = [
   'E_MEMBER_LOST',
   'E_NOT_QUALIFIED',
 ];
-const DOOMS: readonly Incident['kind'][] = ['killed', 'stalled-beyond-ttl', 'leaving'];
+const DOOMS: readonly Incident['kind'][] = ['killed', 'stalled-beyond-ttl', 'finishing', 'leaving'];
 
 export const endOf = ({ ended }: Operation): number => ended?.at ?? Infinity;
 
@@ -53,6 +53,17 @@ export class Facts {
     );
   }
 
+  /** Whether `witness` must know that the member has called `leave`, once it sees it gone. */
+  hasFinished(member: string, witness: string): boolean {
+    const { incidents, mountRefusedAt } = this.history;
+    const dooms = incidents.filter((each) => each.member === member && DOOMS.includes(each.kind));
+    return (
+      mountRefusedAt === undefined &&
+      dooms[0]?.kind === 'finishing' &&
+      this.seen(member, dooms[0].at).at(-1)?.includes(witness) === true
+    );
+  }
+
   /** The job stops when all its members leave, also for those that are joining at that moment. */
   private hasJoinedTooLate(member: string): boolean {
     const [first = []] = this.seen(member);
@@ -74,6 +85,11 @@ export class Facts {
     return this.history.views
       .filter((view) => view.member === member && view.at < at)
       .map(({ members }) => members);
+  }
+
+  /** The moment of the member's last look before `at`. */
+  lookedAt(member: string, at: number): number {
+    return this.history.looks.findLast((look) => look.member === member && look.at < at)?.at ?? at;
   }
 
   /** Whether this member has seen another one go between these moments. */

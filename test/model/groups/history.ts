@@ -22,7 +22,7 @@ interface Begun {
   readonly id: number;
   readonly member: string;
   readonly began: Moment;
-  /** The members that the program saw at the beginning. */
+  /** The members of the last view before the beginning. */
   readonly members: readonly string[];
   /** Whether the operation has a deadline or a signal. */
   readonly isLimited: boolean;
@@ -88,16 +88,34 @@ export interface Call extends Begun {
 
 export type Operation = Collective | Recover | Send | Receive | Call;
 
-/** Between `draining` and `drained`, a member takes all messages that are in its inbox. */
+/**
+ * Between `draining` and `drained`, a member takes all messages that are in its inbox. `finishing` is a
+ * call of `leave`, and `leaving` is the disposal of a member whose program has not called it.
+ */
 export interface Incident extends Moment {
   readonly member: string;
   readonly kind:
-    'killed' | 'stalled' | 'stalled-beyond-ttl' | 'leaving' | 'draining' | 'drained' | 'ended';
+    | 'killed'
+    | 'stalled'
+    | 'stalled-beyond-ttl'
+    | 'finishing'
+    | 'leaving'
+    | 'draining'
+    | 'drained'
+    | 'ended';
+}
+
+export interface Sight extends Moment {
+  readonly member: string;
+  readonly members: readonly string[];
 }
 
 export interface History {
   readonly operations: Operation[];
-  readonly views: (Moment & { readonly member: string; readonly members: readonly string[] })[];
+  /** The events `joined` and `view`. */
+  readonly views: Sight[];
+  /** Each time that a program has read its members, or has made a communicator. */
+  readonly looks: Sight[];
   readonly incidents: Incident[];
   /** Each time that a procedure has run: where, for whom, and with what. */
   readonly runs: { readonly member: string; readonly caller: string; readonly value: Tagged }[];

@@ -1,5 +1,5 @@
 /** Performs the operations of programs, and writes them into a history. */
-import type { FlockstepError } from '../../../src/index.ts';
+import type { Communicator, FlockstepError } from '../../../src/index.ts';
 import type { SeededRandom, TestCluster, TestMember } from '../../../src/testing/index.ts';
 import type { Failure, History, Incident, Moment, Operation, Tagged } from './history.ts';
 import type { Limit, Shape } from './scenario.ts';
@@ -13,7 +13,7 @@ interface Options {
 
 const CANCELLED = new Error('the program has cancelled it');
 
-const failureOf = (error: unknown): Failure => {
+export const failureOf = (error: unknown): Failure => {
   if (error === CANCELLED) return { reason: 'cancelled', text: CANCELLED.message };
   const { code, details, message } = error as Partial<FlockstepError>;
   const reason = code === 'E_EXCHANGE' ? details?.['reason'] : code;
@@ -29,7 +29,7 @@ export const drawValue = (random: SeededRandom, op: number, shape: Shape | 'unfi
     arrays: () => ({ floats: numbers(3), more: [Buffer.from(word), BigInt64Array.of(-1n)] }),
     medium: () => word.repeat(2_500),
     large: () => (random.chance(0.5) ? word.repeat(7_000) : numbers(7_000)),
-    unfit: () => random.pick([new Date(0), new Map([[1, 2]]), Number.NaN, [Math.abs]]),
+    unfit: () => random.pick([new Date(0), new Map([[1, 2]]), new Set([1]), [Math.abs]]),
   }[shape]();
   return { op, data };
 };
@@ -38,6 +38,7 @@ export class Recorder {
   readonly history: History = {
     operations: [],
     views: [],
+    looks: [],
     incidents: [],
     runs: [],
     damaged: [],
@@ -62,6 +63,24 @@ export class Recorder {
     this.history.incidents.push({ ...this.now(), member, kind });
   }
 
+  /** Asks the events, because reading `member.members` would be a look of the program. */
+  membersOf({ id }: TestMember): readonly string[] {
+    return this.history.views.findLast((view) => view.member === id)?.members ?? [];
+  }
+
+  /** Reads the members on behalf of the program. */
+  look(member: TestMember): readonly string[] {
+    return this.noteLook(member, member).members;
+  }
+
+  communicator(member: TestMember): Communicator {
+    return this.noteLook(member, member.communicator());
+  }
+
+  lastLook({ id }: TestMember): readonly string[] {
+    return this.history.looks.findLast((look) => look.member === id)?.members ?? [];
+  }
+
   /** Never rejects. `fields` gets the id with which the operation's values are tagged. */
   async perform<O extends Operation>(
     member: TestMember,
@@ -71,7 +90,7 @@ export class Recorder {
   ): Promise<O> {
     const { operations } = this.history;
     const id = operations.length;
-    const common = { id, member: member.id, began: this.now(), members: member.members };
+    const common = { id, member: member.id, began: this.now(), members: this.membersOf(member) };
     const operation = { ...common, isLimited: limit !== null, ...fields(id) } as O;
     operations.push(operation);
     for (const listener of this.listeners) listener();
@@ -80,8 +99,13 @@ export class Recorder {
     } catch (error) {
       operation.failure = failureOf(error);
     }
-    operation.ended = { ...this.now(), members: member.members };
+    operation.ended = { ...this.now(), members: this.membersOf(member) };
     return operation;
+  }
+
+  private noteLook<T extends Pick<Communicator, 'members'>>({ id }: TestMember, read: T): T {
+    this.history.looks.push({ ...this.now(), member: id, members: read.members });
+    return read;
   }
 
   private optionsOf(limit: Limit | AbortSignal | null): Options {

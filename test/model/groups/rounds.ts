@@ -69,7 +69,7 @@ export class Rounds {
   }
 
   private async runConcurrent(): Promise<Collective[]> {
-    const { scenario, recorder, random } = this.context;
+    const { scenario, recorder, random, member } = this.context;
     const first = this.round;
     const end = scenario.rounds.findIndex((each, index) => index > first && !each.isConcurrent);
     const rounds = scenario.rounds.slice(first, end < 0 ? undefined : end);
@@ -81,18 +81,20 @@ export class Rounds {
     await recorder.sleep(
       computeMs + (isLate ? 2 * limit.ms : 0) + (random.chance(0.3) ? drawMs(random, 300) : 0),
     );
+    // Otherwise the program goes by what it has read before it computed.
+    if (this.told === null && random.fork('look').chance(0.4)) recorder.look(member);
     return Promise.all(rounds.map((round, offset) => this.runRound(round, first + offset)));
   }
 
   private isStruck(round: Round | undefined): boolean {
-    const { member } = this.context;
-    const told = this.told ?? member.members;
+    const { member, recorder } = this.context;
+    const told = this.told ?? recorder.lastLook(member);
     return told[Math.floor((round?.trouble?.member ?? 0) * told.length)] === member.id;
   }
 
   private runRound(round: Round, index: number): Promise<Collective> {
-    const { member, random } = this.context;
-    const told = (this.told ??= member.members);
+    const { member, recorder, random } = this.context;
+    const told = (this.told ??= recorder.lastLook(member));
     const { trouble, isUnfitForAll } = round;
     const what = this.isStruck(round) && !this.tried.has(index) ? (trouble?.what ?? null) : null;
     this.tried.add(index);
@@ -137,7 +139,7 @@ export class Rounds {
       (op) => ({ type: 'collective', ...head, values: valuesOf(op) }),
       (begun, options) => begin(member, begun, options),
     );
-    if (operation.failure?.reason === 'view') this.tell(member.members);
+    if (operation.failure?.reason === 'view') this.tell(recorder.membersOf(member));
     return operation;
   }
 
@@ -180,11 +182,15 @@ export class Rounds {
    * know it because all rounds are alike. This one reads it from the history.
    */
   private async fallIn(): Promise<boolean> {
-    const { member, random } = this.context;
+    const { member, recorder, random } = this.context;
     for (;;) {
-      const open = await this.awaitOthers(({ ended }) => ended === undefined);
+      // Another member may not know yet that the rank of its root is gone.
+      const open = await this.awaitOthers(
+        ({ ended, root }) =>
+          ended === undefined && (root ?? 0) < (this.told ?? recorder.membersOf(member)).length,
+      );
       if (open === undefined) return false;
-      const told = (this.told ??= member.members);
+      const told = (this.told ??= recorder.look(member));
       const head = { kind: open.kind, root: open.root, round: null, flaw: null };
       const { failure } = await this.collect(head, (op) =>
         (open.kind === 'scatter' ? told : [member.id]).map(() => drawValue(random, op, 'small')),

@@ -52,10 +52,13 @@ class Run {
   }
 
   async all(): Promise<void> {
-    const { cluster, scenario, random } = this;
+    const { cluster, scenario, recorder, random } = this;
     const { size, style } = scenario;
     // Members that may join do so one by one, even if they start together.
-    while (style !== 'wait' && cluster.members.some((member) => member.size < size))
+    while (
+      style !== 'wait' &&
+      cluster.members.some((member) => recorder.membersOf(member).length < size)
+    )
       await cluster.sleep(20);
     for (const member of cluster.members) this.tasks.push(this.program(member, false));
     while (cluster.members.length < size) {
@@ -72,7 +75,8 @@ class Run {
   private async program(member: TestMember, isNewcomer: boolean): Promise<void> {
     const { scenario, recorder } = this;
     const random = this.random.fork(`member ${this.contexts.length}`);
-    const context = { scenario, recorder, random, member, ranks: member.members, isOver: false };
+    const ranks = recorder.look(member);
+    const context = { scenario, recorder, random, member, ranks, isOver: false };
     this.contexts.push(context);
     const ended = member.ended
       .catch(() => undefined)
@@ -98,7 +102,7 @@ class Run {
     const { member, isOver } = context;
     if (isOver) return;
     context.isOver = true;
-    this.recorder.note(member.id, 'leaving');
+    this.recorder.note(member.id, hasFinished ? 'finishing' : 'leaving');
     await (hasFinished ? member.leave().catch(() => undefined) : member[Symbol.asyncDispose]());
   }
 
@@ -116,8 +120,9 @@ class Run {
     if (kind === 'kill-after-first-answer') await this.awaitFirstAnswer(round);
     if (kind === 'join') return this.join();
     if (kind === 'damage' || kind === 'remove') return this.damage(kind);
-    const oldest = this.living[0]?.member.members ?? [];
-    const ranked = oldest.flatMap((id) => this.living.filter(({ member }) => member.id === id));
+    const [oldest] = this.living;
+    const ids = oldest === undefined ? [] : recorder.membersOf(oldest.member);
+    const ranked = ids.flatMap((id) => this.living.filter(({ member }) => member.id === id));
     const context = ranked[Math.floor(victim * ranked.length)];
     if (context === undefined || ranked.length === 1) return;
     const { member } = context;
@@ -146,24 +151,13 @@ class Run {
     faults?.update({ latencyMs });
   }
 
-  /** A member that has not begun would take the newcomer for one of those that it has waited for. */
   private async join(): Promise<void> {
-    const { operations } = this.recorder.history;
-    const hasBegun = ({ member }: ProgramContext): boolean =>
-      operations.some((each) => each.member === member.id && each.type === 'collective');
-    const founders = (): ProgramContext[] => this.contexts.slice(0, this.scenario.size);
-    while (
-      founders().length < this.scenario.size ||
-      founders().some((context) => !context.isOver && !hasBegun(context))
-    )
-      await this.recorder.sleep(20);
     if (this.living.length === 0 || this.living.length + this.starting >= MEMBERS_MAX) return;
     this.starting += 1;
     // The simulation ends with its last member, even if another one is starting.
-    const othersEnded = Promise.allSettled(this.cluster.members.map(({ ended }) => ended));
-    const member = await Promise.race([this.cluster.add(), othersEnded]);
+    const member = await Promise.race([this.cluster.add(), allEnded(this.cluster)]);
     this.starting -= 1;
-    if (!Array.isArray(member)) await this.program(member, true);
+    if (member !== undefined) await this.program(member, true);
   }
 
   private async damage(kind: 'damage' | 'remove'): Promise<void> {

@@ -171,6 +171,9 @@ export const drawScenario = (seed: number): Scenario => {
   const blows = Array.from({ length: random.pick([0, 1, 1, 2, 3]) }, () =>
     drawBlows(random, rounds.length),
   ).flat();
+  // The first collective has a rule of its own for those that have joined before it.
+  const join = blows.find(({ kind }) => kind === 'join');
+  if (join !== undefined && random.fork('early').chance(0.4)) Object.assign(join, { round: 0 });
   // With a long computation, the members change between two operations.
   for (const { kind, round } of blows)
     if (random.chance(kind === 'join' ? 0.7 : 0.3))
