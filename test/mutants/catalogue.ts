@@ -1409,6 +1409,39 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /style skip/,
   },
   {
+    name: 'first-collective-counts-a-newcomer',
+    file: 'library/agent/group/collectives.ts',
+    text: 'Math.min(view ?? Infinity, grown.view)',
+    replacement: 'grown.view',
+    tests: ['model/group-histories'],
+    pattern: /cut their shares/,
+  },
+  {
+    name: 'finished-member-that-owes-an-answer-fails-a-receive-at-once',
+    file: 'library/agent/group/inbox.ts',
+    text: 'await this.senders.failureOfReceive(filter)',
+    replacement:
+      '(await this.senders.failureOfReceive(filter)) ?? this.senders.failureIfAllIdle(filter)',
+    tests: ['model/group-histories'],
+    pattern: /one long task/,
+  },
+  {
+    name: 'agent-stops-reading-at-256-open-requests',
+    file: 'library/agent/open-requests.ts',
+    text: 'return !this.publishes.isFull;',
+    replacement: 'return this.requests.size < 256;',
+    tests: ['model/group-histories'],
+    pattern: /thousands of open receives/,
+  },
+  {
+    name: 'all-senders-share-the-room-of-an-inbox',
+    file: 'library/agent/group/inbox.ts',
+    text: 'account.messages >= ROOM.messages',
+    replacement: 'this.stored.length >= ROOM.messages',
+    tests: ['model/group-histories'],
+    pattern: /to a full room/,
+  },
+  {
     name: 'renewal-begins-without-time-for-it',
     file: 'protocol/proof/renewal.ts',
     text: '!safe || !this.hasTime ||',
@@ -1683,9 +1716,9 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'group-ends-calls-at-a-view-change',
     file: 'library/agent/group/caller.ts',
-    text: 'await link.calls.call(member, CALL, args, { guarded, signal, deadlineMs })',
+    text: 'await this.sendInTurn(member, args, request, signal)',
     replacement:
-      "await Promise.race([link.calls.call(member, CALL, args, { guarded, signal, deadlineMs }), rosters.changed.wait().then(() => ({ kind: 'unknown', text: 'view' }))])",
+      "await Promise.race([this.sendInTurn(member, args, request, signal), rosters.changed.wait().then(() => ({ kind: 'unknown', text: 'view' }))])",
     tests: ['model/group-histories'],
     pattern: /^seed 1?\d:/,
   },

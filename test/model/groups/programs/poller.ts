@@ -1,0 +1,100 @@
+/** One member polls for the reports of the others, which finish at different times. */
+import type { Communicator } from '../../../../src/index.ts';
+import type { TestMember } from '../../../../src/testing/index.ts';
+import { drawMs } from '../scenario.ts';
+import { range, type Program, type Stage } from './stage.ts';
+
+class Poller {
+  /** What each rank has reported. */
+  readonly reports: number[][];
+  private readonly stage: Stage;
+  private readonly member: TestMember;
+  private readonly world: Communicator;
+
+  constructor(stage: Stage, member: TestMember) {
+    this.stage = stage;
+    this.member = member;
+    this.world = member.communicator();
+    this.reports = range(this.world.size).map(() => []);
+  }
+
+  /** Looks for a report in one of three ways, until each rank has given as many as `counts` says. */
+  async poll(counts: readonly number[]): Promise<void> {
+    const { stage, world, reports } = this;
+    const { random } = stage;
+    const owes = (rank: number): boolean => reports[rank]?.length !== counts[rank];
+    for (let owing = range(world.size).filter(owes); owing.length > 0; owing = owing.filter(owes)) {
+      const how = random.pick(['probe for one', 'probe for anybody', 'short receive'] as const);
+      const isFound = await (how === 'short receive'
+        ? this.receiveBriefly()
+        : this.probe(how === 'probe for one' ? { from: random.pick(owing) } : {}));
+      const hasOneLeft = stage.membersOf(this.member).length < world.size;
+      stage.reach(`a fruitless ${how} after a member has left`, !isFound && hasOneLeft);
+      if (!isFound) await stage.sleep(20 + drawMs(random, 200));
+    }
+  }
+
+  /** Takes the reports of a member that has left. Only a probe that finds nothing ends the loop. */
+  async drain(from: number): Promise<void> {
+    const { stage, member, world } = this;
+    await stage.until(() => !stage.membersOf(member).includes(world.members[from] ?? ''));
+    while (await this.probe({ from }));
+  }
+
+  private async probe(filter: { readonly from?: number }): Promise<boolean> {
+    const { stage, world } = this;
+    const found = await stage.perform(
+      `a probe for ${filter.from ?? 'anybody'}`,
+      world.probe(filter),
+    );
+    if (found === null) return false;
+    const { from, tag } = found;
+    const { data } = await stage.perform(
+      'the receive after a probe',
+      world.receive<number>({ from }),
+    );
+    stage.expect('the tag that a probe has shown', tag, data % 2);
+    this.reports[from]?.push(data);
+    return true;
+  }
+
+  private async receiveBriefly(): Promise<boolean> {
+    const { stage, world } = this;
+    const deadlineMs = drawMs(stage.random, 50);
+    const receive = stage.within(deadlineMs, (options) => world.receive<number>({}, options));
+    const message = await stage.perform('a short receive', receive);
+    if (message !== null) this.reports[message.from]?.push(message.data);
+    return message !== null;
+  }
+}
+
+const run = async (stage: Stage): Promise<void> => {
+  const { random } = stage;
+  const size = 3 + random.below(3);
+  const own = random.below(size);
+  const counts = range(size).map((rank) => (rank === own ? 0 : 1 + random.below(6)));
+  const [first, last] = [(own + 1) % size, (own + 2) % size];
+  const report = async (member: TestMember, rank: number): Promise<void> => {
+    const world = member.communicator();
+    if (rank === last) await stage.sleep(3_000);
+    for (const number of range(counts[rank] ?? 0)) {
+      await stage.sleep(drawMs(random, 1_000));
+      await stage.perform(`a send of rank ${rank}`, world.send(own, number % 2, number));
+    }
+  };
+  const collect = async (member: TestMember): Promise<void> => {
+    const poller = new Poller(stage, member);
+    await poller.drain(first);
+    await poller.poll(counts);
+    stage.expect('the reports', poller.reports, counts.map(range));
+  };
+  const members = await stage.start({ size });
+  await Promise.all(
+    members.map(async (member, rank) => {
+      await (rank === own ? collect(member) : report(member, rank));
+      await stage.leave(member);
+    }),
+  );
+};
+
+export const POLLER: Program = { name: 'a poller', run };

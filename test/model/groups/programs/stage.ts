@@ -1,0 +1,193 @@
+/**
+ * Runs a correct program in a simulation without faults, and judges it: no operation may fail or wait for
+ * ever, and each deadline holds. The program itself says which results it expects.
+ */
+import { inspect, isDeepStrictEqual } from 'node:util';
+import type { Procedures, WaitOptions } from '../../../../src/index.ts';
+import {
+  SeededRandom,
+  startCluster,
+  type TestCluster,
+  type TestMember,
+} from '../../../../src/testing/index.ts';
+import { failureOf } from '../recorder.ts';
+
+/** What has not ended by then waits for ever. Runs take less than half of it. */
+const RUN_MS_MAX = 120_000;
+/** How long an operation may outlast its deadline. */
+const LATE_MS = 50;
+/** Virtual time is a sum of fractions, which is not exact. */
+const EARLY_MS = 0.001;
+
+export interface Program {
+  readonly name: string;
+  readonly run: (stage: Stage) => Promise<void>;
+}
+
+export interface Draw {
+  readonly seed: number;
+  readonly program: Program;
+  /** Whether the program does no more than it needs to reach its cases. */
+  readonly isBrief: boolean;
+}
+
+export interface Verdict {
+  readonly violations: string[];
+  /** How often each case that the program knows has occurred. */
+  readonly cases: Record<string, number>;
+  /** The virtual time that the run has taken. */
+  readonly ms: number;
+}
+
+interface Setup {
+  readonly size: number;
+  readonly mayJoin?: boolean;
+  readonly procedures?: Procedures;
+}
+
+const nullFor = <T>(reason: string, operation: Promise<T>): Promise<T | null> =>
+  operation.catch((error: unknown) => {
+    if (failureOf(error).reason !== reason) throw error;
+    return null;
+  });
+
+export class Stage {
+  readonly random: SeededRandom;
+  readonly isBrief: boolean;
+  private readonly violations: string[] = [];
+  private readonly cases: Record<string, number> = {};
+  private readonly open = new Set<{ readonly name: string }>();
+  private readonly views = new Map<string, readonly string[]>();
+  private cluster: TestCluster | null = null;
+  private onStart: (cluster: TestCluster) => void = () => {};
+
+  private constructor({ seed, isBrief }: Draw) {
+    this.isBrief = isBrief;
+    this.random = new SeededRandom(`program ${seed}`);
+  }
+
+  static async run(draw: Draw): Promise<Verdict> {
+    const stage = new Stage(draw);
+    const { violations, cases } = stage;
+    const overdue = new Promise<TestCluster>((resolve) => (stage.onStart = resolve))
+      .then((cluster) => cluster.sleep(RUN_MS_MAX))
+      .then(() => 'the program never ends');
+    const end = await Promise.race([
+      overdue,
+      draw.program.run(stage).then(
+        () => null,
+        (error: unknown) => `the program has ended with ${inspect(error)}`,
+      ),
+    ]);
+    if (end !== null) violations.push(end);
+    for (const name of new Set(Array.from(stage.open, (each) => each.name)))
+      violations.push(`${name} is still open`);
+    // Closing fails the open operations, which says nothing new.
+    const verdict = { violations: [...violations], cases, ms: stage.now };
+    await stage.cluster?.close();
+    return verdict;
+  }
+
+  get now(): number {
+    return this.cluster?.now ?? 0;
+  }
+
+  /** Resolves to the members, by rank unless others may join. */
+  async start({ size, mayJoin = false, procedures = {} }: Setup): Promise<TestMember[]> {
+    const { random, views } = this;
+    this.cluster = await startCluster({
+      masters: size,
+      clients: 1 + random.below(size + 1),
+      seed: random.seed,
+      join: mayJoin,
+      faults: { latencyMs: { min: 0.1, max: random.pick([1, 1, 4]) } },
+      memberOf: () => ({
+        procedures,
+        onEvent: (event) => {
+          if (event.type === 'joined' || event.type === 'view')
+            views.set(event.members[event.rank] ?? '', event.members);
+        },
+      }),
+    });
+    this.onStart(this.cluster);
+    return [...this.cluster.members];
+  }
+
+  add(): Promise<TestMember> {
+    if (this.cluster === null) throw new Error('no group has started');
+    return this.cluster.add();
+  }
+
+  /** Asks the events, because reading `member.members` would be a look of the program. */
+  membersOf({ id }: TestMember): readonly string[] {
+    return this.views.get(id) ?? [];
+  }
+
+  /** Stands for a computation. */
+  async sleep(ms: number): Promise<void> {
+    if (ms > 0) await this.cluster?.sleep(ms);
+  }
+
+  async until(holds: () => boolean): Promise<void> {
+    while (!holds()) await this.sleep(20);
+  }
+
+  /** Awaits an operation that must succeed. */
+  async perform<T>(name: string, operation: Promise<T>): Promise<T> {
+    const entry = { name };
+    this.open.add(entry);
+    try {
+      return await operation;
+    } catch (error) {
+      this.violations.push(`${name} has failed at ${this.now.toFixed(1)} ms`);
+      throw error;
+    } finally {
+      this.open.delete(entry);
+    }
+  }
+
+  /** Resolves to null if the operation fails for this reason. */
+  tolerate<T>(name: string, reason: string, operation: Promise<T>): Promise<T | null> {
+    return this.perform(name, nullFor(reason, operation));
+  }
+
+  /** Resolves to null if the deadline ends the operation, which must be neither early nor late. */
+  async within<T>(
+    deadlineMs: number,
+    begin: (options: WaitOptions) => Promise<T>,
+  ): Promise<T | null> {
+    const beganMs = this.now;
+    const result = await nullFor('deadline', begin({ deadlineMs }));
+    const ms = this.now - beganMs;
+    this.demand(
+      ms <= deadlineMs + LATE_MS && (result !== null || ms >= deadlineMs - EARLY_MS),
+      `an operation with a deadline of ${deadlineMs} ms has taken ${ms} ms`,
+    );
+    return result;
+  }
+
+  /** A member that leaves before it has listed the job's inputs counts as interrupted, which is no failure. */
+  async leave(member: TestMember): Promise<void> {
+    const { error } = await this.perform('leave', member.leave());
+    this.demand(
+      error === null || error.code === 'E_INTERRUPTED',
+      `a member has failed: ${error?.message}`,
+    );
+  }
+
+  demand(holds: boolean, violation: string): void {
+    if (!holds) this.violations.push(violation);
+  }
+
+  expect(what: string, actual: unknown, expected: unknown): void {
+    if (!isDeepStrictEqual(actual, expected))
+      this.violations.push(`${what}: ${inspect(actual)} instead of ${inspect(expected)}`);
+  }
+
+  /** Counts a case. One that never holds stays at 0, which shows that the seeds have missed it. */
+  reach(name: string, holds: boolean): void {
+    this.cases[name] = (this.cases[name] ?? 0) + Number(holds);
+  }
+}
+
+export const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
