@@ -124,7 +124,16 @@ const isExplained = (facts: Facts, operation: Collective | Recover): boolean => 
     const hasChanged =
       seen.flat().some((id) => !told.includes(id)) ||
       facts.hasSeenLoss(member, 0, endOf(operation));
-    return failure?.reason === 'view' && hasChanged;
+    // A round that has failed for one member fails for the others too.
+    const hasFailedElsewhere = facts
+      .all('collective')
+      .some(
+        (each) =>
+          each.failure?.reason === 'view' &&
+          each.member !== member &&
+          endOf(each) < endOf(operation),
+      );
+    return failure?.reason === 'view' && (hasChanged || hasFailedElsewhere);
   }
   const isNewcomer = operation.round === null;
   const sizes = new Set(facts.seen(member, endOf(operation)).map((members) => members.join()));

@@ -374,13 +374,13 @@ export class Collectives {
   }
 
   private position(roster = this.context.rosters.current): Position {
-    const { first, current, view } = this.context.rosters;
+    const { current, view } = this.context.rosters;
     this.serial += 1;
     return {
       serial: this.serial,
       view: roster === current ? view : roster.view,
       members: roster.digest,
-      firstView: first.view,
+      firstView: this.context.rosters.at(this.firstExpected ?? 0).view,
       after: this.last?.number ?? 0,
     };
   }

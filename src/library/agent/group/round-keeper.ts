@@ -89,6 +89,8 @@ export class RoundKeeper {
   private readonly recoveries = new Map<string, Recover>();
   /** The newest request of each member. Its older ones, which may still be held, count no more. */
   private readonly serials = new Map<string, number>();
+  /** Those that a member with a failed round had expected from its start. They are no newcomers. */
+  private readonly expected = new Set<string>();
   private roster: Roster;
   private last: Outcome | null = null;
   private fault: Fault | null = null;
@@ -113,6 +115,7 @@ export class RoundKeeper {
       this.gives.clear();
       this.recoveries.clear();
       for (const id of this.serials.keys()) if (!rosters.has(id)) this.serials.delete(id);
+      for (const id of this.expected) if (!rosters.has(id)) this.expected.delete(id);
     }
     this.changed.notifyAll();
   }
@@ -163,7 +166,8 @@ export class RoundKeeper {
 
   private give(give: Give, from: string): GroupReply | null {
     if (this.fault !== null) return { state: 'fault', fault: this.fault };
-    const attempt = give.attempt ?? this.attempt;
+    if ((give.attempt ?? 0) > 0) this.noteExpected(give.position);
+    const attempt = give.attempt ?? (this.expected.has(from) ? 0 : this.attempt);
     if (attempt < this.attempt) return { state: 'view', view: this.context.rosters.view };
     if (attempt > this.attempt) {
       this.attempt = attempt;
@@ -183,6 +187,16 @@ export class RoundKeeper {
       else this.complete('refused', null);
     }
     return null;
+  }
+
+  /** The failed round was also the first one of these members, so it must fail for them too. */
+  private noteExpected({ firstView }: Position): void {
+    for (const id of this.context.rosters.at(firstView).ids) {
+      this.expected.add(id);
+      if (this.gives.get(id)?.attempt !== null) continue;
+      this.gives.delete(id);
+      this.changed.notifyAll();
+    }
   }
 
   private recover(recover: Recover, from: string): null {
