@@ -2,6 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberState } from '../../src/base/records/generated/member-state.ts';
+import type { Overview } from '../../src/base/records/record-kinds.ts';
+import { isRecentlySeen } from '../../src/jobs/reader/why/masters.ts';
+import { BEAT_MS_MAX } from '../../src/protocol/members/rules/pace.ts';
 import { groupText, interruptionText, memberLines } from '../../src/display/text/group.ts';
 import {
   groupOf,
@@ -146,4 +149,10 @@ test('an interrupted group names its members by the ranks that each of them knew
     'The group was interrupted: no member is alive, and ranks 0, 2 and 3 (node) had not finished. ' +
       'At the end, rank 0 was waiting in allreduce; rank 2 was waiting for a message from rank 1.',
   );
+});
+
+test('why does not call a member silent whose heartbeats are further apart than those of root', () => {
+  const isSeen = (silentMs: number): boolean =>
+    isRecentlySeen({ beatMs: 250, members: [{ silentMs }] } as Overview, 0);
+  assert.deepEqual([isSeen(BEAT_MS_MAX + 1_000), isSeen(20_000)], [true, false]);
 });

@@ -37,7 +37,7 @@ export interface Watched {
 }
 
 /** The overview has root's heartbeat interval. Each other member chooses its own, which may be longer. */
-const isRecentlySeen = (overview: Overview | null, rank: number): boolean => {
+export const isRecentlySeen = (overview: Overview | null, rank: number): boolean => {
   const silentMs = overview?.members[rank]?.silentMs ?? Number.POSITIVE_INFINITY;
   return silentMs <= Math.max(BUSY_MS, SILENT_BEATS * (overview?.beatMs ?? 0));
 };
