@@ -74,9 +74,11 @@ const run = async (stage: Stage): Promise<void> => {
   const own = random.below(size);
   const counts = range(size).map((rank) => (rank === own ? 0 : 1 + random.below(6)));
   const [first, last] = [(own + 1) % size, (own + 2) % size];
+  let isPolling = false;
   const report = async (member: TestMember, rank: number): Promise<void> => {
     const world = member.communicator();
-    if (rank === last) await stage.sleep(3_000);
+    // The poller must look in vain for a while after the first member has left.
+    if (rank === last) await stage.until(() => isPolling).then(() => stage.sleep(3_000));
     for (const number of range(counts[rank] ?? 0)) {
       await stage.sleep(drawMs(random, 1_000));
       await stage.perform(`a send of rank ${rank}`, world.send(own, number % 2, number));
@@ -85,6 +87,7 @@ const run = async (stage: Stage): Promise<void> => {
   const collect = async (member: TestMember): Promise<void> => {
     const poller = new Poller(stage, member);
     await poller.drain(first);
+    isPolling = true;
     await poller.poll(counts);
     stage.expect('the reports', poller.reports, counts.map(range));
   };
