@@ -75,6 +75,8 @@ type OpenRequest = AgentRequestOf<'publish' | 'map-wait'> | GroupOperation;
 const EXCHANGE_HEAD = /^\s*\{[^{]*"type"\s*:\s*"exchange"/;
 /** How long an agent that ends waits for the removal of its files. */
 const CLOSE_MS = 1_000;
+/** The same after a clean end: the directory works, and a state that stays would look like an interruption. */
+const CLEAN_CLOSE_MS = 5_000;
 /** Each may hold a file open. */
 const PUBLISHES_AT_ONCE = 256;
 const DIED = 'its program died while it held the item';
@@ -264,7 +266,10 @@ export class Agent {
       async (outcome) => {
         const isOrderly = this.isProgramOver || this.drain.signal.aborted || outcome.error === null;
         const closed = this.group?.close({ isInterrupted: !isOrderly });
-        await Promise.race([closed, this.world.clock.sleep(CLOSE_MS)]);
+        const limitMs = outcome.error === null ? CLEAN_CLOSE_MS : CLOSE_MS;
+        const timer = new AbortController();
+        await Promise.race([closed, this.world.clock.sleep(limitMs, timer.signal)]);
+        timer.abort('closed');
         this.end(outcome);
       },
       (error: unknown) => {
@@ -288,6 +293,8 @@ export class Agent {
     this.pool.stopClaims();
     this.world.send({ type: 'stopping', why: 'a signal has asked it to stop', endsClaims: true });
     this.maps.close();
+    // The program gets the whole idle time to react, even if it has waited for long before the signal.
+    this.group?.activity.noteActive();
     // A program may rely on the signal to end its wait, and other members on the end of this one's claims.
     void this.group?.idle.awaitAll().then(() => this.leaving.abort(reason));
   }
