@@ -23,8 +23,8 @@ const waitForAll = async (stage: Stage): Promise<void> => {
   const { random } = stage;
   const size = 3 + random.below(3);
   const program = async (member: TestMember, index: number): Promise<void> => {
-    // The first member sees all others join.
-    const hasRead = index > 0 && random.chance(0.7);
+    // The first member reads nothing, and the second one reads the size before all have joined.
+    const hasRead = index > 1 ? random.chance(0.7) : index === 1;
     const rank = hasRead ? member.rank : stage.membersOf(member).indexOf(member.id);
     await stage.until(() => (hasRead ? member.size : stage.membersOf(member).length) === size);
     await stage.sleep(drawMs(random, 1_000));

@@ -26,8 +26,9 @@ const ring = async (stage: Stage): Promise<void> => {
       await stage.sleep(
         lap === laps - 1 ? random.between({ min: 0, max: 1_500 }) : drawMs(random, 100),
       );
-      const hasOneLeft = stage.membersOf(member).length < size;
-      stage.reach('tokens passed on after a member has left', hasOneLeft);
+      const hasOneLeft = (): boolean => stage.membersOf(member).length < size;
+      if (stage.isBrief && lap === laps - 1 && rank === size - 1) await stage.until(hasOneLeft);
+      stage.reach('tokens passed on after a member has left', hasOneLeft());
       await stage.perform(
         `the send of rank ${rank}`,
         world.send((rank + 1) % size, 0, hop(token, rank)),

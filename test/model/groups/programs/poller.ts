@@ -4,9 +4,13 @@ import type { TestMember } from '../../../../src/testing/index.ts';
 import { drawMs } from '../scenario.ts';
 import { range, type Program, type Stage } from './stage.ts';
 
+const WAYS = ['probe for one', 'probe for anybody', 'short receive'] as const;
+
 class Poller {
   /** What each rank has reported. */
   readonly reports: number[][];
+  /** The ways in which it has looked in vain. */
+  readonly fruitless = new Set<string>();
   private readonly stage: Stage;
   private readonly member: TestMember;
   private readonly world: Communicator;
@@ -24,13 +28,15 @@ class Poller {
     const { random } = stage;
     const owes = (rank: number): boolean => reports[rank]?.length !== counts[rank];
     for (let owing = range(world.size).filter(owes); owing.length > 0; owing = owing.filter(owes)) {
-      const how = random.pick(['probe for one', 'probe for anybody', 'short receive'] as const);
+      const how = random.pick(WAYS);
       const isFound = await (how === 'short receive'
         ? this.receiveBriefly()
         : this.probe(how === 'probe for one' ? { from: random.pick(owing) } : {}));
       const hasOneLeft = stage.membersOf(this.member).length < world.size;
       stage.reach(`a fruitless ${how} after a member has left`, !isFound && hasOneLeft);
-      if (!isFound) await stage.sleep(20 + drawMs(random, 200));
+      if (isFound) continue;
+      this.fruitless.add(how);
+      await stage.sleep(20 + drawMs(random, 200));
     }
   }
 
@@ -74,27 +80,24 @@ const run = async (stage: Stage): Promise<void> => {
   const own = random.below(size);
   const counts = range(size).map((rank) => (rank === own ? 0 : 1 + random.below(6)));
   const [first, last] = [(own + 1) % size, (own + 2) % size];
-  let isPolling = false;
+  const members = await stage.start({ size });
+  const poller = new Poller(stage, members[own] as TestMember);
   const report = async (member: TestMember, rank: number): Promise<void> => {
     const world = member.communicator();
-    // The poller must look in vain for a while after the first member has left.
-    if (rank === last) await stage.until(() => isPolling).then(() => stage.sleep(3_000));
+    if (rank === last) await stage.until(() => poller.fruitless.size === WAYS.length);
     for (const number of range(counts[rank] ?? 0)) {
       await stage.sleep(drawMs(random, 1_000));
       await stage.perform(`a send of rank ${rank}`, world.send(own, number % 2, number));
     }
   };
-  const collect = async (member: TestMember): Promise<void> => {
-    const poller = new Poller(stage, member);
+  const collect = async (): Promise<void> => {
     await poller.drain(first);
-    isPolling = true;
     await poller.poll(counts);
     stage.expect('the reports', poller.reports, counts.map(range));
   };
-  const members = await stage.start({ size });
   await Promise.all(
     members.map(async (member, rank) => {
-      await (rank === own ? collect(member) : report(member, rank));
+      await (rank === own ? collect() : report(member, rank));
       await stage.leave(member);
     }),
   );
