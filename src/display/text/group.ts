@@ -1,7 +1,7 @@
 /** Says what the members of a group do, for `status`, `top` and `why`. */
 import { fit, widthOf } from '../../base/strings/columns.ts';
 import { plural } from '../../base/strings/words.ts';
-import type { Group, Member, Wait } from '../../jobs/reader/rules/group.ts';
+import { isRound, type Group, type Member, type Wait } from '../../jobs/reader/rules/group.ts';
 import { roughly } from './job-tables.ts';
 
 const NAMES_SHOWN = 6;
@@ -43,8 +43,7 @@ const messagesText = ({ count, tag }: { count: number; tag?: number }): string =
 const objectOf = (wait: Wait, whom = ranksText(wait.ranks)): string => {
   const { type, name, ranks, count } = wait;
   if (type === 'claim') return 'for an item';
-  if (type === 'collective' || type === 'recover')
-    return `in ${name ?? type}${ranks.length === 0 ? '' : ` for ${whom}`}`;
+  if (isRound(wait)) return `in ${name ?? type}${ranks.length === 0 ? '' : ` for ${whom}`}`;
   const partner = ranks.length === 0 ? 'any rank' : whom;
   if (type === 'send') return `to send ${messagesText(wait)} to ${partner}`;
   if (type !== 'call')
@@ -60,7 +59,7 @@ const lastingOf = (wait: Wait, whom?: string): string =>
 /** The wait that says most about a member that has several. */
 const mainWaitOf = ({ state, waits }: Member): Wait | undefined => {
   if (state !== 'waits' && state !== 'computes') return undefined;
-  const round = waits.find(({ type }) => type === 'collective' || type === 'recover');
+  const round = waits.find(isRound);
   return round ?? waits.find(({ type }) => type !== 'claim' && type !== 'probe') ?? waits[0];
 };
 

@@ -26,7 +26,7 @@ export interface ObservedMember {
 
 const seconds = (ms: number): number => Math.round(ms) / 1000;
 
-const isRound = ({ type }: Pick<Wait, 'type'>): boolean =>
+export const isRound = ({ type }: Pick<Wait, 'type'>): boolean =>
   type === 'collective' || type === 'recover';
 
 const stateOf = (member: ObservedMember): Member['state'] => {

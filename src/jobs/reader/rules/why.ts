@@ -439,13 +439,14 @@ const stuckGroups = ({ group }: JobDiagnosis): Cause[] => {
   return isHeldUp ? [{ kind: 'held-up-group', group }] : [];
 };
 
+const hasOpenItems = ({ items }: JobDiagnosis): boolean => items !== null && openCount(items) > 0;
+
 /** Members that only process items are explained by the items. */
 const workingGroups = (job: JobDiagnosis): Cause[] => {
-  const { group, items } = job;
+  const { group } = job;
   if (group === undefined || stuckGroups(job).length > 0) return [];
-  const hasItems = items !== null && openCount(items) > 0;
   const computes = group.members.some(({ state }) => state === 'computes');
-  const isShown = hasOperationsOpen(group) || (computes && !hasItems);
+  const isShown = hasOperationsOpen(group) || (computes && !hasOpenItems(job));
   return isShown ? [{ kind: 'working-group', group }] : [];
 };
 
@@ -473,8 +474,7 @@ const causesWhileRunning = (facts: WhyFacts, job: JobDiagnosis): Cause[] => {
       : []),
   ];
   const working = workingGroups(job);
-  const hasItems = job.items !== null && openCount(job.items) > 0;
-  const isExplained = troubles.length > 0 || (working.length > 0 && !hasItems);
+  const isExplained = troubles.length > 0 || (working.length > 0 && !hasOpenItems(job));
   const main = [...troubles, ...(isExplained ? [] : [untroubled(job)]), ...working];
   return [...main, ...(slow.length > 0 ? [] : slowClients(job)), ...absences(job)];
 };
