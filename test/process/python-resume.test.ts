@@ -21,8 +21,10 @@ def talk():
     print("x" * 200_000)
 
 def check(pool, function, argument, text):
-    assert text in repr(pool.submit(function, argument).exception())
-    pool.submit(talk).result()
+    # A wait between these calls could store the request early, with the second as an exception.
+    failing, talking = pool.submit(function, argument), pool.submit(talk)
+    assert text in repr(failing.exception())
+    talking.result()
 
 def current():
     return len(subprocess.check_output(["flockstep", "results", "--current", "--columns", "input"]).split())
