@@ -33,7 +33,10 @@ import { checkCapabilities } from './capabilities.ts';
 import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 export interface OpenOptions {
-  /** Creates the directory if only its last component is missing. */
+  /**
+   * Creates the directory if only its last component is missing. `false` says that the user could have
+   * asked for that.
+   */
   readonly create?: boolean;
   /** With `create`, also creates missing parents. */
   readonly parents?: boolean;
@@ -153,7 +156,10 @@ const checkedDirectory = async (given: string, options: OpenOptions): Promise<st
   const path = canonicalParent(resolve(given));
   let status = statusOf(path);
   if (status === null) {
-    if (!options.create) throw refuse(path, 'does not exist; make it, or check the path');
+    if (options.create !== true) {
+      const remedy = options.create === false ? 'make it, give the option `create`,' : 'make it,';
+      throw refuse(path, `does not exist; ${remedy} or check the path`);
+    }
     await makeMissing(path, options.parents ?? false);
     status = statusOf(path);
     if (status === null) throw refuse(path, 'was created but is not visible; is the mount stable?');
