@@ -168,6 +168,18 @@ test('a receive from a finished member says so, and names its tag', async (conte
   ]);
 });
 
+for (const [how, words] of [
+  ['leave', 'has finished'],
+  ['kill', 'is gone'],
+] as const)
+  test(`a collective and a send say that a member ${words}`, async (context) => {
+    const { a, b } = await start(context, 2);
+    const world = a.communicator();
+    const expected = failure('view', new RegExp(`member 1 .* ${words}`));
+    await Promise.all([assert.rejects(a.barrier(), expected), b[how]()]);
+    await assert.rejects(world.send(1, 0, 'late'), expected);
+  });
+
 test('a filter that names its sender in another way is refused, and the result of a probe is a filter', async (context) => {
   const { a } = await start(context, 1);
   const world = a.communicator();

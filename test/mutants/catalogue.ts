@@ -1436,7 +1436,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'all-senders-share-the-room-of-an-inbox',
     file: 'library/agent/group/inbox.ts',
-    text: 'account.messages >= ROOM.messages',
+    text: 'state.messages >= ROOM.messages',
     replacement: 'this.stored.length >= ROOM.messages',
     tests: ['model/group-histories'],
     pattern: /to a full room/,

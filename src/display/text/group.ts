@@ -1,7 +1,8 @@
 /** Says what the members of a group do, for `status`, `top` and `why`. */
 import { fit, widthOf } from '../../base/strings/columns.ts';
 import { plural } from '../../base/strings/words.ts';
-import { isRound, type Group, type Member, type Wait } from '../../jobs/reader/rules/group.ts';
+import { isRound } from '../../base/records/member-state.ts';
+import type { Group, Member, Wait } from '../../jobs/reader/rules/group.ts';
 import { roughly } from './job-tables.ts';
 
 const NAMES_SHOWN = 6;
@@ -78,7 +79,7 @@ const conditionOf = ({ state, silentSeconds }: Member, isPlural = false): string
 };
 
 /** Writes sentences that follow each wait to the member that it is for. Each member appears once. */
-class Account {
+class Explanation {
   private readonly group: Group;
   private readonly untold: Set<Member>;
 
@@ -163,7 +164,7 @@ const circleText = (circle: readonly number[]): string => {
 export const groupText = (group: Group): string =>
   [
     ...(group.deadlock === undefined ? [] : [`Probable deadlock: ${circleText(group.deadlock)}.`]),
-    ...new Account(group).sentences(),
+    ...new Explanation(group).sentences(),
     ...unreceivedSentences(group),
   ].join(' ');
 

@@ -6,6 +6,7 @@
  */
 import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
+import { isRound } from '../../../base/records/member-state.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { hasEnded } from '../../../protocol/members/rules/register.ts';
 
@@ -25,9 +26,6 @@ export interface ObservedMember {
 }
 
 const seconds = (ms: number): number => Math.round(ms) / 1000;
-
-export const isRound = ({ type }: Pick<Wait, 'type'>): boolean =>
-  type === 'collective' || type === 'recover';
 
 const stateOf = (member: ObservedMember): Member['state'] => {
   if (hasEnded(member)) return 'ended';

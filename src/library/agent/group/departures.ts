@@ -23,6 +23,8 @@ export class Departures {
   private readonly clock: Clock;
   private readonly known = new Map<string, Departure>();
   private readonly verdicts = new Map<string, Promise<Departure>>();
+  /** The members for which `haveFinished` has listed the directory. */
+  private readonly listedFor = new Set<string>();
   private listing: Promise<void> | null = null;
 
   constructor(directory: SharedDirectory, clock: Clock) {
@@ -49,6 +51,21 @@ export class Departures {
     return ids.some((id) => this.known.get(id) === 'finished');
   }
 
+  /**
+   * Chooses the words of an error, which must not wait for the file system to recover. So it makes no
+   * second attempt, and may miss a member.
+   */
+  haveFinished(ids: readonly string[]): boolean {
+    const unknown = ids.filter((id) => !this.known.has(id) && !this.listedFor.has(id));
+    for (const id of unknown) this.listedFor.add(id);
+    try {
+      if (unknown.length > 0) this.note(this.directory.listFresh(layout.payloads));
+    } catch (error) {
+      ignoreFailure(error);
+    }
+    return ids.every((id) => this.known.get(id) === 'finished');
+  }
+
   /** This host may see the file later than the view that has dropped its writer. */
   private async find(id: string): Promise<Departure> {
     const untilMs = this.clock.now() + VISIBILITY_DEADLINE_MS;
@@ -69,13 +86,16 @@ export class Departures {
   private async read(): Promise<void> {
     const { directory } = this;
     try {
-      const names = await withRetry(directory, () => directory.listFresh(layout.payloads));
-      for (const name of names ?? []) {
-        const [, id, departure] = NAME.exec(name) ?? [];
-        if (id !== undefined) this.known.set(id, departure as Departure);
-      }
+      this.note(await withRetry(directory, () => directory.listFresh(layout.payloads)));
     } catch (error) {
       ignoreFailure(error);
+    }
+  }
+
+  private note(names: readonly string[] | null): void {
+    for (const name of names ?? []) {
+      const [, id, departure] = NAME.exec(name) ?? [];
+      if (id !== undefined) this.known.set(id, departure as Departure);
     }
   }
 }

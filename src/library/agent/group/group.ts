@@ -57,9 +57,9 @@ export class Group implements GroupContext {
     const { id, directory } = link;
     this.link = link;
     this.clock = clock;
-    this.rosters = new Rosters(id, view);
-    this.store = new ValueStore({ directory, clock, id, readsPacked });
     this.departures = new Departures(directory, clock);
+    this.rosters = new Rosters(id, view, this.departures);
+    this.store = new ValueStore({ directory, clock, id, readsPacked });
     this.activity = new Activity(clock, program);
     this.collectives = new Collectives(this, isLeaving);
     this.keeper = new RoundKeeper(this, this.collectives);

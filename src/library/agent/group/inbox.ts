@@ -50,7 +50,7 @@ interface Filter extends Wanted {
 }
 
 /** What the inbox knows of one sender. */
-interface Account {
+interface SenderState {
   /** The highest sequence number that has arrived. */
   sequence: number;
   messages: number;
@@ -70,7 +70,7 @@ export class Inbox {
   private readonly senders: Senders;
   private readonly idle: IdleMembers;
   private readonly stored: Stored[] = [];
-  private readonly accounts = new Map<string, Account>();
+  private readonly senderStates = new Map<string, SenderState>();
   private readonly receivers = new Map<Filter, Deferred<Stored>>();
   private readonly roomMade = new Condition();
   private markedRecovery = 0;
@@ -101,7 +101,7 @@ export class Inbox {
 
   onView(): void {
     const { rosters } = this.context;
-    for (const id of this.accounts.keys()) if (!rosters.has(id)) this.accounts.delete(id);
+    for (const id of this.senderStates.keys()) if (!rosters.has(id)) this.senderStates.delete(id);
     for (const filter of this.receivers.keys()) void this.failIfHopeless(filter);
   }
 
@@ -131,7 +131,7 @@ export class Inbox {
     const { store } = this.context;
     const filter = this.filterOf(request);
     const message = this.take(filter) ?? (await this.awaitMessage(filter, wait));
-    this.senders.noteUsefulLook();
+    this.senders.noteProgress();
     const { sender, tag, value } = message;
     const from = this.rankOf(message, filter) ?? -1;
     if (value === null)
@@ -153,7 +153,7 @@ export class Inbox {
     const found = this.find(filter);
     if (found === undefined && failure !== null) throw failure();
     if (found === undefined) return null;
-    this.senders.noteUsefulLook();
+    this.senders.noteProgress();
     const { tag, value } = found;
     const bytes = value === null ? 0 : sizeOf(value);
     return { from: this.rankOf(found, filter) ?? -1, tag, bytes };
@@ -205,10 +205,10 @@ export class Inbox {
   }
 
   private freeRoom({ sender, value }: Stored): void {
-    const account = this.accounts.get(sender);
-    if (account === undefined || value === null) return;
-    account.messages -= 1;
-    account.bytes -= carriedBytes(value);
+    const state = this.senderStates.get(sender);
+    if (state === undefined || value === null) return;
+    state.messages -= 1;
+    state.bytes -= carriedBytes(value);
     this.roomMade.notifyAll();
   }
 
@@ -240,12 +240,12 @@ export class Inbox {
     const { rosters, clock } = this.context;
     const mayFail = (filter: Filter): boolean => senders.failureIfAllIdle(filter) !== null;
     // A member that polls may be working on a task, unless it has answered the last message to it.
-    const isWorkless = (id: string): boolean => !senders.owes(id);
+    const hasAnswered = (id: string): boolean => !senders.owes(id);
     if (rosters.current === rosters.first) return;
     this.isWatchingIdle = true;
     do {
       await clock.sleep(IDLE_CHECK_MS);
-      if ([...receivers.keys()].some(mayFail) && (await this.idle.includeAll(isWorkless)))
+      if ([...receivers.keys()].some(mayFail) && (await this.idle.includeAll(hasAnswered)))
         for (const filter of receivers.keys()) this.fail(filter, senders.failureIfAllIdle(filter));
     } while (receivers.size > 0);
     this.isWatchingIdle = false;
@@ -255,12 +255,12 @@ export class Inbox {
     const { clock, rosters } = this.context;
     const rank = rosters.current.ids.indexOf(sender);
     const message = { ...sent, sender, rank, oldSince: Infinity };
-    const account = this.accounts.get(sender) ?? { sequence: 0, messages: 0, bytes: 0 };
-    this.accounts.set(sender, account);
+    const state = this.senderStates.get(sender) ?? { sequence: 0, messages: 0, bytes: 0 };
+    this.senderStates.set(sender, state);
     const tryAccept = (): boolean => {
-      if (sequence <= account.sequence) return true;
-      if (!this.tryPlace(message, account)) return false;
-      account.sequence = sequence;
+      if (sequence <= state.sequence) return true;
+      if (!this.tryPlace(message, state)) return false;
+      state.sequence = sequence;
       this.senders.noteArrived(sender);
       return true;
     };
@@ -290,7 +290,7 @@ export class Inbox {
   }
 
   /** False if the sender's room is full and no receive waits for this message. */
-  private tryPlace(message: Stored & { readonly value: Carried }, account: Account): boolean {
+  private tryPlace(message: Stored & { readonly value: Carried }, state: SenderState): boolean {
     this.markIfOld(message);
     for (const [filter, arrival] of this.receivers) {
       if (!this.matches(filter, message)) continue;
@@ -298,11 +298,11 @@ export class Inbox {
       arrival.resolve(message);
       return true;
     }
-    const bytes = account.bytes + carriedBytes(message.value);
-    if (account.messages >= ROOM.messages || bytes > ROOM.bytes) return false;
+    const bytes = state.bytes + carriedBytes(message.value);
+    if (state.messages >= ROOM.messages || bytes > ROOM.bytes) return false;
     this.stored.push(message);
-    account.messages += 1;
-    account.bytes = bytes;
+    state.messages += 1;
+    state.bytes = bytes;
     return true;
   }
 }

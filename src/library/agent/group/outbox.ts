@@ -63,7 +63,7 @@ export class Outbox {
         what,
         { roster: known, isFixed: view !== undefined },
         id,
-        'is gone',
+        rosters.departureOf(id),
       );
     };
     await unlessAborted(this.sends.run(deliver, id), wait.signal);

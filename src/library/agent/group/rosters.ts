@@ -9,6 +9,7 @@ import { contentDigest } from '../../../base/records/content.ts';
 import { refuseUsage, type FlockstepError } from '../../../base/records/errors.ts';
 import type { View } from '../../../base/records/record-kinds.ts';
 import { Condition, groupFailure, noSuchRank } from '../wait.ts';
+import type { Departures } from './departures.ts';
 
 export interface Roster {
   /** The first view in which this agent saw these members. */
@@ -43,11 +44,13 @@ export class Rosters {
   readonly changed = new Condition();
   current: Roster;
   view: number;
+  private readonly departures: Departures;
   private readonly history: Roster[];
   private toldView: number;
 
-  constructor(ownId: string, view: View) {
+  constructor(ownId: string, view: View, departures: Departures) {
     this.ownId = ownId;
+    this.departures = departures;
     this.first = rosterOf(view);
     this.current = this.first;
     this.history = [this.first];
@@ -110,16 +113,23 @@ export class Rosters {
     this.toldView = view;
   }
 
+  /** Continues the names of members that have left the view. */
+  departureOf(...ids: string[]): string {
+    const isOne = ids.length === 1;
+    if (this.departures.haveFinished(ids)) return isOne ? 'has finished' : 'have finished';
+    return isOne ? 'is gone' : 'are gone';
+  }
+
   /** Tells the program the current ranks, and returns the failure that says how they came about. */
   viewFailure(what: string, known: Roster, remedy = ''): FlockstepError {
     this.tell();
-    const gone = known.ids.filter((id) => !this.has(id)).map((id) => nameIn(known, id));
+    const gone = known.ids.filter((id) => !this.has(id));
     const { length } = this.current.ids;
-    const names = `${gone.slice(0, 3).join(', ')}${gone.length > 3 ? ' and others' : ''}`;
+    const first = gone.slice(0, 3).map((id) => nameIn(known, id));
+    const names = `${first.join(', ')}${gone.length > 3 ? ' and others' : ''}`;
     const hasJoined = this.current.ids.some((id) => !known.ids.includes(id));
     const unnamed = hasJoined ? 'a member has joined' : 'the members have changed';
-    const change =
-      gone.length === 0 ? unnamed : `${names} ${gone.length === 1 ? 'is' : 'are'} gone`;
+    const change = gone.length === 0 ? unnamed : `${names} ${this.departureOf(...gone)}`;
     const now = `this member now has rank ${this.rank} of ${length}`;
     return groupFailure('view', `${what}: ${change}, and ${now}${remedy && `; ${remedy}`}`);
   }
@@ -159,14 +169,15 @@ export class Rosters {
     const peer = rankOf(given);
     const known = ranks.view === undefined ? this.told(ranks.toldView) : this.at(ranks.view);
     if (typeof peer === 'string') {
-      if (!this.has(peer)) throw groupFailure('view', `${what}: member ${peer} is gone`);
+      if (!this.has(peer))
+        throw groupFailure('view', `${what}: member ${peer} ${this.departureOf(peer)}`);
       return peer;
     }
     const successor = ranks.view === undefined ? this.current.ids[peer] : undefined;
     const id = known.ids[peer] ?? successor;
     if (id === undefined) return refuseUsage(`${what}: ${noSuchRank(peer, known.ids.length)}`);
     if (!this.has(id) && ranks.view !== undefined)
-      throw this.lossFailure(what, { roster: known, isFixed: true }, id, 'is gone');
+      throw this.lossFailure(what, { roster: known, isFixed: true }, id, this.departureOf(id));
     if (!this.has(id) || (successor ?? id) !== id)
       throw this.viewFailure(what, known, remedyForShift);
     return id;

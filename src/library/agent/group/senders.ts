@@ -36,7 +36,7 @@ export class Senders {
   /** The members to which this member has sent a message, and from which it has received none since. */
   private readonly owing = new Set<string>();
   /** The probes for members that have left, since the program last looked for a message that can come. */
-  private readonly futileProbes = new Set<string>();
+  private readonly probesForDeparted = new Set<string>();
 
   constructor(context: GroupContext, departures: Departures) {
     this.context = context;
@@ -56,8 +56,8 @@ export class Senders {
   }
 
   /** The program has got a message, or has looked for one that may yet come. */
-  noteUsefulLook(): void {
-    this.futileProbes.clear();
+  noteProgress(): void {
+    this.probesForDeparted.clear();
   }
 
   /** Why a receive must not wait, or null. */
@@ -87,11 +87,11 @@ export class Senders {
     const id = from === undefined ? undefined : rosters.idOf(from, roster);
     if (id !== undefined && !rosters.has(id) && (await this.departures.of(id)) !== 'lost') {
       const key = `${id} ${tag}`;
-      if (this.futileProbes.has(key)) return this.failureOfOne('probe', wanted, id);
-      this.futileProbes.add(key);
+      if (this.probesForDeparted.has(key)) return this.failureOfOne('probe', wanted, id);
+      this.probesForDeparted.add(key);
       return null;
     }
-    this.noteUsefulLook();
+    this.noteProgress();
     if (from === undefined) {
       const loss = await this.lossIn('probe', wanted, ['lost']);
       return loss ?? this.recoveryAmong('probe', roster, roster.ids);
@@ -112,11 +112,7 @@ export class Senders {
       );
   }
 
-  private async failureOfOne(
-    what: string,
-    wanted: Wanted,
-    from: number | string,
-  ): Promise<Failure | null> {
+  private failureOfOne(what: string, wanted: Wanted, from: number | string): Failure | null {
     const { rosters } = this.context;
     const { roster, isFixed, tag } = wanted;
     const id = rosters.idOf(from, roster);
@@ -125,9 +121,8 @@ export class Senders {
       return () => (isFixed ? new FlockstepError('E_USAGE', text) : groupFailure('view', text));
     }
     if (rosters.has(id)) return this.recoveryAmong(what, roster, [id]);
-    const how = (await this.departures.hasAnyFinished([id])) ? 'has finished' : 'is gone';
     const rest = `the inbox has no message from it${tag === undefined ? '' : ` with tag ${tag}`}`;
-    return () => rosters.lossFailure(what, wanted, id, `${how}, and ${rest}`);
+    return () => rosters.lossFailure(what, wanted, id, `${rosters.departureOf(id)}, and ${rest}`);
   }
 
   private goneFrom(roster: Roster): string[] {

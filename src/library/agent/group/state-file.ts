@@ -1,5 +1,5 @@
 /**
- * Publishes what a member's program does, for `status`, `top` and `why` [P-302]. It looks once a second,
+ * Publishes what a member's program does, for `status`, `top` and `why` [P-302]. It samples once a second,
  * and writes only after a change, so a quick operation costs no file call.
  *
  * Each state is a new file, because not every file system shows another host a rewritten one in time. The
@@ -9,14 +9,14 @@
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { stateFileOf } from '../../../base/records/member-state.ts';
+import { isRound, stateFileOf } from '../../../base/records/member-state.ts';
 import type { View } from '../../../base/records/record-kinds.ts';
 import { LASTING_MS, type Activity, type GroupOperation, type Lasting } from './activity.ts';
 import type { GroupContext } from './context.ts';
 import type { Inbox } from './inbox.ts';
 import type { Rosters } from './rosters.ts';
 
-const LOOK_MS = 1_000;
+const SAMPLE_MS = 1_000;
 
 /** It has `sinceMs` in place of `waitedMs`, so it stays equal while a wait goes on. */
 type OpenWait = Omit<MemberState['waits'][number], 'waitedMs'> & { readonly sinceMs: number };
@@ -59,11 +59,10 @@ const summaryOf = (waits: readonly OpenWait[]): OpenWait[] => {
   const alike = new Map<string, { first: OpenWait; others: OpenWait[] }>();
   for (const wait of waits.toSorted((a, b) => a.sinceMs - b.sinceMs)) {
     // Rounds run one at a time, so only the first one waits for other members.
-    const isRound = wait.type === 'collective' || wait.type === 'recover';
-    const key = isRound ? 'round' : `${wait.type} ${wait.members.length}`;
+    const key = isRound(wait) ? 'round' : `${wait.type} ${wait.members.length}`;
     const known = alike.get(key);
     if (known === undefined) alike.set(key, { first: wait, others: [] });
-    else if (!isRound) known.others.push(wait);
+    else if (!isRound(wait)) known.others.push(wait);
   }
   return Array.from(alike.values(), ({ first, others }) => merged(first, others));
 };
@@ -116,18 +115,18 @@ export class StateFile {
 
   private async run({ cause }: View): Promise<void> {
     const { rosters, clock } = this.context;
-    await this.look();
+    await this.update();
     if (cause.kind === 'founded' && rosters.rank === 0)
       await this.removeStatesOf((id) => !rosters.has(id));
     for (;;) {
-      await clock.sleep(LOOK_MS, this.closed.signal);
+      await clock.sleep(SAMPLE_MS, this.closed.signal);
       if (this.closed.signal.aborted) return;
-      await this.look();
+      await this.update();
     }
   }
 
-  /** The next look tries again after a file error, and no operation depends on this file. */
-  private look(): Promise<void> {
+  /** The next update tries again after a file error, and no operation depends on this file. */
+  private update(): Promise<void> {
     this.activity.sample();
     return this.publish().catch(ignoreFailure);
   }
