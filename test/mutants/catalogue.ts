@@ -1843,6 +1843,22 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /has not answered/,
   },
   {
+    name: 'errors-call-a-killed-member-finished',
+    file: 'library/agent/group/departures.ts',
+    text: "ids.every((id) => this.known.get(id) === 'finished')",
+    replacement: 'true',
+    tests: ['model/group-programs'],
+    pattern: /say that a member/,
+  },
+  {
+    name: 'errors-do-not-list-the-finished-members',
+    file: 'library/agent/group/departures.ts',
+    text: 'unknown.length > 0',
+    replacement: 'false',
+    tests: ['model/group-programs'],
+    pattern: /say that a member/,
+  },
+  {
     name: 'calls-take-the-slots-of-collectives',
     file: 'library/agent/group/caller.ts',
     text: 'limitTo(PROGRAM_CALLS_MAX)',

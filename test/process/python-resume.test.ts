@@ -21,7 +21,7 @@ def talk():
     print("x" * 200_000)
 
 def check(pool, function, argument, text):
-    # A wait between these calls could store the request early, with the second as an exception.
+    # After a wait between these calls, the executor could store its request early, with one key more.
     failing, talking = pool.submit(function, argument), pool.submit(talk)
     assert text in repr(failing.exception())
     talking.result()

@@ -34,8 +34,8 @@ import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
 export interface OpenOptions {
   /**
-   * Creates the directory if only its last component is missing. `false` says that the user could have
-   * asked for that.
+   * Creates the directory if only its last component is missing. Pass `false` only where the user has
+   * this option, because the error for a missing directory then suggests it.
    */
   readonly create?: boolean;
   /** With `create`, also creates missing parents. */

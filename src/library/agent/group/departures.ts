@@ -52,8 +52,8 @@ export class Departures {
   }
 
   /**
-   * Chooses the words of an error, which must not wait for the file system to recover. So it makes no
-   * second attempt, and may miss a member.
+   * Only the wording of an error depends on this answer. So it lists the directory once for each member,
+   * without retries, and is false if this host does not see a member's file yet.
    */
   haveFinished(ids: readonly string[]): boolean {
     const unknown = ids.filter((id) => !this.known.has(id) && !this.listedFor.has(id));

@@ -131,7 +131,7 @@ export class Inbox {
     const { store } = this.context;
     const filter = this.filterOf(request);
     const message = this.take(filter) ?? (await this.awaitMessage(filter, wait));
-    this.senders.noteProgress();
+    this.senders.forgetProbes();
     const { sender, tag, value } = message;
     const from = this.rankOf(message, filter) ?? -1;
     if (value === null)
@@ -153,7 +153,7 @@ export class Inbox {
     const found = this.find(filter);
     if (found === undefined && failure !== null) throw failure();
     if (found === undefined) return null;
-    this.senders.noteProgress();
+    this.senders.forgetProbes();
     const { tag, value } = found;
     const bytes = value === null ? 0 : sizeOf(value);
     return { from: this.rankOf(found, filter) ?? -1, tag, bytes };

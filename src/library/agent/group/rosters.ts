@@ -113,7 +113,7 @@ export class Rosters {
     this.toldView = view;
   }
 
-  /** Continues the names of members that have left the view. */
+  /** The words for how these members have left the view, such as "has finished" or "are gone". */
   departureOf(...ids: string[]): string {
     const isOne = ids.length === 1;
     if (this.departures.haveFinished(ids)) return isOne ? 'has finished' : 'have finished';

@@ -55,8 +55,8 @@ export class Senders {
     this.owing.delete(id);
   }
 
-  /** The program has got a message, or has looked for one that may yet come. */
-  noteProgress(): void {
+  /** Call this when the program has got a message, or has probed for one that may yet come. */
+  forgetProbes(): void {
     this.probesForDeparted.clear();
   }
 
@@ -91,7 +91,7 @@ export class Senders {
       this.probesForDeparted.add(key);
       return null;
     }
-    this.noteProgress();
+    this.forgetProbes();
     if (from === undefined) {
       const loss = await this.lossIn('probe', wanted, ['lost']);
       return loss ?? this.recoveryAmong('probe', roster, roster.ids);
