@@ -39,6 +39,8 @@ export class Lifetime {
     return {
       wait: (untilMs, attempt) => (this.#hasEnded ? untilAborted() : wakeup.wait(untilMs, attempt)),
       idle: (untilMs, calmMs) => (this.#hasEnded ? untilAborted() : wakeup.idle(untilMs, calmMs)),
+      follow: (incarnations, options) => wakeup.follow?.(incarnations, options),
+      notifications: (incarnation) => wakeup.notifications?.(incarnation) ?? 0,
       nudge: () => wakeup.nudge(),
       close: () => wakeup.close(),
     };

@@ -15,6 +15,13 @@ export interface Wakeup {
    * reports. Such a change ends the wait no sooner than after `calmMs`.
    */
   idle(untilMs: number, calmMs?: number): Promise<void>;
+  /**
+   * From now on, counts the notifications about the registers of these masters. Unless `othersToo`, only
+   * they end a wait. A master that was followed before keeps its count.
+   */
+  follow?(incarnations: readonly string[], options: { readonly othersToo: boolean }): void;
+  /** How many writes of a followed register were notified. It stays 0 for a writer on another host. */
+  notifications?(incarnation: string): number;
   /** Ends the current `wait` or `idle`, or the next one if there is none. */
   nudge(): void;
   close(): void;

@@ -227,7 +227,7 @@ export class Agent {
           this.group?.store.discard([{ json: null, packed: request.packed }]);
         return;
       case 'read':
-        return this.group?.store.noteRead(request.receipt, request.ok);
+        return this.group?.store.noteRead(request);
       case 'cancel':
         return this.openRequests.cancel(request.id);
       case 'leave':

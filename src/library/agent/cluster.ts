@@ -372,19 +372,14 @@ export class Cluster<P = any> {
 
   /**
    * Reduces all members' values in rank order. With a pure reducer, every member gets the same
-   * result. The reducer gets copies, so it may add `right` to `left` in place.
+   * result. The reducer gets copies, so it may add `right` to `left` in place. For values above 32 KiB,
+   * it may run on rank 0 alone.
    *
    * @example
    * const total = await cluster.allreduce(count, (left, right) => left + right);
    */
-  async allreduce<T>(
-    value: T,
-    reducer: (left: T, right: T) => T,
-    options: WaitOptions = {},
-  ): Promise<T> {
-    const values = await this.collect<T>('allreduce', value, options);
-    // `reduce` also passes an index and the array, which a function such as Math.max would use.
-    return values.reduce((left, right) => reducer(left, right));
+  allreduce<T>(value: T, reducer: (left: T, right: T) => T, options: WaitOptions = {}): Promise<T> {
+    return this.group.allreduce(value, reducer, options);
   }
 
   /**

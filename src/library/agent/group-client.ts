@@ -30,11 +30,14 @@ import {
   type Outgoing,
   type Transfer,
 } from './values/transfer.ts';
+import { reduce, reducerDigest, sharedResult, type Reducer } from './values/reduction.ts';
 import { ignoreRefusal, type WaitOptions } from './wait.ts';
 
 export interface Collective {
   readonly kind: string;
   readonly root?: number;
+  /** The digest of an allreduce's reducer. */
+  readonly reducer?: string;
   /** Returns what this member contributes: one value, or the shares of a scatter. It may refuse. */
   readonly contribution: () =>
     { readonly value: unknown } | { readonly shares: readonly unknown[] };
@@ -43,7 +46,13 @@ export interface Collective {
 const packedField = ({ packed }: LineValue): Pick<LineValue, 'packed'> & object =>
   packed === undefined ? {} : { packed };
 
-const shareOf = (value: LineValue): object => ({ payload: value.json, ...packedField(value) });
+type Share = NonNullable<AgentRequestOf<'read'>['result']>;
+
+const shareOf = (value: LineValue): Share =>
+  ({ payload: value.json, ...packedField(value) }) as Share;
+
+const valuesOf = ({ payloads, packed }: AgentMessageOf<'exchanged'>): LineValue[] =>
+  payloads.map((json, rank) => ({ json, packed: packed?.[rank] ?? undefined }));
 
 type Eventually<T> = T | Promise<T>;
 
@@ -92,10 +101,36 @@ export class GroupClient {
   }
 
   /** Resolves to the values by rank. The agent leaves out those that this member does not need. */
-  async exchange(
-    { kind, root, contribution }: Collective,
+  async exchange(collective: Collective, options: WaitOptions): Promise<unknown[]> {
+    const answer = await this.round(collective, options);
+    return this.read(valuesOf(answer), answer.receipt);
+  }
+
+  async allreduce<T>(value: T, reducer: Reducer<T>, options: WaitOptions): Promise<T> {
+    const contribution = (): { value: T } => ({ value });
+    const collective = { kind: 'allreduce', contribution, reducer: reducerDigest(reducer) };
+    const answer = await this.round(collective, options);
+    const { receipt, reduction } = answer;
+    if (reduction !== 'wanted' || receipt === undefined)
+      return reduce((await this.read(valuesOf(answer), receipt)) as T[], reducer);
+    const read: AgentRequestOf<'read'> = { type: 'read', receipt, ok: false };
+    try {
+      const values = (await this.read(valuesOf(answer))) as T[];
+      // An exception of the reducer is the program's, and leaves the group intact.
+      read.ok = true;
+      const result = reduce(values, reducer);
+      const shared = await sharedResult(result, this.transfer);
+      if (shared !== null) read.result = shareOf(shared);
+      return result;
+    } finally {
+      this.lines.send(read);
+    }
+  }
+
+  private async round(
+    { kind, root, reducer, contribution }: Collective,
     options: WaitOptions,
-  ): Promise<unknown[]> {
+  ): Promise<AgentMessageOf<'exchanged'>> {
     const { collectives: toldView } = this.toldViews;
     const head = { type: 'exchange', kind, payload: null, view: this.place.seenView, toldView };
     const site = new CallSite();
@@ -109,7 +144,12 @@ export class GroupClient {
       fields = () => Promise.reject(error as Error);
     }
     const begin = (given: object): { answer: Promise<AgentMessage> } => {
-      const question = { ...head, ...(root === undefined ? {} : { root }), ...given };
+      const question = {
+        ...head,
+        ...(root === undefined ? {} : { root }),
+        ...(reducer === undefined ? {} : { reducer }),
+        ...given,
+      };
       return { answer: this.lines.begin(question as Question, options, site) };
     };
     // The agent must count the round, or it would pair the next one with it.
@@ -126,14 +166,7 @@ export class GroupClient {
         return refuse(error);
       }
     });
-    const { payloads, packed, receipt } = (await this.told(
-      orAbort(answer, options),
-      true,
-    )) as AgentMessageOf<'exchanged'>;
-    return this.read(
-      payloads.map((json, rank) => ({ json, packed: packed?.[rank] ?? undefined })),
-      receipt,
-    );
+    return (await this.told(orAbort(answer, options), true)) as AgentMessageOf<'exchanged'>;
   }
 
   async recover(options: WaitOptions): Promise<AgentMessageOf<'recovered'>['group']> {

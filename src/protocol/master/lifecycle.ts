@@ -24,7 +24,7 @@ import { isAskedToStop } from './enter.ts';
 import { JobWork } from './job-work.ts';
 import { noFiles, type ProvedFiles } from '../proof/descriptors.ts';
 import type { FirstError } from '../members/membership.ts';
-import { CallTally, type MemberCallService } from '../rpc/index.ts';
+import { CallTally, Partners, type MemberCallService } from '../rpc/index.ts';
 import { linkMember } from './member-link.ts';
 import type { Membership } from './membership.ts';
 import { Steering } from './steering.ts';
@@ -50,6 +50,8 @@ export class MasterLifecycle {
   readonly steering: Steering;
   readonly past = new PastMembers();
   readonly callTally = new CallTally();
+  /** Null unless this master's program makes or answers calls. */
+  readonly partners: Partners | null;
   /** Null unless this master is an agent. */
   readonly memberCalls: MemberCallService | null;
   /** Identities of the state root and lock files, which must not change between proofs. */
@@ -78,7 +80,13 @@ export class MasterLifecycle {
       isKilling: () => this.start.control.now.aborted || stopOf(this.current) === 'now',
     });
     this.steering = new Steering(start, this);
-    this.memberCalls = linkMember(start, () => this.mayAct, this.callTally);
+    const { control, own, ports, peers } = start;
+    this.partners = control.calls === undefined ? null : new Partners({ ...ports, own }, peers);
+    this.memberCalls = linkMember(start, {
+      mayAct: () => this.mayAct,
+      tally: this.callTally,
+      partners: this.partners,
+    });
     failure.listen((cause) => this.dispatch({ kind: 'failed', cause }));
     start.own.setSilenceListener({
       holdsWork: () => holdsWork(this.current),

@@ -17,6 +17,7 @@ import { allLeave } from '../members/rules/view-change.ts';
 import { PollBackoff } from '../members/poll-backoff.ts';
 import type { RootBell } from '../members/bell.ts';
 import { largeViewPollMsOf, paceOf } from '../members/pace.ts';
+import { ROOT_SILENT_MS } from '../rpc/index.ts';
 import { Quiescence } from './quiescence.ts';
 import type { Renewal } from '../proof/renewal.ts';
 import { busyOfAll } from '../scheduler/work-status.ts';
@@ -178,7 +179,7 @@ export class MainLoop {
 
   /** Sleeps until the next poll, member timeout, renewal or wake-up. */
   private async sleep(): Promise<void> {
-    const { membership, hasCalls, renewal } = this.context;
+    const { membership, lifecycle, hasCalls, renewal } = this.context;
     const { clock, wakeup } = membership.ports;
     const now = clock.now();
     this.updateBackoff(now);
@@ -186,8 +187,8 @@ export class MainLoop {
     const mostMs = rank === 0 ? LISTING_MS : this.pace().pollMs;
     const expectedMs = [peers.nextLossMs(now, options.memberTtlMs) + 1, renewal?.dueAtMs ?? 0];
     // Idle mail polls once per heartbeat. This loop wakes just after that, and need not poll again.
-    if (membership.control.calls !== undefined)
-      expectedMs.push(peers.polledAt + HEARTBEAT_MS + EARLY_MS);
+    const polledAt = lifecycle.partners?.unnotified.map((register) => register.polledAt) ?? [];
+    expectedMs.push(Math.min(...polledAt) + HEARTBEAT_MS + EARLY_MS);
     const untilMs = Math.min(
       now + Math.min(this.pollIntervalMs(now), mostMs),
       ...expectedMs.filter((atMs) => atMs > now),
@@ -264,19 +265,26 @@ export class MainLoop {
       this.isWaitingForPeers &&
       largeViewPollMsOf(membership) === 0 &&
       (ports.readsQuickly?.() !== false || !hasCalls());
-    if (membership.control.calls !== undefined) {
+    const silentMs = options.memberTtlMs / 4;
+    const all = lifecycle.state.stage !== 'working';
+    const { partners } = lifecycle;
+    if (partners !== null) {
       // The mail polls the same registers, and its frames serve this loop too.
-      const registers = peers.unpolledSince(isEarlyPoll ? now : now - HEARTBEAT_MS);
-      await prefetchRegisters(ports, registers);
-      for (const register of registers) register.poll();
+      const sinceMs = isEarlyPoll ? now : now - HEARTBEAT_MS;
+      const registers = [...partners.due(sinceMs), ...partners.scan()];
+      // A notification that arrives during a prefetch must not count as read.
+      await prefetchRegisters(ports, partners.withoutNotified(registers));
+      partners.read(registers, (register) => register.poll());
+      partners.beatIfDue();
+      const rootSilentMs = Math.min(silentMs, ROOT_SILENT_MS);
+      peers.pollWithoutRoot(now, { silentMs, all, rootSilentMs });
       return this.updateReports();
     }
     const isDue = now - this.polledAtMs >= this.pollIntervalMs(now) - EARLY_MS;
     if (!isDue && !isEarlyPoll) return;
     this.polledAtMs = now;
-    const silentMs = options.memberTtlMs / 4;
     await prefetchRegisters(ports, peers.due(now, silentMs));
-    peers.poll(now, { silentMs, all: lifecycle.state.stage !== 'working' });
+    peers.poll(now, { silentMs, all });
     this.updateReports();
     for (const each of this.ledger.owners.all?.calling ?? [])
       if (each !== 0 && peers.ranks.includes(each)) peers.get(each).poll();

@@ -3,7 +3,7 @@ import {
   KeptState,
   MemberCallService,
   type ApplyEffect,
-  type CallTally,
+  type MemberCallContext,
   type MemberCalls,
   type Procedure,
 } from '../rpc/index.ts';
@@ -41,8 +41,7 @@ type Start = ViewMembership & {
 /** Null if no agent drives this master. */
 export const linkMember = (
   start: Start,
-  mayAct: () => boolean,
-  tally: CallTally,
+  shared: Pick<MemberCallContext, 'mayAct' | 'tally' | 'partners'>,
 ): MemberCallService | null => {
   const { control, ports, view, incarnation, own, peers, inputs, options } = start;
   if (control.member === undefined) return null;
@@ -53,8 +52,7 @@ export const linkMember = (
     incarnation,
     host,
     own,
-    mayAct,
-    tally,
+    ...shared,
     ports: { ...ports, ...ports.calls },
   };
   const calls = new MemberCallService(context);

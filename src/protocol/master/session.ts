@@ -83,6 +83,7 @@ export class Session {
       this.lifecycle.fatal(error);
       return await this.fail();
     } finally {
+      this.lifecycle.partners?.close();
       await this.lifecycle.job.hybrid?.stop();
       await this.lifecycle.job.explorer?.close();
       for (const signal of signals) signal?.removeEventListener('abort', onStop);
@@ -109,11 +110,13 @@ export class Session {
     if (lifecycle.failure.error !== null) throw lifecycle.failure.error;
     this.takeShares(view);
     lifecycle.job.ledger?.owners.forgetPending();
+    lifecycle.partners?.endView();
     const next = await nextMembership(membership, view, lifecycle.job.hasImported);
     this.membership = next;
     lifecycle.steering.enterView(next);
     next.control.member?.onView(view);
     lifecycle.memberCalls?.enter(view, next.peers);
+    lifecycle.partners?.enter(next.peers);
     lifecycle.dispatch({ kind: 'entered' });
     this.viewRun = new ViewRun(next, lifecycle, viewRun);
     const nameOf = (incarnation: string): string => {

@@ -81,6 +81,7 @@ export class ViewRun implements ProvedView {
         ? null
         : new ViewChange({
             membership,
+            isGroup: membership.control.member !== undefined,
             settled: () => lifecycle.job.work?.settled ?? true,
             mayJoin: () =>
               this.loop?.mayJoin === true &&
@@ -438,6 +439,7 @@ export class ViewRun implements ProvedView {
       ports: { ...ports, ...ports.calls },
       mayAct: () => this.isCurrent && lifecycle.mayAct,
       tally: lifecycle.callTally,
+      partners: lifecycle.partners,
       procedures: [
         ...controls,
         ...steeringProcedures(membership, lifecycle),

@@ -87,7 +87,8 @@ export class WorkPublisher {
     };
     if (rank !== 0) return report;
     const isCalling = (each: number): boolean => (peers.frame(each)?.calls ?? null) !== null;
-    const mail = { calling: peers.ranks.filter(isCalling), mailed: this.context.hasMailboxes() };
+    const calling = lifecycle.partners?.calling ?? peers.ranks.filter(isCalling);
+    const mail = { calling, mailed: this.context.hasMailboxes() };
     const now = membership.ports.clock.now();
     const silentMs = MISSED_BEATS * paceOf(membership).beatMs;
     const silent = peers.ranks.filter((each) => peers.get(each).silentForMs(now) > silentMs);

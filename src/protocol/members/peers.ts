@@ -280,6 +280,11 @@ export class PeerRegister {
   }
 }
 
+interface PollOptions {
+  readonly silentMs: number;
+  readonly all: boolean;
+}
+
 /**
  * The other members of a view, by rank. Root reads all registers, and the others read root's. They
  * read each other's only while root is silent or the view is opening [P-186].
@@ -350,16 +355,6 @@ export class Peers {
     for (const register of this.registers.values()) register.poll();
   }
 
-  /** The registers that nobody has polled after `atMs`. */
-  unpolledSince(atMs: number): readonly PeerRegister[] {
-    return [...this.registers.values()].filter(({ polledAt }) => polledAt <= atMs);
-  }
-
-  /** The time of the last poll of the register that has waited longest. */
-  get polledAt(): number {
-    return Math.min(...[...this.registers.values()].map(({ polledAt }) => polledAt));
-  }
-
   /** Polls all peers, or in a large view only the watched ones. Returns their ranks. */
   pollWatched(): readonly number[] {
     const ranks = this.isLargeView ? this.watched : this.ranks;
@@ -378,12 +373,22 @@ export class Peers {
    * set in a small view. A large view ignores `all`, because the number of reads would be
    * quadratic.
    */
-  poll(now: number, { silentMs, all }: { readonly silentMs: number; readonly all: boolean }): void {
+  poll(now: number, { silentMs, all }: PollOptions): void {
     const { root } = this;
     if (root === null) return this.pollAll();
     root.poll();
+    this.pollWithoutRoot(now, { silentMs, all });
+  }
+
+  /** The part of `poll` that follows the reading of root. `rootSilentMs` lets it begin earlier. */
+  pollWithoutRoot(
+    now: number,
+    { silentMs, all, rootSilentMs = silentMs }: PollOptions & { readonly rootSilentMs?: number },
+  ): void {
+    const { root } = this;
+    if (root === null) return;
     const isAsked = all && !this.isLargeView;
-    if (!isAsked && !hasEnded(root.frame) && root.silentForMs(now) < silentMs) {
+    if (!isAsked && !hasEnded(root.frame) && root.silentForMs(now) < rootSilentMs) {
       this.allSinceMs = null;
       this.predecessorsSinceMs = null;
       return;

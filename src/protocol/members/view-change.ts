@@ -28,7 +28,7 @@ import type { PeerRegister } from './peers.ts';
 import { prefetchRegisters } from './parallel-reads.ts';
 import { hasEnded } from './rules/register.ts';
 
-/** Candidates that arrive within this time are admitted together [P-192]. */
+/** Candidates that arrive within this time are admitted together, and so do members leave [P-192]. */
 const BATCH_MS = 250;
 /** Candidates that have passed wait at most this long for the probations of others [P-192]. */
 const PROBATIONS_MS_MAX = 5_000;
@@ -62,6 +62,8 @@ export interface Examination {
 
 export interface ViewChangeContext {
   readonly membership: ViewMembership;
+  /** True if an agent drives this master. */
+  readonly isGroup: boolean;
   /**
    * True if this master has no work in progress, so that it may be dropped if it wants to leave.
    */
@@ -87,6 +89,8 @@ export class ViewChange {
   private sinceMs: number | null = null;
   private joinSinceMs: number | null = null;
   private hasProbations = false;
+  /** How many members have asked to leave, and when the last one was seen. */
+  private leavers = { count: 0, atMs: Number.NEGATIVE_INFINITY };
   private suspendedSinceMs: number | null = null;
   private readonly openedFromMs: number;
   /** When this view could first admit candidates. */
@@ -137,7 +141,7 @@ export class ViewChange {
       this.sinceMs = null;
       return false;
     }
-    if (!isUrgent && this.isCoolingDown(now)) return false;
+    if (!isUrgent && (this.awaitsLeavers(now, members) || this.isCoolingDown(now))) return false;
     this.sinceMs ??= now;
     if (this.awaitsLosses(now, members, this.sinceMs)) return false;
     if (isUrgent && this.awaitsProbations(now, this.sinceMs)) return false;
@@ -162,6 +166,16 @@ export class ViewChange {
     return this.staying(members).some(
       (each) => each.silentForMs(now) > options.memberTtlMs - beatMs,
     );
+  }
+
+  /**
+   * The members of a group usually finish together. If all leave, they end without another view [P-179],
+   * so root waits for as long as further ones follow.
+   */
+  private awaitsLeavers(now: number, members: readonly MemberStatus[]): boolean {
+    const count = members.filter(({ state }) => state === 'leaving' || state === 'settling').length;
+    if (count > this.leavers.count) this.leavers = { count, atMs: now };
+    return this.context.isGroup && now - this.leavers.atMs < BATCH_MS;
   }
 
   /** A candidate that just misses a large view would cost all members another proof [P-192]. */

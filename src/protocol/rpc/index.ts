@@ -4,8 +4,14 @@ export { describeJournal, describeLife, describeOutbox } from './inspect/journal
 export { bellFacts, describeCall, describeReply } from './inspect/mail.ts';
 export { KeptState, type ApplyEffect } from './kept-state.ts';
 export { type MailPace, rankOfEndpoint } from './mail.ts';
-export { type MemberCalls, MemberCallService, PROGRAM_CALLS_MAX } from './member-calls.ts';
+export {
+  type MemberCallContext,
+  type MemberCalls,
+  MemberCallService,
+  PROGRAM_CALLS_MAX,
+} from './member-calls.ts';
 export { callRoot } from './outside.ts';
+export { Partners, ROOT_SILENT_MS } from './partners.ts';
 export { OWN_PREFIX, procedureOf, type ProcedureSpec } from './procedures.ts';
 export { keyFingerprint } from './rules/authentication.ts';
 export type {

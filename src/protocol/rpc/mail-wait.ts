@@ -5,6 +5,7 @@
  */
 import { nextPollMs } from '../members/rules/pace.ts';
 import type { Clock } from '../../base/ports/clock.ts';
+import { deferred, type Deferred } from '../../base/ports/queues.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
 
 /** More mail is expected for this long after the last one. */
@@ -13,12 +14,24 @@ const ACTIVE_MS = 100;
 const MISSED_MS = 20;
 /** The resolution of timers. */
 const POLL_MS_MIN = 1;
+/** The number of exchanges whose durations predict the next one. */
+const EXCHANGES_KEPT = 4;
+
+/** The registers whose writes this host notifies, and which therefore need no quick polls. */
+export interface NotifiedRegisters {
+  readonly coversAll: () => boolean;
+  /** Whether a notified write has not been read yet. */
+  readonly hasChanges: () => boolean;
+  /** Like the context's `look`, for those writes only. */
+  readonly look: () => void;
+}
 
 export interface MailWaitContext {
   readonly clock: Pick<Clock, 'now'>;
   readonly wakeup: Wakeup;
   /** Reads the registers, and calls `note` if they announce something new. */
   readonly look: () => void;
+  readonly notified?: NotifiedRegisters;
   readonly isClosed: () => boolean;
   /** Whether any call is waiting for its answer. */
   readonly hasCalls: () => boolean;
@@ -30,15 +43,15 @@ export interface MailWaitContext {
 
 export class MailWait {
   private readonly context: MailWaitContext;
-  /** Incremented by `note`. A change ends the current wait. */
-  private changeCount = 0;
   private activeAtMs = Number.NEGATIVE_INFINITY;
   /** The last poll, or the write that followed it. The polling interval counts from its end. */
   private last: { readonly endedAtMs: number; readonly tookMs: number; readonly isWrite: boolean };
   /** The end of the current sleep. */
   private wakeAtMs = Number.NEGATIVE_INFINITY;
   private hasMissed = false;
-  private shared: { readonly untilMs: number; promise: Promise<void> } | null = null;
+  /** How long the last exchanges took, the newest last. */
+  private exchangesMs: readonly number[] = [0];
+  private shared: { readonly untilMs: number; readonly ended: Deferred<void> } | null = null;
 
   constructor(context: MailWaitContext) {
     this.context = context;
@@ -50,10 +63,19 @@ export class MailWait {
     return this.context.clock.now() - this.activeAtMs < ACTIVE_MS;
   }
 
-  /** Reports new mail, which ends the current wait. */
+  /** Reports new mail. It ends the current wait at once, also if other code has read the frame. */
   note(): void {
-    this.changeCount += 1;
+    this.shared?.ended.resolve();
+    this.shared = null;
     this.expect();
+  }
+
+  /**
+   * Reports how long a call has waited for its answer, or 0 for a call that this endpoint has answered.
+   * While all answers come late, as in the collectives of many members, early polls would find nothing.
+   */
+  answeredAfter(waitedMs: number): void {
+    this.exchangesMs = [...this.exchangesMs, waitedMs].slice(-EXCHANGES_KEPT);
   }
 
   /** Switches to fast polling, because an answer or another call is likely. */
@@ -83,37 +105,45 @@ export class MailWait {
     const againMs = this.hasMissed ? this.context.clock.now() + MISSED_MS : Infinity;
     this.hasMissed = false;
     const untilMs = Math.min(latestMs, againMs);
-    if (this.shared !== null && this.shared.untilMs <= untilMs) return this.shared.promise;
-    const shared = { untilMs, promise: Promise.resolve() };
-    // This supersedes a wait with a later deadline, which ends after its sleep. Its callers wait
-    // again.
+    const earlier = this.shared;
+    if (earlier !== null && earlier.untilMs <= untilMs) return earlier.ended.promise;
+    const shared = { untilMs, ended: deferred() };
+    const { promise, resolve, reject } = shared.ended;
     this.shared = shared;
-    shared.promise = this.pollUntil(untilMs, () => this.shared !== shared).finally(() => {
-      if (this.shared === shared) this.shared = null;
-    });
-    return shared.promise;
+    // This supersedes a wait with a later deadline. Both end together, and its callers wait again.
+    if (earlier !== null) promise.then(earlier.ended.resolve, earlier.ended.reject);
+    this.pollUntil(untilMs, () => this.shared !== shared)
+      .finally(() => {
+        if (this.shared === shared) this.shared = null;
+      })
+      .then(resolve, reject);
+    return promise;
   }
 
   private get dueMs(): number {
-    const { hasCalls, idleMs, readsQuickly } = this.context;
+    const { hasCalls, idleMs, readsQuickly, notified } = this.context;
     const { endedAtMs, tookMs } = this.last;
-    if (!hasCalls() && !this.isActive) return endedAtMs + idleMs();
+    const isExpected = hasCalls() || this.isActive;
+    if (!isExpected || notified?.coversAll() === true) return endedAtMs + idleMs();
     // Polls occupy a server for at most half of the time.
     const leastMs = Math.max(POLL_MS_MIN, readsQuickly() ? 0 : tookMs);
-    return endedAtMs + nextPollMs(endedAtMs - this.activeAtMs, { leastMs, mostMs: idleMs() });
+    const waitedMs = Math.max(endedAtMs - this.activeAtMs, Math.min(...this.exchangesMs));
+    return endedAtMs + nextPollMs(waitedMs, { leastMs, mostMs: idleMs() });
   }
 
   private async pollUntil(untilMs: number, isOver: () => boolean): Promise<void> {
-    const { clock, wakeup, look, isClosed, readsQuickly } = this.context;
-    const known = this.changeCount;
-    while (!isClosed() && this.changeCount === known && clock.now() < untilMs) {
+    const { clock, wakeup, look, isClosed, readsQuickly, notified } = this.context;
+    while (!isClosed() && !isOver() && clock.now() < untilMs) {
       const { activeAtMs } = this;
       this.wakeAtMs = Math.min(untilMs, this.dueMs);
-      await wakeup.idle(this.wakeAtMs);
+      // A notification wakes only the loops that sleep at that moment, so each loop checks before it sleeps.
+      if (notified?.hasChanges() !== true) await wakeup.idle(this.wakeAtMs);
       if (isOver()) return;
       const beganMs = clock.now();
-      // This endpoint's own mail also ends the sleep, and is no reason to ask a server early.
-      if (this.activeAtMs !== activeAtMs && !readsQuickly() && beganMs < this.dueMs) continue;
+      const isEarly = !readsQuickly() && beganMs < this.dueMs;
+      if (isEarly) notified?.look();
+      // Own mail and notified writes also end the sleep, and are no reason to ask a server early.
+      if (isEarly && (notified !== undefined || this.activeAtMs !== activeAtMs)) continue;
       look();
       this.last = { endedAtMs: clock.now(), tookMs: clock.now() - beganMs, isWrite: false };
     }

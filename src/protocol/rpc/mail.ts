@@ -35,10 +35,11 @@ import type {
 } from '../../base/ports/mail.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
 import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
-import type { Peers } from '../members/peers.ts';
+import type { PeerRegister, Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
 import { MailFolders, NoiseKeeper, stemOf, fileOf, type FoldersContext } from './folders.ts';
 import { MailWait } from './mail-wait.ts';
+import type { Partners } from './partners.ts';
 import { PostedMail, type Posted } from './posted-mail.ts';
 
 export const endpointOfRank = (rank: number): string => `rank-${rank}`;
@@ -98,6 +99,8 @@ export interface RegisterMailContext extends FoldersContext {
   readonly readsQuickly?: () => boolean;
   /** Default: SERVING. */
   readonly pace?: () => MailPace;
+  /** Chooses the registers to read. Without it, `pace` does. */
+  readonly partners?: Partners | null;
 }
 
 const bellKey = ({ kind, name }: { readonly kind: MailKind; readonly name: string }): string =>
@@ -145,10 +148,18 @@ export class RegisterMail implements ReplierMail {
     this.noise = new NoiseKeeper(this.folders);
     this.isOfMember = isIncarnation(context.endpoint);
     this.senders = context.senders;
+    const { partners } = context;
     this.waiting = new MailWait({
       clock: context.clock,
       wakeup: context.wakeup,
-      look: () => this.pollRegisters(),
+      look: () => (partners ? this.readOf(partners, partners.due(Infinity)) : this.pollRegisters()),
+      ...(partners && {
+        notified: {
+          coversAll: () => partners.unnotified.length === 0,
+          hasChanges: () => partners.changed.length > 0,
+          look: () => this.readOf(partners, partners.changed),
+        },
+      }),
       isClosed: () => this.isClosed,
       hasCalls: () => this.posted.all.some(({ kind }) => kind === 'call'),
       idleMs: () => this.hastened(this.pace.pollMs),
@@ -237,13 +248,26 @@ export class RegisterMail implements ReplierMail {
     if (this.isOfMember && !isOwn && !this.senders.has(to)) return 'posted';
     const fits = this.senders.has(to) && bytes <= this.context.own.capacity / 2;
     const envelope = fits ? inlineEnvelope(text) : null;
-    const mail = { peer: to, kind, name, text, envelope, bytes, hasFile: false, isStuck: false };
+    const postedAtMs = this.context.clock.now();
+    const mail = {
+      peer: to,
+      kind,
+      name,
+      text,
+      envelope,
+      bytes,
+      postedAtMs,
+      hasFile: false,
+      isStuck: false,
+    };
     if (envelope === null && !isOwn) {
       if ((await this.folders.write(to, kind, name, text)) === 'conflict') return 'conflict';
       mail.hasFile = true;
       this.checkMayAct();
     } else if (before?.hasFile === true) await this.folders.remove(to, kind, before.name);
     this.posted.add(mail);
+    this.keepPartner(to);
+    if (kind !== 'call') this.waiting.answeredAfter(0);
     if (kind !== 'call' && !this.context.mayAct()) this.held.add(mail);
     this.waiting.expect();
     if (!isOwn && !this.senders.has(to)) this.outsideChangedAtMs = this.context.clock.now();
@@ -261,6 +285,8 @@ export class RegisterMail implements ReplierMail {
     if (mail !== undefined && mail.name !== name && name !== stemOf(kind, name)) return;
     if (mail !== undefined) this.posted.delete(mail);
     if (mail !== undefined) this.held.delete(mail);
+    if (mail?.kind === 'call')
+      this.waiting.answeredAfter(this.context.clock.now() - mail.postedAtMs);
     this.ignored.delete(keyOf({ from: to, kind, name }));
     // If no mail waits for space, the next heartbeat removes the bell soon enough.
     if (this.isFrameFull) this.context.own.update({});
@@ -372,38 +398,49 @@ export class RegisterMail implements ReplierMail {
     const { ringing, needsFile, waiting } = chooseBells(wanted, roomBytes);
     this.isFrameFull = waiting.length > 0;
     this.lastAnnounced = new Set(ringing.map(({ mail }) => mail));
-    for (const mail of needsFile) this.spill(mail);
+    this.spill(needsFile.filter(({ isStuck }) => !isStuck));
     return ringing.length === 0 ? '' : JSON.stringify(ringing.map(({ bell }) => bell));
   }
 
-  /** Writes a file for mail whose envelope does not fit into the frame. */
-  private spill(mail: Posted): void {
-    if (mail.isStuck || this.isClosed) return;
-    mail.isStuck = true;
+  /**
+   * Writes the files of mail whose envelopes do not fit into the frame. One frame then announces them all,
+   * because every reader of this register reads each frame.
+   */
+  private spill(mails: readonly Posted[]): void {
+    if (mails.length === 0 || this.isClosed) return;
+    const running = Promise.all(mails.map((mail) => this.writeFile(mail))).then((areDue) => {
+      this.spills.delete(running);
+      if (areDue.includes(true)) this.context.own.update({});
+    });
+    this.spills.add(running);
+  }
+
+  /** Resolves to true if the mail can now be announced. */
+  private async writeFile(mail: Posted): Promise<boolean> {
     const { peer, kind, name, text } = mail;
-    const isPosted = (): boolean => this.posted.to(peer, kind, name) === mail;
-    const write = async (): Promise<void> => {
+    mail.isStuck = true;
+    try {
       const outcome = await this.folders.write(peer, kind, name, text);
       if (outcome === 'conflict') throw new FlockstepError('E_RECORD', 'its name is taken');
       mail.hasFile = true;
       mail.isStuck = false;
-      if (isPosted()) this.context.own.update({});
-      else await this.folders.remove(peer, kind, name);
-    };
-    // After a failure the mail stays posted, and is announced once its envelope fits into the
-    // frame.
-    const running = write().catch((error: unknown) => {
+      if (this.posted.to(peer, kind, name) === mail) return true;
+      await this.folders.remove(peer, kind, name);
+    } catch (error) {
+      // The mail stays posted, and is announced once its envelope fits into the frame.
       ignoreFailure(error);
       this.context.log.warn(
         { peer, kind, name, error: messageOf(error) },
         'a mail file could not be written',
       );
-    });
-    this.spills.add(running);
-    void running.then(() => this.spills.delete(running));
+    }
+    return false;
   }
 
+  /** Reads the registers that may have mail, whether or not a change was notified. */
   pollRegisters(): void {
+    const { partners } = this.context;
+    if (partners) return this.readOf(partners, partners.all);
     const { callers } = this.pace;
     const called = new Set(this.posted.all.map(({ peer }) => peer));
     for (const [endpoint, { rank, poll }] of this.senders) {
@@ -414,11 +451,24 @@ export class RegisterMail implements ReplierMail {
     this.collectBells();
   }
 
+  private readOf(partners: Partners, registers: readonly PeerRegister[]): void {
+    partners.read(registers, (register) => unlessFailing(() => register.poll()));
+    this.collectBells();
+  }
+
+  private keepPartner(endpoint: string): void {
+    const sender = this.senders.get(endpoint);
+    if (sender !== undefined) this.context.partners?.keep(sender.rank);
+  }
+
   /** Collects the bells from the newest frames, including frames that other code has read. */
   private collectBells(): void {
     let hasChanged = false;
     for (const [endpoint, { frame }] of this.senders)
       if (this.updateBells(endpoint, frame())) hasChanged = true;
+    for (const [endpoint, { bells }] of this.peerBells)
+      if (bells.size > 0) this.keepPartner(endpoint);
+    for (const { peer } of this.posted.all) this.keepPartner(peer);
     if (!this.isOfMember) this.listOutsideIfDue(this.context.clock.now());
     if (!hasChanged) return;
     this.waiting.note();

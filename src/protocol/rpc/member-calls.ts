@@ -32,7 +32,7 @@ export const PROGRAM_CALLS_MAX = 16;
 
 export type MemberCallContext = Pick<
   CallServiceContext,
-  'epoch' | 'incarnation' | 'host' | 'own' | 'ports' | 'mayAct' | 'tally'
+  'epoch' | 'incarnation' | 'host' | 'own' | 'ports' | 'mayAct' | 'tally' | 'partners'
 >;
 
 export interface MemberCalls {
@@ -94,7 +94,8 @@ export class MemberCallService implements MemberCalls {
   poll(): void {
     if (this.isClosed || !this.context.mayAct()) return;
     this.mail.releaseHeld();
-    if (this.replying !== null || !this.mail.hasIncomingCall()) return;
+    // This also passes the frames that the main loop has read on to the waits for mail.
+    if (!this.mail.hasIncomingCall() || this.replying !== null) return;
     this.replying = this.reply().catch((error: unknown) => {
       this.context.ports.log.error({ error: messageOf(error) }, 'calls are not answered any more');
     });

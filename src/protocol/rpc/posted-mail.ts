@@ -6,6 +6,7 @@ import { stemOf } from './folders.ts';
 export interface Posted extends WaitingMail {
   /** The sealed envelope. */
   readonly text: string;
+  readonly postedAtMs: number;
   hasFile: boolean;
   /** Its file is being written, or could not be written. */
   isStuck: boolean;

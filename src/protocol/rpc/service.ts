@@ -30,6 +30,7 @@ import {
   sendersByRank,
   type MailPace,
 } from './mail.ts';
+import type { Partners } from './partners.ts';
 import { registryOf, PROCEDURE_NAME } from './procedures.ts';
 import { Replier } from './replier.ts';
 import { REPLIER_SETTINGS } from './replier-options.ts';
@@ -160,6 +161,8 @@ export interface CallServiceContext {
   readonly drainMs: number;
   /** The polling intervals of the mail. */
   readonly pace?: () => MailPace;
+  /** Chooses the registers to read. Without it, `pace` does. */
+  readonly partners?: Partners | null;
 }
 
 export const resultOf = (outcome: CallOutcome): CallResult => {
@@ -214,7 +217,8 @@ export class CallService implements Calls {
     if (this.isClosed) return;
     this.resume();
     this.closeEndedPeers();
-    if (this.replying !== null || !this.mail.hasIncomingCall()) return;
+    // This also passes the frames that the main loop has read on to the waits for mail.
+    if (!this.mail.hasIncomingCall() || this.replying !== null) return;
     this.replying = this.reply().catch((error: unknown) => {
       // The master keeps running. Its callers get no answer, and end `unknown`.
       this.context.ports.log.error({ error: messageOf(error) }, 'calls are not answered any more');

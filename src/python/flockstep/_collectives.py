@@ -2,13 +2,15 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import operator
 import re
-from typing import Any, Callable, NamedTuple
+from typing import Any, Callable, Iterator, NamedTuple
 
 from ._flockstep_error import REASON_CHARACTERS_MAX, FlockstepError, without_middle
 from ._lines import Lines
 from ._pack import Json
+from ._reduction import arrives_unchanged, reducer_digest
 from ._transfer import Transfer
 
 _KIND = re.compile("[a-z][a-z0-9.-]{0,31}")
@@ -46,13 +48,27 @@ class Collectives:
         contribute: Callable[[], Json],
     ) -> list[Any]:
         """Returns the payloads by rank. `contribute` gives the fields with this member's value."""
-        try:
-            return self._transfer.payloads(self._exchange(kind, view, root, deadline, contribute))
-        except FlockstepError:
-            raise
-        except BaseException:
-            self._was_interrupted = True
-            raise
+        with self._noting_interrupt():
+            answer = self._exchange(kind, view, root, deadline, contribute)
+            with self._transfer.holding(answer) as (values, _):
+                return values
+
+    def allreduce(
+        self, value: object, reducer: Callable[[Any, Any], Any], view: int, deadline: float | None
+    ) -> Any:
+        def contribute() -> Json:
+            return {"reducer": reducer_digest(reducer), **self._transfer.fields("payload", value)}
+
+        with contextlib.ExitStack() as stack:
+            with self._noting_interrupt():
+                answer = self._exchange("allreduce", view, None, deadline, contribute)
+                values, receipt = stack.enter_context(self._transfer.holding(answer))
+            if answer.get("reduction") == "wanted":
+                # An exception of the reducer is the program's, and leaves the group intact.
+                result = functools.reduce(reducer, values)
+                receipt["result"] = self._shared(result)
+                return result
+        return functools.reduce(reducer, values)
 
     def recover(self, deadline: float | None) -> Group:
         answer = self._lines.ask(deadline, type="recover")
@@ -61,6 +77,23 @@ class Collectives:
         gone = tuple(GoneMember(each["id"], each["rank"], each["host"]) for each in group["gone"])
         members, joined = tuple(group["members"]), tuple(group["joined"])
         return Group(group["rank"], group["size"], members, gone, joined)
+
+    @contextlib.contextmanager
+    def _noting_interrupt(self) -> Iterator[None]:
+        try:
+            yield
+        except FlockstepError:
+            raise
+        except BaseException:
+            self._was_interrupted = True
+            raise
+
+    def _shared(self, result: object) -> Json | None:
+        """None if the others would get another value than they compute, or it cannot be written."""
+        with contextlib.suppress(FlockstepError, RecursionError):
+            if arrives_unchanged(result):
+                return self._transfer.fields("payload", result)
+        return None
 
     def _exchange(
         self, kind: str, view: int, root: int | None, deadline: float | None,

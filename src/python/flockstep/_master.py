@@ -261,8 +261,9 @@ class Master(Messages):
         self, value: _T, reducer: Callable[[_T, _T], _T], deadline: float | None = None
     ) -> _T:
         """Gives every member the values of all members, reduced in the order of their ranks."""
-        values: list[_T] = self.exchange(value, deadline, "allreduce")
-        return functools.reduce(reducer, values)
+        view = self._seen_view(self._place)
+        result: _T = self._collectives.allreduce(value, reducer, view, deadline)
+        return result
 
     def recover(self, deadline: float | None = None) -> Group:
         """Forms the group anew after a collective has failed. All members must call it."""

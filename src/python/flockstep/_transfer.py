@@ -62,23 +62,28 @@ class Transfer:
             raise
 
     def value(self, answer: Json, name: str) -> Any:
-        with self._reading(answer):
-            return value_of(answer[name], answer.get("packed"))
-
-    def payloads(self, answer: Json) -> list[Any]:
-        packed = answer.get("packed") or [None] * len(answer["payloads"])
-        with self._reading(answer):
-            return [value_of(*each) for each in zip(answer["payloads"], packed)]
+        with self._receipt(answer) as receipt:
+            value = value_of(answer[name], answer.get("packed"))
+            receipt["ok"] = True
+            return value
 
     @contextlib.contextmanager
-    def _reading(self, answer: Json) -> Iterator[None]:
-        is_read = False
+    def holding(self, answer: Json) -> Iterator[tuple[list[Any], Json]]:
+        """Gives the payloads of a round, and their receipt, which is sent at the block's end."""
+        packed = answer.get("packed") or [None] * len(answer["payloads"])
+        with self._receipt(answer) as receipt:
+            values = [value_of(*each) for each in zip(answer["payloads"], packed)]
+            receipt["ok"] = True
+            yield values, receipt
+
+    @contextlib.contextmanager
+    def _receipt(self, answer: Json) -> Iterator[Json]:
+        receipt: Json = {"ok": False}
         try:
-            yield
-            is_read = True
+            yield receipt
         finally:
             if "receipt" in answer:
-                self._lines.say(None, type="read", receipt=answer["receipt"], ok=is_read)
+                self._lines.say(None, type="read", receipt=answer["receipt"], **receipt)
 
     def _write(self, chunks: Sequence[bytes | memoryview]) -> Json:
         path, digest = f"{self.prefix}{next(self._numbers)}.value", hashlib.sha256()

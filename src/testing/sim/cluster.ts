@@ -290,7 +290,7 @@ export class SimulatedWorld {
     this.wakeups.push({ client: plan.client, wakeup });
     const directory = new SimulatedDirectory(context, {
       root: SHARED_ROOT,
-      registerWritten: () => this.notify(plan.client, wakeup),
+      registerWritten: (path) => this.notify(plan.client, wakeup, path),
     });
     const host = this.hostFiles(context);
     const command = plan.command ?? (() => ({}));
@@ -372,9 +372,9 @@ export class SimulatedWorld {
     return { ...drawn, ...plan.skew };
   }
 
-  private notify(client: number, writer: SimulatedWakeup): void {
+  private notify(client: number, writer: SimulatedWakeup, path: string): void {
     for (const other of this.wakeups)
-      if (other.client === client && other.wakeup !== writer) other.wakeup.notify();
+      if (other.client === client && other.wakeup !== writer) other.wakeup.notify(path);
   }
 
   private hostFiles(context: ProcessContext): HostFiles {

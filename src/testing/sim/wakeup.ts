@@ -6,6 +6,7 @@
  * Every wait takes some virtual time, so that time advances for a caller that spins.
  */
 import type { Wakeup } from '../../base/ports/wakeup.ts';
+import { layout } from '../../base/records/layout.ts';
 import type { SimulatedClock } from './clock.ts';
 import type { ProcessContext } from './context.ts';
 
@@ -27,6 +28,9 @@ export class SimulatedWakeup implements Wakeup {
   /** Set by a nudge that arrives outside a wait. It ends the next wait. */
   private nudged = false;
   private closed = false;
+  /** The notifications so far, by the path of each followed register. */
+  private counts = new Map<string, number>();
+  private followsOthers = true;
 
   constructor(context: ProcessContext, clock: SimulatedClock) {
     this.context = context;
@@ -48,6 +52,16 @@ export class SimulatedWakeup implements Wakeup {
     return this.sleep(isNudged || this.closed ? SPIN_MS : leftMs);
   }
 
+  follow(incarnations: readonly string[], { othersToo }: { readonly othersToo: boolean }): void {
+    const paths = incarnations.map(layout.register);
+    this.counts = new Map(paths.map((path) => [path, this.counts.get(path) ?? 0]));
+    this.followsOthers = othersToo;
+  }
+
+  notifications(incarnation: string): number {
+    return this.counts.get(layout.register(incarnation)) ?? 0;
+  }
+
   /** Wakes this process. A nudge is never lost, because it stays within the process. */
   nudge(): void {
     if (this.waiting.size === 0) this.nudged = true;
@@ -58,15 +72,19 @@ export class SimulatedWakeup implements Wakeup {
    * Notifies this process of a register write on its host. The plan may delay or drop the
    * notification.
    */
-  notify(): void {
-    if (this.closed) return;
+  notify(path = ''): void {
+    if (this.closed || !(this.followsOthers || this.counts.has(path))) return;
     const { scheduler, owner, random, faults } = this.context;
     const { delayMs, lost } = faults.plan.nudges;
     if (random.chance(lost)) {
       faults.note('nudge lost', this.context.name);
       return;
     }
-    scheduler.schedule(owner, random.between(delayMs), 'notified', () => this.nudge());
+    scheduler.schedule(owner, random.between(delayMs), 'notified', () => {
+      const count = this.counts.get(path);
+      if (count !== undefined) this.counts.set(path, count + 1);
+      this.nudge();
+    });
   }
 
   private sleep(delayMs: number): Promise<void> {

@@ -5,11 +5,10 @@
  * A wait ends by its deadline, within a timer tick of about 1 ms, even if the watcher fails. A lost
  * notification costs one poll interval. A wake-up does not imply a change.
  */
-import { watch, type FSWatcher } from 'node:fs';
 import type { Clock } from '../../../base/ports/clock.ts';
 import type { Wakeup } from '../../../base/ports/wakeup.ts';
 import type { Pace } from '../mount/medium.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { RegisterWatcher } from './watcher.ts';
 
 export interface DirectoryWakeupOptions {
   readonly clock: Pick<Clock, 'now'>;
@@ -47,10 +46,9 @@ interface Waiter {
 
 export class DirectoryWakeup implements Wakeup {
   readonly #clock: Pick<Clock, 'now'>;
-  readonly #ignore: (name: string) => boolean;
   readonly #pace: () => Pace;
   readonly #waiters = new Set<Waiter>();
-  #watcher: FSWatcher | null = null;
+  readonly #watcher: RegisterWatcher;
   /** A nudge found no waiter, so the next wait returns at once. */
   #isNudged = false;
   /**
@@ -62,14 +60,14 @@ export class DirectoryWakeup implements Wakeup {
 
   constructor(options: DirectoryWakeupOptions) {
     this.#clock = options.clock;
-    this.#ignore = options.ignore ?? (() => false);
     this.#pace = options.pace ?? (() => ({ watcherSeesAll: true, pollMinMs: 0 }));
-    if (options.watched !== null) this.#watch(options.watched);
+    const { watched, ignore = () => false } = options;
+    this.#watcher = new RegisterWatcher(watched, ignore, () => this.#onChange());
   }
 
   /** False when there is no watcher, or it failed (inotify limit, directory gone). */
   get watching(): boolean {
-    return this.#watcher !== null;
+    return this.#watcher.isWatching;
   }
 
   async wait(untilMs: number, attempt: number): Promise<void> {
@@ -84,6 +82,14 @@ export class DirectoryWakeup implements Wakeup {
     if (end === 'changed' && calmMs > 0) await this.#sleep(calmUntilMs, true);
   }
 
+  follow(incarnations: readonly string[], options: { readonly othersToo: boolean }): void {
+    if (!this.#closed) this.#watcher.follow(incarnations, options);
+  }
+
+  notifications(incarnation: string): number {
+    return this.#watcher.notifications(incarnation);
+  }
+
   nudge(): void {
     this.#isNudged = this.#waiters.size === 0;
     for (const { wake } of this.#waiters) wake('nudged');
@@ -91,7 +97,7 @@ export class DirectoryWakeup implements Wakeup {
 
   close(): void {
     this.#closed = true;
-    this.#unwatch();
+    this.#watcher.close();
     this.nudge();
   }
 
@@ -127,23 +133,5 @@ export class DirectoryWakeup implements Wakeup {
       const timer = setTimeout(wake, restMs, 'timeout');
       this.#waiters.add(waiter);
     });
-  }
-
-  #watch(directory: string): void {
-    try {
-      this.#watcher = watch(directory, { persistent: false }, (_, name) => {
-        if (name === null || !this.#ignore(name)) this.#onChange();
-      });
-      // Polling continues if the watcher fails later.
-      this.#watcher.on('error', () => this.#unwatch());
-    } catch (error) {
-      ignoreFailure(error);
-      this.#watcher = null; // ENOSPC or EMFILE: an inotify limit was reached.
-    }
-  }
-
-  #unwatch(): void {
-    this.#watcher?.close();
-    this.#watcher = null;
   }
 }

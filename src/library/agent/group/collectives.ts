@@ -19,10 +19,11 @@ import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
 import type { LineValue } from '../values/transfer.ts';
 import { Condition, groupFailure, ignoreRefusal, noSuchRank, type Wait } from '../wait.ts';
 import { callMember, type GroupContext } from './context.ts';
+import type { Delivery } from './delivery.ts';
+import { reducerValue } from './reductions.ts';
 import { nameIn, type Roster } from './rosters.ts';
 import { GROUP, replyOf } from './round-keeper.ts';
 import type { Fault, Known, Outcome, Part, Regrouping } from './round-keeper.ts';
-import { filesToRelease, valuesFor } from './shares.ts';
 import { CARRIED_BYTES_MAX } from './value-store.ts';
 
 type Exchange = AgentRequestOf<'exchange'>;
@@ -56,6 +57,7 @@ const checkRoot = ({ kind, root, shares }: Exchange, size: number, rank: number)
 
 export class Collectives {
   private readonly context: GroupContext;
+  private readonly delivery: Delivery;
   private readonly isLeaving: () => boolean;
   private readonly queue = new SerialQueue();
   private readonly asked = new Condition();
@@ -81,8 +83,9 @@ export class Collectives {
    */
   private untold: Meeting | null = null;
 
-  constructor(context: GroupContext, isLeaving: () => boolean) {
+  constructor(context: GroupContext, delivery: Delivery, isLeaving: () => boolean) {
     this.context = context;
+    this.delivery = delivery;
     this.isLeaving = isLeaving;
   }
 
@@ -185,12 +188,14 @@ export class Collectives {
 
   private async partOf(request: Exchange, roster: Roster): Promise<Part> {
     const { rosters, store } = this.context;
-    const { kind, root = null, refused } = request;
+    const { kind, root = null, refused, reducer } = request;
     if (refused !== undefined) throw new FlockstepError('E_USAGE', refused);
     checkRoot(request, roster.ids.length, roster.ids.indexOf(rosters.ownId));
     const given = lineValuesOf(request);
     const carry = (value: LineValue) => store.carry(value, CARRIED_BYTES_MAX / given.length);
-    return { kind, root, values: await Promise.all(given.map(carry)) };
+    const values = await Promise.all(given.map(carry));
+    if (kind === 'allreduce' && reducer !== undefined) values.push(reducerValue(reducer));
+    return { kind, root, values };
   }
 
   private failWithView(kind: string, expected: Roster, answer: Deferred<Exchanged>): void {
@@ -232,30 +237,17 @@ export class Collectives {
     wait: Wait,
     answer: Deferred<Exchanged>,
   ): Promise<void> {
-    const { rosters, store } = this.context;
-    const rank = roster.ids.indexOf(rosters.ownId);
     this.learn(outcome);
     this.hasMissed = true;
-    const parts = (await this.readOutcome(outcome, roster.ids.length)) as Part[];
-    try {
-      wait.signal.throwIfAborted();
-      const values = await Promise.all(
-        valuesFor(parts, rank).map(async (value): Promise<LineValue> =>
-          value === undefined ? { json: null } : store.deliver(value),
-        ),
-      );
-      wait.signal.throwIfAborted();
-      const { fields, isRead } = store.receiptFor(values);
-      const payloads = values.map(({ json }) => json) as Exchanged['payloads'];
-      const packed = 'receipt' in fields && { packed: values.map((each) => each.packed ?? null) };
-      answer.resolve({ type: 'exchanged', id, payloads, ...packed, ...fields });
-      if (!(await isRead)) throw new Error('it could not read a value');
-      this.hasMissed = false;
-      this.agreed = roster;
-    } finally {
-      for (const { value, readers } of filesToRelease(parts, rank))
-        void store.release(value, readers);
-    }
+    await this.delivery.deliver({
+      round: outcome.number,
+      parts: (await this.readOutcome(outcome, roster.ids.length)) as Part[],
+      roster,
+      signal: wait.signal,
+      answer: (fields) => answer.resolve({ type: 'exchanged', id, ...fields }),
+    });
+    this.hasMissed = false;
+    this.agreed = roster;
   }
 
   /** Root has written the JSON, and the digest of the envelope or the file was checked. */

@@ -12,11 +12,13 @@ import { Callee, type CallBuiltIn } from './callee.ts';
 import { Caller } from './caller.ts';
 import { Collectives } from './collectives.ts';
 import { procedureOf, type GroupContext } from './context.ts';
+import { Delivery } from './delivery.ts';
 import { Departures } from './departures.ts';
 import { IdleMembers } from './idle-members.ts';
 import { Inbox } from './inbox.ts';
 import { Outbox } from './outbox.ts';
 import { Recoveries } from './recoveries.ts';
+import { Reductions } from './reductions.ts';
 import { Rosters } from './rosters.ts';
 import { GROUP, RoundKeeper } from './round-keeper.ts';
 import { Senders } from './senders.ts';
@@ -61,7 +63,8 @@ export class Group implements GroupContext {
     this.rosters = new Rosters(id, view, this.departures);
     this.store = new ValueStore({ directory, clock, id, readsPacked });
     this.activity = new Activity(clock, program);
-    this.collectives = new Collectives(this, isLeaving);
+    const reductions = new Reductions(this);
+    this.collectives = new Collectives(this, new Delivery(this, reductions), isLeaving);
     this.keeper = new RoundKeeper(this, this.collectives);
     const senders = new Senders(this, this.departures);
     this.idle = new IdleMembers(this, this.activity);
@@ -73,7 +76,8 @@ export class Group implements GroupContext {
       procedureOf(GROUP, [isGroupRequest, whyGroupRequest], (request, { from, signal }) =>
         this.keeper.answer(request, from, signal),
       ),
-      this.inbox.procedure,
+      reductions.procedure,
+      ...this.inbox.procedures,
       this.callee.procedure,
       this.idle.procedure,
     ];
@@ -84,6 +88,7 @@ export class Group implements GroupContext {
     this.rosters.enter(view);
     this.keeper.onView();
     this.inbox.onView();
+    this.outbox.onView();
     this.caller.onView();
   }
 

@@ -17,6 +17,10 @@ import {
   whyGroupMessage,
   type GroupMessage,
 } from '../../../base/records/generated/group-message.ts';
+import {
+  isGroupMessages,
+  whyGroupMessages,
+} from '../../../base/records/generated/group-messages.ts';
 import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
 import { Condition, type Wait } from '../wait.ts';
@@ -26,6 +30,7 @@ import type { Failure, Senders, Wanted } from './senders.ts';
 import { carriedBytes, type Carried } from './value-store.ts';
 
 export const MESSAGE = 'flockstep.message';
+export const MESSAGES = 'flockstep.messages';
 /** The room of one sender. The files of large values do not count. */
 const ROOM = { messages: 1024, bytes: 8 * 1024 * 1024 };
 /** A full inbox holds a call for at most this long, so that a sender that has given up frees its slot. */
@@ -57,6 +62,11 @@ interface SenderState {
   bytes: number;
 }
 
+/** The sender of a call, as it was when the call arrived. It may leave while the call is held. */
+interface Origin extends Pick<Stored, 'sender' | 'rank'> {
+  readonly state: SenderState;
+}
+
 const sizeOf = (value: Carried): number => {
   if ('file' in value) return value.bytes;
   return 'text' in value
@@ -65,7 +75,7 @@ const sizeOf = (value: Carried): number => {
 };
 
 export class Inbox {
-  readonly procedure: Procedure;
+  readonly procedures: readonly Procedure[];
   private readonly context: GroupContext;
   private readonly senders: Senders;
   private readonly idle: IdleMembers;
@@ -81,11 +91,16 @@ export class Inbox {
     this.senders = senders;
     this.idle = idle;
     context.recoveries.onChange = () => this.onRecovery();
-    this.procedure = procedureOf(
-      MESSAGE,
-      [isGroupMessage, whyGroupMessage],
-      async (message, { from }) => ({ isAccepted: await this.accept(message, from) }),
-    );
+    this.procedures = [
+      procedureOf(MESSAGE, [isGroupMessage, whyGroupMessage], async (message, { from }) => ({
+        isAccepted: await this.accept(message, this.originOf(from)),
+      })),
+      procedureOf(MESSAGES, [isGroupMessages, whyGroupMessages], async ({ messages }, { from }) => {
+        const origin = this.originOf(from);
+        const refused = messages.findIndex((message) => !this.tryAccept(message, origin));
+        return { accepted: refused < 0 ? messages.length : refused };
+      }),
+    ];
   }
 
   /** The first messages that the program has not received, by sender and tag. */
@@ -251,28 +266,31 @@ export class Inbox {
     this.isWatchingIdle = false;
   }
 
-  private async accept({ sequence, ...sent }: GroupMessage, sender: string): Promise<boolean> {
-    const { clock, rosters } = this.context;
-    const rank = rosters.current.ids.indexOf(sender);
-    const message = { ...sent, sender, rank, oldSince: Infinity };
-    const state = this.senderStates.get(sender) ?? { sequence: 0, messages: 0, bytes: 0 };
-    this.senderStates.set(sender, state);
-    const tryAccept = (): boolean => {
-      if (sequence <= state.sequence) return true;
-      if (!this.tryPlace(message, state)) return false;
-      state.sequence = sequence;
-      this.senders.noteArrived(sender);
-      return true;
-    };
-    if (tryAccept()) return true;
-    this.dropOld(sender);
+  private async accept(message: GroupMessage, origin: Origin): Promise<boolean> {
+    const { clock } = this.context;
+    if (this.tryAccept(message, origin)) return true;
+    this.dropOld(origin.sender);
     // The room of another sender is no reason to answer.
     const untilMs = clock.now() + HELD_MS_MAX;
-    while (!tryAccept()) {
+    while (!this.tryAccept(message, origin)) {
       if (clock.now() >= untilMs) return false;
       await this.roomMade.waitUpTo(clock, Math.ceil(untilMs - clock.now()));
     }
     return true;
+  }
+
+  private tryAccept({ sequence, ...sent }: GroupMessage, { sender, rank, state }: Origin): boolean {
+    if (sequence <= state.sequence) return true;
+    if (!this.tryPlace({ ...sent, sender, rank, oldSince: Infinity }, state)) return false;
+    state.sequence = sequence;
+    this.senders.noteArrived(sender);
+    return true;
+  }
+
+  private originOf(sender: string): Origin {
+    const state = this.senderStates.get(sender) ?? { sequence: 0, messages: 0, bytes: 0 };
+    this.senderStates.set(sender, state);
+    return { sender, rank: this.context.rosters.current.ids.indexOf(sender), state };
   }
 
   /**

@@ -1,12 +1,10 @@
 /** Sends point-to-point messages. inbox.ts is the receiver's side, and has the rules. */
-import { SerialQueue } from '../../../base/ports/queues.ts';
 import { messageOf, refuseUsage } from '../../../base/records/errors.ts';
-import type { GroupMessage } from '../../../base/records/generated/group-message.ts';
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import type { AgentRequestOf } from '../messages.ts';
 import { groupFailure, unlessAborted, type Wait } from '../wait.ts';
-import { callMember, type GroupContext } from './context.ts';
-import { MESSAGE } from './inbox.ts';
+import type { GroupContext } from './context.ts';
+import { SendQueue } from './send-queue.ts';
 import { recoveringFailure, type Senders } from './senders.ts';
 
 const FIXED_RANKS = 'send with a communicator(), whose ranks do not shift';
@@ -14,13 +12,16 @@ const FIXED_RANKS = 'send with a communicator(), whose ranks do not shift';
 export class Outbox {
   private readonly context: GroupContext;
   private readonly senders: Senders;
-  private lastSent = 0;
-  /** Serializes the sends to each member, which keeps their order. */
-  private readonly sends = new SerialQueue();
+  /** By the receiver's id. */
+  private readonly queues = new Map<string, SendQueue>();
 
   constructor(context: GroupContext, senders: Senders) {
     this.context = context;
     this.senders = senders;
+  }
+
+  onView(): void {
+    for (const id of this.queues.keys()) if (!this.context.rosters.has(id)) this.queues.delete(id);
   }
 
   /** Resolves when the message is in the receiver's inbox. */
@@ -40,32 +41,16 @@ export class Outbox {
       // The member may have left before, or may be yet to join.
       throw view === undefined ? groupFailure('view', messageOf(error)) : error;
     }
-    const recovery = recoveries.last.number;
     this.senders.noteSent(id);
-    const deliver = async (): Promise<void> => {
-      const value = await store.carry(given);
-      // The number is used up even if the outcome stays unknown, so that the receiver drops a
-      // delayed message which a later one has overtaken.
-      this.lastSent += 1;
-      const args: GroupMessage = { sequence: this.lastSent, recovery, tag, value };
-      while (!wait.signal.aborted && rosters.has(id)) {
-        const call = { procedure: MESSAGE, args, signal: wait.signal };
-        const result = await callMember(this.context, id, call);
-        if (result === null && rosters.has(id)) wait.signal.throwIfAborted();
-        if (result !== null && 'isAccepted' in result && result.isAccepted === true) return;
-        if (!recoveries.isAwaitedBy(id)) continue;
-        void store.release(value);
-        throw recoveringFailure(what, rosters.current, id);
-      }
-      void store.release(value);
-      wait.signal.throwIfAborted();
-      throw rosters.lossFailure(
-        what,
-        { roster: known, isFixed: view !== undefined },
-        id,
-        rosters.departureOf(id),
-      );
-    };
-    await unlessAborted(this.sends.run(deliver, id), wait.signal);
+    const queue = this.queues.get(id) ?? new SendQueue(this.context, id);
+    this.queues.set(id, queue);
+    const { signal } = wait;
+    const sent = queue.add({ recovery: recoveries.last.number, tag, given, signal });
+    const end = await unlessAborted(sent, signal);
+    if (end === 'accepted') return;
+    if (end === 'recovering') throw recoveringFailure(what, rosters.current, id);
+    signal.throwIfAborted();
+    const ranks = { roster: known, isFixed: view !== undefined };
+    throw rosters.lossFailure(what, ranks, id, rosters.departureOf(id));
   }
 }

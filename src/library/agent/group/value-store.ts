@@ -17,10 +17,12 @@ import { layout } from '../../../base/records/layout.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { nextPollMs } from '../../../protocol/members/rules/pace.ts';
+import type { AgentRequestOf } from '../messages.ts';
 import { damagedValue, parseHeader, survivesJson } from '../values/pack.ts';
 import type { LineValue } from '../values/transfer.ts';
 
 export type { Carried };
+export type Receipt = Pick<AgentRequestOf<'read'>, 'ok' | 'result'>;
 type ValueFile = Extract<Carried, { file: string }>;
 
 /** Limit on a value within an envelope, so that every reply fits its slot's cache. */
@@ -41,7 +43,7 @@ export class ValueStore {
   private readonly clock: Clock;
   private readonly id: string;
   private readonly readsPacked: boolean;
-  private readonly receipts = new Map<number, Deferred<boolean>>();
+  private readonly receipts = new Map<number, Deferred<Receipt>>();
   private readonly releases = new SerialQueue();
   private lastNumber = 0;
 
@@ -93,8 +95,8 @@ export class ValueStore {
   async deliverOnce(value: Carried): Promise<{ json: unknown; packed?: Packed; receipt?: number }> {
     try {
       const { json, packed } = await this.deliver(value);
-      const { fields, isRead } = this.receiptFor([{ json, packed }]);
-      void isRead.then(() => this.release(value));
+      const { fields, read } = this.receiptFor([{ json, packed }]);
+      void read.then(() => this.release(value));
       return { json, ...(packed && { packed }), ...fields };
     } catch (error) {
       void this.release(value);
@@ -117,24 +119,34 @@ export class ValueStore {
   }
 
   /**
-   * Asks the client to confirm that it has read these values. `isRead` resolves to its answer, or at
-   * once to true if no value is packed.
+   * Asks the client to confirm that it has read these values. `read` resolves to its answer, or at
+   * once if no value is packed.
    */
   receiptFor(values: readonly LineValue[]): {
     fields: { receipt?: number };
-    isRead: Promise<boolean>;
+    read: Promise<Receipt>;
   } {
     if (values.every(({ packed }) => packed === undefined))
-      return { fields: {}, isRead: Promise.resolve(true) };
+      return { fields: {}, read: Promise.resolve({ ok: true }) };
     this.lastNumber += 1;
-    const read = deferred<boolean>();
+    const read = deferred<Receipt>();
     this.receipts.set(this.lastNumber, read);
-    return { fields: { receipt: this.lastNumber }, isRead: read.promise };
+    return { fields: { receipt: this.lastNumber }, read: read.promise };
   }
 
-  noteRead(receipt: number, ok: boolean): void {
-    this.receipts.get(receipt)?.resolve(ok);
-    this.receipts.delete(receipt);
+  noteRead(read: AgentRequestOf<'read'>): void {
+    this.receipts.get(read.receipt)?.resolve(read);
+    this.receipts.delete(read.receipt);
+  }
+
+  /** Takes the result of an allreduce from the client. Null if it has given none that can be stored. */
+  async carryResult({ result }: Receipt): Promise<Carried | null> {
+    try {
+      return result ? await this.carry({ json: result.payload, packed: result.packed }) : null;
+    } catch (error) {
+      ignoreFailure(error);
+      return null;
+    }
   }
 
   /** Removes the files that a client has written for a request that was never sent. */
@@ -146,14 +158,22 @@ export class ValueStore {
 
   /** Ends one reader's use of a value. The last of its readers removes the file. */
   release(value: Carried, readers = 1): Promise<void> {
-    if (!('file' in value)) return Promise.resolve();
-    const { file } = value;
+    return this.releaseTogether([value], readers);
+  }
+
+  /** Like `release`, for values with the same readers. Each must name the same file first. */
+  releaseTogether(values: readonly Carried[], readers: number): Promise<void> {
+    const files = values.flatMap((value) => ('file' in value ? value.file : []));
+    const [file] = files;
+    if (file === undefined) return Promise.resolve();
     const count = readers > 1 ? readers : 0;
     const markers = Array.from({ length: count }, (_, index) => `${file}.${index + 1}`);
     return this.releases.run(async () => {
       try {
         if (count > 0 && (await this.addMarker(file)) < count) return;
-        await Promise.all([file, ...markers].map((name) => this.directory.remove(pathOf(name))));
+        await Promise.all(
+          [...files, ...markers].map((name) => this.directory.remove(pathOf(name))),
+        );
       } catch (error) {
         // A file that stays is harmless, and `gc` removes it.
         ignoreFailure(error);

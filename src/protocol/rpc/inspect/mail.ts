@@ -18,6 +18,7 @@ import {
 } from '../rules/envelope.ts';
 import { isVerified, principalOf, VERIFIER } from '../rules/authentication.ts';
 import { envelopeText } from '../rules/bells.ts';
+import { pairsOfBell } from '../rules/callers.ts';
 import { acceptName, authName, REJECT, rejectName, STATUS, statusName } from '../rules/status.ts';
 import { isBell } from '../../../base/records/generated/bell.ts';
 import type { Frame } from '../../../base/records/record-kinds.ts';
@@ -273,8 +274,13 @@ export const bellFacts = (
   context: InspectContext,
 ): OptionalFact[] => {
   if (!Array.isArray(frame.calls)) return [];
-  const announced = (frame.calls as readonly unknown[]).flatMap((each) => announcedBy(each, frame));
+  const entries = frame.calls as readonly unknown[];
+  const pairs = entries.flatMap((each) => pairsOfBell(each) ?? []);
+  const mail = entries.filter((each) => pairsOfBell(each) === null);
+  const announced = mail.flatMap((each) => announcedBy(each, frame));
   return [
+    ...pairs.slice(0, BELLS_SHOWN).map(([from, to]) => fact('names', `rank ${from} calls ${to}`)),
+    moreFact(pairs.length, BELLS_SHOWN, 'callers'),
     ...announced.slice(0, BELLS_SHOWN).map((each) => announcementFact(each, context)),
     moreFact(announced.length, BELLS_SHOWN, 'bells'),
   ];

@@ -1,0 +1,188 @@
+/**
+ * Chooses the registers that a master with calls reads, so that its cost does not grow with the size of
+ * the view [P-305, P-306]. Root follows all members. Any other member follows root and its partners: the
+ * members with which it has recently exchanged mail, and those that root names as its callers.
+ *
+ * Guarantee: a call is found without root too, because each member also scans the registers that it does
+ * not follow, one after another.
+ */
+import type { Clock } from '../../base/ports/clock.ts';
+import type { Wakeup } from '../../base/ports/wakeup.ts';
+import { HEARTBEAT_MS, MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
+import type { Frame } from '../../base/records/record-kinds.ts';
+import type { PeerRegister, Peers } from '../members/peers.ts';
+import type { OwnRegister } from '../members/register.ts';
+import { hasEnded } from '../members/rules/register.ts';
+import { CallerList } from './caller-list.ts';
+import { callersOf } from './rules/callers.ts';
+
+/** A partner is forgotten this long after its last mail. */
+const PARTNER_MS = 5_000;
+/** Root writes at least this often, so that the others soon notice when it names no more callers. */
+const ROOT_BEAT_MS = 1_000;
+export const ROOT_SILENT_MS = 2 * ROOT_BEAT_MS;
+/** The registers that are scanned per heartbeat. */
+const SCANNED = { usually: 1, withoutRoot: MASTERS_INLINE_MAX };
+/** A register whose writes are notified is polled this often, in case a notification is lost. */
+const NOTIFIED_POLL_MS = 2 * HEARTBEAT_MS;
+
+export interface PartnersContext {
+  readonly own: OwnRegister;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly wakeup: Wakeup;
+}
+
+export class Partners {
+  private readonly context: PartnersContext;
+  private peers: Peers;
+  /** Null unless this master is root. */
+  private callers: CallerList | null = null;
+  /** When each partner is forgotten. */
+  private readonly partners = new Map<PeerRegister, number>();
+  /** The followed registers, each with the count of its notifications at its last poll. */
+  private followed = new Map<PeerRegister, number>();
+  /** The members that root's newest frame tells this one to read. */
+  private named: { frame: Frame | null; ranks: readonly number[] } = { frame: null, ranks: [] };
+  private scannedAtMs = Number.NEGATIVE_INFINITY;
+  private ownWrite = { sequence: 0, atMs: 0 };
+
+  constructor(context: PartnersContext, peers: Peers) {
+    this.context = context;
+    this.peers = peers;
+    this.enter(peers);
+  }
+
+  /** Call this before a frame names the next view, in which the ranks of the callers mean others. */
+  endView(): void {
+    this.callers?.close();
+  }
+
+  enter(peers: Peers): void {
+    const { own, clock } = this.context;
+    this.peers = peers;
+    this.callers = peers.root === null ? new CallerList(peers, own, clock) : null;
+    for (const register of this.partners.keys())
+      if (peers.of(register.incarnation) === null) this.partners.delete(register);
+    this.follow(this.wanted);
+  }
+
+  /** Lets every write wake this process again, which may go on to join as another master. */
+  close(): void {
+    this.context.wakeup.follow?.([], { othersToo: true });
+  }
+
+  /** Reports mail to or from a member. */
+  keep(rank: number): void {
+    const register = this.peers.get(rank);
+    this.partners.set(register, this.context.clock.now() + PARTNER_MS);
+    if (!this.followed.has(register)) this.follow(this.wanted);
+  }
+
+  /** Root only: the callers whose registers all members must read. */
+  get calling(): number[] {
+    return this.callers?.unpaired ?? [];
+  }
+
+  /** The followed registers that only a poll shows to have changed. */
+  get unnotified(): PeerRegister[] {
+    return this.withoutNotified(this.all);
+  }
+
+  withoutNotified(registers: readonly PeerRegister[]): PeerRegister[] {
+    return registers.filter((register) => !this.isNotified(register));
+  }
+
+  /** The followed registers with a write that was notified and has not been read. */
+  get changed(): PeerRegister[] {
+    const isChanged = ([register, seen]: [PeerRegister, number]): boolean =>
+      this.notifications(register) > seen;
+    return [...this.followed].filter(isChanged).map(([register]) => register);
+  }
+
+  get all(): PeerRegister[] {
+    return [...this.followed.keys()];
+  }
+
+  /** The changed registers, and of the unnotified ones those that nobody has polled after `sinceMs`. */
+  due(sinceMs: number): PeerRegister[] {
+    const notifiedSinceMs = this.context.clock.now() - NOTIFIED_POLL_MS;
+    const isDue = (register: PeerRegister): boolean =>
+      register.polledAt <= (this.isNotified(register) ? notifiedSinceMs : sinceMs);
+    return [...new Set([...this.changed, ...this.all.filter(isDue)])];
+  }
+
+  /** The registers whose turn it is in the scan. Call this in every turn of the main loop. */
+  scan(): PeerRegister[] {
+    const { root, ranks } = this.peers;
+    const now = this.context.clock.now();
+    if (root === null || now - this.scannedAtMs < HEARTBEAT_MS) return [];
+    this.scannedAtMs = now;
+    const isRootSilent = hasEnded(root.frame) || root.silentForMs(now) >= ROOT_SILENT_MS;
+    return ranks
+      .map((rank) => this.peers.get(rank))
+      .filter((register) => !this.followed.has(register))
+      .toSorted((a, b) => Math.sign(a.polledAt - b.polledAt) || 0)
+      .slice(0, isRootSilent ? SCANNED.withoutRoot : SCANNED.usually);
+  }
+
+  /** Root only, in every turn of the main loop. */
+  beatIfDue(): void {
+    const { own, clock } = this.context;
+    // In a view of two, no member waits for root to name a caller.
+    if (this.callers === null || this.peers.ranks.length < 2) return;
+    const now = clock.now();
+    if (own.written !== this.ownWrite.sequence)
+      this.ownWrite = { sequence: own.written, atMs: now };
+    else if (now - this.ownWrite.atMs >= ROOT_BEAT_MS - 2 * HEARTBEAT_MS) own.update({});
+  }
+
+  /** Reads the registers with `poll`, and then those of the callers that root has newly named. */
+  read(registers: readonly PeerRegister[], poll: (register: PeerRegister) => unknown): void {
+    const readOne = (register: PeerRegister): void => {
+      if (this.followed.has(register)) this.followed.set(register, this.notifications(register));
+      poll(register);
+    };
+    registers.forEach(readOne);
+    if (this.callers !== null) return this.callers.update();
+    const { wanted } = this;
+    const added = wanted.filter((register) => !this.followed.has(register));
+    if (added.length > 0 || wanted.length < this.followed.size) this.follow(wanted);
+    added.forEach(readOne);
+  }
+
+  private get wanted(): PeerRegister[] {
+    const { peers, partners } = this;
+    if (peers.root === null) return [...peers.followed];
+    const now = this.context.clock.now();
+    for (const [register, untilMs] of partners) if (untilMs <= now) partners.delete(register);
+    const named = this.namedRanks().map((rank) => peers.get(rank));
+    return [...new Set([peers.root, ...partners.keys(), ...named])];
+  }
+
+  /** A root without calls of its own, or of an earlier release, names all callers in `calling`. */
+  private namedRanks(): readonly number[] {
+    const { peers } = this;
+    const frame = peers.frame(0);
+    if (frame === this.named.frame) return this.named.ranks;
+    const ranks = [...callersOf(frame?.calls, peers.ownRank), ...(frame?.work?.all?.calling ?? [])];
+    this.named = { frame, ranks: ranks.filter((rank) => peers.ranks.includes(rank)) };
+    return this.named.ranks;
+  }
+
+  /** Root is woken by candidates too. */
+  private follow(registers: readonly PeerRegister[]): void {
+    const { followed, peers } = this;
+    this.followed = new Map(registers.map((each) => [each, followed.get(each) ?? 0]));
+    const incarnations = registers.map(({ incarnation }) => incarnation);
+    this.context.wakeup.follow?.(incarnations, { othersToo: peers.root === null });
+  }
+
+  private notifications({ incarnation }: PeerRegister): number {
+    return this.context.wakeup.notifications?.(incarnation) ?? 0;
+  }
+
+  /** One notification proves that the writer uses this host's mount. Frame files cause none. */
+  private isNotified(register: PeerRegister): boolean {
+    return this.notifications(register) > 0 && register.frame?.carrier.uses !== 'fresh-name';
+  }
+}
