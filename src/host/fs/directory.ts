@@ -57,6 +57,8 @@ const REGISTERS = `${layout.registers}/`;
  */
 const CALIBRATION_READS = 8;
 const CALIBRATION_MS = 10;
+/** How many reads in a row must be slow before a quick medium counts as slow. */
+const WARM_READS = 4;
 
 /** Bounds the cache of directories that this process has synced. */
 const KNOWN_DIRECTORIES_MAX = 4096;
@@ -85,11 +87,20 @@ export class RealDirectory implements SharedDirectory {
   readFresh(path: SharedPath, maxBytes: number, known?: Uint8Array | null): Uint8Array | null {
     const hostPath = hostPathOf(this.root, path);
     if (!path.startsWith(REGISTERS)) return readRegularFile(hostPath, maxBytes, known);
-    const startedMs = performance.now();
-    const bytes =
-      this.#registers.read(path.slice(REGISTERS.length), maxBytes, known) ??
-      readRegularFile(hostPath, maxBytes, known);
-    if (bytes !== null) this.medium.noteRead(performance.now() - startedMs);
+    const { medium } = this;
+    const read = (before?: Uint8Array | null): Uint8Array | null => {
+      const startedMs = performance.now();
+      const bytes =
+        this.#registers.read(path.slice(REGISTERS.length), maxBytes, before) ??
+        readRegularFile(hostPath, maxBytes, before);
+      if (bytes !== null) medium.noteRead(performance.now() - startedMs);
+      return bytes;
+    };
+    const wasQuick = medium.isQuick;
+    let bytes = read(known);
+    // A read after a sleep finds the processor's caches cold, which must not make a local disk seem slow.
+    for (let count = 0; count < WARM_READS && wasQuick && !medium.isQuick; count++)
+      bytes = read(bytes);
     return bytes;
   }
 

@@ -271,6 +271,7 @@ const openRegister = async (
     memberTtlMs: options.memberTtlMs,
     writer,
     capacity,
+    callRoomBytes,
     carrier: {
       control: carrier,
       openFrameFiles: () => ports.directory.createTrail(layout.trail(incarnation)),

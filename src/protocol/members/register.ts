@@ -72,6 +72,7 @@ export interface SilenceListener {
 
 export class OwnRegister {
   readonly capacity: number;
+  private readonly callRoomBytes: number;
   private readonly writer: RegisterWriter;
   private readonly carrier: OwnCarrier | null;
   private frameFiles: TrailWriter | null = null;
@@ -103,6 +104,8 @@ export class OwnRegister {
     memberTtlMs: number;
     writer: RegisterWriter;
     capacity: number;
+    /** The part of the capacity that is kept for calls. */
+    callRoomBytes?: number;
     carrier?: OwnCarrier;
     initial: FrameState;
     onError: (error: unknown) => void;
@@ -110,6 +113,7 @@ export class OwnRegister {
     this.writer = options.writer;
     this.carrier = options.carrier ?? null;
     this.capacity = options.capacity;
+    this.callRoomBytes = options.callRoomBytes ?? 0;
     this.line = Buffer.alloc(options.capacity);
     const { calls, ...rest } = options.initial;
     // `calls` must be the last key, because its text is spliced in by position.
@@ -225,15 +229,15 @@ export class OwnRegister {
   }
 
   /**
-   * True if the state with `patch` fits the register, leaving out calls and the optional work
-   * status.
+   * True if the state with `patch` fits the register beside the room for calls, leaving out the
+   * optional work status.
    */
   fits(patch: Partial<FrameState>): boolean {
     const state = withoutWorkStatus({ ...this.state, ...patch });
     const bytes = Buffer.byteLength(JSON.stringify(state));
     // Skip the exact size, which costs a digest, when far from the limit.
-    if (bytes + SEAL_BYTES_MAX <= this.capacity) return true;
-    return this.encode(state, Number.MAX_SAFE_INTEGER) !== null;
+    if (bytes + SEAL_BYTES_MAX <= this.capacity - this.callRoomBytes) return true;
+    return this.callRoomBytes === 0 && this.encode(state, Number.MAX_SAFE_INTEGER) !== null;
   }
 
   /** Writes the current state now. */

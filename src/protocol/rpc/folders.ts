@@ -77,6 +77,8 @@ export interface FolderListing {
 }
 
 export class MailFolders {
+  /** The removals that are under way, by path. A new file of that name waits for its own. */
+  private readonly removals = new Map<string, Promise<void>>();
   readonly endpoint: string;
   private readonly epoch: string;
   private readonly directory: SharedDirectory;
@@ -101,7 +103,7 @@ export class MailFolders {
   async write(to: string, kind: MailKind, name: string, text: string): Promise<Posting> {
     const folder = this.folder(this.endpoint, to, kind);
     const path = `${folder}/${fileOf(kind, name)}`;
-    await this.make(folder);
+    await Promise.all([this.make(folder), this.removals.get(path)]);
     const bytes = Buffer.from(text, 'utf8');
     const create = (): Promise<{ outcome: 'created' | 'exists' }> =>
       this.directory.createOnce(path, bytes, { durable: false });
@@ -116,7 +118,16 @@ export class MailFolders {
   /** Removes a file that this endpoint wrote. */
   async remove(to: string, kind: MailKind, name: string): Promise<void> {
     const folder = this.folder(this.endpoint, to, kind);
-    await this.directory.remove(`${folder}/${fileOf(kind, name)}`);
+    const path = `${folder}/${fileOf(kind, name)}`;
+    const removed = this.directory.remove(path);
+    const forget = (): void => void this.removals.delete(path);
+    this.removals.set(path, removed.then(forget, forget));
+    await removed;
+  }
+
+  /** Resolves when no removal is under way. */
+  async settled(): Promise<void> {
+    await Promise.all(this.removals.values());
   }
 
   read({ from, kind, name }: Announcement, maxBytes: number): MailReading {

@@ -29,8 +29,11 @@ export interface NotifiedRegisters {
 export interface MailWaitContext {
   readonly clock: Pick<Clock, 'now'>;
   readonly wakeup: Wakeup;
-  /** Reads the registers, and calls `note` if they announce something new. */
-  readonly look: () => void;
+  /**
+   * Reads the registers, and calls `note` if they announce something new. It may leave out those that
+   * other code has read after `sinceMs`.
+   */
+  readonly look: (sinceMs: number) => void;
   readonly notified?: NotifiedRegisters;
   readonly isClosed: () => boolean;
   /** Whether any call is waiting for its answer. */
@@ -144,7 +147,7 @@ export class MailWait {
       if (isEarly) notified?.look();
       // Own mail and notified writes also end the sleep, and are no reason to ask a server early.
       if (isEarly && (notified !== undefined || this.activeAtMs !== activeAtMs)) continue;
-      look();
+      look(this.last.endedAtMs);
       this.last = { endedAtMs: clock.now(), tookMs: clock.now() - beganMs, isWrite: false };
     }
   }

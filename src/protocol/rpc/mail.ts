@@ -17,6 +17,7 @@ import {
   envelopeText,
   readBells,
   inlineEnvelope,
+  isCrowded,
   type Bell,
   type WaitingMail,
 } from './rules/bells.ts';
@@ -152,7 +153,8 @@ export class RegisterMail implements ReplierMail {
     this.waiting = new MailWait({
       clock: context.clock,
       wakeup: context.wakeup,
-      look: () => (partners ? this.readOf(partners, partners.due(Infinity)) : this.pollRegisters()),
+      look: (sinceMs) =>
+        partners ? this.readOf(partners, partners.due(sinceMs)) : this.pollRegisters(),
       ...(partners && {
         notified: {
           coversAll: () => partners.unnotified.length === 0,
@@ -288,10 +290,15 @@ export class RegisterMail implements ReplierMail {
     if (mail?.kind === 'call')
       this.waiting.answeredAfter(this.context.clock.now() - mail.postedAtMs);
     this.ignored.delete(keyOf({ from: to, kind, name }));
-    // If no mail waits for space, the next heartbeat removes the bell soon enough.
-    if (this.isFrameFull) this.context.own.update({});
+    // If no mail waits for space in either frame, the next heartbeat removes the bell soon enough.
+    const isPeerFull = kind === 'call' && isCrowded(this.peerBells.get(to)?.frame.calls);
+    if (this.isFrameFull || isPeerFull) this.context.own.update({});
     // Only a rank's mailbox can have the files of an earlier process.
-    if (mail?.hasFile ?? !this.isOfMember) await this.folders.remove(to, kind, name);
+    if (!(mail?.hasFile ?? !this.isOfMember)) return;
+    const removed = this.folders.remove(to, kind, name);
+    // The next reply of the slot would wait for it, and miss the frame that announces the others.
+    if (this.isOfMember && kind === 'reply') removed.catch(ignoreFailure);
+    else await removed;
   }
 
   announced(): readonly Announcement[] {
@@ -350,7 +357,7 @@ export class RegisterMail implements ReplierMail {
     if (!keepsAnswers) this.context.own.setCallAnnouncer(null, this.endpoint);
     await Promise.all(this.spills);
     for (const { peer, kind, name } of files) await this.folders.remove(peer, kind, name);
-    await this.noise.settled();
+    await Promise.all([this.folders.settled(), this.noise.settled()]);
   }
 
   private get isStopped(): boolean {
@@ -398,43 +405,40 @@ export class RegisterMail implements ReplierMail {
     const { ringing, needsFile, waiting } = chooseBells(wanted, roomBytes);
     this.isFrameFull = waiting.length > 0;
     this.lastAnnounced = new Set(ringing.map(({ mail }) => mail));
-    this.spill(needsFile.filter(({ isStuck }) => !isStuck));
+    for (const mail of needsFile) this.spill(mail);
     return ringing.length === 0 ? '' : JSON.stringify(ringing.map(({ bell }) => bell));
   }
 
   /**
-   * Writes the files of mail whose envelopes do not fit into the frame. One frame then announces them all,
-   * because every reader of this register reads each frame.
+   * Writes a file for mail whose envelope does not fit into the frame. The last of several files causes
+   * one frame that announces them all, because every reader of this register reads each frame.
    */
-  private spill(mails: readonly Posted[]): void {
-    if (mails.length === 0 || this.isClosed) return;
-    const running = Promise.all(mails.map((mail) => this.writeFile(mail))).then((areDue) => {
-      this.spills.delete(running);
-      if (areDue.includes(true)) this.context.own.update({});
-    });
-    this.spills.add(running);
-  }
-
-  /** Resolves to true if the mail can now be announced. */
-  private async writeFile(mail: Posted): Promise<boolean> {
-    const { peer, kind, name, text } = mail;
+  private spill(mail: Posted): void {
+    if (mail.isStuck || this.isClosed) return;
     mail.isStuck = true;
-    try {
+    const { peer, kind, name, text } = mail;
+    const write = async (): Promise<void> => {
       const outcome = await this.folders.write(peer, kind, name, text);
       if (outcome === 'conflict') throw new FlockstepError('E_RECORD', 'its name is taken');
       mail.hasFile = true;
       mail.isStuck = false;
-      if (this.posted.to(peer, kind, name) === mail) return true;
-      await this.folders.remove(peer, kind, name);
-    } catch (error) {
-      // The mail stays posted, and is announced once its envelope fits into the frame.
+      if (this.posted.to(peer, kind, name) !== mail) await this.folders.remove(peer, kind, name);
+    };
+    // After a failure the mail stays posted, and is announced once its envelope fits into the
+    // frame.
+    const running = write().catch((error: unknown) => {
       ignoreFailure(error);
+      mail.isUnwritable = true;
       this.context.log.warn(
         { peer, kind, name, error: messageOf(error) },
         'a mail file could not be written',
       );
-    }
-    return false;
+    });
+    this.spills.add(running);
+    void running.then(() => {
+      this.spills.delete(running);
+      if (this.spills.size === 0 && this.hasUnannouncedMail()) this.context.own.update({});
+    });
   }
 
   /** Reads the registers that may have mail, whether or not a change was notified. */

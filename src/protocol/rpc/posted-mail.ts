@@ -8,6 +8,7 @@ export interface Posted extends WaitingMail {
   readonly text: string;
   readonly postedAtMs: number;
   hasFile: boolean;
+  isUnwritable?: boolean;
   /** Its file is being written, or could not be written. */
   isStuck: boolean;
 }

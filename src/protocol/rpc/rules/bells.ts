@@ -21,10 +21,18 @@ export interface WaitingMail {
   /** The size of the sealed text. */
   readonly bytes: number;
   readonly hasFile: boolean;
+  /** Its file could not be written, as on a full disk. */
+  readonly isUnwritable?: boolean;
 }
 
 /** A frame with more bells than this is treated as having none. */
 export const BELLS_MAX = 4096;
+
+/** This many fit into CALL_ROOM_BYTES beside root's list of callers, and further ones may not. */
+const CROWDED_BELLS = 80;
+
+export const isCrowded = (calls: unknown): boolean =>
+  Array.isArray(calls) && calls.length >= CROWDED_BELLS;
 
 const KEYS_BYTES = '{"peer":"","kind":"","name":"","envelope":},'.length;
 const NO_ENVELOPE_BYTES = 'null'.length;
@@ -81,11 +89,15 @@ export const chooseBells = <M extends WaitingMail>(
   // An inline envelope gets at most half the space, so that an answer's bell fits beside the oldest
   // call.
   const inlineBytesMax = Math.floor(leftBytes / 2);
+  // Mail without a bell waits until other mail is withdrawn, which takes longer than to write its file.
+  let laterBytes = mail.reduce((sum, each) => sum + bellBytes(each, NO_ENVELOPE_BYTES), 0);
   for (const each of byPriority(mail)) {
     const { peer, kind, name, envelope } = each;
     const inlineBytes = bellBytes(each, each.bytes);
     const plainBytes = bellBytes(each, NO_ENVELOPE_BYTES);
-    if (envelope !== null && inlineBytes <= Math.min(inlineBytesMax, leftBytes)) {
+    laterBytes -= plainBytes;
+    const freeBytes = each.isUnwritable === true ? leftBytes : leftBytes - laterBytes;
+    if (envelope !== null && inlineBytes <= Math.min(inlineBytesMax, freeBytes)) {
       leftBytes -= inlineBytes;
       ringing.push({ mail: each, bell: { peer, kind, name, envelope } });
     } else if (plainBytes > leftBytes || ringing.length >= BELLS_MAX) waiting.push(each);
