@@ -82,6 +82,8 @@ test('nobody starves: what came first has its place or its file whatever comes b
       const answers = first.filter(({ kind }) => kind !== 'call');
       if (answers.length === first.length) {
         const laterAnswers = kept.filter(({ kind }) => kind !== 'call');
+        for (const { mail: rung, bell } of before.ringing)
+          Object.assign(rung, { staysInline: bell.envelope !== null });
         const again = chooseBells([...first, ...laterAnswers], room);
         for (const { mail: rung } of before.ringing)
           assert.ok(again.ringing.some((each) => each.mail === rung));
@@ -97,6 +99,16 @@ test('a register full of calls still rings an answer: two masters never block ea
   assert.ok(ringing.some((each) => each.mail === reply));
   assert.ok(ringing.some((each) => each.mail === calls[0]));
   assert.ok(waiting.length > 0);
+});
+
+test('envelopes leave room for the bells of all later mail, unless they stay inline', () => {
+  const replies = Array.from({ length: 20 }, (_, index) =>
+    mail(index, { kind: 'reply', bytes: 900 }),
+  );
+  const { ringing, needsFile, waiting } = chooseBells(replies, 5_000);
+  assert.deepEqual([ringing.length, needsFile.length, waiting.length], [3, 17, 0]);
+  const staying = replies.map((each) => ({ ...each, staysInline: true }));
+  assert.equal(chooseBells(staying, 5_000).ringing.length, 5);
 });
 
 test('mail without a file is asked for one when it does not fit as a whole', () => {

@@ -405,6 +405,7 @@ export class RegisterMail implements ReplierMail {
     const { ringing, needsFile, waiting } = chooseBells(wanted, roomBytes);
     this.isFrameFull = waiting.length > 0;
     this.lastAnnounced = new Set(ringing.map(({ mail }) => mail));
+    for (const { mail, bell } of ringing) if (bell.envelope !== null) mail.staysInline = true;
     for (const mail of needsFile) this.spill(mail);
     return ringing.length === 0 ? '' : JSON.stringify(ringing.map(({ bell }) => bell));
   }
@@ -428,7 +429,7 @@ export class RegisterMail implements ReplierMail {
     // frame.
     const running = write().catch((error: unknown) => {
       ignoreFailure(error);
-      mail.isUnwritable = true;
+      mail.staysInline = true;
       this.context.log.warn(
         { peer, kind, name, error: messageOf(error) },
         'a mail file could not be written',

@@ -8,7 +8,7 @@ export interface Posted extends WaitingMail {
   readonly text: string;
   readonly postedAtMs: number;
   hasFile: boolean;
-  isUnwritable?: boolean;
+  staysInline?: boolean;
   /** Its file is being written, or could not be written. */
   isStuck: boolean;
 }

@@ -21,8 +21,8 @@ export interface WaitingMail {
   /** The size of the sealed text. */
   readonly bytes: number;
   readonly hasFile: boolean;
-  /** Its file could not be written, as on a full disk. */
-  readonly isUnwritable?: boolean;
+  /** Its envelope keeps no room for later bells: a frame has carried it, or its file cannot be written. */
+  readonly staysInline?: boolean;
 }
 
 /** A frame with more bells than this is treated as having none. */
@@ -96,7 +96,7 @@ export const chooseBells = <M extends WaitingMail>(
     const inlineBytes = bellBytes(each, each.bytes);
     const plainBytes = bellBytes(each, NO_ENVELOPE_BYTES);
     laterBytes -= plainBytes;
-    const freeBytes = each.isUnwritable === true ? leftBytes : leftBytes - laterBytes;
+    const freeBytes = each.staysInline === true ? leftBytes : leftBytes - laterBytes;
     if (envelope !== null && inlineBytes <= Math.min(inlineBytesMax, freeBytes)) {
       leftBytes -= inlineBytes;
       ringing.push({ mail: each, bell: { peer, kind, name, envelope } });
