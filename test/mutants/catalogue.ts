@@ -238,6 +238,22 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /starts no worker host/,
   },
   {
+    name: 'unchanged-run-starts-a-spare-host',
+    file: 'library/api/host.ts',
+    text: 'pool === null && !startsOnDemand',
+    replacement: 'pool === null',
+    tests: ['process/workers-on-demand'],
+    pattern: /started early/,
+  },
+  {
+    name: 'agent-starts-a-spare-host',
+    file: 'library/api/host.ts',
+    text: 'pool === null && !startsOnDemand',
+    replacement: '!startsOnDemand',
+    tests: ['process/workers-on-demand'],
+    pattern: /started early/,
+  },
+  {
     name: 'unused-pool-waits-for-its-workers',
     file: 'host/workers/pool.ts',
     text: 'this.unstarted.size === this.size ? 0 : this.size',

@@ -3,7 +3,10 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import type { WorkerPool } from '../../src/base/ports/workers.ts';
+import { SpareHost } from '../../src/host/workers/host-process.ts';
 import { HostedWorkerPool } from '../../src/host/workers/pool.ts';
+import { openHost } from '../../src/library/api/host.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { flockstep, type Ended } from './cli-helpers.ts';
 
@@ -37,6 +40,23 @@ test('an unchanged run starts no worker host, for a command and for a step', asy
     seen.push(hosts);
   }
   assert.deepEqual(seen, [1, 1, 0, 0, 1, 1]);
+});
+
+// A host that is started early and never used calls no `mkfifo`, so `countingHosts` misses it.
+test('a worker host is started early for a new job, but not for a resumed job or an agent', async (t) => {
+  const [output, input] = [temporaryDirectory(t), temporaryDirectory(t)];
+  const launch = t.mock.method(SpareHost.prototype, 'launch', () => undefined);
+  const startsEarly = async (pool: WorkerPool | null): Promise<boolean> => {
+    launch.mock.resetCalls();
+    const ports = await openHost({ input, output, create: true }, { command: ['true'] }, pool);
+    await ports.probes();
+    ports.close?.();
+    return launch.mock.callCount() > 0;
+  };
+  assert.equal(await startsEarly(null), true);
+  assert.equal(await startsEarly({} as WorkerPool), false);
+  writeFileSync(join(output, '.flockstep/views/1.json'), '');
+  assert.equal(await startsEarly(null), false);
 });
 
 test('a resumed job with a new item reports why its workers cannot start', async (t) => {
