@@ -948,6 +948,22 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /deleted record/,
   },
   {
+    name: 'small-job-lists-all-records',
+    file: 'jobs/reader/store/loss-search.ts',
+    text: 'files.parts.length > 0 || fillsIndexLine(items)',
+    replacement: 'true',
+    tests: ['process/loss-search'],
+    pattern: /without an index/,
+  },
+  {
+    name: 'record-is-lost-without-a-listing',
+    file: 'jobs/reader/store/loss-search.ts',
+    text: 'if (!this.#listings.listsRecords) this.#losses',
+    replacement: 'if (false) this.#losses',
+    tests: ['process/loss-search'],
+    pattern: /without an index/,
+  },
+  {
     name: 'search-with-losses-counts-as-clean',
     file: 'jobs/reader/store/loss-search.ts',
     text: 'losses.size === notRun && search.isConfirmed',

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
-import { join } from 'node:path';
+import { syncBuiltinESMExports } from 'node:module';
+import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { makeLargeJob } from '../../bench/large-job.ts';
 import { openJob } from '../../src/jobs/reader/open.ts';
@@ -17,9 +18,9 @@ import { temporaryDirectory } from '../support/fs.ts';
 /** The first item is not in the index, and the others fill one line of it. */
 const ITEMS = 257;
 
-const scene = async (t: TestContext, hasFiles: boolean) => {
+const scene = async (t: TestContext, hasFiles: boolean, count = ITEMS) => {
   const cwd = temporaryDirectory(t);
-  const output = await makeLargeJob(cwd, { items: ITEMS, hasFiles });
+  const output = await makeLargeJob(cwd, { items: count, hasFiles });
   const job = await openJob(join(output, '.flockstep'), 'test');
   const items = finishedItems((await job.ledger()).states);
   const sh = (script: string): void => void execFileSync('sh', ['-ec', script], { cwd });
@@ -38,7 +39,7 @@ const scene = async (t: TestContext, hasFiles: boolean) => {
     await stateMarker(reader, { output, listing });
     return ledger.mock.callCount() === 0;
   };
-  return { job, sh, search, sparesLedger };
+  return { job, output, sh, search, sparesLedger };
 };
 
 test('a deleted record or file is noticed after a search without losses', async (t) => {
@@ -79,6 +80,39 @@ test('a cut table, and a record that was found damaged, are noticed after a sear
   sh('table=$(ls -S out/results/*.jsonl | head -1); touch -r $table time');
   sh('table=$(ls -S out/results/*.jsonl | head -1); truncate -s -10 $table; touch -r time $table');
   assert.deepEqual([await sparesLedger(), await search()], [false, 1]);
+});
+
+test('a job without an index lists a folder of records only if a record is not found there', async (t) => {
+  const { output, sh, search } = await scene(t, true, 9);
+  const listings = [t.mock.method(fs, 'readdirSync'), t.mock.method(fs.promises, 'readdir')];
+  const listedFolders = (): string[] =>
+    listings
+      .flatMap(({ mock }) => mock.calls.map((call) => String(call.arguments[0])))
+      .filter((path) => dirname(path) === join(output, 'results'));
+  // As on NFS, a name that the client has cached as absent returns when its folder is listed.
+  let hidden = '';
+  const { openSync } = fs;
+  t.mock.method(fs, 'openSync', (...[path, ...rest]: Parameters<typeof openSync>) => {
+    const isHidden = path === hidden && !listedFolders().includes(dirname(hidden));
+    return openSync(isHidden ? `${hidden}.absent` : path, ...rest);
+  });
+  const { open } = fs;
+  t.mock.method(fs, 'open', (path: string, ...rest: unknown[]) =>
+    Reflect.apply(open, fs, [path === hidden ? `${hidden}.absent` : path, ...rest]),
+  );
+  syncBuiltinESMExports();
+  t.after(() => {
+    t.mock.restoreAll();
+    syncBuiltinESMExports();
+  });
+  assert.deepEqual([await search(), listedFolders()], [0, []]);
+
+  const words = ['-rl', '"name":"8"', join(output, 'results')];
+  hidden = execFileSync('grep', words, { encoding: 'utf8' }).trim();
+  assert.deepEqual([await search(), listedFolders()], [0, [dirname(hidden)]]);
+
+  sh(`rm ${hidden}`);
+  assert.equal(await search(), 1);
 });
 
 test('the folders of a store that may be on a file server are listed several at a time', async (t) => {

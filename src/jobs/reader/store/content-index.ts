@@ -22,7 +22,7 @@ import { cutLimitOf } from './cut-output.ts';
 import { attemptKey, shortKey } from './short-keys.ts';
 
 /** Fewer records take less time to read than their directories take to list. */
-const ENTRIES_PER_LINE = 256;
+export const ENTRIES_PER_LINE = 256;
 
 const WHOLE = 'whole-';
 const CUT = 'cut/';

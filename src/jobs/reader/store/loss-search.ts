@@ -2,6 +2,9 @@
  * Finds the results whose record or files are gone. It lists each folder of the store once, and reads a
  * record only if the index of contents lacks it or shows a loss. If neither the listings nor the done
  * attempts have changed since a search that found no loss, it looks at no item.
+ *
+ * A job that is too small for an index has all its records read, so a folder of records is listed only
+ * if one of them is not found.
  */
 import { basename, dirname, resolve } from 'node:path';
 import { RealDirectory } from '../../../host/fs/directory.ts';
@@ -18,7 +21,12 @@ import { isExpectedFailure } from '../../../base/records/expected-failures.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import type { Result } from '../../../base/records/result.ts';
 import { ResultRecords } from '../results/records.ts';
-import { isMarkedWhole, type ContentIndex, type IndexFiles } from './content-index.ts';
+import {
+  ENTRIES_PER_LINE,
+  isMarkedWhole,
+  type ContentIndex,
+  type IndexFiles,
+} from './content-index.ts';
 import { contentsOf } from './contents.ts';
 import { CUT, cutLimitOf } from './cut-output.ts';
 import { FREED, LOST_RECORD, Losses, NEEDED, REPLACED, storedNames } from './lost-results.ts';
@@ -40,6 +48,13 @@ interface Job {
   readonly needed: () => Promise<ShortKeys>;
 }
 
+interface Listings {
+  /** The names in each folder. */
+  readonly folders: ReadonlyMap<string, ShortKeys>;
+  /** False if they lack the folders of `results/`. */
+  readonly listsRecords: boolean;
+}
+
 /** Reading the clock for each item would take as long as checking it. */
 const ITEMS_PER_PAUSE = 256;
 
@@ -48,10 +63,10 @@ class Search {
    * Whether every checked result was found in the listings and tables. Only then does it follow from
    * unchanged listings that the next search would find no loss either.
    */
-  isConfirmed = true;
+  isConfirmed: boolean;
   readonly #job: Job;
   readonly #output: RealDirectory;
-  readonly #listed: ReadonlyMap<string, ShortKeys>;
+  readonly #listings: Listings;
   readonly #losses: Losses;
   readonly #records: ResultRecords;
   /** The indexed attempts whose files are all listed, and the other ones. */
@@ -63,11 +78,12 @@ class Search {
    */
   readonly #cut = new ShortKeys();
 
-  constructor(job: Job, output: RealDirectory, listed: ReadonlyMap<string, ShortKeys>) {
+  constructor(job: Job, output: RealDirectory, listings: Listings) {
+    this.isConfirmed = listings.listsRecords;
     this.#job = job;
     this.#output = output;
-    this.#listed = listed;
-    this.#losses = new Losses(output.root, listed);
+    this.#listings = listings;
+    this.#losses = new Losses(output.root, listings.folders);
     this.#records = new ResultRecords(output);
   }
 
@@ -137,9 +153,9 @@ class Search {
     const { freed } = this.#losses;
     const { token } = attempt;
     const key = attemptKey(attempt);
-    const [isReplaced, hasRecord] = [freed.replaced.has(key), this.#hasRecord(attempt)];
-    if (isReplaced && !hasRecord) return { token, loss: REPLACED };
-    if (this.#lacking.has(key) && freed.files.has(key) && !isReplaced && hasRecord)
+    const isReplaced = freed.replaced.has(key);
+    if (isReplaced && !this.#hasRecord(attempt)) return { token, loss: REPLACED };
+    if (this.#lacking.has(key) && freed.files.has(key) && !isReplaced && this.#hasRecord(attempt))
       return { token, loss: FREED };
     const record = await this.#read(attempt);
     const loss = this.#losses.ofRecord(record);
@@ -159,20 +175,28 @@ class Search {
     const [published = null] = await this.#records.readFinished([attempt]);
     // Any other record may be in a place that was not listed, such as `history/`.
     this.isConfirmed &&= published !== null && this.#hasRecord(attempt);
-    return published ?? this.#records.ofFinished(attempt);
+    if (published !== null) return published;
+    // A listing makes an NFS client forget that the name was absent, or led to an earlier record.
+    if (!this.#listings.listsRecords) this.#losses.isListed(outputLayout.result(attempt.item));
+    return this.#records.ofFinished(attempt);
   }
 
   #hasRecord(attempt: Attempt): boolean {
-    return (
-      this.#records.linesOf(attempt, 'done').length > 0 ||
-      this.#isListed(outputLayout.result(attempt.item))
-    );
+    if (this.#records.linesOf(attempt, 'done').length > 0) return true;
+    const path = outputLayout.result(attempt.item);
+    return this.#listings.listsRecords ? this.#isListed(path) : this.#losses.isListed(path);
   }
 
   #isListed(path: string): boolean {
-    return this.#listed.get(dirname(path))?.has(basename(path)) === true;
+    return this.#listings.folders.get(dirname(path))?.has(basename(path)) === true;
   }
 }
+
+const fillsIndexLine = (items: FinishedItems): boolean => {
+  let count = 0;
+  for (const _ of items.done()) if (++count === ENTRIES_PER_LINE) return true;
+  return false;
+};
 
 const raiseNeeded = async (losses: Map<string, Found>, job: Job): Promise<void> => {
   let needed: ShortKeys | undefined;
@@ -197,12 +221,15 @@ export const findLosses = async (items: FinishedItems, job: Job): Promise<LostAt
   const output = new RealDirectory(resolve(job.output));
   const attempts = items.digest();
   const files = job.index.list();
-  const listed = new Map<string, ShortKeys>();
-  const store = await listStore(output.root, (folder, names) =>
-    listed.set(folder, storedNames(names)),
+  const listsRecords = files.parts.length > 0 || fillsIndexLine(items);
+  const folders = new Map<string, ShortKeys>();
+  const store = await listStore(
+    output.root,
+    (folder, names) => folders.set(folder, storedNames(names)),
+    listsRecords,
   );
   if (store !== null && isMarkedWhole(files, { attempts, store })) return losses;
-  const search = new Search(job, output, listed);
+  const search = new Search(job, output, { folders, listsRecords });
   await search.sortIndexed(files);
   await search.addLosses(items, losses);
   await raiseNeeded(losses, job);

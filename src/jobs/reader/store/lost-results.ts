@@ -62,7 +62,8 @@ export class Losses {
     return this.output.examine(path, 0).kind !== 'absent';
   }
 
-  private isListed(path: string): boolean {
+  /** Lists the path's folder if it has not been listed yet. */
+  isListed(path: string): boolean {
     const folder = dirname(path);
     if (!this.listings.has(folder))
       this.listings.set(folder, storedNames(this.output.listFresh(folder) ?? []));

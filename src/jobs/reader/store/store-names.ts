@@ -36,11 +36,12 @@ const stampOf = async (calls: FileCalls, path: string): Promise<string> => {
 /**
  * Gives each folder's names to `onFolder`. Resolves to a digest that changes when a name comes or goes,
  * or when a table is written to or cut. It is null if a request has failed; the caller's own request
- * for that folder or table then reports the error.
+ * for that folder or table then reports the error. Without `listsRecords`, `results/` is left out.
  */
 export const listStore = async (
   output: string,
   onFolder: (folder: string, names: readonly string[]) => void = () => undefined,
+  listsRecords = true,
 ): Promise<string | null> => {
   const calls = callsFor(output);
   const digestAt = async (path: string): Promise<string> => {
@@ -59,7 +60,7 @@ export const listStore = async (
     isWhole = false;
     return [];
   };
-  const tops = [outputLayout.results, outputLayout.files];
+  const tops = listsRecords ? [outputLayout.results, outputLayout.files] : [outputLayout.files];
   const found = await Promise.all(tops.map((folder) => below(folder).catch(noteFailure)));
   const paths = [PYTHON_FOLDER, ...found.flat()];
   const digests: unknown[] = [];
