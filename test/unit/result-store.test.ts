@@ -44,6 +44,7 @@ const recordOf = (token: number, more: { isLong?: true; reason?: string } = {}):
 const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
   const root = temporaryDirectory(context);
   const calls: string[] = [];
+  const appended: Uint8Array[] = [];
   let failing: RegExp | null = null;
   const sync = async (file: string | Buffer, real: () => Promise<void>): Promise<void> => {
     const path = String(file);
@@ -73,7 +74,11 @@ const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
     override async createAppendOnly(path: string) {
       const file = await super.createAppendOnly(path);
       calls.push('new table');
-      return { ...file, sync: () => sync('table', () => file.sync()) };
+      const append = (bytes: Uint8Array): Promise<void> => {
+        appended.push(bytes);
+        return file.append(bytes);
+      };
+      return { ...file, append, sync: () => sync('table', () => file.sync()) };
     }
   }
   const open = (epoch = EPOCH, how = results) =>
@@ -94,7 +99,7 @@ const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
     return path;
   };
   const failNext = (path: RegExp): void => void (failing = path);
-  return { root, store, open, calls, at, write, publish, spool, failNext };
+  return { root, store, open, calls, appended, at, write, publish, spool, failNext };
 };
 
 test('long output of a failure is synced before it enters files/, and its names after', async (t) => {
@@ -222,6 +227,28 @@ test('after a failed sync a table moves to a new file, whose name is synced', as
   const latest = latestInTables(openForReading(root), EPOCH).get(ITEM);
   assert.equal(latest?.result.token, 3);
   assert.ok([relative(root, second), `results/${first}`].includes(latest.path));
+});
+
+test('records that are published together share a write of their table', async (t) => {
+  const { appended, publish } = scene(t, 'table');
+  const tokens = [1, 2, 3];
+  await Promise.all(tokens.map((token) => publish(token)));
+  assert.deepEqual(appended, [Buffer.concat(tokens.map((token) => recordOf(token)))]);
+});
+
+test('long output is looked for in the stage of a failure, and not in that of a success', async (t) => {
+  const root = temporaryDirectory(t);
+  const keepStream = t.mock.fn(async (): Promise<void> => undefined);
+  const options = { epoch: EPOCH, results: 'files', budgets: BUDGETS, keepStream } as const;
+  const store = new ResultStore(new RealOutputFiles(root), options);
+  await store.stage(ITEM, 1);
+  await store.publish(ITEM, 1, contentDigest(recordOf(1)), recordOf(1));
+  await store.discard(ITEM, 1);
+  assert.equal(keepStream.mock.callCount(), 0);
+  await store.stage(ITEM, 2);
+  await store.publishFailure(ITEM, 2, recordOf(2, { reason: 'exit 1' }));
+  await store.discard(ITEM, 2);
+  assert.equal(keepStream.mock.callCount(), 2);
 });
 
 test('an item may have a line if it ran before, or if another job has left a table', async (t) => {

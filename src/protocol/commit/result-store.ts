@@ -273,11 +273,12 @@ export class ResultStore implements ResultPort {
       (folder === 'failures') === (reason !== undefined),
       'a record has a reason exactly if it is of a failure',
     );
-    if (stagedOf(result).length > 0) {
+    const hasContents = stagedOf(result).length > 0;
+    if (hasContents)
       for (const file of this.#stage.unsealedOf(result))
         await this.#contents.place(file.path, outputLayout.file(file.sha256), file);
-      this.#stage.notePublished(item, token);
-    }
+    // Only the record of a failure may leave out long output that is in the stage.
+    if (hasContents || folder === 'results') this.#stage.notePublished(item, token);
     if (this.#tables === null) return this.#records.put(folder, result, record);
     // An earlier run may have written a file for each record.
     await this.#records.removeEarlier(folder, item, token);

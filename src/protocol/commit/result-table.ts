@@ -2,21 +2,24 @@
  * Stores records as lines of a few growing files (`--results table`): `<folder>/<job>-<16
  * hex>.jsonl`.
  *
- * Guarantee: when `sync` resolves, every line appended before it is in a file whose fsync has never
- * failed. That file's name is durable after the next sync of `directories`. Not guaranteed: that
- * each line is complete or unique, because a record is written again after a crash or an error.
+ * Guarantee: when `sync` resolves, every line whose `append` had resolved before the call is in a file
+ * whose fsync has never failed. That file's name is durable after the next sync of `directories`. Not
+ * guaranteed: that each line is complete or unique, because a record is written again after a crash or
+ * an error.
  */
 import { invariant } from '../../base/records/assert.ts';
 import type { AppendOnlyFile, OutputFiles } from '../../base/ports/output-files.ts';
 import { outputLayout, tableName } from '../../base/records/output-layout.ts';
 import type { Directories } from './directories.ts';
 import type { Folder } from './result-files.ts';
-import { SerialQueue } from '../../base/ports/queues.ts';
+import { Batcher, SerialQueue } from '../../base/ports/queues.ts';
 
 /** Readers load a table whole, so a longer one continues in a new file. */
 const TABLE_BYTES_MAX = 256 * 1024 * 1024;
 /** Bounds the memory of lines that are kept until they are synced. */
 const UNSYNCED_BYTES_MAX = 32 * 1024 * 1024;
+/** A longer line is written alone, so that no write is much larger than one record may be. */
+const JOINED_LINE_BYTES_MAX = 64 * 1024;
 
 export class ResultTable {
   readonly #files: OutputFiles;
@@ -24,6 +27,11 @@ export class ResultTable {
   readonly #folder: string;
   readonly #epoch: string;
   readonly #queue = new SerialQueue();
+  /**
+   * The lines that wait share a write. Their attempts then end in one turn of the master, which tells
+   * the others with one write of its register.
+   */
+  readonly #lines = new Batcher<Uint8Array>((_, lines) => this.#write(Buffer.concat(lines)));
   /** Invariant: an open file holds all of `#unsynced`. */
   #file: AppendOnlyFile | null = null;
   #fileBytes = 0;
@@ -42,17 +50,21 @@ export class ResultTable {
   }
 
   append(line: Uint8Array): Promise<void> {
-    return this.#queue.run(async () => {
-      if (this.#unsyncedBytes > UNSYNCED_BYTES_MAX) await this.#sync();
-      await this.#withFile((file) => file.append(line));
-      this.#unsynced.push(line);
-      this.#unsyncedBytes += line.length;
-      this.#fileBytes += line.length;
-    });
+    return line.length > JOINED_LINE_BYTES_MAX ? this.#write(line) : this.#lines.add('', line);
   }
 
   sync(): Promise<void> {
     return this.#queue.run(() => this.#sync());
+  }
+
+  #write(lines: Uint8Array): Promise<void> {
+    return this.#queue.run(async () => {
+      if (this.#unsyncedBytes > UNSYNCED_BYTES_MAX) await this.#sync();
+      await this.#withFile((file) => file.append(lines));
+      this.#unsynced.push(lines);
+      this.#unsyncedBytes += lines.length;
+      this.#fileBytes += lines.length;
+    });
   }
 
   async #sync(): Promise<void> {

@@ -45,7 +45,7 @@ interface KnownStage {
   readonly made: string[];
   /** This master has put its contents into `files/`. */
   isSealed: boolean;
-  /** A visible record names its long output. */
+  /** A visible record names its long output, if it has any. */
   isPublished: boolean;
 }
 
@@ -106,7 +106,9 @@ export class Stage {
   }
 
   notePublished(item: string, token: number): void {
-    this.#knownOf(item, token).isPublished = true;
+    // An attempt without a stage is never discarded, so it must get no entry.
+    const known = this.#known.get(this.#layout.attempt(item, token));
+    if (known !== undefined) known.isPublished = true;
   }
 
   #knownOf(item: string, token: number): KnownStage {
