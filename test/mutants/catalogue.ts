@@ -615,6 +615,14 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /is looked for/,
   },
   {
+    name: 'each-caller-syncs-a-new-directory',
+    file: 'host/fs/directory.ts',
+    text: 'this.#making.run(() => this.#makeDurable(hostPath), hostPath)',
+    replacement: 'this.#makeDurable(hostPath)',
+    tests: ['unit/fs-directory'],
+    pattern: /syncs a directory once/,
+  },
+  {
     name: 'large-record-is-committed-before-its-name-is-synced',
     file: 'protocol/commit/stage.ts',
     text: 'await this.#directories.sync();',

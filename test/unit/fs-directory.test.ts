@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import {
+import fs, {
   existsSync,
   linkSync,
   mkdirSync,
@@ -12,6 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { execFileSync } from 'node:child_process';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { RealDirectory } from '../../src/host/fs/directory.ts';
@@ -308,6 +309,17 @@ describe('directories, removal and appending', () => {
       directory.makeDirectory('epochs/file/x'),
       goldenError(test, 'E_DIRECTORY'),
     );
+  });
+
+  it('syncs a directory once for callers that need it at the same time', async (test) => {
+    const directory = await openFresh(test);
+    const opens = [test.mock.method(fs, 'openSync'), test.mock.method(fs, 'open')];
+    syncBuiltinESMExports();
+    await Promise.all([1, 2, 3].map(() => directory.makeDirectory('mark')));
+    const opened = opens.flatMap(({ mock }) => mock.calls.map((call) => call.arguments[0]));
+    test.mock.restoreAll();
+    syncBuiltinESMExports();
+    assert.equal(opened.filter((path) => path === directory.hostPath('mark')).length, 1);
   });
 
   it('removes a name if it is there', async (test) => {

@@ -40,7 +40,7 @@ import { examineFile, readFilePart, readRegularFile, listNames } from './read.ts
 import { readTogether } from './registers/read-together.ts';
 import { createRegisterFile } from './registers/register.ts';
 import { createFrameFiles } from './registers/frame-files.ts';
-import { Batcher } from '../../base/ports/queues.ts';
+import { Batcher, SerialQueue } from '../../base/ports/queues.ts';
 
 export interface RealDirectoryOptions {
   /**
@@ -70,6 +70,8 @@ export class RealDirectory implements SharedDirectory {
   readonly #appender = new Batcher<Uint8Array>(appendChunks);
   readonly #directorySync = new Batcher(fsyncDirectory);
   readonly #durableDirectories = new Set<string>();
+  /** By path, so that callers who need a directory at the same time sync it once. */
+  readonly #making = new SerialQueue();
   /**
    * Held only while this process has a register, so that an observer does not keep the mount busy.
    */
@@ -200,13 +202,17 @@ export class RealDirectory implements SharedDirectory {
     const segments = path.split('/');
     for (let count = 1; count <= segments.length; count++) {
       const hostPath = `${this.root}/${segments.slice(0, count).join('/')}`;
-      // Another process may have created the directory without syncing it, so sync it on first use.
-      // Later calls only check that it still exists.
-      if (this.#durableDirectories.has(hostPath) && isDirectoryAt(hostPath)) continue;
-      await makeDirectoryDurable(hostPath);
-      if (this.#durableDirectories.size >= KNOWN_DIRECTORIES_MAX) this.#durableDirectories.clear();
-      this.#durableDirectories.add(hostPath);
+      await this.#making.run(() => this.#makeDurable(hostPath), hostPath);
     }
+  }
+
+  async #makeDurable(hostPath: string): Promise<void> {
+    // Another process may have created the directory without syncing it, so sync it on first use.
+    // Later calls only check that it still exists.
+    if (this.#durableDirectories.has(hostPath) && isDirectoryAt(hostPath)) return;
+    await makeDirectoryDurable(hostPath);
+    if (this.#durableDirectories.size >= KNOWN_DIRECTORIES_MAX) this.#durableDirectories.clear();
+    this.#durableDirectories.add(hostPath);
   }
 
   examine(path: SharedPath, maxBytes: number): FileReading {
