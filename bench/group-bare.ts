@@ -2,9 +2,18 @@
  * A group with nothing but files: each member rewrites a small file, which the others poll. It has
  * no digests, syncs or deadlines, and does not notice a dead member.
  */
-import { closeSync, constants, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  appendFileSync,
+  closeSync,
+  constants,
+  openSync,
+  readFileSync,
+  readSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { join } from 'node:path';
-import type { Group, Place } from './group-port.ts';
+import { addTo, type Group, type Place } from './group-port.ts';
 
 /** Members may outnumber the processors, so a member that waits must yield. */
 const POLL_MS = 0.05;
@@ -30,6 +39,23 @@ const poll = (path: string, round: number): number => {
   }
 };
 
+/** Waits for the message with this index in a file to which the sender appends. */
+const pollMessage = (path: string, index: number): number => {
+  const line = Buffer.alloc(LINE_BYTES);
+  for (;;) {
+    const descriptor = openSync(path, constants.O_RDONLY | constants.O_CREAT);
+    const length = readSync(descriptor, line, 0, LINE_BYTES, index * LINE_BYTES);
+    closeSync(descriptor);
+    if (length === LINE_BYTES) return Number(line.toString('latin1'));
+    Atomics.wait(sleeper, 0, 0, POLL_MS);
+  }
+};
+
+const readArray = (path: string): Float64Array => {
+  const { buffer, byteOffset, length } = readFileSync(path);
+  return new Float64Array(buffer, byteOffset, length / Float64Array.BYTES_PER_ELEMENT);
+};
+
 export const bareGroup = ({ directory, rank, size }: Place): Group => {
   const pathOf = (name: string): string => join(directory, name);
   let round = 0;
@@ -42,22 +68,37 @@ export const bareGroup = ({ directory, rank, size }: Place): Group => {
       if (other !== rank) total += poll(pathOf(`${other}.${round % 2}`), round);
     return total;
   };
+  const broadcast = (values: Float64Array | null): Float64Array => {
+    const path = pathOf(`values-${round}`);
+    if (values !== null) writeFileSync(path, values);
+    sum(0);
+    return values ?? readArray(path);
+  };
+  const receivedFrom = new Map<number, number>();
   return {
     barrier: async () => void sum(0),
     allreduce: async (value) => sum(value),
+    allreduceArray: async (values) => {
+      if (rank !== 0) writeFileSync(pathOf(`part-${rank}`), values);
+      sum(0);
+      if (rank !== 0) return broadcast(null);
+      for (let other = 1; other < size; other += 1)
+        addTo(values, readArray(pathOf(`part-${other}`)));
+      return broadcast(values);
+    },
     call: async (value) => {
       write(pathOf('call'), value, value);
       return poll(pathOf('reply'), value);
     },
     answer: async (value) => write(pathOf('reply'), value, poll(pathOf('call'), value) + 1),
-    broadcast: async (values) => {
-      const path = pathOf(`values-${round}`);
-      if (values !== null) writeFileSync(path, values);
-      sum(0);
-      if (values !== null) return values;
-      const { buffer, byteOffset, length } = readFileSync(path);
-      return new Float64Array(buffer, byteOffset, length / Float64Array.BYTES_PER_ELEMENT);
+    send: async (to, value) =>
+      appendFileSync(pathOf(`${rank}-to-${to}`), String(value).padEnd(LINE_BYTES)),
+    receive: async (from) => {
+      const index = receivedFrom.get(from) ?? 0;
+      receivedFrom.set(from, index + 1);
+      return pollMessage(pathOf(`${from}-to-${rank}`), index);
     },
+    broadcast: async (values) => broadcast(values),
     close: async () => undefined,
   };
 };

@@ -1,24 +1,32 @@
-/** Barrier, allreduce, call and a large broadcast, beside Open MPI and a bare exchange of files. */
+/** Collectives, calls and messages, and what a member costs, beside Open MPI and a bare exchange of files. */
 import { execFile, spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import type { MemberSettings, MemberTimes, Workload } from './group-member.ts';
+import type { MemberCost, MemberFigures, MemberSettings, Times, Workload } from './group-member.ts';
 import { ISOLATED } from './items.ts';
-import { environment } from './product.ts';
+import { environment, THIS_BUILD, type Build } from './product.ts';
 import { inScratch } from './scratch.ts';
 
 const MEMBER = fileURLToPath(new URL('group-member.js', import.meta.url));
 const MPI_SOURCE = fileURLToPath(new URL('../../bench/group_mpi.c', import.meta.url));
-/** `mpirun` listens on all interfaces, so it gets a network of its own. Ranks use shared memory. */
+/** `mpirun` listens on all interfaces, so it gets a network of its own. */
 const MPIRUN = [
   ...[...ISOLATED, 'mpirun', '--allow-run-as-root', '--oversubscribe'],
-  ...['--mca', 'pml', 'ob1', '--mca', 'btl', 'self,vader'],
+  // The layer ob1 uses only the listed transports, and `coll sm` would bypass it with shared memory.
+  ...['--mca', 'pml', 'ob1', '--mca', 'btl', 'self,tcp', '--mca', 'coll', '^sm'],
+  ...['--mca', 'btl_tcp_if_include', 'lo'],
+  // Open MPI yields by itself only if it counts more ranks than cores, which ignores a container's limit.
+  ...['--mca', 'mpi_yield_when_idle', '1'],
 ];
 const RUN_MS_MAX = 600_000;
 
-export const GROUP_OPERATIONS = ['barrier', 'allreduce', 'call', 'broadcast'] as const;
-type Times = Omit<MemberTimes, 'broadcastBytes'>;
+const SHORT = { runs: 1, rounds: 10, messages: 10, broadcasts: 1, bytes: 1e6, arrayBytes: 1e6 };
+const FULL = { runs: 3, rounds: 50, messages: 500, broadcasts: 2, bytes: 32e6, arrayBytes: 8e6 };
+const SIZES = [2, 8, 16, 32];
+/** In a build whose members all read each other, a group of 32 needs many minutes and gigabytes. */
+const SIZES_BESIDE = [2, 8, 16];
 
 export interface GroupPart extends Workload {
   readonly runs: number;
@@ -27,6 +35,8 @@ export interface GroupPart extends Workload {
     readonly flockstep: Times;
     readonly bare: Times;
     readonly mpi: Times | null;
+    /** `other` is the mean of the members other than root. */
+    readonly costs: { readonly root: MemberCost; readonly other: MemberCost };
     /** The growth of a member's peak memory in a broadcast, as a multiple of the value's size. */
     readonly memory: { readonly sender: number; readonly receiver: number };
   }[];
@@ -35,15 +45,27 @@ export interface GroupPart extends Workload {
 
 const run = promisify(execFile);
 
-/** Returns each member's times, by rank. */
-const runMembers = (size: number, workload: Workload, isBare: boolean): Promise<MemberTimes[]> =>
+/** The smallest entry of the build that has `join`. */
+const libraryOf = ({ checkout }: Build): string => {
+  const { exports } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as {
+    exports: { '.': { default: string }; './group'?: { default: string } };
+  };
+  return join(checkout, (exports['./group'] ?? exports['.']).default);
+};
+
+/** Returns each member's figures, by rank. */
+const runMembers = (
+  size: number,
+  workload: Workload,
+  library: string | null,
+): Promise<MemberFigures[]> =>
   inScratch(async (directory) => {
     const failed = new AbortController();
     const options = { env: environment(), timeout: RUN_MS_MAX, signal: failed.signal };
     const members = Array.from({ length: size }, async (_, rank) => {
-      const settings: MemberSettings = { ...workload, directory, rank, size, isBare };
+      const settings: MemberSettings = { ...workload, directory, rank, size, library };
       const { stdout } = await run(process.execPath, [MEMBER, JSON.stringify(settings)], options);
-      return JSON.parse(stdout) as MemberTimes;
+      return JSON.parse(stdout) as MemberFigures;
     });
     try {
       return await Promise.all(members);
@@ -54,7 +76,8 @@ const runMembers = (size: number, workload: Workload, isBare: boolean): Promise<
   });
 
 const runMpi = async (program: string, size: number, workload: Workload): Promise<Times> => {
-  const words = ['-n', size, program, workload.rounds, workload.broadcasts, workload.bytes];
+  const { rounds, messages, broadcasts, bytes, arrayBytes } = workload;
+  const words = ['-n', size, program, rounds, messages, broadcasts, bytes, arrayBytes];
   // Open MPI keeps its own files in TMPDIR, which may name the mount under test.
   const options = { env: { ...environment(), TMPDIR: '/dev/shm' }, timeout: RUN_MS_MAX };
   const { stdout } = await run('unshare', [...MPIRUN, ...words.map(String)], options);
@@ -64,57 +87,73 @@ const runMpi = async (program: string, size: number, workload: Workload): Promis
 const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[values.length >> 1] ?? NaN;
 
-const medianTimes = (runs: readonly Times[]): Times => ({
-  barrierMs: median(runs.map(({ barrierMs }) => barrierMs)),
-  allreduceMs: median(runs.map(({ allreduceMs }) => allreduceMs)),
-  callMs: median(runs.map(({ callMs }) => callMs)),
-  broadcastMs: median(runs.map(({ broadcastMs }) => broadcastMs)),
-});
+const mean = (values: readonly number[]): number =>
+  values.reduce((sum, value) => sum + value, 0) / values.length;
 
-/** Rank 1 makes the calls. The others are timed on rank 0, where a broadcast begins. */
-const timesOf = ([root, caller]: readonly MemberTimes[]): Times => ({
-  ...(root as Times),
-  callMs: caller?.callMs ?? NaN,
-});
+/** Combines records of the same figures, key by key. */
+const combined = <Key extends string>(
+  combine: (values: readonly number[]) => number,
+  records: readonly Readonly<Record<Key, number>>[],
+): Record<Key, number> => {
+  const keys = Object.keys(records[0] ?? {}) as Key[];
+  const entries = keys.map((key) => [key, combine(records.map((record) => record[key]))]);
+  return Object.fromEntries(entries) as Record<Key, number>;
+};
+
+/** Rank 1 calls and sends. The others are timed on rank 0, where a broadcast begins. */
+const timesOf = (members: readonly MemberFigures[]): Times => {
+  const [root, caller] = members.map(({ times }) => times) as [Times, Times];
+  return { ...root, callMs: caller.callMs, messageMs: caller.messageMs };
+};
+
+/** `runs` has, for each run, the members of one role. */
+const costOf = (runs: readonly (readonly MemberFigures[])[]): MemberCost => {
+  const costs = runs.map((members) => members.map(({ cost }) => cost));
+  const means = costs.map((ofRun) => combined(mean, ofRun));
+  return combined(median, means);
+};
 
 const measure = async (
   members: number,
   plan: Workload & { readonly runs: number },
+  library: string,
   mpiProgram: string | null,
 ): Promise<GroupPart['rows'][number]> => {
-  const [ours, bare, mpi]: [MemberTimes[][], MemberTimes[][], Times[]] = [[], [], []];
+  const [ours, bare, mpi]: [MemberFigures[][], MemberFigures[][], Times[]] = [[], [], []];
   // The three take turns, so that a change in the machine's load reaches all of them.
   for (let turn = 0; turn < plan.runs; turn += 1) {
-    ours.push(await runMembers(members, plan, false));
-    bare.push(await runMembers(members, plan, true));
+    ours.push(await runMembers(members, plan, library));
+    bare.push(await runMembers(members, plan, null));
     if (mpiProgram !== null) mpi.push(await runMpi(mpiProgram, members, plan));
   }
-  const memoryOf = (times: readonly MemberTimes[]): number =>
-    Math.max(...times.map(({ broadcastBytes }) => broadcastBytes)) / plan.bytes;
+  const roots = ours.map((figures) => figures.slice(0, 1));
+  const others = ours.map((figures) => figures.slice(1));
+  const memoryOf = (figures: readonly MemberFigures[]): number =>
+    Math.max(...figures.map(({ broadcastBytes }) => broadcastBytes)) / plan.bytes;
   return {
     members,
-    flockstep: medianTimes(ours.map(timesOf)),
-    bare: medianTimes(bare.map(timesOf)),
-    mpi: mpiProgram === null ? null : medianTimes(mpi),
-    memory: {
-      sender: memoryOf(ours.flatMap((times) => times.slice(0, 1))),
-      receiver: memoryOf(ours.flatMap((times) => times.slice(1))),
-    },
+    flockstep: combined(median, ours.map(timesOf)),
+    bare: combined(median, bare.map(timesOf)),
+    mpi: mpiProgram === null ? null : combined(median, mpi),
+    costs: { root: costOf(roots), other: costOf(others) },
+    memory: { sender: memoryOf(roots.flat()), receiver: memoryOf(others.flat()) },
   };
 };
 
-export const benchGroup = ({ short }: { readonly short: boolean }): Promise<GroupPart> =>
+export const benchGroup = (
+  { short }: { readonly short: boolean },
+  build: Build = THIS_BUILD,
+): Promise<GroupPart> =>
   inScratch(async (cwd) => {
-    const plan = short
-      ? { runs: 1, rounds: 10, broadcasts: 1, bytes: 1_000_000 }
-      : { runs: 3, rounds: 100, broadcasts: 3, bytes: 100_000_000 };
+    const plan = short ? SHORT : FULL;
+    const sizes = build === THIS_BUILD ? SIZES : SIZES_BESIDE;
     const program = join(cwd, 'group-mpi');
     const hasMpi =
       spawnSync('mpicc', ['-O2', '-o', program, MPI_SOURCE]).status === 0 &&
       spawnSync('unshare', [...MPIRUN, '--version']).status === 0;
     const rows: GroupPart['rows'][number][] = [];
-    for (const members of short ? [2] : [2, 4, 8])
-      rows.push(await measure(members, plan, hasMpi ? program : null));
+    for (const members of short ? [2] : sizes)
+      rows.push(await measure(members, plan, libraryOf(build), hasMpi ? program : null));
     const skipped = hasMpi ? [] : ['Open MPI, which needs mpicc, mpirun and a network namespace'];
     return { ...plan, rows, skipped };
   });

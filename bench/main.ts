@@ -218,6 +218,9 @@ if (isWanted('unchanged')) {
 if (isWanted('group')) {
   const group = { ...where, ...(await benchGroup(options)) };
   await tell({ schema: SCHEMA, group }, groupText(group));
+  await tellOfOther(async (build) =>
+    groupText({ ...where, ...(await benchGroup(options, build)) }),
+  );
 }
 if (isWanted('operations')) {
   const operations = { ...where, fileSystem: 'NFS 4.2', ...(await benchOperations()) };

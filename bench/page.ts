@@ -1,7 +1,7 @@
 /** Renders docs/benchmarks.json: the tables of docs/performance.md and the figures in the README. */
 import { COMMANDS, FEW, type ItemsPart } from './items.ts';
 import type { BusyPart } from './busy.ts';
-import { GROUP_OPERATIONS, type GroupPart } from './group.ts';
+import type { GroupPart } from './group.ts';
 import type { IdlePart } from './idle.ts';
 import type { LargePart } from './large.ts';
 import type { OperationsPart } from './operations.ts';
@@ -227,14 +227,32 @@ export const pipelineText = (part: PipelinePart & Where): string =>
     ...skippedText(part),
   ].join('\n\n');
 
+const memberCostTable = ({ rows }: GroupPart): string =>
+  table(
+    ['members', ...['a barrier: CPU ms', 'threads', 'MB'].flatMap((name) => [name, 'of root'])],
+    rows.map(({ members, costs }) => [
+      `${members}`,
+      ...(['barrierProcessorMs', 'threads', 'megabytes'] as const).flatMap((key) =>
+        [costs.other[key], costs.root[key]].map(figure),
+      ),
+    ]),
+  );
+
 export const groupText = (part: GroupPart & Where): string => {
-  const rows = GROUP_OPERATIONS.flatMap((name) =>
+  const operations = [
+    ['barrierMs', 'barrier'],
+    ['allreduceMs', 'allreduce'],
+    ['callMs', 'call'],
+    ['messageMs', `message, of ${part.messages} at once`],
+    ['arrayMs', `allreduce of ${part.arrayBytes / 1e6} MB`],
+    ['broadcastMs', `broadcast of ${part.bytes / 1e6} MB`],
+  ] as const;
+  const rows = operations.flatMap(([key, name]) =>
     part.rows.map(({ members, flockstep, bare, mpi }) => {
-      const key = `${name}Ms` as const;
       const beside = (ms: number | undefined): string[] =>
         ms === undefined ? ['', ''] : [figure(ms), figure(flockstep[key] / ms)];
       return [
-        name === 'broadcast' ? `broadcast of ${part.bytes / 1e6} MB` : name,
+        name,
         `${members}`,
         figure(flockstep[key]),
         ...beside(bare[key]),
@@ -251,6 +269,8 @@ export const groupText = (part: GroupPart & Where): string => {
     table(['operation', 'members', 'flockstep: ms', ...others], rows),
     `A broadcast raises the peak memory of its sender by ${memory('sender')} × its size, ` +
       `and that of a receiver by ${memory('receiver')} ×.`,
+    'The cost of a member other than root, and of root:',
+    memberCostTable(part),
     ...skippedText(part),
   ].join('\n\n');
 };

@@ -1,7 +1,7 @@
 /** Ends masters, and reads the processor time and the memory of processes from /proc. */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 /** Fields of /proc/PID/stat after the command's name; null when the process is gone. */
 const statOf = (pid: number | string): string[] | null => {
@@ -18,21 +18,39 @@ const childrenOf = (pid: number): number[] =>
     .filter((name) => /^[0-9]+$/.test(name) && statOf(name)?.[1] === String(pid))
     .map(Number);
 
+/** A process and what it has started. Finding them reads all of /proc. */
+export const treeOf = (pid: number): number[] => [pid, ...childrenOf(pid).flatMap(treeOf)];
+
+const sumOfStat = (pids: readonly number[], field: number): number =>
+  pids.reduce((sum, pid) => sum + Number(statOf(pid)?.[field] ?? 0), 0);
+
 /** USER_HZ is 100 on every Linux that Node runs on. */
 const TICK_MS = 10;
 
+export const processorMsOf = (pids: readonly number[]): number =>
+  (sumOfStat(pids, 11) + sumOfStat(pids, 12)) * TICK_MS;
+
 /** Of a process and what it has started, while they live. */
-export const processorMsOfTree = (pid: number): number => {
-  const fields = statOf(pid);
-  const own = (Number(fields?.[11] ?? 0) + Number(fields?.[12] ?? 0)) * TICK_MS;
-  return childrenOf(pid).reduce((sum, child) => sum + processorMsOfTree(child), own);
-};
+export const processorMsOfTree = (pid: number): number => processorMsOf(treeOf(pid));
+
+export const threadsOf = (pids: readonly number[]): number => sumOfStat(pids, 17);
+
+/** Resident bytes, of which a shared page counts in equal parts for the processes that map it. */
+export const proportionalMemoryOf = (pids: readonly number[]): number =>
+  pids
+    .map((pid) => /^Pss:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8')))
+    .reduce((sum, found) => sum + Number(found?.[1] ?? 0) * 1024, 0);
 
 /** The resident bytes of a process and what it has started: now, or the sum of their peaks. */
 export const memoryOfTree = (pid: number, field: 'VmRSS' | 'VmHWM'): number => {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const own = Number(new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(status)?.[1] ?? 0) * 1024;
   return childrenOf(pid).reduce((sum, child) => sum + memoryOfTree(child, field), own);
+};
+
+/** Lowers the peak of each process's resident memory to its present size. */
+export const resetPeakMemory = (pids: readonly number[]): void => {
+  for (const pid of pids) writeFileSync(`/proc/${pid}/clear_refs`, '5');
 };
 
 const STOP_MS_MAX = 20_000;

@@ -6,6 +6,7 @@ export interface Build {
   readonly command: readonly string[];
   /** The directory of the Python package. */
   readonly python: string;
+  readonly checkout: string;
 }
 
 /** The build in a checkout of the project. */
@@ -13,6 +14,7 @@ export const buildIn = (checkout: string): Build => ({
   // The file begins as a shell script, which sizes the thread pool of a master.
   command: [join(checkout, 'dist/src/cli/main.js')],
   python: join(checkout, 'src/python'),
+  checkout,
 });
 
 export const THIS_BUILD = buildIn(fileURLToPath(new URL('../..', import.meta.url)));

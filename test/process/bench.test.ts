@@ -137,15 +137,19 @@ test(
   },
 );
 
-test('the shortest benchmark of a group has a time for each operation, or names what is skipped', async (t) => {
+test('the shortest benchmark of a group has a time for each operation and the cost of a member, or names what is skipped', async (t) => {
   const json = join(temporaryDirectory(t), 'result.json');
   await run(process.execPath, [main, '--short', '--only', 'group', '--json', json]);
 
   const { group } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
-  const { flockstep, bare, mpi, memory } = group?.rows[0] ?? assert.fail('the part has no row');
+  const { flockstep, bare, mpi, costs, memory } =
+    group?.rows[0] ?? assert.fail('the part has no row');
   assert.equal(mpi === null, group?.skipped.length === 1);
   for (const times of [flockstep, bare, mpi ?? bare])
-    assert.equal(Object.values(times).filter((ms) => ms > 0).length, 4, JSON.stringify(times));
+    assert.equal(Object.values(times).filter((ms) => ms > 0).length, 6, JSON.stringify(times));
+  // Ten barriers may take less processor time than one tick of the kernel.
+  for (const { barrierProcessorMs, threads, megabytes } of [costs.root, costs.other])
+    assert.ok(barrierProcessorMs >= 0 && threads > 1 && megabytes > 0, JSON.stringify(costs));
   assert.ok(Number.isFinite(memory.sender) && Number.isFinite(memory.receiver));
   if (mpi === null) t.skip(group?.skipped.join());
 });
