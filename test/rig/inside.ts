@@ -4,6 +4,7 @@
  *
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|replaced|operations|patterns|faults|shell] [FAULT…]
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD kmeans PROJECT
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD large-group MEMBERS
  *
  * Everything of the rig stands below PLACE, as whoever is inside sees it: no record names a directory
  * of this one machine.
@@ -30,6 +31,7 @@ import {
   seeRefusal,
 } from './scenarios.ts';
 import { runKmeans } from './kmeans.ts';
+import { runLargeGroup } from './large-group.ts';
 import { seeLockKinds } from './lock-kinds.ts';
 import { countOperations } from './operations.ts';
 import { runAfterReplacement, useFromSecondClient } from './second-client.ts';
@@ -153,6 +155,10 @@ const examine = async (
     return { ...facts, calls: await step('durable calls', () => seeDurableCalls(rig)) };
   if (options.depth === 'kmeans')
     return { ...facts, kmeans: await runKmeans(rig, options.directory, options.only[0] ?? '') };
+  if (options.depth === 'large-group') {
+    const size = Number(options.only[0]);
+    return { ...facts, largeGroup: await runLargeGroup(rig, options.directory, size) };
+  }
   if (options.depth === 'patterns')
     return { ...facts, patterns: await runPatterns(rig, options.directory) };
   if (options.depth === 'items') {

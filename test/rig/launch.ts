@@ -18,6 +18,7 @@ export type Depth =
   | 'replaced'
   | 'operations'
   | 'kmeans'
+  | 'large-group'
   | 'patterns'
   | 'faults'
   | 'shell';

@@ -11,6 +11,7 @@ import type {
   Latency,
   Refusal,
 } from './scenarios.ts';
+import type { LargeGroupRecord } from './large-group.ts';
 import type { LockKindsRecord } from './lock-kinds.ts';
 import type { MemberCounts } from './operations-member.ts';
 
@@ -54,6 +55,7 @@ export interface RunRecord {
 export interface Found extends Partial<RunRecord> {
   readonly failed?: string;
   readonly operations?: readonly MemberCounts[];
+  readonly largeGroup?: LargeGroupRecord;
   /** The last record of the product's own, byte for byte. */
   readonly evidence?: string;
 }

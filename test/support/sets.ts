@@ -54,6 +54,7 @@ export const WAITING: readonly string[] = [
   'process/join',
   'rig/second-client',
   'fault/field-masters',
+  'rig/large-group',
 ];
 
 /**

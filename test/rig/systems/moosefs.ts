@@ -85,7 +85,9 @@ const mountOf = async (directory: string, name: string, options: string): Promis
   const point = join(directory, name);
   mkdirSync(point, { recursive: true });
   const server = ['-H', SERVER, '-P', `${PORT_CLIENTS}`, '-S', '/'];
-  const words = ['-f', '-n', ...server, '-o', `fsname=mfs-${name},mfsnice=0${options}`, point];
+  // -n drops the default options, among them the one that admits users other than root.
+  const always = `fsname=mfs-${name},allow_other,mfsnice=0`;
+  const words = ['-f', '-n', ...server, '-o', `${always}${options}`, point];
   const log = join(directory, 'log', `mount-${name}`);
   const daemon = startDaemon(`mfsmount ${name}`, ['mfsmount', ...words], { log, network: name });
   await untilReady(daemon, () => isMounted(point), `the mount ${name}`);
