@@ -1,17 +1,19 @@
 // Makes what the package ships. It runs after tsc, and overwrites none of its files.
 //
 //   the programs: one file each, since to load hundreds of modules takes longer than a short job
+//   dist/commands: what main.js loads (see COMMAND_FILES)
 //   dist/library: what other programs import, in a few files, and the types of what is exported
 //   dist/src/report/page.html: the page of `report` with its style and its script, still without data
 import { createHash } from 'node:crypto';
 import { chmod, copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 import { packageFile, packageRoot } from './dist/src/host/process/package-files.js';
 import { COMMAND_HEADER } from './dist/src/pack/launcher.js';
 
 const compiled = join(packageRoot(), 'dist/src');
+const commands = join(packageRoot(), 'dist/commands');
 const library = join(packageRoot(), 'dist/library');
 
 /** The entry point of each program that the command line or the library starts. */
@@ -41,23 +43,62 @@ const COMMON = {
 };
 
 const makePrograms = async () => {
-  for (const [name, entry] of Object.entries(PROGRAMS))
-    await build({ ...COMMON, entryPoints: [entry], outfile: packageFile(name) });
+  for (const [name, entry] of Object.entries(PROGRAMS)) {
+    // The thread's file lies beside main.js.
+    const format = name === 'guardThread' ? 'cjs' : 'esm';
+    await build({ ...COMMON, format, entryPoints: [entry], outfile: packageFile(name) });
+  }
   const starter = join(packageRoot(), 'src/host/workers/command/starter.py');
   await mkdir(dirname(packageFile('pythonStarter')), { recursive: true });
   await copyFile(starter, packageFile('pythonStarter'));
 };
 
-/** main.js holds the stop signals while it loads answer.js. The code that both need is signals.js. */
-const makeCommandLine = async () => {
+/**
+ * The files of dist/commands. They import each other, and each has its own copy of any other module
+ * that it uses. Shared chunks would be dozens for each command, and would keep the code that it does not use.
+ */
+const COMMAND_FILES = {
+  start: 'src/frontends/cli/start.ts',
+  // These two have state that start.js sets and a command reads.
+  signals: 'src/frontends/terminal/stop-signals.ts',
+  threads: 'src/host/process/thread-pool.ts',
+  masters: 'src/frontends/cli/bundles/masters.ts',
+  agent: 'src/frontends/cli/bundles/agent.ts',
+  status: 'src/frontends/cli/bundles/status.ts',
+  results: 'src/frontends/cli/bundles/results.ts',
+  all: 'src/frontends/cli/bundles/all.ts',
+};
+
+/** A plugin for a bundle in `folder`, which imports those files of dist/commands instead of copying them. */
+const importing = (names, folder) => ({
+  name: 'command-files',
+  setup: (run) =>
+    run.onResolve({ filter: /^\./ }, ({ path, resolveDir, kind }) => {
+      const source = relative(packageRoot(), join(resolveDir, path));
+      const name = names.find((each) => COMMAND_FILES[each] === source);
+      if (name === undefined || kind === 'entry-point') return null;
+      return { path: `./${relative(folder, join(commands, `${name}.js`))}`, external: true };
+    }),
+});
+
+const makeCommands = async () => {
+  await rm(commands, { recursive: true, force: true });
+  const plugins = [importing(Object.keys(COMMAND_FILES), commands)];
+  await build({ ...COMMON, entryPoints: COMMAND_FILES, outdir: commands, plugins });
+};
+
+/** main.js is CommonJS, which Node loads without starting the thread pool. */
+const makeMain = async () => {
+  const folder = dirname(packageFile('main'));
   await build({
     ...COMMON,
-    entryPoints: { main: 'src/frontends/cli/start.ts', answer: 'src/frontends/cli/run-command.ts' },
-    outdir: dirname(packageFile('main')),
-    splitting: true,
-    chunkNames: 'signals',
+    entryPoints: ['src/frontends/cli/cli-main.ts'],
+    outfile: packageFile('main'),
+    format: 'cjs',
+    plugins: [importing(['start'], folder)],
     banner: { js: COMMAND_HEADER },
   });
+  await writeFile(join(folder, 'package.json'), '{ "type": "commonjs" }\n');
   await chmod(packageFile('main'), 0o755);
 };
 
@@ -78,7 +119,7 @@ const makeLibrary = async () => {
   await rm(library, { recursive: true, force: true });
   await build({
     ...COMMON,
-    entryPoints: { index: 'src/index.ts', testing: 'src/testing/index.ts' },
+    entryPoints: { index: 'src/index.ts', group: 'src/group.ts', testing: 'src/testing/index.ts' },
     outdir: library,
     splitting: true,
   });
@@ -117,4 +158,4 @@ const makePage = async () => {
   await writeFile(packageFile('reportPage'), whole);
 };
 
-await Promise.all([makePrograms(), makeCommandLine(), makeLibrary(), makePage()]);
+await Promise.all([makePrograms(), makeCommands(), makeMain(), makeLibrary(), makePage()]);

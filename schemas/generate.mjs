@@ -70,13 +70,22 @@ export const ${constant}: RecordKind<${typeName}> = { schema: '${$id}', is: is${
 `;
 }
 
+/** A validator may hold its schema. A property named "description" has an object as its value, and stays. */
+const withoutDescriptions = (schema) =>
+  JSON.parse(JSON.stringify(schema), (key, value) =>
+    key === 'description' && typeof value === 'string' ? undefined : value,
+  );
+
+/** The fields of Ajv's errors that nobody reads. They are nearly half of a validator's code. */
+const UNREAD_FIELDS = /,schemaPath:"[^"]*",keyword:"[^"]*",params:\{.*?\}(?=,message:)/g;
+
 /** Ajv's standalone module for the schema. */
 function validatorOf(name, schema) {
   assertClosed(schema, name);
   const ajv = makeAjv();
-  const code = standaloneCode(ajv, ajv.compile(schema));
+  const code = standaloneCode(ajv, ajv.compile(withoutDescriptions(schema)));
   if (/require\(/.test(code)) throw new Error(`${name}: validator needs a run-time import`);
-  return transformSync(code, { minify: true, format: 'cjs' }).code;
+  return transformSync(code.replaceAll(UNREAD_FIELDS, ''), { minify: true, format: 'cjs' }).code;
 }
 
 async function moduleOf(name, schema) {

@@ -4,23 +4,10 @@
  * A master installs no signal handler, keeps no global state and never exits the process. An
  * AbortSignal stops it, and it always ends with an outcome that has a code of ERRORS.
  */
-export {
-  ERRORS,
-  FlockstepError,
-  isFlockstepError,
-  type ErrorCode,
-  type ErrorEntry,
-} from './base/records/errors.ts';
-export {
-  defineProcedure,
-  openHost,
-  openQualificationHost,
-  runMaster,
-  runQualification,
-  type QualificationHostOptions,
-} from './library/api/host.ts';
+export * from './group.ts';
+export { openQualificationHost, type QualificationHostOptions } from './library/api/host.ts';
+export { defineProcedure, openHost, runMaster, runQualification } from './library/api/master.ts';
 export type { HostOptions } from './library/options/host-options.ts';
-export { join, type JoinOptions } from './library/api/join.ts';
 export { openJob } from './library/api/job/open.ts';
 export { submit } from './frontends/submit/from-program.ts';
 export type {
@@ -36,34 +23,6 @@ export type { Status as JobStatus } from './base/records/generated/status.ts';
 export type { Steering as RequestOutcome } from './base/records/generated/steering.ts';
 export { readResults } from './library/api/results.ts';
 export type { ResultsOptions, ItemResult, ResultField } from './jobs/reader/results/item-result.ts';
-export {
-  Cluster,
-  type ClusterEnd,
-  type ClusterEvent,
-  type MemberOptions,
-  type NewInput,
-  type Recovery,
-} from './library/agent/cluster.ts';
-export type {
-  ArgumentsOf,
-  Decision,
-  JournalProcedure,
-  MarkedProcedure,
-  PersistentCall,
-  Procedures,
-  ResultOf,
-  ServedProcedure,
-} from './library/agent/procedures.ts';
-export { NdArray, type ElementType, type NumericArray } from './library/agent/values/nd-array.ts';
-export {
-  Communicator,
-  type MessageFilter,
-  type ReceivedMessage,
-} from './library/agent/communicator.ts';
-export type { FailureReason, WaitOptions } from './library/agent/wait.ts';
-export type { CompletionOptions, Item } from './library/agent/item.ts';
-export type { MapOptions } from './library/agent/map/maps.ts';
-export type { MapError } from './library/agent/map/outcomes.ts';
 export type {
   GivenControl as MasterControl,
   GivenMasterOptions as MasterOptions,
@@ -100,4 +59,4 @@ export { reportOf, type Report } from './jobs/reader/report-record.ts';
 export { textReport } from './display/text/report-text.ts';
 export { isReport } from './base/records/generated/report.ts';
 export { silentLog, type Log } from './base/ports/log.ts';
-export type { LockKind, LockOption } from './base/records/lock-kinds.ts';
+export type { LockKind } from './base/records/lock-kinds.ts';

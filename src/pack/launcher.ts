@@ -4,7 +4,7 @@
  */
 import { SIZE_POOL_IN_SHELL } from '../host/process/thread-pool.ts';
 
-const SIZE_POOL = `case \${1-} in run|explore|master|agent|executor) ${SIZE_POOL_IN_SHELL};; esac`;
+const SIZE_POOL = `case \${1-} in run|explore|master|executor) ${SIZE_POOL_IN_SHELL};; esac`;
 
 /** HUP is bit 0 of SigIgn. */
 const DETECT_NOHUP = `grep -qs '^SigIgn:.*[13579bdf]$' /proc/$$/status 2>/dev/null && export FLOCKSTEP_NOHUP=$$`;

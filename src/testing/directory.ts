@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { FlockstepError } from '../base/records/errors.ts';
 import { RealClock } from '../host/process/clock.ts';
-import { openHost } from '../library/api/host.ts';
+import { openHost } from '../library/api/master.ts';
 import { ITEM_BYTES_MAX_DEFAULT } from '../base/records/limits.ts';
 import { handledElsewhere } from '../base/records/expected-failures.ts';
 import {

@@ -1,7 +1,7 @@
 /** Procedures of a program: schemas that are compiled when it runs, and what is refused at once. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { defineProcedure } from '../../src/library/api/host.ts';
+import { defineProcedure } from '../../src/library/api/master.ts';
 import { registryOf, type ProcedureSpec } from '../../src/protocol/rpc/procedures.ts';
 import { goldenError } from '../support/golden.ts';
 

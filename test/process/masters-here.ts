@@ -5,7 +5,7 @@ import { parse } from '../../src/library/options/parse.ts';
 import { errorLine } from '../../src/frontends/terminal/output.ts';
 import { failedOutcome, hostOptions } from '../../src/frontends/run/run.ts';
 import { settingsOf } from '../../src/library/options/settings.ts';
-import { openHost } from '../../src/library/api/host.ts';
+import { openHost } from '../../src/library/api/master.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import { runMaster } from '../../src/protocol/master/master.ts';
 import { reportOf } from '../../src/jobs/reader/report-record.ts';

@@ -6,8 +6,9 @@ import { test } from 'node:test';
 import { projectFiles, projectRoot } from './files.ts';
 
 const SYSTEMS = 'src/jobs/batch/systems/';
+const LISTS = [`${SYSTEMS}known.ts`, `${SYSTEMS}enclosing.ts`];
 
-test('code outside the batch systems imports only their list', () => {
+test('code outside the batch systems imports only their lists', () => {
   const outside = projectFiles().filter(
     (path) => /^src\/.*\.ts$/.test(path) && !path.startsWith(SYSTEMS),
   );
@@ -18,7 +19,7 @@ test('code outside the batch systems imports only their list', () => {
   );
   assert.ok(imports.length > 0, 'the imports of the list are found');
   assert.deepEqual(
-    imports.filter(({ target }) => target !== `${SYSTEMS}known.ts`),
+    imports.filter(({ target }) => !LISTS.includes(target)),
     [],
   );
 });

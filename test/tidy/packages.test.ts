@@ -32,7 +32,8 @@ test('what is packed has the command and the manual, all that it loads, and no d
     paths.filter((path) => FOR_DEVELOPMENT.test(path)),
     [],
   );
-  assert.ok(paths.includes('dist/src/cli/answer.js'));
+  assert.ok(paths.includes('dist/commands/all.js'));
+  assert.ok(paths.includes('dist/src/cli/package.json'), 'main.js is CommonJS');
   const loaded = /(?:\bfrom\s*|\bimport\(?\s*|\brequire\()["'](\.[^"']+)["']/g;
   const missing = paths
     .filter((path) => /\.(js|d\.ts)$/.test(path))
@@ -64,7 +65,11 @@ test('an install from a git URL builds; one without development packages does no
 
 /** Programs that a job starts, and the files beside them that they load at once. */
 const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
-  'cli/answer.js': ['./signals.js'],
+  '../commands/all.js': ['./signals.js', './threads.js'],
+  '../commands/masters.js': ['./signals.js', './threads.js'],
+  '../commands/agent.js': ['./signals.js', './threads.js'],
+  '../commands/status.js': ['./threads.js'],
+  '../commands/results.js': ['./threads.js'],
   'fs/lock-process-child.js': [],
   'fs/doctor/child.js': [],
   'workers/host.js': [],
@@ -73,8 +78,10 @@ const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
 test('each program that a job starts is one file: to load hundreds takes longer than a short job', () => {
   for (const [program, expected] of Object.entries(PROGRAMS)) {
     const text = readFileSync(join(projectRoot, 'dist/src', program), 'utf8');
-    const loaded = [...text.matchAll(/\b(?:import|from)\s*"(\.[^"]+)"/g)].map((match) => match[1]);
-    assert.deepEqual([...new Set(loaded)], expected, program);
+    const loaded = [...text.matchAll(/\b(?:import|from)\s*"(\.[^"]+)"/g)].map(
+      ([, name = '']) => name,
+    );
+    assert.deepEqual([...new Set(loaded)].sort(), expected, program);
     // Node decodes any other file slowly. esbuild escapes strings, but not regular expressions.
     assert.equal(/\P{ASCII}.*/u.exec(text)?.[0], undefined, `${program} is ASCII`);
   }

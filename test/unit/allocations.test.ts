@@ -1,7 +1,7 @@
 /** The processors, memory and devices that batch systems and control groups give. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { memoryLimit, processorQuota } from '../../src/jobs/site/control-group.ts';
+import { memoryLimit, processorQuota } from '../../src/host/process/control-group.ts';
 import { workersThatFit } from '../../src/frontends/run/equipment.ts';
 import { placementOf } from '../../src/jobs/site/launcher.ts';
 import { processorsGiven } from '../../src/jobs/site/processors.ts';

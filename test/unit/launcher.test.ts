@@ -5,7 +5,7 @@ import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { parse } from '../../src/library/options/parse.ts';
-import { quotaIn } from '../../src/jobs/site/control-group.ts';
+import { quotaIn } from '../../src/host/process/control-group.ts';
 import {
   isInSlurmShell,
   LAUNCHERS,

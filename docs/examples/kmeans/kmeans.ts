@@ -6,7 +6,7 @@
  * The file has one point a line, as numbers between spaces. Its first k points are the first centres.
  */
 import { readFileSync } from 'node:fs';
-import { isFlockstepError, join } from 'flockstep';
+import { isFlockstepError, join } from 'flockstep/group';
 
 type Point = number[];
 

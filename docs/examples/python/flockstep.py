@@ -21,6 +21,7 @@ import decimal
 import dis
 import errno
 import functools
+import glob
 import hashlib
 import importlib
 import io
@@ -279,6 +280,76 @@ def _check_size(size: int) -> None:
         )
 
 
+# --- The limits on processes and threads, which Node does not name when it cannot start a thread.
+
+# With a limit this high, counting the user's threads is not worth the time.
+_TASKS_PLENTY = 16384
+# An agent with Node's default pool, its lock process, and the thread that reads from it.
+_TASKS_OF_AGENT = 18
+# CAP_SYS_ADMIN and CAP_SYS_RESOURCE. Like root, they are exempt from the user's limit.
+_EXEMPT = 1 << 21 | 1 << 24
+
+
+class _TaskLimit(NamedTuple):
+    free: int
+    most: int
+    name: str
+
+    def __str__(self) -> str:
+        return f"only {self.free} of {self.most} processes and threads are left here ({self.name})"
+
+
+def _kernel_text(path: str) -> str:
+    try:
+        with open(path, errors="surrogateescape") as file:
+            return file.read()
+    except OSError:
+        return ""
+
+
+def _field(name: str, text: str) -> str:
+    found = re.search(rf"^{name}\s+(\w+)", text, re.MULTILINE)
+    return found[1] if found else "0"
+
+
+def _user_limits() -> Iterator[_TaskLimit]:
+    most = _field("Max processes", _kernel_text("/proc/self/limits"))
+    rights = int(_field("CapEff:", _kernel_text("/proc/self/status")), 16)
+    if most.isdigit() and 0 < int(most) < _TASKS_PLENTY and os.getuid() and not rights & _EXEMPT:
+        states = map(_kernel_text, glob.glob("/proc/[0-9]*/status"))
+        ours = (state for state in states if int(_field("Uid:", state)) == os.getuid())
+        used = sum(int(_field("Threads:", state)) for state in ours)
+        yield _TaskLimit(max(0, int(most) - used), int(most), "ulimit -u")
+
+
+def _group_limits() -> Iterator[_TaskLimit]:
+    """Those of the control group and its ancestors, in version 1 and 2."""
+    for kind, path in re.findall(r"(?m)^\d+:(pids|):(/.*)", _kernel_text("/proc/self/cgroup")):
+        names = os.path.normpath(f"/sys/fs/cgroup/{kind}{path}").split("/")
+        for group in ("/".join(names[:end]) for end in range(4, len(names) + 1)):
+            most = _kernel_text(f"{group}/pids.max").strip()
+            if most.isdigit():
+                free = max(0, int(most) - int(_kernel_text(f"{group}/pids.current") or 0))
+                yield _TaskLimit(free, int(most), f"{group}/pids.max, which systemd calls TasksMax")
+
+
+def _tightest_limit() -> _TaskLimit | None:
+    limits = (*_user_limits(), *_group_limits())
+    return min((limit for limit in limits if limit.free < _TASKS_PLENTY), default=None)
+
+
+def require_room_for_agent() -> None:
+    limit = _tightest_limit()
+    if limit is not None and limit.free < _TASKS_OF_AGENT:
+        raise FlockstepError("E_LIMIT", f"{limit}, and a member needs {_TASKS_OF_AGENT}")
+
+
+def with_task_limit(reason: str) -> str:
+    """The reason why a process or thread has not started, with the limit that may be behind it."""
+    limit = _tightest_limit()
+    return reason if limit is None else f"{reason}; {limit}"
+
+
 # --- Runs an agent, sends it requests and matches its answers to them. Threads may share it.
 
 # The agent rejects a line when it reads it, so only recent lines can still get an error.
@@ -301,17 +372,27 @@ class Lines:
         # The reader never takes `_writing`, because a write may wait until it has read.
         self._lock, self._writing = threading.RLock(), threading.RLock()
         self._waiting: dict[object, queue.SimpleQueue[Any]] = {"open": self.opened}
+        require_room_for_agent()
         # A terminal's interrupt is for this program, so the agent gets a session of its own.
         # The pipes have no buffers, whose data and locks a forked child would inherit.
-        self.agent = subprocess.Popen(
-            words, bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True
-        )
+        try:
+            self.agent = subprocess.Popen(
+                words, bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                start_new_session=True,
+            )
+        except BlockingIOError as error:
+            raise FlockstepError("E_LIMIT", with_task_limit("the agent cannot start")) from error
         assert self.agent.stdin is not None and self.agent.stdout is not None
         self._input, self._output = self.agent.stdin, self.agent.stdout
         self._reader = threading.Thread(target=self._read, daemon=True)
 
     def listen(self) -> None:
-        self._reader.start()
+        try:
+            self._reader.start()
+        except RuntimeError as error:
+            self.agent.kill()
+            self.agent.communicate()
+            raise FlockstepError("E_LIMIT", with_task_limit(str(error))) from error
 
     def close(self, timeout: float | None) -> int:
         with self._writing:
@@ -369,9 +450,10 @@ class Lines:
             self.say(None, type="read", receipt=answer["receipt"], ok=False)
 
     def _read(self) -> None:
-        rest, cause = b"", None
+        rest, cause, has_started = b"", None, False
         end = {"code": "E_CONTROL", "message": "the agent has ended"}
         while chunk := self._output.read(64 * 1024):
+            has_started = True
             *lines, rest = (rest + chunk).split(b"\n")
             for message in map(json.loads, lines):
                 if message["type"] == "notice" and message["kind"].startswith("fail-fast-"):
@@ -383,6 +465,8 @@ class Lines:
                     self._deliver(message)
                 self._announce(message)
         self._output.close()
+        if not has_started:
+            cause = with_task_limit(end["message"])
         with self._lock:
             self.gone = FlockstepError(end["code"], cause or end["message"])
             for answer in {*self._waiting.values(), self.items}:
@@ -1116,8 +1200,8 @@ class Master(Messages):
         Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(lines, self._transfer)
         _watch_program()
-        _open_masters.add(self)
         lines.listen()
+        _open_masters.add(self)
         try:
             traits = {"readsPacked": True, "outlivesSignals": True, "pid": lines.pid}
             lines.say(lines.opened, type="hello", v=1, **traits)

@@ -1,5 +1,5 @@
 /**
- * The entry point of `flockstep`. It installs the signal handlers before it loads anything else.
+ * Installs the signal handlers of `flockstep` before it loads the command.
  */
 import { removePoolVariables } from '../../host/process/thread-pool.ts';
 import { holdStopSignals, honourNohup, ignoreDebugSignal } from '../terminal/stop-signals.ts';
@@ -11,4 +11,16 @@ removePoolVariables();
 /** These commands must exit with 75 on a stop signal, even while they are loading. */
 if (/^(run|explore|master|agent|qualify)$/.test(process.argv[2] ?? '')) holdStopSignals();
 
-await (await import('./run-command.ts')).answer(process.argv.slice(2));
+/**
+ * A command is one file, which it loads before it begins: an upgrade may take the files away while it
+ * runs. Those that are started most often have a file without the code of the others.
+ */
+const loadBundle = (command = ''): Promise<{ answer: (words: string[]) => Promise<never> }> => {
+  if (/^(run|explore|master)$/.test(command)) return import('./bundles/masters.ts');
+  if (command === 'agent') return import('./bundles/agent.ts');
+  if (command === 'status') return import('./bundles/status.ts');
+  if (command === 'results') return import('./bundles/results.ts');
+  return import('./bundles/all.ts');
+};
+
+await (await loadBundle(process.argv[2])).answer(process.argv.slice(2));

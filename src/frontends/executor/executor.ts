@@ -5,7 +5,6 @@
  * Guarantee: the program learns an outcome only after the ledger holds it, so no call whose
  * outcome it has seen runs again unasked.
  */
-import { fstatSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RESIDENT_MARK } from '../../base/template/resident.ts';
@@ -207,10 +206,6 @@ const openDirectories = async (line: JobLine): Promise<Opened> => {
   if (job === null) return { directory, selection: 0 };
   return { directory, selection: (await lastSelection(directory, job.view.epoch)).selection };
 };
-
-/** `executor` is no command for people, so the command table lacks it. */
-export const isExecutor = (words: readonly string[]): boolean =>
-  words[0] === 'executor' && words.includes('--') && fstatSync(0).isSocket();
 
 export const executor = async (words: readonly string[]): Promise<number> => {
   const channel = new Channel();

@@ -15,7 +15,7 @@ import {
 } from '../../base/records/errors.ts';
 import type { Told } from '../../base/records/generated/told.ts';
 import { stoppedEarly, type MasterOutcome } from '../../protocol/members/events.ts';
-import { openHost } from '../../library/api/host.ts';
+import { openHost } from '../../library/api/master.ts';
 import type { HostOptions } from '../../library/options/host-options.ts';
 import { runMaster } from '../../protocol/master/master.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';

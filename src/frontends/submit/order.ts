@@ -20,7 +20,7 @@ import { settingsOf, sourcesOfItems, type Settings } from '../../library/options
 import { selfWords } from '../../host/process/spawn-self.ts';
 import { readLists } from './lists.ts';
 import { planOf } from './plan.ts';
-import { stepOf } from '../../library/api/host.ts';
+import { stepOf } from '../../library/api/master.ts';
 import type { Step } from '../../jobs/pipelines/step.ts';
 import { flagArguments, type JobSpec } from '../../library/options/job-spec.ts';
 import { digestOfWork, masterSpecOf } from './work.ts';

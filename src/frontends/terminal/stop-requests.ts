@@ -16,8 +16,8 @@
  *
  * USR1 is ignored, unless a BatchSystem says that it is a warning.
  */
-import type { BatchSystem, Term } from '../../jobs/batch/batch-system.ts';
-import { SYSTEMS } from '../../jobs/batch/systems/known.ts';
+import type { EnclosingJob, Term } from '../../jobs/batch/batch-system.ts';
+import { ENCLOSING_JOBS } from '../../jobs/batch/systems/enclosing.ts';
 import { TimeUp } from '../../protocol/master/deadline.ts';
 import { listen, sinceContinuedMs, takeHeldSignals, type StopSignal } from './stop-signals.ts';
 
@@ -51,19 +51,19 @@ export const onStopSignals = (
     hasContinued: () => sinceContinuedMs() < CONT_TO_TERM_MS,
     signal: removed.signal,
   };
-  const endIfKillFollows = async (system: BatchSystem): Promise<void> => {
+  const endIfKillFollows = async (system: EnclosingJob): Promise<void> => {
     const dueMs = performance.now() + (system.endingMs ?? 0);
     if ((await system.isEnding?.(process.env, term)) !== true || removed.signal.aborted) return;
     clearTimeout(secondRequest);
     secondRequest = setTimeout(endCommands, Math.max(0, dueMs - performance.now()));
   };
   const endUnlessEarlyWarning = async (): Promise<void> => {
-    for (const system of SYSTEMS)
+    for (const system of ENCLOSING_JOBS)
       if ((await system.isEarlyWarning?.(process.env, term)) === true) return;
     endCommands();
   };
   const handle = (signal: StopSignal): void => {
-    if (signal === 'SIGUSR1' && !SYSTEMS.some((system) => system.warnsByUsr1?.(process.env)))
+    if (signal === 'SIGUSR1' && !ENCLOSING_JOBS.some((system) => system.warnsByUsr1?.(process.env)))
       return;
     if (!isFirst && WARNINGS.has(signal)) return;
     const isFirstTerm = isFirst && signal === 'SIGTERM';
@@ -71,7 +71,7 @@ export const onStopSignals = (
     onSignal(signal);
     if (!isFirstTerm) return;
     if (hasGrace) void endUnlessEarlyWarning();
-    else for (const system of SYSTEMS) void endIfKillFollows(system);
+    else for (const system of ENCLOSING_JOBS) void endIfKillFollows(system);
   };
   const remove = listen(handle);
   // A warning that is repeated while the report is being written must not end the process.
@@ -89,7 +89,7 @@ export const stopRequests = (parent: number | null, hasGrace = false): StopReque
   const now = new AbortController();
   const request = (why: string): void => {
     if (drain.signal.aborted) return now.abort(`${why}, the second request`);
-    const name = SYSTEMS.find((system) => system.isTimeUp?.(process.env))?.name;
+    const name = ENCLOSING_JOBS.find((system) => system.isTimeUp?.(process.env))?.name;
     drain.abort(
       name === undefined ? why : new TimeUp(`the ${name} job has reached its time limit`),
     );

@@ -1,5 +1,5 @@
 /**
- * The handlers that must be in place while the program is still loading. main.js loads this module
+ * The handlers that must be in place while the program is still loading. start.js loads this module
  * before the bundle, so it imports nothing of ours. stop-requests.ts gives the signals their meaning.
  */
 import { readFileSync } from 'node:fs';

@@ -4,9 +4,12 @@
  * libuv reads UV_THREADPOOL_SIZE once, at the first use of the pool, and Node may use it to load the
  * entry point. So whoever starts a master sets the variable, and the master removes it for its
  * commands. A user's own setting counts and stays. A program that uses the library keeps its own pool.
+ * An agent sets the variable itself (jobs/site/agent-threads.ts).
  */
-import { access, readFileSync } from 'node:fs';
+import { access, readdirSync } from 'node:fs';
 import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { groupTaskLimits } from './control-group.ts';
+import { textOrEmpty } from './small-file.ts';
 
 const SIZE = 'UV_THREADPOOL_SIZE';
 /** Says that the user has not set the size. */
@@ -14,7 +17,7 @@ const MARK = 'FLOCKSTEP_SIZED_POOL';
 
 const THREADS_DEFAULT = 4;
 const THREADS_OF_MASTER = 64;
-/** For all masters that one process starts. */
+/** For all masters of a host that are started together. */
 const THREADS_IN_ALL = 256;
 
 /**
@@ -22,25 +25,47 @@ const THREADS_IN_ALL = 256;
  * its default size under a limit of fewer than 1000 processes, or of less than 10 GB of addresses.
  */
 const TIGHT_LIMIT = '^(Max processes +[0-9]{1,3} |Max address space +[0-9]{1,10} |[0-9]{1,3}$)';
-const LIMIT_FILES = [
-  '/proc/self/limits',
-  '/sys/fs/cgroup/pids.max',
-  '/sys/fs/cgroup/pids/pids.max',
-];
+
+/** Prints pids.max of the shell's control group and its ancestors, as control-group.ts finds them. */
+export const PRINT_GROUP_LIMITS =
+  'while IFS=: read -r _ kind group; do [ "${kind:-pids}" = pids ] || continue; group=$kind$group/; ' +
+  'while [ "$group" != "${group%/*}" ]; do group=${group%/*}; ' +
+  'read -r max <"/sys/fs/cgroup/$group/pids.max" && echo "$max"; done; done 2>/dev/null </proc/self/cgroup';
 
 /** One line for a shell that is about to start a master. */
 export const SIZE_POOL_IN_SHELL =
-  `[ -n "\${${SIZE}+set}" ] || grep -Eqs '${TIGHT_LIMIT}' ${LIMIT_FILES.join(' ')} 2>/dev/null || ` +
+  `[ -n "\${${SIZE}+set}" ] || ${PRINT_GROUP_LIMITS} | ` +
+  `grep -Eqs '${TIGHT_LIMIT}' - /proc/self/limits 2>/dev/null || ` +
   `export ${SIZE}=${THREADS_OF_MASTER} ${MARK}=1`;
 
-const hasTightLimit = (path: string): boolean =>
-  unlessFailing(() => new RegExp(TIGHT_LIMIT, 'm').test(readFileSync(path, 'latin1'))) ?? false;
+const hasTightLimit = (): boolean =>
+  [textOrEmpty('/proc/self/limits'), ...groupTaskLimits().map(({ max }) => `${max}`)].some((text) =>
+    new RegExp(TIGHT_LIMIT, 'm').test(text),
+  );
+
+/** The variables that give a process a pool of this size, unless the user or a tight limit decides. */
+export const variablesForPool = (threads: number): Record<string, string> =>
+  process.env[SIZE] !== undefined || hasTightLimit()
+    ? {}
+    : { [SIZE]: String(Math.max(THREADS_DEFAULT, threads)), [MARK]: '1' };
+
+/** The size of the pool of each of `masters` masters that share a host. */
+export const threadsAmong = (masters: number): number =>
+  Math.min(THREADS_OF_MASTER, Math.floor(THREADS_IN_ALL / masters));
 
 /** The variables to add for each of `masters` masters that this process starts. */
-export const poolVariables = (masters = 1): Record<string, string> => {
-  if (process.env[SIZE] !== undefined || LIMIT_FILES.some(hasTightLimit)) return {};
-  const share = Math.max(THREADS_DEFAULT, Math.floor(THREADS_IN_ALL / masters));
-  return { [SIZE]: String(Math.min(THREADS_OF_MASTER, share)), [MARK]: '1' };
+export const poolVariables = (masters = 1): Record<string, string> =>
+  variablesForPool(threadsAmong(masters));
+
+const ownThreads = (): number | null => unlessFailing(() => readdirSync('/proc/self/task').length);
+
+/** Starts this process's pool as if the process had been started with these variables. */
+export const startPool = (variables: Readonly<Record<string, string>>): void => {
+  const before = ownThreads();
+  Object.assign(process.env, variables);
+  access('/', () => {});
+  // The pool exists already if Node has loaded a module for NODE_OPTIONS=--import.
+  if (ownThreads() === before) for (const name of Object.keys(variables)) delete process.env[name];
 };
 
 /** Call this first in a process that may have been started with those variables. */

@@ -104,12 +104,20 @@ export interface Term {
   readonly signal: AbortSignal;
 }
 
+/** The names that a submission may store: the enum of `system` in schemas/submission.json. */
+export type SystemName = Submission['system'];
+
 /**
  * What a process can learn about the batch job in which it runs, also if `submit` has not made that job.
  * Every system is asked in every run. Outside its own jobs it must answer null or false, and start no
  * program for that. A system that gives no answer is no error here.
  */
-interface EnclosingJob {
+export interface EnclosingJob<Name extends SystemName = SystemName> {
+  readonly name: Name;
+  /** The value of `--batch-system` that chooses it. */
+  readonly flagValue: string;
+  /** The program that gets the options of `--batch-option`. */
+  readonly submitProgram: string;
   /** Null if no time limit is known. May block, because a master needs it before it starts a command. */
   timeLeftMs(environment: Environment, clock: JobClock): number | null;
   /** The memory of all the batch job's tasks on this host, or null if the environment does not say. */
@@ -126,15 +134,7 @@ interface EnclosingJob {
   isTimeUp?(environment: Environment): boolean;
 }
 
-/** The names that a submission may store: the enum of `system` in schemas/submission.json. */
-export type SystemName = Submission['system'];
-
-export interface BatchSystem<Name extends SystemName = SystemName> extends EnclosingJob {
-  readonly name: Name;
-  /** The value of `--batch-system` that chooses it. */
-  readonly flagValue: string;
-  /** The program that gets the options of `--batch-option`. */
-  readonly submitProgram: string;
+export interface BatchSystem<Name extends SystemName = SystemName> extends EnclosingJob<Name> {
   readonly script: ScriptSyntax;
   /** The option of `submit` that keeps batch jobs off the host HOST, if the system has one. */
   readonly excludeHostAdvice?: string;

@@ -1,5 +1,5 @@
 import type { Environment } from '../../base/records/environment.ts';
-import type { ReadFile } from './control-group.ts';
+import type { ReadFile } from '../../host/process/control-group.ts';
 
 /** The processors or mebibytes of the enclosing HTCondor slot, from its ClassAd. Null outside one. */
 export const condorSlot = (

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import type { JobClock } from '../batch/batch-system.ts';
-import { SYSTEMS } from '../batch/systems/known.ts';
+import { ENCLOSING_JOBS } from '../batch/systems/enclosing.ts';
 import type { Environment } from '../../base/records/environment.ts';
 import { variablesOf } from '../../host/process/process-group.ts';
 import { processState, TICK_MS } from '../../host/process/process-table.ts';
@@ -29,7 +29,7 @@ const secondsIn = (text: string | undefined): number | null =>
  * the environment was inherited.
  */
 export const jobEndIn = (environment: Environment, clock: JobClock): JobEnd | null => {
-  for (const system of SYSTEMS) {
+  for (const system of ENCLOSING_JOBS) {
     const ms = system.timeLeftMs(environment, clock);
     if (ms !== null)
       return ms > 0 ? { ms, why: `the end of the ${system.name} job is near` } : null;

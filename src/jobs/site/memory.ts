@@ -4,9 +4,9 @@
  */
 import type { Environment } from '../../base/records/environment.ts';
 import { condorSlot } from './condor-slot.ts';
-import { memoryLimit } from './control-group.ts';
+import { memoryLimit } from '../../host/process/control-group.ts';
 import { textOrEmpty } from '../../host/process/small-file.ts';
-import { SYSTEMS } from '../batch/systems/known.ts';
+import { ENCLOSING_JOBS } from '../batch/systems/enclosing.ts';
 
 const MEGABYTE = 2 ** 20;
 
@@ -16,7 +16,7 @@ const MEGABYTE = 2 ** 20;
 export const memoryGiven = (environment: Environment, read = textOrEmpty): number | null => {
   const ofSlot = condorSlot(environment, 'Memory', read);
   if (ofSlot !== null) return ofSlot * MEGABYTE;
-  return SYSTEMS.flatMap((system) => system.memoryBytes?.(environment) ?? [])[0] ?? null;
+  return ENCLOSING_JOBS.flatMap((system) => system.memoryBytes?.(environment) ?? [])[0] ?? null;
 };
 
 const available = (): number => {

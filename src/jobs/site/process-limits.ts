@@ -2,12 +2,10 @@
  * Checks before the start that the limits on open files and processes suffice. The estimate counts
  * one process for each command, and assumes that what is free now stays free.
  */
-import { readdirSync, readFileSync } from 'node:fs';
 import { addedThreads } from '../../host/process/thread-pool.ts';
 import { FlockstepError } from '../../base/records/errors.ts';
 import { plural } from '../../base/strings/words.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
-import { textOrEmpty } from '../../host/process/small-file.ts';
+import { ownLimit, userTaskLimit } from '../../host/process/task-limits.ts';
 
 export interface Needs {
   /** Masters that are started here. */
@@ -32,8 +30,6 @@ const FILES_OF_WORKER = 6;
 const THREADS = 12;
 /** The master itself, its lock process and its worker host. */
 const PROCESSES_OF_MASTER = 3;
-/** With a limit this high, counting the user's threads is not worth the time. */
-const PROCESSES_PLENTY = 16_384;
 
 /** The message for a limit that is too low, or ''. */
 export const whyTooLow = ({ masters, workers }: Needs, limits: Limits): string => {
@@ -55,46 +51,10 @@ export const whyTooLow = ({ masters, workers }: Needs, limits: Limits): string =
   return '';
 };
 
-const limitOf = (text: string, name: string): number => {
-  const found = new RegExp(`^${name} +(\\d+) `, 'm').exec(text)?.[1];
-  return found === undefined ? Infinity : Number(found);
-};
-
-const CAP_SYS_ADMIN = 21n;
-const CAP_SYS_RESOURCE = 24n;
-
-/** The kernel does not apply the process limit to root or to these capabilities. */
-const isExempt = (status: string): boolean => {
-  const rights = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'}`);
-  const has = (right: bigint): boolean => ((rights >> right) & 1n) === 1n;
-  return process.getuid?.() === 0 || has(CAP_SYS_ADMIN) || has(CAP_SYS_RESOURCE);
-};
-
-const threadsOfUser = (): number => {
-  const user = String(process.getuid?.());
-  return readdirSync('/proc')
-    .filter((name) => /^[1-9][0-9]*$/.test(name))
-    .reduce((sum, name) => {
-      // The status is empty if the process has ended since the listing.
-      const status = textOrEmpty(`/proc/${name}/status`);
-      const isOurs = /^Uid:\s*([0-9]+)/m.exec(status)?.[1] === user;
-      return sum + (isOurs ? Number(/^Threads:\s*([0-9]+)/m.exec(status)?.[1] ?? 1) : 0);
-    }, 0);
-};
-
-const limitsHere = (): Limits => {
-  try {
-    const text = readFileSync('/proc/self/limits', 'utf8');
-    const files = limitOf(text, 'Max open files');
-    const processes = limitOf(text, 'Max processes');
-    const isPlenty =
-      processes >= PROCESSES_PLENTY || isExempt(readFileSync('/proc/self/status', 'utf8'));
-    return { files, processes: isPlenty ? Infinity : Math.max(0, processes - threadsOfUser()) };
-  } catch (error) {
-    ignoreFailure(error);
-    return { files: Infinity, processes: Infinity }; // Without /proc the limits are unknown.
-  }
-};
+const limitsHere = (): Limits => ({
+  files: ownLimit('Max open files'),
+  processes: userTaskLimit()?.free ?? Infinity,
+});
 
 /** Throws E_LIMIT. */
 export const checkResources = (needs: Needs): void => {

@@ -6,7 +6,7 @@ import { hostname } from 'node:os';
 import type { Environment } from '../../base/records/environment.ts';
 import { boundProcessors } from './binding.ts';
 import { condorSlot } from './condor-slot.ts';
-import { processorQuota, type ReadFile } from './control-group.ts';
+import { processorQuota, type ReadFile } from '../../host/process/control-group.ts';
 import { textOrEmpty } from '../../host/process/small-file.ts';
 import { isSlurmStep, type Launched } from './launcher.ts';
 

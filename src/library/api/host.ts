@@ -1,16 +1,10 @@
 /**
  * Builds the real ports of one master: opens its directories and connects files, locks and workers.
+ * An agent needs no more than this. master.ts adds values, earlier steps and exploration.
  */
 import { hash } from 'node:crypto';
 import { basename, dirname, join, resolve } from 'node:path';
-import {
-  controlOf,
-  masterOptionsOf,
-  qualificationOptionsOf,
-  type GivenControl,
-  type GivenMasterOptions,
-  type GivenQualificationOptions,
-} from './defaults.ts';
+import { qualificationOptionsOf, type GivenQualificationOptions } from './defaults.ts';
 import { directoryIdentity } from '../../host/fs/mount/capability.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { readClusterKey } from '../../host/fs/cluster-key.ts';
@@ -32,12 +26,6 @@ import { realRandom } from '../../host/process/random.ts';
 import { whyNoRoom } from '../../host/fs/mount/free-space.ts';
 import { filesOf } from '../../host/inputs/values/load.ts';
 import { DirectoryWakeup } from '../../host/fs/registers/wakeup.ts';
-import {
-  type Procedure,
-  procedureOf,
-  type ProcedureSpec,
-  loadSchemaCompiler,
-} from '../../protocol/rpc/index.ts';
 import { usesDirectory, usesId } from '../../base/template/expansion.ts';
 import { layout } from '../../base/records/layout.ts';
 import { FlockstepError } from '../../base/records/errors.ts';
@@ -49,24 +37,15 @@ import {
 import type { JournalFiles } from '../../base/ports/journal.ts';
 import type { RootObserver } from '../../base/ports/locks.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
-import { runMaster as runWholeMaster } from '../../protocol/master/master.ts';
 import { graceWithin } from '../../protocol/master/rules/deadline.ts';
 import { timeText } from '../../base/strings/error-text.ts';
 import type { MasterOptions } from '../../protocol/master/options.ts';
-import type { MasterOutcome } from '../../protocol/members/events.ts';
 import type { ControlPorts, MasterPorts } from '../../base/ports/master.ts';
-import {
-  runQualification as runWholeQualification,
-  type QualificationOutcome,
-} from '../../protocol/master/qualification.ts';
 import { sourceCatalog } from '../../protocol/ledger/selection/source-catalog.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';
 import { checkCommand } from '../../host/workers/command/check.ts';
-import { Hybrid, openSyncDirectory } from '../../host/fuzzing/afl/hybrid.ts';
-import { LocalChildren } from '../../host/fuzzing/coverage/local-children.ts';
 import { SpareHost } from '../../host/workers/host-process.ts';
 import { programFiles, setupAsProgram } from '../../host/workers/command/programs.ts';
-import { namesFile } from '../../host/inputs/named-files.ts';
 import { realDependencies } from '../../host/inputs/dependencies.ts';
 import { presentPrograms } from '../../protocol/scheduler/attempt-dependencies.ts';
 import { HostedWorkerPool, type PoolOptions } from '../../host/workers/pool.ts';
@@ -77,51 +56,24 @@ import {
   requireUtf8RealPath,
 } from '../../host/process/raw-bytes.ts';
 import type { HostOptions, StepHostOptions } from '../options/host-options.ts';
-import { stepSource } from '../../jobs/pipelines/source.ts';
-import { awaitStartingRuns } from '../../jobs/pipelines/starting-runs.ts';
-import { continuedStep, openStep, type Step } from '../../jobs/pipelines/step.ts';
 import { realStore } from '../../jobs/reader/store/store-port.ts';
 import { fileWordsOf } from '../../base/template/file-words.ts';
-import { checkedValues, tablesOf } from './values.ts';
 import { refusePurged } from '../../jobs/reader/store/purge.ts';
 import { ContentIndex } from '../../jobs/reader/store/content-index.ts';
 import type { Result } from '../../base/records/result.ts';
-import { cachedStatus } from '../../host/fs/file-stamp.ts';
 import { besideScripts } from '../../host/workers/command/neighbours.ts';
 import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
 import { forgetRenewedNames, renewInputDirectory } from '../../host/fs/name-cache.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { ignoreFailure } from '../../base/records/expected-failures.ts';
 
-const directoriesOf = ({ output, dir }: HostOptions): { directory: string; output: string } => ({
+export const directoriesOf = ({
+  output,
+  dir,
+}: HostOptions): { directory: string; output: string } => ({
   directory: resolve(dir ?? join(output, COORDINATION_DIRECTORY)),
   output: resolve(output),
 });
-
-/** Null without --from, --with and --name. A run without input options reads the jobs of the last one. */
-export const stepOf = async (
-  host: StepHostOptions,
-  options: MasterOptions,
-): Promise<Step | null> => {
-  const own = directoriesOf(host);
-  const say = (text: string): void => host.log?.info({ isForPeople: true }, text);
-  if (host.step !== undefined) {
-    const shared = (host.step.shared ?? []).map(({ given }) => given);
-    const paths = [
-      ...host.step.from,
-      ...shared.filter((path) => cachedStatus(path)?.isFile() !== true),
-    ];
-    if (paths.length > 0) await awaitStartingRuns(paths, say);
-    return { ...(await openStep(host.step, own)), tables: await tablesOf(host) };
-  }
-  const step = options.continuesSelection === true ? await continuedStep(own.directory) : null;
-  if (step !== null)
-    await awaitStartingRuns(
-      step.from.map(({ output }) => output),
-      say,
-    );
-  return step;
-};
 
 /** For `checkCommand`. With a setup, each pool looks for the program afterwards. */
 export const searchPathOf = ({ equipment }: HostOptions): null | undefined =>
@@ -251,8 +203,8 @@ const inputOptionsDigest = ({
   return hash('sha256', text).slice(0, 32);
 };
 
-/** The options with which a job's inputs and results are opened. Throws E_USAGE. */
-export const corpusOptions = async (
+/** The options with which a job's input files and results are opened. Throws E_USAGE. */
+export const fileCorpusOptions = async (
   host: HostOptions,
   options: MasterOptions,
 ): Promise<Omit<CorpusOptions, 'epoch'>> => {
@@ -264,7 +216,6 @@ export const corpusOptions = async (
   forgetRenewedNames();
   await renewInputDirectory(dirname(output));
   if ((options.rank ?? 0) === 0) await refusePurged(directory);
-  const step = await stepOf(host, options);
   const remark = (text: string): void => log.info({ isForPeople: true }, text);
   if (host.watch === true && usesDirectory(options))
     log.warn(
@@ -272,17 +223,15 @@ export const corpusOptions = async (
       'with --watch, {//} and {.} are relative to the input directory; ' +
         'to reach a file beside the input, write DIRECTORY/{.}',
     );
-  const values = await checkedValues(host, options, step);
   return {
     directory,
-    ...(step && { step: stepSource(step, { directory, output }, options, log, namesFile) }),
     output,
     input: inputSources(host.input, host.nullSeparated, host.copies),
     patterns: { include: host.include ?? [], exclude: host.exclude ?? [] },
     inputOptions: inputOptionsDigest(host),
     isNull: host.nullSeparated ?? false,
     isLocal: host.isLocal ?? false,
-    values,
+    values: null,
     watch: host.watch ?? false,
     itemBytesMax: host.maxItemBytes,
     needsDigest: usesId(options),
@@ -296,32 +245,6 @@ export const corpusOptions = async (
     // With feedback an output file becomes an item, so the limit for items applies to it.
     ...(options.feedback ? { outputFileBytesMax: maxItemBytes } : {}),
   };
-};
-
-const childrenPort = (
-  { maxItemBytes: bytesMax = ITEM_BYTES_MAX_DEFAULT, log = silentLog }: HostOptions,
-  { explore, command }: MasterOptions,
-): Pick<MasterPorts, 'children'> =>
-  explore === undefined
-    ? {}
-    : {
-        children: () =>
-          new LocalChildren({
-            explore,
-            words: command.length,
-            bytesMax,
-            warn: (text) => log.warn({}, text),
-          }),
-      };
-
-const hybridPort = async ({
-  explore,
-  memberTtlMs,
-}: MasterOptions): Promise<Pick<MasterPorts, 'hybrid'>> => {
-  if (explore?.hybrid === undefined) return {};
-  const settings = { ...explore.hybrid, coverage: explore.coverage, memberTtlMs };
-  await openSyncDirectory(settings.sync);
-  return { hybrid: (context) => new Hybrid(settings, context) };
 };
 
 const killGraceOf = (
@@ -426,26 +349,13 @@ const expectsWork = (
   (options.rerun === 'changed' && host.equipment?.setup !== undefined) ||
   (directory.listFresh(layout.views) ?? []).length === 0;
 
-/**
- * Prepares the directories, locks and workers of a master on this host, for `runMaster`. Rejects
- * with E_USAGE, E_COMMAND, E_DIRECTORY, E_RECORD, E_NATIVE … before anything is coordinated.
- *
- * @example
- * ```ts
- * const options = { command: ['sha256sum', '{}'] };
- * const ports = await openHost({ input: 'corpus', output: 'out', create: true }, options);
- * await runMaster(options, ports);
- * ```
- */
-export const openHost = async (
+/** The ports of a master that does not explore. `pool` does the work instead of commands. */
+export const openPorts = async (
   host: HostOptions,
-  given: GivenMasterOptions,
-  /** A pool that does the work instead of commands. */
-  pool: WorkerPool | null = null,
+  options: MasterOptions,
+  corpus: Omit<CorpusOptions, 'epoch'>,
+  pool: WorkerPool | null,
 ): Promise<MasterPorts> => {
-  requireLinux();
-  const options = masterOptionsOf(given);
-  const corpus = await corpusOptions(host, options);
   const { create = false, log = silentLog } = host;
   loadFlock();
   if (pool === null) checkCommand(options, searchPathOf(host));
@@ -501,56 +411,7 @@ export const openHost = async (
       }),
     corpus: corpusOf,
     store: realStore(ports, output, { extendsIndex: true, streamBytesMax: options.outputBytesMax }),
-    ...childrenPort(host, options),
-    ...(await hybridPort(options)),
     // A program's own pool cannot be started again, so its master ends instead of rejoining.
     ...(pool === null ? { ...dependencies, nextIncarnation } : {}),
   };
 };
-
-/**
- * Compiles the schemas of a procedure that other masters may call. Give the result to `runMaster`
- * in `calls.procedures`. Rejects with E_USAGE if the definition is wrong.
- *
- * @example
- * ```ts
- * const tickets = await defineProcedure({
- *   name: 'tickets.take',
- *   effect: 'journal',
- *   arguments: { type: 'object', additionalProperties: false },
- *   result: { type: 'object', additionalProperties: false, properties: { n: { type: 'integer' } } },
- *   initialState: { n: 0 },
- *   decide: (state) => ({ outcome: { ok: true, result: state as { n: number } }, effect: {} }),
- *   reduce: (state) => ({ n: (state as { n: number }).n + 1 }),
- * });
- * ```
- */
-export const defineProcedure = async (spec: ProcedureSpec): Promise<Procedure> =>
-  procedureOf(spec, await loadSchemaCompiler());
-
-/**
- * Runs a master from start to end inside this process, with the options that `openHost` was given.
- * The program must not block its event loop meanwhile. Never rejects: the outcome has the error.
- *
- * @example
- * ```ts
- * const options = { command: ['sha256sum', '{}'], workers: 4 };
- * const ports = await openHost({ input: 'corpus', output: 'out', create: true }, options);
- * const drain = AbortSignal.timeout(3_600_000);
- * const { exitCode, error, summary } = await runMaster(options, ports, { drain });
- * console.log(exitCode, error?.message ?? `${summary?.done} done`);
- * ```
- */
-export const runMaster = (
-  options: GivenMasterOptions,
-  ports: MasterPorts,
-  control: GivenControl = {},
-): Promise<MasterOutcome> => runWholeMaster(masterOptionsOf(options), ports, controlOf(control));
-
-/** Proves the lock of a directory, once or several times. Never rejects. */
-export const runQualification = (
-  options: GivenQualificationOptions,
-  ports: ControlPorts,
-  control: GivenControl = {},
-): Promise<QualificationOutcome> =>
-  runWholeQualification(qualificationOptionsOf(options), ports, controlOf(control));

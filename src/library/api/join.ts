@@ -21,7 +21,8 @@ import type { LockOption } from '../../base/records/lock-kinds.ts';
 import { onProgramExit, relayStopSignals } from './program-exit.ts';
 import { packageFile } from '../../host/process/package-files.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
-import { poolVariables } from '../../host/process/thread-pool.ts';
+import { tightestTaskLimit, withTaskLimit } from '../../host/process/task-limits.ts';
+import { agentPoolVariables, requireRoomForAgent } from '../../jobs/site/agent-threads.ts';
 import { toArguments, type JobFlags, type JobSpec } from '../options/job-spec.ts';
 
 /** The options of `join`. They are those of `flockstep agent`, with times in milliseconds. */
@@ -85,6 +86,9 @@ export interface JoinOptions<P = Procedures> extends MemberOptions<P> {
 
 /** This much of the agent's standard error is kept, as the cause if it exits without a message. */
 const STDERR_CHARACTERS_MAX = 2000;
+
+/** V8's threads compile and collect garbage, of which an agent has too little for Node's four. */
+const V8_THREADS = '--v8-pool-size=2';
 
 /** The compiler checks that this has every option. */
 const OPTION_NAMES = {
@@ -213,10 +217,14 @@ class ProcessChannel implements AgentChannel {
   private readonly child: Child;
 
   constructor(spec: JobSpec) {
-    this.child = Child.node([packageFile('main'), 'agent', ...toArguments(spec)], {
+    const limit = tightestTaskLimit();
+    requireRoomForAgent(limit);
+    const words = toArguments(spec);
+    this.child = Child.node([V8_THREADS, packageFile('main'), 'agent', ...words], {
       // A process group of its own: a terminal's INT is for this program, whose end is the agent's.
       detached: true,
-      env: { ...exactEnvironment(), ...poolVariables() },
+      // The agent cannot size its own pool if it inherits NODE_OPTIONS=--import, as for a TypeScript loader.
+      env: { ...exactEnvironment(), ...agentPoolVariables(words, limit) },
       stdio: 'pipe',
       stderrCharactersMax: STDERR_CHARACTERS_MAX,
     });
@@ -229,10 +237,13 @@ class ProcessChannel implements AgentChannel {
   }
 
   listen(onLine: (line: string) => void, onEnd: (why: string) => void): void {
+    let hasStarted = false;
+    this.child.process.stdout?.once('data', () => (hasStarted = true));
     this.child.process.stdout?.on('data', forEachLine(onLine));
     void this.child.ended.then(({ status, signal, startError }) => {
       const words = startError === null ? this.child.stderrTail.trim() : messageOf(startError);
-      onEnd(words === '' ? (signal ?? `exit status ${status}`) : words);
+      const why = words === '' ? (signal ?? `exit status ${status}`) : words;
+      onEnd(hasStarted ? why : withTaskLimit(why));
     });
   }
 

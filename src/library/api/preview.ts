@@ -13,7 +13,8 @@ import {
   type Preview,
   type PreviewOptions,
 } from '../../host/inputs/preview.ts';
-import { corpusOptions, searchPathOf } from './host.ts';
+import { searchPathOf } from './host.ts';
+import { corpusOptions } from './master.ts';
 import type { HostOptions } from '../options/host-options.ts';
 import type { InputPort } from '../../base/ports/inputs.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';

@@ -32,7 +32,7 @@ import {
 import { causes, delays } from './value-lists.ts';
 import { LOCK_OPTIONS } from '../../base/records/lock-kinds.ts';
 import { ITEM_SECONDS_MAX, NEED_VALUES } from './column-needs.ts';
-import { ANY_SUBMIT_PROGRAM, SYSTEMS } from '../../jobs/batch/systems/known.ts';
+import { ANY_SUBMIT_PROGRAM, ENCLOSING_JOBS } from '../../jobs/batch/systems/enclosing.ts';
 
 interface FlagOptions {
   /** The option of a master that gets the flag's value as it is. */
@@ -634,7 +634,7 @@ const ALLOCATIONS = {
   ),
   gpus: flag(integer('N', 1, 64), 'GPUs of each batch job'),
   'batch-system': flag(
-    choice('NAME', ['auto', ...SYSTEMS.map(({ flagValue }) => flagValue)]),
+    choice('NAME', ['auto', ...ENCLOSING_JOBS.map(({ flagValue }) => flagValue)]),
     'the batch system; auto takes the one whose commands are installed',
     { fallback: 'auto' },
   ),

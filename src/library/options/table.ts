@@ -4,7 +4,7 @@
  */
 import { COLUMNS_HELP } from '../../display/text/result-columns.ts';
 import { FLAGS, JOB_FLAGS, type FlagName } from './flags.ts';
-import { ANY_SUBMIT_PROGRAM, ANY_SYSTEM } from '../../jobs/batch/systems/known.ts';
+import { ANY_SUBMIT_PROGRAM, ANY_SYSTEM } from '../../jobs/batch/systems/enclosing.ts';
 
 /** A text that several commands share. Help prints it with each; the reference prints it once. */
 export interface Topic {

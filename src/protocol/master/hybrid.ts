@@ -1,15 +1,16 @@
 /** Connects a master's exploration to its AFL++ side. */
 import type { Explorer } from '../explore/explorer.ts';
-import { entriesOf } from '../explore/log.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { HybridContext, HybridPort } from '../../base/ports/hybrid.ts';
 import { handledElsewhere } from '../../base/records/expected-failures.ts';
 import { mayTakeWork, mayWrite } from '../scheduler/rules/gate.ts';
 import type { Work } from '../scheduler/work.ts';
+import type { Exploring } from './exploring.ts';
 import type { Membership } from './membership.ts';
 
 interface Parts extends Pick<HybridContext, 'hasValidProof' | 'fatal'> {
   readonly start: Membership;
+  readonly exploring: Exploring;
   readonly explorer: Explorer;
   readonly corpus: CorpusPort;
   readonly work: () => Work | null;
@@ -17,7 +18,7 @@ interface Parts extends Pick<HybridContext, 'hasValidProof' | 'fatal'> {
 
 /** Null unless the campaign is hybrid. */
 export const hybridOf = (parts: Parts): HybridPort | null => {
-  const { start, explorer, corpus, work, hasValidProof, fatal } = parts;
+  const { start, exploring, explorer, corpus, work, hasValidProof, fatal } = parts;
   const { ports, incarnation, own } = start;
   const { epoch } = start.view;
   if (ports.hybrid === undefined) return null;
@@ -28,7 +29,7 @@ export const hybridOf = (parts: Parts): HybridPort | null => {
     hasValidProof,
     isSilent: () => own.isSilent,
     isPaused: () => work()?.isHeldBy('user') === true,
-    entries: (first) => entriesOf(ports, epoch, { first, last: explorer.position }),
+    entries: (first) => exploring.entriesOf(ports, epoch, { first, last: explorer.position }),
     pathOf: async ({ content: id, name }) => {
       const opened = await corpus.open({ id, name, adopted: true });
       return 'path' in opened ? opened.path : null;

@@ -9,7 +9,7 @@ import { invariant } from '../../base/records/assert.ts';
 import { FlockstepError, isProgrammingError } from '../../base/records/errors.ts';
 import { deferred } from '../../base/ports/queues.ts';
 import { withRetry } from '../../base/ports/retry-policy.ts';
-import { Explorer } from '../explore/explorer.ts';
+import type { Explorer, ExplorerContext } from '../explore/explorer.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { HybridPort } from '../../base/ports/hybrid.ts';
 import type { WorkerEvents, WorkerPool } from '../../base/ports/workers.ts';
@@ -32,7 +32,6 @@ import { readHeldCancels } from '../steering/held-cancels.ts';
 import { endRound } from '../ledger/selection/rounds.ts';
 import { markListed, markRefused } from '../ledger/selection/selections.ts';
 import { inputBringer } from '../scheduler/brought-inputs.ts';
-import { Exploration } from '../scheduler/exploration.ts';
 import { MapCalls } from '../scheduler/map-calls.ts';
 import { contentTimeoutMs } from '../scheduler/pending-contents.ts';
 import { Work } from '../scheduler/work.ts';
@@ -269,23 +268,34 @@ export class JobWork {
   private openWorkload(ledger: Ledger, corpus: CorpusPort): Workload {
     const { start, hasValidProof } = this.context;
     const { options } = start;
-    const explorer = this.explorerOf(ledger, corpus);
     const hasStages = usesOut(options) || corpus.isStep?.() === true;
-    if (explorer === null)
+    if (options.explore === undefined)
       return options.feedback ? feedbackWorkload(corpus) : plainWorkload(hasStages);
+    const { exploring } = start.control;
+    invariant(exploring !== undefined, 'a master that explores has the code for it');
+    const explorer = new exploring.Explorer(this.explorerContext(options.explore, ledger, corpus));
     this.explorer = explorer;
-    this.hybrid = hybridOf({ ...this.context, explorer, corpus, work: () => this.work });
-    return new Exploration({ options, ledger, hasValidProof, explorer, hybrid: this.hybrid });
+    this.hybrid = hybridOf({ ...this.context, exploring, explorer, corpus, work: () => this.work });
+    return new exploring.Exploration({
+      options,
+      ledger,
+      hasValidProof,
+      explorer,
+      hybrid: this.hybrid,
+    });
   }
 
-  private explorerOf(ledger: Ledger, corpus: CorpusPort): Explorer | null {
+  private explorerContext(
+    explore: ExplorerContext['explore'],
+    ledger: Ledger,
+    corpus: CorpusPort,
+  ): ExplorerContext {
     const { start, awaitValidProof, stop, fatal } = this.context;
     const { options, ports, incarnation, view } = start;
-    const { explore, workers } = options;
-    if (explore === undefined) return null;
+    const { workers } = options;
     if (ports.children === undefined)
       throw new FlockstepError('E_USAGE', 'these ports cannot explore: they lack `children`');
-    return new Explorer({
+    return {
       explore,
       epoch: view.epoch,
       incarnation,
@@ -304,7 +314,7 @@ export class JobWork {
       warn: (text) => ports.log.warn({}, text),
       stop,
       fatal,
-    });
+    };
   }
 
   /** Reads the ledger, once per process, and waits for `poolReady`. */

@@ -4,6 +4,7 @@ import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import type { MemberControl, ViewMembership } from '../members/membership.ts';
 import type { MasterCounters } from './counters.ts';
+import type { Exploring } from './exploring.ts';
 import type { CallsControl } from '../rpc/index.ts';
 import type { MemberHooks } from './member-link.ts';
 import type { RequestFollower } from '../steering/follower.ts';
@@ -29,6 +30,8 @@ export interface MasterControl extends MemberControl {
   readonly onCounters?: (read: () => MasterCounters) => void;
   /** @internal Connects an agent, whose calls outlive views. */
   readonly member?: MemberHooks;
+  /** @internal Needed only by a job that explores. */
+  readonly exploring?: Exploring;
   /**
    * Asked just before this master would found a view. If false, it ends as if asked to stop, so a
    * master that arrives at the end of a run does not begin another. If it throws, the master ends

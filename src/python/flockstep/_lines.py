@@ -13,6 +13,7 @@ from typing import Any, Callable, Sequence
 
 from ._flockstep_error import FlockstepError
 from ._pack import Json
+from ._task_limits import require_room_for_agent, with_task_limit
 
 # The agent rejects a line when it reads it, so only recent lines can still get an error.
 _LINES_REMEMBERED = 1024
@@ -34,17 +35,27 @@ class Lines:
         # The reader never takes `_writing`, because a write may wait until it has read.
         self._lock, self._writing = threading.RLock(), threading.RLock()
         self._waiting: dict[object, queue.SimpleQueue[Any]] = {"open": self.opened}
+        require_room_for_agent()
         # A terminal's interrupt is for this program, so the agent gets a session of its own.
         # The pipes have no buffers, whose data and locks a forked child would inherit.
-        self.agent = subprocess.Popen(
-            words, bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True
-        )
+        try:
+            self.agent = subprocess.Popen(
+                words, bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                start_new_session=True,
+            )
+        except BlockingIOError as error:
+            raise FlockstepError("E_LIMIT", with_task_limit("the agent cannot start")) from error
         assert self.agent.stdin is not None and self.agent.stdout is not None
         self._input, self._output = self.agent.stdin, self.agent.stdout
         self._reader = threading.Thread(target=self._read, daemon=True)
 
     def listen(self) -> None:
-        self._reader.start()
+        try:
+            self._reader.start()
+        except RuntimeError as error:
+            self.agent.kill()
+            self.agent.communicate()
+            raise FlockstepError("E_LIMIT", with_task_limit(str(error))) from error
 
     def close(self, timeout: float | None) -> int:
         with self._writing:
@@ -102,9 +113,10 @@ class Lines:
             self.say(None, type="read", receipt=answer["receipt"], ok=False)
 
     def _read(self) -> None:
-        rest, cause = b"", None
+        rest, cause, has_started = b"", None, False
         end = {"code": "E_CONTROL", "message": "the agent has ended"}
         while chunk := self._output.read(64 * 1024):
+            has_started = True
             *lines, rest = (rest + chunk).split(b"\n")
             for message in map(json.loads, lines):
                 if message["type"] == "notice" and message["kind"].startswith("fail-fast-"):
@@ -116,6 +128,8 @@ class Lines:
                     self._deliver(message)
                 self._announce(message)
         self._output.close()
+        if not has_started:
+            cause = with_task_limit(end["message"])
         with self._lock:
             self.gone = FlockstepError(end["code"], cause or end["message"])
             for answer in {*self._waiting.values(), self.items}:

@@ -107,8 +107,8 @@ class Master(Messages):
         Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(lines, self._transfer)
         _watch_program()
-        _open_masters.add(self)
         lines.listen()
+        _open_masters.add(self)
         try:
             traits = {"readsPacked": True, "outlivesSignals": True, "pid": lines.pid}
             lines.say(lines.opened, type="hello", v=1, **traits)

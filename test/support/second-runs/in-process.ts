@@ -17,7 +17,7 @@ import { placementOf } from '../../../src/jobs/site/launcher.ts';
 import { hostOptions } from '../../../src/frontends/run/run.ts';
 import { settingsOf, type Settings } from '../../../src/library/options/settings.ts';
 import { FileLocks } from '../../../src/host/fs/locks/locks.ts';
-import { openHost, runMaster } from '../../../src/library/api/host.ts';
+import { openHost, runMaster } from '../../../src/library/api/master.ts';
 import { previewHost } from '../../../src/library/api/preview.ts';
 import { silentLog } from '../../../src/base/ports/log.ts';
 import type {

@@ -19,14 +19,14 @@ import {
   type AgentMessage,
 } from '../../../library/agent/messages.ts';
 import { processState, TICK_MS } from '../../../host/process/process-table.ts';
-import { boundedText, FlockstepError, type ErrorCode } from '../../../base/records/errors.ts';
+import { FlockstepError, type ErrorCode } from '../../../base/records/errors.ts';
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { RealClock } from '../../../host/process/clock.ts';
-import { openHost } from '../../../library/api/host.ts';
+import { fileCorpusOptions, openPorts } from '../../../library/api/host.ts';
 import { reportOf } from '../../../jobs/reader/report-record.ts';
 import { jsonText } from '../../../display/text/format.ts';
 import { silentLog } from '../../../base/ports/log.ts';
-import { runMaster } from '../../../protocol/master/master.ts';
+import { runPlainMaster } from '../../../protocol/master/plain-master.ts';
 import { memberPlacementOf } from '../../../jobs/site/launcher.ts';
 import { FiguresPublisher } from '../../run/figures.ts';
 import { MetricsAndNotify } from '../../run/metrics-and-notify.ts';
@@ -40,7 +40,6 @@ import { stopRequests } from '../../terminal/stop-requests.ts';
 import { LineSplitter } from '../../../base/strings/lines.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { version } from '../version.ts';
-import { hostOptions } from '../../run/run.ts';
 import { writeWithParents } from '../../../host/fs/user-files.ts';
 import { failureLog } from '../../run/agent-failures.ts';
 
@@ -163,10 +162,11 @@ const openAndRun = (
       : new FiguresPublisher(settings.master.workers, (told) => metrics.onMessage(told));
   return async (pool, control) => {
     const notes = new Notes(settings);
-    const host = hostOptions(settings, notes.wrap(log));
-    const ports = await openHost(host, settings.master, pool);
+    const host = { ...settings, log: notes.wrap(log) };
+    const corpus = await fileCorpusOptions(host, settings.master);
+    const ports = await openPorts(host, settings.master, corpus, pool);
     const attempts = failureLog(settings.dir);
-    const outcome = await runMaster(settings.master, notes.follow(ports), {
+    const outcome = await runPlainMaster(settings.master, notes.follow(ports), {
       ...control,
       attempts,
       onRan: (durationMs) => figures?.onRan(durationMs),
@@ -184,18 +184,6 @@ const openAndRun = (
     await Promise.race([attempts.close(), sleep(LOG_CLOSE_MS)]);
     return outcome;
   };
-};
-
-/** Tells the client why the agent cannot start, because a client may not read standard error. */
-export const reportFailedStart = async (cause: FlockstepError): Promise<void> => {
-  const { code, message, exitCode } = cause;
-  const ended: AgentMessage = {
-    type: 'ended',
-    exitCode,
-    error: { code, message: boundedText(message) },
-    report: null,
-  };
-  await printJson(ended).catch(ignoreFailure);
 };
 
 export const agent = async (parsed: Parsed): Promise<number> => {

@@ -26,6 +26,7 @@ import {
   type LockValues,
 } from './lock-messages.ts';
 import { packageFile } from '../../process/package-files.ts';
+import { withTaskLimit } from '../../process/task-limits.ts';
 
 /** A busy host may take seconds to start a process, which says nothing about its locks. */
 const START_TIMEOUT_MS = 60_000;
@@ -106,10 +107,11 @@ export class LockHelper {
 
   constructor(options: HelperOptions) {
     this.#options = options;
-    const child = Child.node([packageFile('lockProcess'), options.root], {
+    // The process makes one call at a time, so it needs one thread in each of Node's two pools.
+    const child = Child.node(['--v8-pool-size=1', packageFile('lockProcess'), options.root], {
       // A signal to the master's process group, as from a terminal, must reach only the master.
       detached: true,
-      env: helperEnvironment(process.env).given,
+      env: { ...helperEnvironment(process.env).given, UV_THREADPOOL_SIZE: '1' },
       stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
     });
     this.#child = child;
@@ -171,7 +173,7 @@ export class LockHelper {
 
   #finish(reason: string, hung: FlockstepError | null): void {
     if (this.#endReason !== null) return;
-    this.#endReason = reason;
+    this.#endReason = this.#isReady ? reason : withTaskLimit(reason);
     if (this.#watchdog !== null) clearInterval(this.#watchdog);
     this.#child.abandon();
     const calls = this.#queue;

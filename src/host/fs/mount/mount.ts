@@ -4,7 +4,8 @@
  * The mount is found by the mount id of an open descriptor, or else as the deepest mount point
  * above the path. No file system type ever replaces the proof of the lock.
  */
-import { closeSync, constants, openSync, readFileSync, realpathSync } from 'node:fs';
+import { closeSync, constants, openSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { unescaped } from '../../../base/mounts/mount-diagnoses.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
 
@@ -125,6 +126,30 @@ export const isOnLocalMount = (realPath: string): boolean => {
     kept = { entries: parseMountInfo(text), atMs: performance.now() };
   }
   return LOCAL_TYPES.has(deepestMount(kept.entries, realPath)?.type ?? '');
+};
+
+/** As in Linux. */
+const LINKS_MAX = 40;
+
+/**
+ * Whether a path, which need not exist, passes only through local file systems. It follows links, and
+ * makes no call on any other file system.
+ */
+export const staysOnLocalMounts = (path: string, links = 0): boolean => {
+  const names = resolve(path).split('/');
+  let parent = '/';
+  for (const [at, name] of names.entries()) {
+    const reached = join(parent, name);
+    if (!isOnLocalMount(reached)) return false;
+    const target = unlessFailing(() => readlinkSync(reached));
+    if (target !== null)
+      return (
+        links < LINKS_MAX &&
+        staysOnLocalMounts(resolve(parent, target, ...names.slice(at + 1)), links + 1)
+      );
+    parent = reached;
+  }
+  return true;
 };
 
 /** An NFS server sets the file times. On most other shared file systems, each writer's clock does. */

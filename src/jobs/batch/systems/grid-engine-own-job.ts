@@ -4,6 +4,7 @@
  */
 import type { Environment } from '../../../base/records/environment.ts';
 import { unlessFailing } from '../../../base/records/expected-failures.ts';
+import type { EnclosingJob } from '../batch-system.ts';
 import { askBlocking } from '../program.ts';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -94,3 +95,12 @@ const LIMIT_TOLERANCE_MS = 2_000;
 export const isTimeUp = (environment: Environment): boolean =>
   isPastSoftLimit(environment) ||
   (isKillAnnounced(environment) && (timeLeftMs(environment) ?? Infinity) < LIMIT_TOLERANCE_MS);
+
+export const gridEngineJob: EnclosingJob<'Grid Engine'> = {
+  name: 'Grid Engine',
+  flagValue: 'gridengine',
+  submitProgram: 'qsub',
+  timeLeftMs: (environment, { elapsedMs }) => timeLeftMs(environment, () => elapsedMs('JOB_ID')),
+  warnsByUsr1: isPastSoftLimit,
+  isTimeUp,
+};

@@ -37,13 +37,7 @@ import {
   valuesOf,
   type Option,
 } from './grid-engine-options.ts';
-import {
-  isKillAnnounced,
-  isPastSoftLimit,
-  isTimeUp,
-  jobSetting,
-  timeLeftMs,
-} from './grid-engine-own-job.ts';
+import { isKillAnnounced, isTimeUp, jobSetting, gridEngineJob } from './grid-engine-own-job.ts';
 import {
   fitsNoQueue,
   listed,
@@ -245,9 +239,7 @@ const isInstalled = (): boolean => {
 };
 
 export const gridEngine: BatchSystem<'Grid Engine'> = {
-  name: 'Grid Engine',
-  flagValue: 'gridengine',
-  submitProgram: 'qsub',
+  ...gridEngineJob,
   script: { idVariable: 'JOB_ID', ticket: '$1', requeueLine },
   excludeHostAdvice: `--batch-option='-l h=!HOST'`,
   keepsLostJobs: true,
@@ -267,7 +259,4 @@ export const gridEngine: BatchSystem<'Grid Engine'> = {
   ownId,
   isCancelled,
   requeue,
-  timeLeftMs: (environment, { elapsedMs }) => timeLeftMs(environment, () => elapsedMs('JOB_ID')),
-  warnsByUsr1: isPastSoftLimit,
-  isTimeUp,
 };

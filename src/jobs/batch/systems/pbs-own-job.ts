@@ -4,7 +4,7 @@ import { onFailure, unlessFailing } from '../../../base/records/expected-failure
 import { askBlocking, runProgram } from '../program.ts';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BatchJobs, JobClock, Requeue, Term } from '../batch-system.ts';
+import type { BatchJobs, EnclosingJob, JobClock, Requeue, Term } from '../batch-system.ts';
 import { liveJobs, objectsIn, secondsIn, type Attributes } from './pbs-commands.ts';
 import { VARIABLES } from './pbs-options.ts';
 import { deleterOf, isRerun, stateOf } from './pbs-queue.ts';
@@ -100,4 +100,12 @@ export const isEnding = async (environment: Environment, { signal }: Term): Prom
   const job = jobIn(await runProgram(words, { ...options, stop: signal }).catch(onFailure([])));
   const limitMs = 1000 * (secondsIn(job?.get('Resource_List.walltime')) ?? Infinity);
   return job !== undefined && (stateOf(job) !== 'running' || usedMsOf(job) >= limitMs);
+};
+
+export const pbsJob: EnclosingJob<'PBS'> = {
+  name: 'PBS',
+  flagValue: 'pbs',
+  submitProgram: 'qsub',
+  timeLeftMs,
+  isEnding,
 };

@@ -13,7 +13,7 @@ import { asRefusal, runProgram } from '../program.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import { environmentFor, liveJobs, REQUEST_TIMEOUT_MS } from './pbs-commands.ts';
 import { plan, roomOf, submitCommand, VARIABLES, variablesSetBy } from './pbs-options.ts';
-import { isCancelled, isEnding, ownId, requeue, timeLeftMs } from './pbs-own-job.ts';
+import { isCancelled, ownId, requeue, pbsJob } from './pbs-own-job.ts';
 import { cancel, JOB_ID, queue, queueOfUser } from './pbs-queue.ts';
 
 /** PBS_DPREFIX would turn comments of the script into directives. The others describe a running job. */
@@ -83,9 +83,7 @@ fi
 `;
 
 export const pbs: BatchSystem<'PBS'> = {
-  name: 'PBS',
-  flagValue: 'pbs',
-  submitProgram: 'qsub',
+  ...pbsJob,
   script: {
     idVariable: 'PBS_JOBID',
     ticket: `$${VARIABLES.ticket}`,
@@ -112,6 +110,4 @@ export const pbs: BatchSystem<'PBS'> = {
   ownId,
   isCancelled,
   requeue,
-  timeLeftMs,
-  isEnding,
 };

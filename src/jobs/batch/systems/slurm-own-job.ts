@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, type FlockstepError } from '../../../base/records/errors.ts';
 import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
 import { askBlocking, runProgram } from '../program.ts';
-import type { JobClock, Requeue, Term } from '../batch-system.ts';
+import type { EnclosingJob, JobClock, Requeue, Term } from '../batch-system.ts';
 import { ask, cleaned } from './slurm-commands.ts';
 
 /**
@@ -161,3 +161,14 @@ export const isEarlyWarning = async (environment: Environment, term: Term): Prom
   (await isFromSlurm(environment, term)) &&
   (await isStillRunning(environment, term.signal)) &&
   !(await isPreempted());
+
+export const slurmJob: EnclosingJob<'Slurm'> = {
+  name: 'Slurm',
+  flagValue: 'slurm',
+  submitProgram: 'sbatch',
+  timeLeftMs,
+  memoryBytes,
+  isEnding,
+  endingMs: ENDING_MS,
+  isEarlyWarning,
+};

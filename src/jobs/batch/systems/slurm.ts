@@ -21,15 +21,7 @@ import { exceededResources } from './slurm-limits.ts';
 import { logsOutOfMemory } from './slurm-log.ts';
 import { roomOf } from './slurm-needs.ts';
 import { valueIn, without } from './slurm-options.ts';
-import {
-  ENDING_MS,
-  isCancelled,
-  isEarlyWarning,
-  isEnding,
-  memoryBytes,
-  requeue,
-  timeLeftMs,
-} from './slurm-own-job.ts';
+import { isCancelled, requeue, slurmJob } from './slurm-own-job.ts';
 import { chosenCluster, plan } from './slurm-plan.ts';
 import { outlookOf, type Outlook } from './slurm-reasons.ts';
 
@@ -250,9 +242,7 @@ const ownId = (jobs: BatchJobs): string | undefined => {
 };
 
 export const slurm: BatchSystem<'Slurm'> = {
-  name: 'Slurm',
-  flagValue: 'slurm',
-  submitProgram: 'sbatch',
+  ...slurmJob,
   script: {
     idVariable: 'SLURM_JOB_ID',
     ticket: '$1',
@@ -281,9 +271,4 @@ export const slurm: BatchSystem<'Slurm'> = {
   },
   isCancelled,
   requeue,
-  timeLeftMs,
-  memoryBytes,
-  isEnding,
-  endingMs: ENDING_MS,
-  isEarlyWarning,
 };

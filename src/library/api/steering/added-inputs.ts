@@ -13,7 +13,7 @@ import { readSources, sourceCatalog } from '../../../protocol/ledger/selection/s
 import type { LedgerPorts } from '../../../protocol/ledger/types.ts';
 import { enteredJob, knownTo, newItemOf } from '../../../protocol/scheduler/input-import.ts';
 import { masterOptionsOf } from '../defaults.ts';
-import { corpusOptions } from '../host.ts';
+import { corpusOptions } from '../master.ts';
 import type { HostOptions } from '../../options/host-options.ts';
 
 /** The job that the inputs are for. */

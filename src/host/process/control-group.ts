@@ -1,9 +1,9 @@
 /**
  * Reads the limits of this process's control group and its ancestors, which all apply. See
- * cgroups(7) for /proc/self/cgroup, and the kernel's cgroup-v2.rst, sched-bwc.rst and
- * cgroup-v1/memory.rst for the files.
+ * cgroups(7) for /proc/self/cgroup, and the kernel's cgroup-v2.rst, sched-bwc.rst,
+ * cgroup-v1/memory.rst and cgroup-v1/pids.rst for the files.
  */
-import { textOrEmpty } from '../../host/process/small-file.ts';
+import { textOrEmpty } from './small-file.ts';
 
 /** Returns '' for a file that cannot be read. */
 export type ReadFile = (path: string) => string;
@@ -52,3 +52,21 @@ export const memoryLimit = (read: ReadFile = textOrEmpty): number => {
   );
   return Math.min(...limits.filter((bytes) => bytes < LIMIT_BYTES_MAX));
 };
+
+/** A limit on processes and threads, which the kernel counts alike and calls tasks. */
+export interface TaskLimit {
+  /** Tells the user where it is set. */
+  readonly name: string;
+  readonly max: number;
+  /** How many may still be started. */
+  readonly free: number;
+}
+
+/** The count of a group includes its descendants, and may exceed the limit. "max" means no limit. */
+export const groupTaskLimits = (read: ReadFile = textOrEmpty): TaskLimit[] =>
+  directoriesOf('pids', read).flatMap((directory) => {
+    const max = Number.parseInt(read(`${directory}/pids.max`));
+    if (Number.isNaN(max)) return [];
+    const free = Math.max(0, max - Number(read(`${directory}/pids.current`)));
+    return { name: `${directory}/pids.max, which systemd calls TasksMax`, max, free };
+  });

@@ -1,0 +1,5 @@
+/** The bundle of `agent`. */
+import { agent } from '../commands/agent.ts';
+import { answerWith } from '../run-command.ts';
+
+export const answer = answerWith({ perform: agent });

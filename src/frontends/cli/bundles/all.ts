@@ -1,0 +1,61 @@
+/** The bundle of all commands, for those that have none of their own. */
+import { add, cancel, pauseOrResume, stop } from '../steering/commands.ts';
+import { agent } from '../commands/agent.ts';
+import { completion } from '../commands/completion.ts';
+import { doctor } from '../commands/doctor.ts';
+import { explain } from '../commands/explain.ts';
+import { findings } from '../commands/findings.ts';
+import { gc } from '../commands/gc.ts';
+import { inspectFiles } from '../commands/inspect.ts';
+import { leases } from '../commands/leases.ts';
+import { logs } from '../commands/logs.ts';
+import { qualify } from '../commands/qualify.ts';
+import { report } from '../commands/report.ts';
+import { results } from '../commands/results.ts';
+import { status } from '../commands/status.ts';
+import { wait } from '../commands/wait.ts';
+import { top } from '../commands/top.ts';
+import { verify } from '../commands/verify.ts';
+import { why } from '../commands/why.ts';
+import { executor } from '../../executor/executor.ts';
+import { submit } from '../../submit/command.ts';
+import { runMasters } from '../commands/masters.ts';
+import type { Streams } from '../../terminal/streams.ts';
+import { answerWith, runCommand as runAmong, type Perform } from '../run-command.ts';
+import { withUserCommand } from '../user-command.ts';
+
+/** Every command that is not listed here runs masters. */
+const COMMANDS: Readonly<Record<string, Perform>> = {
+  add,
+  agent,
+  cancel,
+  completion,
+  doctor,
+  explain,
+  findings,
+  gc,
+  inspect: inspectFiles,
+  leases,
+  logs,
+  pause: pauseOrResume,
+  qualify,
+  report,
+  results,
+  resume: pauseOrResume,
+  status,
+  stop,
+  submit,
+  top,
+  verify,
+  wait,
+  why,
+};
+
+export const perform: Perform = (parsed) => (COMMANDS[parsed.command.name] ?? runMasters)(parsed);
+
+const ALL = { perform, withUserCommand, executor };
+
+export const runCommand = (words: readonly string[], output: Streams): Promise<number> =>
+  runAmong(ALL, words, output);
+
+export const answer = answerWith(ALL);

@@ -1,0 +1,6 @@
+/** The bundle of `run`, `master` and `explore`. */
+import { runMasters } from '../commands/masters.ts';
+import { answerWith } from '../run-command.ts';
+import { withUserCommand } from '../user-command.ts';
+
+export const answer = answerWith({ perform: runMasters, withUserCommand });

@@ -1,0 +1,5 @@
+/** The bundle of `results`. */
+import { results } from '../commands/results.ts';
+import { answerWith } from '../run-command.ts';
+
+export const answer = answerWith({ perform: results });

@@ -1,0 +1,5 @@
+/** The bundle of `status`. */
+import { status } from '../commands/status.ts';
+import { answerWith } from '../run-command.ts';
+
+export const answer = answerWith({ perform: status });

@@ -1,0 +1,7 @@
+/** `run`, `master` and `explore`. */
+import type { Parsed } from '../../../library/options/parse.ts';
+import { runOrMaster } from '../../run/run.ts';
+import { inAllocation } from '../../submit/in-allocation.ts';
+
+export const runMasters = (parsed: Parsed): Promise<number> =>
+  parsed.values.allocation === undefined ? runOrMaster(parsed) : inAllocation(parsed);

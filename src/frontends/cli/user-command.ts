@@ -1,0 +1,38 @@
+/** What precedes every command of flockstep that is given a command of the user. */
+import { withMeaningOfGroups } from '../../library/api/passed-groups.ts';
+import type { Parsed } from '../../library/options/parse.ts';
+import { placeholderWarnings } from '../../library/options/placeholders.ts';
+import { coordinationPathOf } from '../../library/options/settings.ts';
+import { unusedOptions } from '../../library/options/unused.ts';
+import { workdirWarnings } from '../../library/options/workdir-warnings.ts';
+import { workingDirectory } from '../../host/process/raw-bytes.ts';
+import { withStartMark } from '../../host/process/start-marks.ts';
+import { printWarning } from '../terminal/output.ts';
+
+const startsRun = ({ command, values }: Parsed): boolean =>
+  ['run', 'master', 'submit'].includes(command.name) && values['dry-run'] !== true;
+
+/**
+ * The `flockstep` command is never the first process itself (pack/launcher.ts), but `node main.js` is.
+ */
+const NO_INIT =
+  'Node is the first process of this container, and cannot reap the processes that commands leave; ' +
+  'start the `flockstep` command instead, or use an init process (docker run --init)';
+
+/** `begin` gets the line with its final meaning, and the warnings about it. */
+export const withUserCommand = async (
+  typed: Parsed,
+  begin: (parsed: Parsed, warnings: readonly string[]) => Promise<number>,
+): Promise<number> => {
+  const { parsed, warnings: ofGroups } = await withMeaningOfGroups(typed);
+  if (process.pid === 1 && startsRun(parsed)) printWarning(NO_INIT);
+  const warnings = [
+    ...ofGroups,
+    ...unusedOptions(parsed),
+    ...placeholderWarnings(parsed),
+    ...workdirWarnings(parsed),
+  ];
+  if (!startsRun(parsed)) return begin(parsed, warnings);
+  const dir = coordinationPathOf(parsed.values, workingDirectory());
+  return withStartMark(dir, () => begin(parsed, warnings));
+};

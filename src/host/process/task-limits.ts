@@ -1,0 +1,58 @@
+/** The limits on processes and threads. Node aborts or hangs, without naming them, if it cannot start a thread. */
+import { readdirSync } from 'node:fs';
+import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { groupTaskLimits, type TaskLimit } from './control-group.ts';
+import { textOrEmpty } from './small-file.ts';
+
+/** With a limit this high, counting the user's threads is not worth the time. */
+const TASKS_PLENTY = 16_384;
+
+/** A soft limit, by its name in /proc/self/limits. Infinity if there is none, or it is unknown. */
+export const ownLimit = (name: string): number => {
+  const found = new RegExp(`^${name} +(\\d+) `, 'm').exec(textOrEmpty('/proc/self/limits'))?.[1];
+  return found === undefined ? Infinity : Number(found);
+};
+
+const CAP_SYS_ADMIN = 21n;
+const CAP_SYS_RESOURCE = 24n;
+
+/** The kernel does not apply the process limit to root or to these capabilities. */
+const isExempt = (status: string): boolean => {
+  const rights = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'}`);
+  const has = (right: bigint): boolean => ((rights >> right) & 1n) === 1n;
+  return process.getuid?.() === 0 || has(CAP_SYS_ADMIN) || has(CAP_SYS_RESOURCE);
+};
+
+const threadsOfUser = (): number => {
+  const user = String(process.getuid?.());
+  return (unlessFailing(() => readdirSync('/proc')) ?? [])
+    .filter((name) => /^[1-9][0-9]*$/.test(name))
+    .reduce((sum, name) => {
+      // The status is empty if the process has ended since the listing.
+      const status = textOrEmpty(`/proc/${name}/status`);
+      const isOurs = /^Uid:\s*([0-9]+)/m.exec(status)?.[1] === user;
+      return sum + (isOurs ? Number(/^Threads:\s*([0-9]+)/m.exec(status)?.[1] ?? 1) : 0);
+    }, 0);
+};
+
+/** Null if the limit is ample or does not apply. */
+export const userTaskLimit = (): TaskLimit | null => {
+  const max = ownLimit('Max processes');
+  if (max >= TASKS_PLENTY || isExempt(textOrEmpty('/proc/self/status'))) return null;
+  return { name: 'ulimit -u', max, free: Math.max(0, max - threadsOfUser()) };
+};
+
+/** Of the user's limit and those of the control groups, the one that leaves least. Null if all are ample. */
+export const tightestTaskLimit = (): TaskLimit | null =>
+  [userTaskLimit() ?? [], groupTaskLimits().filter(({ free }) => free < TASKS_PLENTY)]
+    .flat()
+    .sort((left, right) => left.free - right.free)[0] ?? null;
+
+export const taskLimitText = ({ name, max, free }: TaskLimit): string =>
+  `only ${free} of ${max} processes and threads are left here (${name})`;
+
+/** The reason why a process has not started, with the limit that may be behind it. */
+export const withTaskLimit = (reason: string): string => {
+  const limit = tightestTaskLimit();
+  return limit === null ? reason : `${reason}; ${taskLimitText(limit)}`;
+};

@@ -1,0 +1,178 @@
+/** Opens and runs a master of any job: host.ts, with values, earlier steps and exploration. */
+import {
+  controlOf,
+  masterOptionsOf,
+  qualificationOptionsOf,
+  type GivenControl,
+  type GivenMasterOptions,
+  type GivenQualificationOptions,
+} from './defaults.ts';
+import { directoriesOf, fileCorpusOptions, openPorts } from './host.ts';
+import type { CorpusOptions } from '../../host/inputs/corpus.ts';
+import { requireLinux } from '../../host/process/platform.ts';
+import { ITEM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
+import { silentLog } from '../../base/ports/log.ts';
+import type { ControlPorts, MasterPorts } from '../../base/ports/master.ts';
+import type { WorkerPool } from '../../base/ports/workers.ts';
+import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { HostOptions, StepHostOptions } from '../options/host-options.ts';
+import {
+  type Procedure,
+  procedureOf,
+  type ProcedureSpec,
+  loadSchemaCompiler,
+} from '../../protocol/rpc/index.ts';
+import { runMaster as runWholeMaster } from '../../protocol/master/master.ts';
+import type { MasterOutcome } from '../../protocol/members/events.ts';
+import {
+  runQualification as runWholeQualification,
+  type QualificationOutcome,
+} from '../../protocol/master/qualification.ts';
+import { Hybrid, openSyncDirectory } from '../../host/fuzzing/afl/hybrid.ts';
+import { LocalChildren } from '../../host/fuzzing/coverage/local-children.ts';
+import { namesFile } from '../../host/inputs/named-files.ts';
+import { stepSource } from '../../jobs/pipelines/source.ts';
+import { awaitStartingRuns } from '../../jobs/pipelines/starting-runs.ts';
+import { continuedStep, openStep, type Step } from '../../jobs/pipelines/step.ts';
+import { checkedValues, tablesOf } from './values.ts';
+import { cachedStatus } from '../../host/fs/file-stamp.ts';
+
+/** Null without --from, --with and --name. A run without input options reads the jobs of the last one. */
+export const stepOf = async (
+  host: StepHostOptions,
+  options: MasterOptions,
+): Promise<Step | null> => {
+  const own = directoriesOf(host);
+  const say = (text: string): void => host.log?.info({ isForPeople: true }, text);
+  if (host.step !== undefined) {
+    const shared = (host.step.shared ?? []).map(({ given }) => given);
+    const paths = [
+      ...host.step.from,
+      ...shared.filter((path) => cachedStatus(path)?.isFile() !== true),
+    ];
+    if (paths.length > 0) await awaitStartingRuns(paths, say);
+    return { ...(await openStep(host.step, own)), tables: await tablesOf(host) };
+  }
+  const step = options.continuesSelection === true ? await continuedStep(own.directory) : null;
+  if (step !== null)
+    await awaitStartingRuns(
+      step.from.map(({ output }) => output),
+      say,
+    );
+  return step;
+};
+
+/** The options with which a job's inputs and results are opened. Throws E_USAGE. */
+export const corpusOptions = async (
+  host: HostOptions,
+  options: MasterOptions,
+): Promise<Omit<CorpusOptions, 'epoch'>> => {
+  const files = await fileCorpusOptions(host, options);
+  const { log = silentLog } = host;
+  const step = await stepOf(host, options);
+  const values = await checkedValues(host, options, step);
+  return {
+    ...files,
+    ...(step && { step: stepSource(step, directoriesOf(host), options, log, namesFile) }),
+    values,
+  };
+};
+
+const childrenPort = (
+  { maxItemBytes: bytesMax = ITEM_BYTES_MAX_DEFAULT, log = silentLog }: HostOptions,
+  { explore, command }: MasterOptions,
+): Pick<MasterPorts, 'children'> =>
+  explore === undefined
+    ? {}
+    : {
+        children: () =>
+          new LocalChildren({
+            explore,
+            words: command.length,
+            bytesMax,
+            warn: (text) => log.warn({}, text),
+          }),
+      };
+
+const hybridPort = async ({
+  explore,
+  memberTtlMs,
+}: MasterOptions): Promise<Pick<MasterPorts, 'hybrid'>> => {
+  if (explore?.hybrid === undefined) return {};
+  const settings = { ...explore.hybrid, coverage: explore.coverage, memberTtlMs };
+  await openSyncDirectory(settings.sync);
+  return { hybrid: (context) => new Hybrid(settings, context) };
+};
+
+/**
+ * Prepares the directories, locks and workers of a master on this host, for `runMaster`. Rejects
+ * with E_USAGE, E_COMMAND, E_DIRECTORY, E_RECORD, E_NATIVE … before anything is coordinated.
+ *
+ * @example
+ * ```ts
+ * const options = { command: ['sha256sum', '{}'] };
+ * const ports = await openHost({ input: 'corpus', output: 'out', create: true }, options);
+ * await runMaster(options, ports);
+ * ```
+ */
+export const openHost = async (
+  host: HostOptions,
+  given: GivenMasterOptions,
+  /** A pool that does the work instead of commands. */
+  pool: WorkerPool | null = null,
+): Promise<MasterPorts> => {
+  requireLinux();
+  const options = masterOptionsOf(given);
+  return {
+    ...(await openPorts(host, options, await corpusOptions(host, options), pool)),
+    ...childrenPort(host, options),
+    ...(await hybridPort(options)),
+  };
+};
+
+/**
+ * Compiles the schemas of a procedure that other masters may call. Give the result to `runMaster`
+ * in `calls.procedures`. Rejects with E_USAGE if the definition is wrong.
+ *
+ * @example
+ * ```ts
+ * const tickets = await defineProcedure({
+ *   name: 'tickets.take',
+ *   effect: 'journal',
+ *   arguments: { type: 'object', additionalProperties: false },
+ *   result: { type: 'object', additionalProperties: false, properties: { n: { type: 'integer' } } },
+ *   initialState: { n: 0 },
+ *   decide: (state) => ({ outcome: { ok: true, result: state as { n: number } }, effect: {} }),
+ *   reduce: (state) => ({ n: (state as { n: number }).n + 1 }),
+ * });
+ * ```
+ */
+export const defineProcedure = async (spec: ProcedureSpec): Promise<Procedure> =>
+  procedureOf(spec, await loadSchemaCompiler());
+
+/**
+ * Runs a master from start to end inside this process, with the options that `openHost` was given.
+ * The program must not block its event loop meanwhile. Never rejects: the outcome has the error.
+ *
+ * @example
+ * ```ts
+ * const options = { command: ['sha256sum', '{}'], workers: 4 };
+ * const ports = await openHost({ input: 'corpus', output: 'out', create: true }, options);
+ * const drain = AbortSignal.timeout(3_600_000);
+ * const { exitCode, error, summary } = await runMaster(options, ports, { drain });
+ * console.log(exitCode, error?.message ?? `${summary?.done} done`);
+ * ```
+ */
+export const runMaster = (
+  options: GivenMasterOptions,
+  ports: MasterPorts,
+  control: GivenControl = {},
+): Promise<MasterOutcome> => runWholeMaster(masterOptionsOf(options), ports, controlOf(control));
+
+/** Proves the lock of a directory, once or several times. Never rejects. */
+export const runQualification = (
+  options: GivenQualificationOptions,
+  ports: ControlPorts,
+  control: GivenControl = {},
+): Promise<QualificationOutcome> =>
+  runWholeQualification(qualificationOptionsOf(options), ports, controlOf(control));

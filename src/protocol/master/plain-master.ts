@@ -1,0 +1,38 @@
+/** Runs a master without the code of an exploration, unless `control` brings it. See master.ts. */
+import { keyFingerprint } from '../rpc/index.ts';
+import { configurationDigest } from '../members/rules/configuration.ts';
+import { RequestFollower } from '../steering/follower.ts';
+import { withTimeLimit } from './deadline.ts';
+import type { MasterControl } from './membership.ts';
+import type { MasterOptions } from './options.ts';
+import type { MasterOutcome } from '../members/events.ts';
+import type { MasterPorts } from '../../base/ports/master.ts';
+import { runIncarnations } from './rejoin.ts';
+
+const withStops = (
+  control: MasterControl,
+  { leave, drain, now }: RequestFollower,
+): MasterControl => ({
+  ...control,
+  leave: control.leave === undefined ? leave : AbortSignal.any([control.leave, leave]),
+  drain: AbortSignal.any([control.drain, drain]),
+  now: AbortSignal.any([control.now, now]),
+});
+
+/** Runs a master from start to end. Never rejects. */
+export const runPlainMaster = (
+  options: MasterOptions,
+  ports: MasterPorts,
+  control: MasterControl,
+): Promise<MasterOutcome> => {
+  const bound = withTimeLimit(options, ports.clock, control);
+  const requests = new RequestFollower(options.submission);
+  return runIncarnations({
+    options,
+    ports,
+    control: withStops(bound.control, requests),
+    requests,
+    configuration: configurationDigest(options),
+    clusterKey: keyFingerprint(ports.calls.clusterKey),
+  }).finally(bound.dispose);
+};

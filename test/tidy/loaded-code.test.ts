@@ -1,0 +1,72 @@
+/** What the shipped bundles hold, according to their source maps. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { test } from 'node:test';
+import * as whole from 'flockstep';
+import * as group from 'flockstep/group';
+import { projectRoot } from './files.ts';
+
+const STATIC_IMPORT = /\b(?:import|from)\s*"(\.[^"]+)"/g;
+
+/** The modules below src that are in a bundle, or in the files that it imports. */
+const modulesOf = (bundle: string): string[] => {
+  const files = new Set([join(projectRoot, 'dist', bundle)]);
+  for (const file of files)
+    for (const [, name = ''] of readFileSync(file, 'utf8').matchAll(STATIC_IMPORT))
+      files.add(join(dirname(file), name));
+  return [...files].flatMap((file) => {
+    const { sources } = JSON.parse(readFileSync(`${file}.map`, 'utf8')) as { sources: string[] };
+    return sources.map((source) => relative(join(projectRoot, 'src'), join(dirname(file), source)));
+  });
+};
+
+const assertLacks = (bundle: string, own: string, unwanted: readonly RegExp[]): void => {
+  const modules = modulesOf(bundle);
+  assert.ok(modules.includes(own), `${bundle} has ${own}`);
+  assert.deepEqual(
+    modules.filter((path) => unwanted.some((pattern) => pattern.test(path))),
+    [],
+  );
+};
+
+const EXPLORATION = /^(protocol\/(explore\/|scheduler\/exploration)|host\/fuzzing\/)/;
+/** The part of a batch system that gives signals their meaning is needed (systems/enclosing.ts). */
+const BATCH_SYSTEMS = /^jobs\/batch\/(submission|queue|systems\/(known|slurm|pbs|grid-engine))\.ts/;
+/** A master reads its own results, to find those that are lost. */
+const READERS = /^(jobs\/reader\/(open|locate|logs|exploration)|library\/api\/(status|job)\/)/;
+const MASTER = /^protocol\/(master\/main-loop|rpc\/service|proof\/prover)\.ts/;
+
+test('an agent loads neither exploration, nor batch systems, nor readers', () => {
+  const steps = /^jobs\/pipelines\/step/;
+  const unwanted = [EXPLORATION, BATCH_SYSTEMS, READERS, steps];
+  assertLacks('commands/agent.js', 'library/agent/agent.ts', unwanted);
+});
+
+test('flockstep/group loads only the client', () => {
+  const unwanted = [/^(protocol|display|frontends)\//, /^jobs\/(?!site\/)/, /\/agent\/agent\.ts/];
+  assertLacks('library/group.js', 'library/api/join.ts', unwanted);
+});
+
+test('a command that reads a job, the lock process and the worker host load no master', () => {
+  for (const name of ['status', 'results'])
+    assertLacks(`commands/${name}.js`, `frontends/cli/commands/${name}.ts`, [MASTER]);
+  const above = [/^(protocol|jobs|library|frontends)\//];
+  assertLacks('src/fs/lock-process-child.js', 'host/fs/locks/locks.ts', above);
+  assertLacks('src/workers/host.js', 'host/workers/host-main.ts', above);
+});
+
+test('the patterns name modules that exist', () => {
+  const modules = modulesOf('commands/all.js');
+  for (const pattern of [EXPLORATION, BATCH_SYSTEMS, READERS, MASTER])
+    assert.ok(
+      modules.some((path) => pattern.test(path)),
+      String(pattern),
+    );
+});
+
+test('flockstep has the very objects of flockstep/group, so FlockstepError is one class', async () => {
+  for (const [name, value] of Object.entries(group))
+    assert.equal(whole[name as keyof typeof group], value, name);
+  await assert.rejects(group.join({ dir: '', output: '' }), whole.FlockstepError);
+});
