@@ -66,7 +66,7 @@ test('the patterns name modules that exist', () => {
 });
 
 test('flockstep has the very objects of flockstep/group, so FlockstepError is one class', async () => {
-  for (const [name, value] of Object.entries(group))
-    assert.equal(whole[name as keyof typeof group], value, name);
+  const exported = new Map<string, unknown>(Object.entries(whole));
+  for (const [name, value] of Object.entries(group)) assert.equal(exported.get(name), value, name);
   await assert.rejects(group.join({ dir: '', output: '' }), whole.FlockstepError);
 });
