@@ -1,7 +1,7 @@
 // Makes what the package ships. It runs after tsc, and overwrites none of its files.
 //
 //   the programs: one file each, since to load hundreds of modules takes longer than a short job
-//   dist/commands: what main.js loads (see COMMAND_FILES)
+//   dist/src/commands: what main.js loads (see COMMAND_FILES)
 //   dist/library: what other programs import, in a few files, and the types of what is exported
 //   dist/src/report/page.html: the page of `report` with its style and its script, still without data
 import { createHash } from 'node:crypto';
@@ -13,7 +13,7 @@ import { packageFile, packageRoot } from './dist/src/host/process/package-files.
 import { COMMAND_HEADER } from './dist/src/pack/launcher.js';
 
 const compiled = join(packageRoot(), 'dist/src');
-const commands = join(packageRoot(), 'dist/commands');
+const commands = join(packageRoot(), 'dist/src/commands');
 const library = join(packageRoot(), 'dist/library');
 
 /** The entry point of each program that the command line or the library starts. */
@@ -54,7 +54,7 @@ const makePrograms = async () => {
 };
 
 /**
- * The files of dist/commands. They import each other, and each has its own copy of any other module
+ * The files of dist/src/commands. They import each other, and each has its own copy of any other module
  * that it uses. Shared chunks would be dozens for each command, and would keep the code that it does not use.
  */
 const COMMAND_FILES = {
@@ -69,7 +69,7 @@ const COMMAND_FILES = {
   all: 'src/frontends/cli/bundles/all.ts',
 };
 
-/** A plugin for a bundle in `folder`, which imports those files of dist/commands instead of copying them. */
+/** A plugin for a bundle in `folder`, which imports those files of dist/src/commands instead of copying them. */
 const importing = (names, folder) => ({
   name: 'command-files',
   setup: (run) =>

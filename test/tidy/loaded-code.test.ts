@@ -40,7 +40,7 @@ const MASTER = /^protocol\/(master\/main-loop|rpc\/service|proof\/prover)\.ts/;
 test('an agent loads neither exploration, nor batch systems, nor readers', () => {
   const steps = /^jobs\/pipelines\/step/;
   const unwanted = [EXPLORATION, BATCH_SYSTEMS, READERS, steps];
-  assertLacks('commands/agent.js', 'library/agent/agent.ts', unwanted);
+  assertLacks('src/commands/agent.js', 'library/agent/agent.ts', unwanted);
 });
 
 test('flockstep/group loads only the client', () => {
@@ -50,14 +50,14 @@ test('flockstep/group loads only the client', () => {
 
 test('a command that reads a job, the lock process and the worker host load no master', () => {
   for (const name of ['status', 'results'])
-    assertLacks(`commands/${name}.js`, `frontends/cli/commands/${name}.ts`, [MASTER]);
+    assertLacks(`src/commands/${name}.js`, `frontends/cli/commands/${name}.ts`, [MASTER]);
   const above = [/^(protocol|jobs|library|frontends)\//];
   assertLacks('src/fs/lock-process-child.js', 'host/fs/locks/locks.ts', above);
   assertLacks('src/workers/host.js', 'host/workers/host-main.ts', above);
 });
 
 test('the patterns name modules that exist', () => {
-  const modules = modulesOf('commands/all.js');
+  const modules = modulesOf('src/commands/all.js');
   for (const pattern of [EXPLORATION, BATCH_SYSTEMS, READERS, MASTER])
     assert.ok(
       modules.some((path) => pattern.test(path)),

@@ -32,7 +32,7 @@ test('what is packed has the command and the manual, all that it loads, and no d
     paths.filter((path) => FOR_DEVELOPMENT.test(path)),
     [],
   );
-  assert.ok(paths.includes('dist/commands/all.js'));
+  assert.ok(paths.includes('dist/src/commands/all.js'));
   assert.ok(paths.includes('dist/src/cli/package.json'), 'main.js is CommonJS');
   const loaded = /(?:\bfrom\s*|\bimport\(?\s*|\brequire\()["'](\.[^"']+)["']/g;
   const missing = paths
@@ -65,11 +65,11 @@ test('an install from a git URL builds; one without development packages does no
 
 /** Programs that a job starts, and the files beside them that they load at once. */
 const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
-  '../commands/all.js': ['./signals.js', './threads.js'],
-  '../commands/masters.js': ['./signals.js', './threads.js'],
-  '../commands/agent.js': ['./signals.js', './threads.js'],
-  '../commands/status.js': ['./threads.js'],
-  '../commands/results.js': ['./threads.js'],
+  'commands/all.js': ['./signals.js', './threads.js'],
+  'commands/masters.js': ['./signals.js', './threads.js'],
+  'commands/agent.js': ['./signals.js', './threads.js'],
+  'commands/status.js': ['./threads.js'],
+  'commands/results.js': ['./threads.js'],
   'fs/lock-process-child.js': [],
   'fs/doctor/child.js': [],
   'workers/host.js': [],
