@@ -87,6 +87,11 @@ describe('members in Python', SUITE, () => {
     );
   });
 
+  test('rank 0 reduces large values for all, unless a member would get another result', async (context) => {
+    const { run } = membersOf(context, 'reduce_large');
+    await Promise.all([0, 1, 2].map((rank) => run({ options: { size: 3, rank } })));
+  });
+
   test('a refused value or Ctrl-C fails the round for all, until they recover', async (context) => {
     const { run } = membersOf(context, 'fail_rounds');
     await Promise.all([0, 1].map((rank) => run({ options: { size: 2, rank } })));

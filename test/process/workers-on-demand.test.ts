@@ -6,7 +6,7 @@ import { test, type TestContext } from 'node:test';
 import type { WorkerPool } from '../../src/base/ports/workers.ts';
 import { SpareHost } from '../../src/host/workers/host-process.ts';
 import { HostedWorkerPool } from '../../src/host/workers/pool.ts';
-import { openHost } from '../../src/library/api/host.ts';
+import { openHost } from '../../src/library/api/master.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { flockstep, type Ended } from './cli-helpers.ts';
 

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { FlockstepError, join } from 'flockstep';
+import { FlockstepError, join } from 'flockstep/group';
 
 export interface MemberReport {
   /** What must be the same on all survivors. */

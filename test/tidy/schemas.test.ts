@@ -9,8 +9,8 @@ import { projectRoot } from './files.ts';
 
 /** Change a digest only after reading the schema's diff: a published field is a promise. */
 const PUBLISHED: Readonly<Record<string, string>> = {
-  'agent-message': '9e38618824a71b4e1b150943bc24ef337833f2bd9cab4c071ed83561c889793a',
-  'agent-request': 'd00488ce8441d98c08943d4c6ccac8144911d9e384ea12bc300589ffa97eff0d',
+  'agent-message': '4864ae1c3b7ef19ca95aa40e0245f845ee297110d7fdf0534537d1509828bb3c',
+  'agent-request': 'e9154ba3d8fcc7a9427d620a2310a55b6ac32dc169b1984ff034f7e342d447d4',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
   result: '4b66b0276e7cdfb5eede858b3209b5b0e67508d50a80aae9b40ff3d3c98b3f1b',

@@ -22,6 +22,7 @@ test('only an agent on a file server gets the large pool, which the members of a
   assert.equal(threads({ isLocal: true }), 16);
   assert.equal(threads({ size: 256 }), 64);
   assert.equal(threads({ size: 256, localSize: 2, limit: limitOf(4096) }), 64);
+  assert.equal(threads({ limit: limitOf(4096) }), 16, 'others may be joining at this moment');
   assert.equal(threads({ size: 256, localSize: 8 }), 32);
   assert.equal(threads({ size: 256, localSize: 64 }), 16);
 });

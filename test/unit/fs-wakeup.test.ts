@@ -28,6 +28,27 @@ const openWakeup = (
   return wakeup;
 };
 
+it('P-306: the writes of followed registers are counted, and only they end a wait', async (test) => {
+  const directory = temporaryDirectory(test);
+  const write = (incarnation: string): void =>
+    writeFileSync(`${directory}/${incarnation}.json`, 'x');
+  for (const incarnation of ['a', 'b']) write(incarnation);
+  const wakeup = openWakeup(test, directory);
+  wakeup.follow(['a'], { othersToo: false });
+  const waiting = wakeup.idle(clock.now() + FOREVER_MS);
+  write('b');
+  assert.equal(await ends(waiting, 100), false);
+  write('a');
+  assert.ok(await ends(waiting));
+  assert.deepEqual([wakeup.notifications('a') > 0, wakeup.notifications('b')], [true, 0]);
+
+  wakeup.follow(['a', 'b'], { othersToo: true });
+  write('b');
+  while (wakeup.notifications('b') === 0)
+    assert.ok(await ends(wakeup.idle(clock.now() + FOREVER_MS)));
+  assert.ok(wakeup.notifications('a') > 0, 'a count outlasts the change of watches');
+});
+
 describe('napping', () => {
   it('grows, and stays bounded', () => {
     for (const [isWatched, mostMs] of [

@@ -15,6 +15,7 @@ from __future__ import annotations
 import array
 import atexit
 import base64
+import builtins
 import contextlib
 import copy
 import decimal
@@ -37,6 +38,7 @@ import sys
 import threading
 import time
 import traceback
+import types
 import warnings
 from typing import (
     Any, Callable, Dict, Iterator, Mapping, NamedTuple, NoReturn, Sequence, TypeVar, Union
@@ -315,7 +317,10 @@ def _field(name: str, text: str) -> str:
 def _user_limits() -> Iterator[_TaskLimit]:
     most = _field("Max processes", _kernel_text("/proc/self/limits"))
     rights = int(_field("CapEff:", _kernel_text("/proc/self/status")), 16)
-    if most.isdigit() and 0 < int(most) < _TASKS_PLENTY and os.getuid() and not rights & _EXEMPT:
+    # The root of a user namespace, as in a rootless container, is not exempt.
+    is_outermost = _kernel_text("/proc/self/uid_map").split() in ([], ["0", "0", "4294967295"])
+    is_exempt = is_outermost and (os.getuid() == 0 or rights & _EXEMPT)
+    if most.isdigit() and 0 < int(most) < _TASKS_PLENTY and not is_exempt:
         states = map(_kernel_text, glob.glob("/proc/[0-9]*/status"))
         ours = (state for state in states if int(_field("Uid:", state)) == os.getuid())
         used = sum(int(_field("Threads:", state)) for state in ours)
@@ -508,6 +513,91 @@ def _line_of(request: Json) -> bytes:
         raise FlockstepError("E_USAGE", f"{request['type']}: {error}") from None
 
 
+# --- Says when rank 0 may reduce the values of a large allreduce for all members.
+
+_CONSTANT_TYPES = (type(None), bool, int, float, str, bytes)
+_EXACT_TYPES = (*_CONSTANT_TYPES, bytearray, array.array)
+_STANDARD_MODULES = ("_operator", "array", "heapq", "itertools", "math", "numpy", "operator")
+_STANDARD_BUILTINS = frozenset(
+    "abs all any bool bytearray bytes dict divmod enumerate filter float int isinstance len list "
+    "map max min pow range reversed round set sorted str sum tuple zip".split()
+)
+_REFUSED_INSTRUCTIONS = ("STORE_GLOBAL", "DELETE_GLOBAL", "IMPORT_NAME", "LOAD_NAME")
+
+
+class _UsesProgram(Exception):
+    """The reducer may read or change something that differs between members."""
+
+
+def reducer_digest(reducer: object) -> str | None:
+    """Equal for reducers that give equal results. None if that cannot be told from the code."""
+    try:
+        # Without NumPy, a member gets arrays as another class.
+        text = f"python {'numpy' in sys.modules} {_describe(reducer)}"
+    except (_UsesProgram, RecursionError, ValueError):
+        return None
+    return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()
+
+
+def arrives_unchanged(value: Any) -> bool:
+    """Whether a value that can be packed keeps its classes, and the order of its arrays."""
+    kind = type(value)
+    if kind in (list, tuple):
+        return all(map(arrives_unchanged, value))
+    if kind is dict:
+        has_plain_keys = all(type(key) in _EXACT_TYPES for key in value)
+        return has_plain_keys and all(map(arrives_unchanged, value.values()))
+    numpy = sys.modules.get("numpy")
+    if numpy is not None and kind is numpy.ndarray:
+        return bool(value.dtype.isnative and value.flags.c_contiguous)
+    if numpy is not None and isinstance(value, numpy.generic):
+        return not isinstance(value, (float, str, bytes))
+    return kind in _EXACT_TYPES
+
+
+def _describe(value: Any) -> str:
+    if type(value) in _CONSTANT_TYPES:
+        return repr(value)
+    if isinstance(value, types.FunctionType):
+        return _describe_function(value)
+    if isinstance(value, types.ModuleType) and value.__name__ in _STANDARD_MODULES:
+        return value.__name__
+    name = getattr(value, "__name__", "")
+    if name in _STANDARD_BUILTINS and getattr(builtins, name) is value:
+        return name
+    for module in _STANDARD_MODULES:
+        members = vars(sys.modules[module]) if module in sys.modules else {}
+        if callable(value) and members.get(name) is value:
+            return f"{module}.{name}"
+    raise _UsesProgram
+
+
+def _describe_function(function: types.FunctionType) -> str:
+    """Its code, and all that the code takes from outside."""
+    codes = list(_codes_in(function.__code__))
+    outside = [cell.cell_contents for cell in function.__closure__ or ()]
+    outside += [*(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values()]
+    for instruction in (each for code in codes for each in dis.get_instructions(code)):
+        kind, name = instruction.opname, instruction.argval
+        sets_cell = kind in ("STORE_DEREF", "DELETE_DEREF") and name in codes[0].co_freevars
+        if kind in _REFUSED_INSTRUCTIONS or sets_cell:
+            raise _UsesProgram
+        if kind == "LOAD_GLOBAL":
+            outside.append(function.__globals__.get(name, getattr(builtins, name, _UsesProgram)))
+    parts = [
+        (code.co_code, code.co_names, [each for each in code.co_consts if each not in codes])
+        for code in codes
+    ]
+    return repr((parts, [_describe(each) for each in outside]))
+
+
+def _codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
+    yield code
+    for constant in code.co_consts:
+        if isinstance(constant, types.CodeType):
+            yield from _codes_in(constant)
+
+
 # --- Rebuilds a value from its packed form. Each array is read into the memory that it keeps.
 
 def unpack(stream: io.BufferedIOBase, size: int, sha256: str | None = None) -> Any:
@@ -688,23 +778,28 @@ class Transfer:
             raise
 
     def value(self, answer: Json, name: str) -> Any:
-        with self._reading(answer):
-            return value_of(answer[name], answer.get("packed"))
-
-    def payloads(self, answer: Json) -> list[Any]:
-        packed = answer.get("packed") or [None] * len(answer["payloads"])
-        with self._reading(answer):
-            return [value_of(*each) for each in zip(answer["payloads"], packed)]
+        with self._receipt(answer) as receipt:
+            value = value_of(answer[name], answer.get("packed"))
+            receipt["ok"] = True
+            return value
 
     @contextlib.contextmanager
-    def _reading(self, answer: Json) -> Iterator[None]:
-        is_read = False
+    def holding(self, answer: Json) -> Iterator[tuple[list[Any], Json]]:
+        """Gives the payloads of a round, and their receipt, which is sent at the block's end."""
+        packed = answer.get("packed") or [None] * len(answer["payloads"])
+        with self._receipt(answer) as receipt:
+            values = [value_of(*each) for each in zip(answer["payloads"], packed)]
+            receipt["ok"] = True
+            yield values, receipt
+
+    @contextlib.contextmanager
+    def _receipt(self, answer: Json) -> Iterator[Json]:
+        receipt: Json = {"ok": False}
         try:
-            yield
-            is_read = True
+            yield receipt
         finally:
             if "receipt" in answer:
-                self._lines.say(None, type="read", receipt=answer["receipt"], ok=is_read)
+                self._lines.say(None, type="read", receipt=answer["receipt"], **receipt)
 
     def _write(self, chunks: Sequence[bytes | memoryview]) -> Json:
         path, digest = f"{self.prefix}{next(self._numbers)}.value", hashlib.sha256()
@@ -785,13 +880,27 @@ class Collectives:
         contribute: Callable[[], Json],
     ) -> list[Any]:
         """Returns the payloads by rank. `contribute` gives the fields with this member's value."""
-        try:
-            return self._transfer.payloads(self._exchange(kind, view, root, deadline, contribute))
-        except FlockstepError:
-            raise
-        except BaseException:
-            self._was_interrupted = True
-            raise
+        with self._noting_interrupt():
+            answer = self._exchange(kind, view, root, deadline, contribute)
+            with self._transfer.holding(answer) as (values, _):
+                return values
+
+    def allreduce(
+        self, value: object, reducer: Callable[[Any, Any], Any], view: int, deadline: float | None
+    ) -> Any:
+        def contribute() -> Json:
+            return {"reducer": reducer_digest(reducer), **self._transfer.fields("payload", value)}
+
+        with contextlib.ExitStack() as stack:
+            with self._noting_interrupt():
+                answer = self._exchange("allreduce", view, None, deadline, contribute)
+                values, receipt = stack.enter_context(self._transfer.holding(answer))
+            if answer.get("reduction") == "wanted":
+                # An exception of the reducer is the program's, and leaves the group intact.
+                result = functools.reduce(reducer, values)
+                receipt["result"] = self._shared(result)
+                return result
+        return functools.reduce(reducer, values)
 
     def recover(self, deadline: float | None) -> Group:
         answer = self._lines.ask(deadline, type="recover")
@@ -800,6 +909,23 @@ class Collectives:
         gone = tuple(GoneMember(each["id"], each["rank"], each["host"]) for each in group["gone"])
         members, joined = tuple(group["members"]), tuple(group["joined"])
         return Group(group["rank"], group["size"], members, gone, joined)
+
+    @contextlib.contextmanager
+    def _noting_interrupt(self) -> Iterator[None]:
+        try:
+            yield
+        except FlockstepError:
+            raise
+        except BaseException:
+            self._was_interrupted = True
+            raise
+
+    def _shared(self, result: object) -> Json | None:
+        """None if the others would get another value than they compute, or it cannot be written."""
+        with contextlib.suppress(FlockstepError, RecursionError):
+            if arrives_unchanged(result):
+                return self._transfer.fields("payload", result)
+        return None
 
     def _exchange(
         self, kind: str, view: int, root: int | None, deadline: float | None,
@@ -1354,8 +1480,9 @@ class Master(Messages):
         self, value: _T, reducer: Callable[[_T, _T], _T], deadline: float | None = None
     ) -> _T:
         """Gives every member the values of all members, reduced in the order of their ranks."""
-        values: list[_T] = self.exchange(value, deadline, "allreduce")
-        return functools.reduce(reducer, values)
+        view = self._seen_view(self._place)
+        result: _T = self._collectives.allreduce(value, reducer, view, deadline)
+        return result
 
     def recover(self, deadline: float | None = None) -> Group:
         """Forms the group anew after a collective has failed. All members must call it."""

@@ -22,6 +22,8 @@ export const MASTERS_MAX = 1024;
  * file.
  */
 export const MASTERS_INLINE_MAX = 16;
+/** The most ranks that root lists, so that its register fits one page for any number of members. */
+export const RANKS_NAMED_MAX = 64;
 /** The most clients that hold a lock in one renewal of the proof. More clients take turns. */
 export const LOCK_HOLDERS_MAX = 64;
 /** Each shard costs one position (up to 17 bytes) in every frame. */

@@ -16,8 +16,9 @@ export const ownLimit = (name: string): number => {
 const CAP_SYS_ADMIN = 21n;
 const CAP_SYS_RESOURCE = 24n;
 
-/** The kernel does not apply the process limit to root or to these capabilities. */
+/** The kernel does not apply the process limit to root or to these capabilities, outside user namespaces. */
 const isExempt = (status: string): boolean => {
+  if (!/^(\s*0\s+0\s+4294967295\s*)?$/.test(textOrEmpty('/proc/self/uid_map'))) return false;
   const rights = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'}`);
   const has = (right: bigint): boolean => ((rights >> right) & 1n) === 1n;
   return process.getuid?.() === 0 || has(CAP_SYS_ADMIN) || has(CAP_SYS_RESOURCE);

@@ -13,6 +13,8 @@ import { memberPlacementOf } from './launcher.ts';
 
 /** On a local disk only syncs wait in the pool, and a process makes at most this many at once. */
 const THREADS_FOR_SYNCS = 16;
+/** Members that join without a size may be one for each core of the host. */
+const MEMBERS_ASSUMED = 64;
 /** An agent with Node's default pool, and its lock process. */
 const TASKS_OF_AGENT = 17;
 
@@ -32,7 +34,7 @@ export const agentThreads = ({ isLocal, localSize, size, limit }: AgentPlace): n
   const wanted = isLocal ? THREADS_FOR_SYNCS : onServer;
   if (limit === null) return wanted;
   // Members that start together do not see each other's threads yet, so they share a quarter of the limit.
-  const share = limit.max / 4 / (localSize ?? size);
+  const share = limit.max / 4 / (localSize ?? (size > 1 ? size : MEMBERS_ASSUMED));
   // Members that join later are unknown, so half of the limit is kept for them.
   const spare = limit.free - limit.max / 2;
   return Math.floor(Math.min(wanted, share, spare));

@@ -373,7 +373,7 @@ export class Cluster<P = any> {
   /**
    * Reduces all members' values in rank order. With a pure reducer, every member gets the same
    * result. The reducer gets copies, so it may add `right` to `left` in place. For values above 32 KiB,
-   * it may run on rank 0 alone.
+   * a reducer that uses no variable from outside runs on rank 0 alone.
    *
    * @example
    * const total = await cluster.allreduce(count, (left, right) => left + right);

@@ -30,7 +30,13 @@ import {
   type Outgoing,
   type Transfer,
 } from './values/transfer.ts';
-import { reduce, reducerDigest, sharedResult, type Reducer } from './values/reduction.ts';
+import {
+  reduce,
+  reduceInIsolation,
+  reducerDigest,
+  sharedResult,
+  type Reducer,
+} from './values/reduction.ts';
 import { ignoreRefusal, type WaitOptions } from './wait.ts';
 
 export interface Collective {
@@ -114,17 +120,22 @@ export class GroupClient {
     if (reduction !== 'wanted' || receipt === undefined)
       return reduce((await this.read(valuesOf(answer), receipt)) as T[], reducer);
     const read: AgentRequestOf<'read'> = { type: 'read', receipt, ok: false };
+    const readAll = async (): Promise<T[]> => (await this.read(valuesOf(answer))) as T[];
+    let values: T[];
     try {
-      const values = (await this.read(valuesOf(answer))) as T[];
-      // An exception of the reducer is the program's, and leaves the group intact.
+      const reduced = reduceInIsolation(await readAll(), reducer);
+      if (reduced !== null) {
+        read.ok = true;
+        const shared = await sharedResult(reduced.result, this.transfer);
+        if (shared !== null) read.result = shareOf(shared);
+        return reduced.result;
+      }
+      values = await readAll();
       read.ok = true;
-      const result = reduce(values, reducer);
-      const shared = await sharedResult(result, this.transfer);
-      if (shared !== null) read.result = shareOf(shared);
-      return result;
     } finally {
       this.lines.send(read);
     }
+    return reduce(values, reducer);
   }
 
   private async round(

@@ -9,7 +9,7 @@ import type { Clock } from '../../base/ports/clock.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import type { Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
-import { rankOfEndpoint } from './mail.ts';
+import { rankOfEndpoint } from './folders.ts';
 import { bellOfPairs, calledEndpoints, PAIRS_MAX, type Pair } from './rules/callers.ts';
 
 const LISTED_MS = 2_000;

@@ -36,6 +36,12 @@ const parentOf = (path: SharedPath): SharedPath => path.slice(0, path.lastIndexO
 
 const leafOf = (path: SharedPath): string => path.slice(path.lastIndexOf('/') + 1);
 
+export const endpointOfRank = (rank: number): string => `rank-${rank}`;
+
+/** NaN if the endpoint is not a master's. */
+export const rankOfEndpoint = (endpoint: string): number =>
+  Number(/^rank-([0-9]+)$/.exec(endpoint)?.[1] ?? Number.NaN);
+
 export const isEndpoint = (text: string): boolean => /^[a-z0-9][a-z0-9-]{0,31}$/.test(text);
 
 /**

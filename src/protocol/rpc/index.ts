@@ -1,9 +1,10 @@
 /** The interface of this folder, and the only file of it that other folders import. */
 export { checker, controlProcedures } from './control.ts';
+export { rankOfEndpoint } from './folders.ts';
 export { describeJournal, describeLife, describeOutbox } from './inspect/journal.ts';
 export { bellFacts, describeCall, describeReply } from './inspect/mail.ts';
 export { KeptState, type ApplyEffect } from './kept-state.ts';
-export { type MailPace, rankOfEndpoint } from './mail.ts';
+export type { MailPace } from './mail.ts';
 export {
   type MemberCallContext,
   type MemberCalls,

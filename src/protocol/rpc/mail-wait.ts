@@ -54,7 +54,7 @@ export class MailWait {
   private hasMissed = false;
   /** How long the last exchanges took, the newest last. */
   private exchangesMs: readonly number[] = [0];
-  private shared: { readonly untilMs: number; readonly ended: Deferred<void> } | null = null;
+  private shared: { readonly untilMs: number; readonly ended: Deferred } | null = null;
 
   constructor(context: MailWaitContext) {
     this.context = context;

@@ -38,16 +38,17 @@ import type { Wakeup } from '../../base/ports/wakeup.ts';
 import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
 import type { PeerRegister, Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
-import { MailFolders, NoiseKeeper, stemOf, fileOf, type FoldersContext } from './folders.ts';
+import {
+  endpointOfRank,
+  MailFolders,
+  NoiseKeeper,
+  stemOf,
+  fileOf,
+  type FoldersContext,
+} from './folders.ts';
 import { MailWait } from './mail-wait.ts';
 import type { Partners } from './partners.ts';
 import { PostedMail, type Posted } from './posted-mail.ts';
-
-export const endpointOfRank = (rank: number): string => `rank-${rank}`;
-
-/** NaN if the endpoint is not a master's. */
-export const rankOfEndpoint = (endpoint: string): number =>
-  Number(/^rank-([0-9]+)$/.exec(endpoint)?.[1] ?? Number.NaN);
 
 /** The polling intervals of a master whose program serves or makes calls. */
 const SERVING: MailPace = { pollMs: HEARTBEAT_MS, outsideMs: 1_000, callers: null };

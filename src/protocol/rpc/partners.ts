@@ -8,7 +8,7 @@
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
-import { HEARTBEAT_MS, MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
+import { HEARTBEAT_MS, MASTERS_INLINE_MAX, RANKS_NAMED_MAX } from '../../base/records/limits.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import type { PeerRegister, Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
@@ -41,6 +41,8 @@ export class Partners {
   private readonly partners = new Map<PeerRegister, number>();
   /** The followed registers, each with the count of its notifications at its last poll. */
   private followed = new Map<PeerRegister, number>();
+  /** The registers that have changed since their last notification, which a `chmod` may have caused. */
+  private readonly missed = new WeakSet<PeerRegister>();
   /** The members that root's newest frame tells this one to read. */
   private named: { frame: Frame | null; ranks: readonly number[] } = { frame: null, ranks: [] };
   private scannedAtMs = Number.NEGATIVE_INFINITY;
@@ -118,11 +120,12 @@ export class Partners {
     if (root === null || now - this.scannedAtMs < HEARTBEAT_MS) return [];
     this.scannedAtMs = now;
     const isRootSilent = hasEnded(root.frame) || root.silentForMs(now) >= ROOT_SILENT_MS;
+    const isListCut = (root.frame?.work?.all?.calling.length ?? 0) >= RANKS_NAMED_MAX;
     return ranks
       .map((rank) => this.peers.get(rank))
       .filter((register) => !this.followed.has(register))
       .toSorted((a, b) => Math.sign(a.polledAt - b.polledAt) || 0)
-      .slice(0, isRootSilent ? SCANNED.withoutRoot : SCANNED.usually);
+      .slice(0, isRootSilent || isListCut ? SCANNED.withoutRoot : SCANNED.usually);
   }
 
   /** Root only, in every turn of the main loop. */
@@ -139,8 +142,13 @@ export class Partners {
   /** Reads the registers with `poll`, and then those of the callers that root has newly named. */
   read(registers: readonly PeerRegister[], poll: (register: PeerRegister) => unknown): void {
     const readOne = (register: PeerRegister): void => {
-      if (this.followed.has(register)) this.followed.set(register, this.notifications(register));
+      const seen = this.followed.get(register);
+      const count = this.notifications(register);
+      const { frame } = register;
+      if (seen !== undefined) this.followed.set(register, count);
       poll(register);
+      if (count !== seen) this.missed.delete(register);
+      else if (register.frame !== frame) this.missed.add(register);
     };
     registers.forEach(readOne);
     if (this.callers !== null) return this.callers.update();
@@ -181,8 +189,9 @@ export class Partners {
     return this.context.wakeup.notifications?.(incarnation) ?? 0;
   }
 
-  /** One notification proves that the writer uses this host's mount. Frame files cause none. */
+  /** A notification shows that the writer uses this host's mount. Frame files cause none. */
   private isNotified(register: PeerRegister): boolean {
-    return this.notifications(register) > 0 && register.frame?.carrier.uses !== 'fresh-name';
+    const isInPlace = register.frame?.carrier.uses !== 'fresh-name';
+    return isInPlace && this.notifications(register) > 0 && !this.missed.has(register);
   }
 }

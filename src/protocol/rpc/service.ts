@@ -23,20 +23,14 @@ import { ignoreFailure, callForeign } from '../../base/records/expected-failures
 import type { Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
 import { Journal } from './journal.ts';
-import {
-  endpointOfRank,
-  RegisterMail,
-  rankOfEndpoint,
-  sendersByRank,
-  type MailPace,
-} from './mail.ts';
+import { RegisterMail, sendersByRank, type MailPace } from './mail.ts';
 import type { Partners } from './partners.ts';
 import { registryOf, PROCEDURE_NAME } from './procedures.ts';
 import { Replier } from './replier.ts';
 import { REPLIER_SETTINGS } from './replier-options.ts';
 import { Requester, type RequesterOutbox } from './requester.ts';
 import type { CallTally } from './tally.ts';
-import { isEndpoint } from './folders.ts';
+import { endpointOfRank, isEndpoint, rankOfEndpoint } from './folders.ts';
 import { hasEnded } from '../members/rules/register.ts';
 
 /** How long a leaving master waits for its last answers to be received. */

@@ -2,19 +2,34 @@
 from __future__ import annotations
 
 import array
+import builtins
+import dis
 import hashlib
 import sys
 import types
-from typing import Any
+from typing import Any, Iterator
 
-_EXACT_TYPES = (type(None), bool, int, float, str, bytes, bytearray, array.array)
+_CONSTANT_TYPES = (type(None), bool, int, float, str, bytes)
+_EXACT_TYPES = (*_CONSTANT_TYPES, bytearray, array.array)
+_STANDARD_MODULES = ("_operator", "array", "heapq", "itertools", "math", "numpy", "operator")
+_STANDARD_BUILTINS = frozenset(
+    "abs all any bool bytearray bytes dict divmod enumerate filter float int isinstance len list "
+    "map max min pow range reversed round set sorted str sum tuple zip".split()
+)
+_REFUSED_INSTRUCTIONS = ("STORE_GLOBAL", "DELETE_GLOBAL", "IMPORT_NAME", "LOAD_NAME")
 
 
-def reducer_digest(reducer: object) -> str:
-    """Differs between members whose reducers have other code, or that get arrays as other classes."""
-    code = getattr(reducer, "__code__", None)
-    name = _describe(code) if isinstance(code, types.CodeType) else repr(reducer)
-    text = f"python {'numpy' in sys.modules} {name}"
+class _UsesProgram(Exception):
+    """The reducer may read or change something that differs between members."""
+
+
+def reducer_digest(reducer: object) -> str | None:
+    """Equal for reducers that give equal results. None if that cannot be told from the code."""
+    try:
+        # Without NumPy, a member gets arrays as another class.
+        text = f"python {'numpy' in sys.modules} {_describe(reducer)}"
+    except (_UsesProgram, RecursionError, ValueError):
+        return None
     return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()
 
 
@@ -34,8 +49,44 @@ def arrives_unchanged(value: Any) -> bool:
     return kind in _EXACT_TYPES
 
 
-def _describe(code: types.CodeType) -> str:
-    constants = [
-        _describe(each) if isinstance(each, types.CodeType) else each for each in code.co_consts
+def _describe(value: Any) -> str:
+    if type(value) in _CONSTANT_TYPES:
+        return repr(value)
+    if isinstance(value, types.FunctionType):
+        return _describe_function(value)
+    if isinstance(value, types.ModuleType) and value.__name__ in _STANDARD_MODULES:
+        return value.__name__
+    name = getattr(value, "__name__", "")
+    if name in _STANDARD_BUILTINS and getattr(builtins, name) is value:
+        return name
+    for module in _STANDARD_MODULES:
+        members = vars(sys.modules[module]) if module in sys.modules else {}
+        if callable(value) and members.get(name) is value:
+            return f"{module}.{name}"
+    raise _UsesProgram
+
+
+def _describe_function(function: types.FunctionType) -> str:
+    """Its code, and all that the code takes from outside."""
+    codes = list(_codes_in(function.__code__))
+    outside = [cell.cell_contents for cell in function.__closure__ or ()]
+    outside += [*(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values()]
+    for instruction in (each for code in codes for each in dis.get_instructions(code)):
+        kind, name = instruction.opname, instruction.argval
+        sets_cell = kind in ("STORE_DEREF", "DELETE_DEREF") and name in codes[0].co_freevars
+        if kind in _REFUSED_INSTRUCTIONS or sets_cell:
+            raise _UsesProgram
+        if kind == "LOAD_GLOBAL":
+            outside.append(function.__globals__.get(name, getattr(builtins, name, _UsesProgram)))
+    parts = [
+        (code.co_code, code.co_names, [each for each in code.co_consts if each not in codes])
+        for code in codes
     ]
-    return repr((code.co_name, code.co_code, code.co_names, constants))
+    return repr((parts, [_describe(each) for each in outside]))
+
+
+def _codes_in(code: types.CodeType) -> Iterator[types.CodeType]:
+    yield code
+    for constant in code.co_consts:
+        if isinstance(constant, types.CodeType):
+            yield from _codes_in(constant)

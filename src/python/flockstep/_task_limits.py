@@ -41,7 +41,10 @@ def _field(name: str, text: str) -> str:
 def _user_limits() -> Iterator[_TaskLimit]:
     most = _field("Max processes", _kernel_text("/proc/self/limits"))
     rights = int(_field("CapEff:", _kernel_text("/proc/self/status")), 16)
-    if most.isdigit() and 0 < int(most) < _TASKS_PLENTY and os.getuid() and not rights & _EXEMPT:
+    # The root of a user namespace, as in a rootless container, is not exempt.
+    is_outermost = _kernel_text("/proc/self/uid_map").split() in ([], ["0", "0", "4294967295"])
+    is_exempt = is_outermost and (os.getuid() == 0 or rights & _EXEMPT)
+    if most.isdigit() and 0 < int(most) < _TASKS_PLENTY and not is_exempt:
         states = map(_kernel_text, glob.glob("/proc/[0-9]*/status"))
         ours = (state for state in states if int(_field("Uid:", state)) == os.getuid())
         used = sum(int(_field("Threads:", state)) for state in ours)

@@ -1,5 +1,6 @@
 """The Python members of python-group.test.ts. Usage: members.py PROGRAM PLAN."""
 import array
+import contextlib
 import json
 import operator
 import os
@@ -200,6 +201,36 @@ def fail_fast():
         while m.exit_code is None and m.size == 2:
             time.sleep(0.02)
         check((m.exit_code, m.size), (75, 2))
+
+
+def reduce_large():
+    calls, opened = [], []
+
+    def note_read(event, arguments):
+        if event == "open" and str(arguments[0]).endswith(".value") and "r" in arguments[1]:
+            opened.append(arguments[0])
+
+    sys.addaudithook(note_read)
+
+    def join_texts(left, right):
+        calls.append(None)
+        return left + right
+
+    with member() as m:
+        text = "abc"[m.rank] * 40_000
+        joined, rank = "a" * 40_000 + "b" * 40_000 + "c" * 40_000, m.rank
+        for reducer in (operator.add, lambda left, right: "".join(map(str, [left, right]))):
+            opened.clear()
+            assert m.allreduce(text, reducer) == joined
+            check(len(opened), 3 if rank == 0 else 1)
+        assert m.allreduce(text, join_texts) == joined
+        check(len(calls), 2)
+        check(m.allreduce(text, lambda *_: rank), rank)
+        check(m.allreduce(text, lambda *_: {1}), {1})
+        check(m.allreduce(text, min if m.rank == 0 else max)[0], "a" if m.rank == 0 else "c")
+        with contextlib.suppress(ZeroDivisionError):
+            check(m.allreduce(text, lambda *_: 1 / 0), "an exception")
+        m.barrier()
 
 
 globals()[sys.argv[1]]()

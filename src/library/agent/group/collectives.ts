@@ -62,6 +62,8 @@ export class Collectives {
   private readonly queue = new SerialQueue();
   private readonly asked = new Condition();
   private queued = 0;
+  /** The wait of a round that is delivered even if its deadline passes. */
+  private certain: Wait | null = null;
   private serial = 0;
   private last: Outcome | null = null;
   /** The rounds that have failed with `view` since the last outcome. Null before the first round. */
@@ -122,7 +124,9 @@ export class Collectives {
   /** The task may go on after its answer, and the next one waits for it. */
   private enqueue<T>(wait: Wait, task: (answer: Deferred<T>) => Promise<void>): Promise<T> {
     const answer = deferred<T>();
-    const giveUp = (): void => answer.reject(wait.signal.reason);
+    const giveUp = (): void => {
+      if (wait !== this.certain) answer.reject(wait.signal.reason);
+    };
     if (wait.signal.aborted) giveUp();
     wait.signal.addEventListener('abort', giveUp, { once: true });
     this.queued += 1;
@@ -244,6 +248,7 @@ export class Collectives {
       parts: (await this.readOutcome(outcome, roster.ids.length)) as Part[],
       roster,
       signal: wait.signal,
+      commit: () => (this.certain = wait),
       answer: (fields) => answer.resolve({ type: 'exchanged', id, ...fields }),
     });
     this.hasMissed = false;

@@ -16,6 +16,8 @@ export interface CompletedRound {
   readonly parts: readonly Part[];
   readonly roster: Roster;
   readonly signal: AbortSignal;
+  /** From then on, an abort of `signal` does not fail the round. */
+  readonly commit: () => void;
   readonly answer: (answer: Answer) => void;
 }
 
@@ -68,6 +70,7 @@ export class Delivery {
     let result: Carried | null = null;
     try {
       signal.throwIfAborted();
+      completed.commit();
       result = await this.reductions.fetch(roster.ids[0] ?? '', completed, signal);
       if (result === null) await this.pass(await this.prepare(inputsOf(parts)), answer);
       else

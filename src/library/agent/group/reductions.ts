@@ -63,6 +63,8 @@ export class Reductions {
 
   /** On rank 0. Null tells the others to reduce the values themselves. */
   publish(round: number, value: Carried | null): void {
+    // The last member to be done has not removed that result if it had reduced the values itself.
+    if (this.last.value !== undefined) void this.context.store.release(this.last.value);
     this.last = value === null ? { round } : { round, value };
     this.published.notifyAll();
   }

@@ -31,6 +31,8 @@ interface Waiting extends Outgoing {
 interface Numbered extends Waiting {
   readonly message: GroupMessage;
   readonly bytes: number;
+  /** True once a call with it has ended without an answer. Its file then belongs to the receiver. */
+  mayHaveArrived?: boolean;
 }
 
 export class SendQueue {
@@ -113,6 +115,7 @@ export class SendQueue {
       // The receiver drops each message that it has already got, so they can be sent again one by one.
       ignoreRefusal(error);
       this.takesBatches = false;
+      for (const each of batch) each.mayHaveArrived = true;
       return false;
     }
   }
@@ -125,8 +128,9 @@ export class SendQueue {
     const call = { procedure: MESSAGE, args: first.message, signal: first.signal };
     try {
       const result = await callMember(this.context, this.id, call);
-      if (result === null) return;
-      if ('isAccepted' in result && result.isAccepted === true) this.settle([first], 'accepted');
+      if (result === null) first.mayHaveArrived = true;
+      else if ('isAccepted' in result && result.isAccepted === true)
+        this.settle([first], 'accepted');
       else if (this.context.recoveries.isAwaitedBy(this.id)) this.settle([first], 'recovering');
     } catch (error) {
       this.numbered.shift();
@@ -135,10 +139,12 @@ export class SendQueue {
   }
 
   private settle(messages: readonly Numbered[], end: SendEnd): void {
+    const { rosters, store } = this.context;
     const settled = new Set(messages);
     this.numbered = this.numbered.filter((each) => !settled.has(each));
     for (const each of messages) {
-      if (end !== 'accepted') void this.context.store.release(each.message.value);
+      const isNeeded = end === 'accepted' || (each.mayHaveArrived === true && rosters.has(this.id));
+      if (!isNeeded) void store.release(each.message.value);
       each.end.resolve(end);
     }
   }

@@ -3,6 +3,7 @@
  *
  * Each shard has exactly one owner, for any number of members and shards.
  */
+import { RANKS_NAMED_MAX } from '../../../base/records/limits.ts';
 import type { ShardState } from './ledger.ts';
 import { countsOf, selectionCounts } from './counts.ts';
 import type { LedgerCounts } from '../../../base/records/items/item.ts';
@@ -113,9 +114,6 @@ export const sumOf = (parts: readonly LedgerCounts[]): LedgerCounts => {
     ...(sum('delayed') > 0 && { delayed: sum('delayed') }),
   };
 };
-
-/** The most ranks that root lists, so that its register fits one page for any number of members. */
-const RANKS_NAMED_MAX = 64;
 
 const inOrder = (numbers: Iterable<number>): number[] =>
   [...new Set(numbers)].sort((a, b) => a - b);
