@@ -39,7 +39,8 @@ test('the program of the how-to prints what the page shows', (t) => {
   const page = readFileSync(join(repository, 'docs/how-to/typescript.md'), 'utf8');
   const [, program = '', shown] = /```ts\n([^]*?)```[^]*?```text\n([^]*?)```/.exec(page) ?? [];
   const cwd = temporaryDirectory(t);
-  const text = program.replace("'flockstep'", LIBRARY).replaceAll('/shared/', `${cwd}/`);
+  const group = JSON.stringify(join(repository, 'dist/library/group.js'));
+  const text = program.replace("'flockstep/group'", group).replaceAll('/shared/', `${cwd}/`);
   writeFileSync(join(cwd, 'program.mjs'), text);
   const options = { cwd, env: cleanEnvironment, encoding: 'utf8', timeout: 120_000 } as const;
   const { status, stdout, stderr } = spawnSync(process.execPath, ['program.mjs'], options);
