@@ -84,7 +84,7 @@ export interface FolderListing {
 
 export class MailFolders {
   /** The removals that are under way, by path. A new file of that name waits for its own. */
-  private readonly removals = new Map<string, Promise<void>>();
+  private readonly removals = new SerialQueue();
   readonly endpoint: string;
   private readonly epoch: string;
   private readonly directory: SharedDirectory;
@@ -109,7 +109,7 @@ export class MailFolders {
   async write(to: string, kind: MailKind, name: string, text: string): Promise<Posting> {
     const folder = this.folder(this.endpoint, to, kind);
     const path = `${folder}/${fileOf(kind, name)}`;
-    await Promise.all([this.make(folder), this.removals.get(path)]);
+    await this.removals.run(() => this.make(folder), path);
     const bytes = Buffer.from(text, 'utf8');
     const create = (): Promise<{ outcome: 'created' | 'exists' }> =>
       this.directory.createOnce(path, bytes, { durable: false });
@@ -125,15 +125,12 @@ export class MailFolders {
   async remove(to: string, kind: MailKind, name: string): Promise<void> {
     const folder = this.folder(this.endpoint, to, kind);
     const path = `${folder}/${fileOf(kind, name)}`;
-    const removed = this.directory.remove(path);
-    const forget = (): void => void this.removals.delete(path);
-    this.removals.set(path, removed.then(forget, forget));
-    await removed;
+    await this.removals.run(() => this.directory.remove(path), path);
   }
 
   /** Resolves when no removal is under way. */
-  async settled(): Promise<void> {
-    await Promise.all(this.removals.values());
+  settled(): Promise<void> {
+    return this.removals.idle();
   }
 
   read({ from, kind, name }: Announcement, maxBytes: number): MailReading {
