@@ -69,6 +69,8 @@ for (const size of [4, 64])
     // Root reads all members in each step, and the others poll root and two neighbours meanwhile.
     assert.ok(rings <= 45, `${rings} calls for a step of a ring`);
     assert.ok(idleAgain <= 15, `${idleAgain} calls in an idle second after the ring`);
+    // A partner that is not forgotten costs four reads a second.
+    assert.ok(idleAgain < idle + 4, `${idleAgain} calls after the ring, and ${idle} before`);
   });
 
 test('P-306: on one host, a member reads a register only after a write, and misses none', async (t) => {
@@ -94,7 +96,8 @@ const msToSend = async (from: TestMember, to: TestMember, now: () => number): Pr
 };
 
 test('P-305: a first call is found through root, and without root too', async (t) => {
-  const { cluster, members } = await start(t, 12);
+  // In a smaller view, all members read all others anyway while root is silent.
+  const { cluster, members } = await start(t, 18);
   const [root, caller, ...callees] = members as [TestMember, TestMember, ...TestMember[]];
   const send = (to: TestMember) => msToSend(caller, to, () => cluster.now);
   for (const callee of callees.slice(0, 5)) {
@@ -102,7 +105,7 @@ test('P-305: a first call is found through root, and without root too', async (t
     assert.ok(tookMs < 3 * HEARTBEAT_MS, `${tookMs} ms through root`);
   }
   root.pause(15_000);
-  for (const callee of callees.slice(5)) {
+  for (const callee of callees.slice(5, 10)) {
     const tookMs = await send(callee);
     assert.ok(tookMs < 3_000, `${tookMs} ms while root is stopped`);
   }
