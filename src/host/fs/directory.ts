@@ -29,13 +29,13 @@ import {
   unlinkIfPresent,
   writeNewFile,
 } from './durable.ts';
-import { noteJobDirectory } from './file-calls.ts';
+import { callsFor, noteJobDirectory } from './file-calls.ts';
 import { existsNow } from './file-stamp.ts';
 import { HeldFolder } from './registers/held-folder.ts';
 import { hasServerTime, keepsOwnTime, mountOf } from './mount/mount.ts';
 import { Medium, type SyncMode } from './mount/medium.ts';
 import { hostPathOf } from './paths.ts';
-import { createOnceAt } from './publish.ts';
+import { createOnceAt, type CreateOnceRequest } from './publish.ts';
 import { examineFile, readFilePart, readRegularFile, listNames } from './read.ts';
 import { readTogether } from './registers/read-together.ts';
 import { createRegisterFile } from './registers/register.ts';
@@ -76,6 +76,8 @@ export class RealDirectory implements SharedDirectory {
    * Held only while this process has a register, so that an observer does not keep the mount busy.
    */
   readonly #registers = new HeldFolder();
+  /** The creations and removals that are under way. */
+  #changes = 0;
   #ownTime: boolean | null = null;
   #oneClock: boolean | null = null;
 
@@ -162,10 +164,31 @@ export class RealDirectory implements SharedDirectory {
     return fixed === undefined ? this.medium.syncMode : fixed ? 'before' : 'none';
   };
 
-  async createOnce(
+  createOnce(
     path: SharedPath,
     bytes: Uint8Array,
     options: Parameters<SharedDirectory['createOnce']>[2] = {},
+  ): Promise<CreateOnceOutcome> {
+    return this.#change((overlaps) => this.#createOnce(path, bytes, { ...options, overlaps }));
+  }
+
+  /**
+   * A single small change is made on this thread. Root makes one for each member at once, and their sum
+   * would stop its heartbeat, so `change` is told whether others are under way.
+   */
+  async #change<T>(change: (overlaps: boolean) => Promise<T>): Promise<T> {
+    this.#changes += 1;
+    try {
+      return await change(this.#changes > 1);
+    } finally {
+      this.#changes -= 1;
+    }
+  }
+
+  async #createOnce(
+    path: SharedPath,
+    bytes: Uint8Array,
+    options: Partial<CreateOnceRequest>,
   ): Promise<CreateOnceOutcome> {
     const request = {
       ...options,
@@ -241,7 +264,10 @@ export class RealDirectory implements SharedDirectory {
   }
 
   async remove(path: SharedPath): Promise<void> {
-    await unlinkIfPresent(hostPathOf(this.root, path));
+    const hostPath = hostPathOf(this.root, path);
+    await this.#change((overlaps) =>
+      overlaps ? unlinkIfPresent(hostPath, callsFor(hostPath)) : unlinkIfPresent(hostPath),
+    );
   }
 
   async append(path: SharedPath, bytes: Uint8Array): Promise<void> {

@@ -204,6 +204,8 @@ export interface NewFileOptions {
   readonly isOwn?: boolean;
   /** A file that was written whole is not removed if its sync fails. */
   readonly staysIfWhole?: boolean;
+  /** Other changes are under way, so this one must not block the thread while it waits for a server. */
+  readonly overlaps?: boolean;
 }
 
 /**
@@ -217,7 +219,7 @@ export const writeNewFile = async (
 ): Promise<void> => {
   // Other masters wait for an unsynced file, so it takes the quickest calls. A synced file needs the
   // thread pool for its sync in any case.
-  const calls = options.durable ? callsFor(path) : blockingCalls;
+  const calls = options.durable || options.overlaps === true ? callsFor(path) : blockingCalls;
   let descriptor: number;
   if (options.isOwn === true) descriptor = await createOwnFileWith(calls, path, WRITE_FLAGS);
   else

@@ -76,6 +76,8 @@ export interface CreateOnceRequest {
   readonly alone?: boolean;
   /** Where links are refused, a failed sync leaves the file, because readers may have acted on it. */
   readonly staysIfWhole?: boolean;
+  /** See `NewFileOptions`. */
+  readonly overlaps?: boolean;
   /** The largest content of another writer that is read back. */
   readonly maxBytes?: number;
   /**
@@ -151,7 +153,9 @@ const verify = async (
  * lock or has peers waiting, and a trip through the thread pool costs more than the call itself.
  */
 const isQuick = (request: CreateOnceRequest): boolean =>
-  request.durable === false && request.bytes.length <= QUICK_BYTES_MAX;
+  request.durable === false &&
+  request.bytes.length <= QUICK_BYTES_MAX &&
+  (request.overlaps !== true || callsFor(request.target).isQuick);
 
 const discard = async (request: CreateOnceRequest, temporary: string): Promise<void> => {
   if (isQuick(request)) unlinkQuietlySync(temporary);
@@ -163,11 +167,12 @@ const discard = async (request: CreateOnceRequest, temporary: string): Promise<v
  * removed, and another name is tried.
  */
 const writeTemporary = async (request: CreateOnceRequest): Promise<string> => {
+  const { durable = true, overlaps = false } = request;
   for (let attempt = 0; ; attempt++) {
     const name = `${request.temporaryPrefix ?? ''}${randomBytes(16).toString('hex')}`;
     const path = `${request.temporaryDirectory}/${name}`;
     try {
-      await writeNewFile(path, request.bytes, { durable: request.durable ?? true });
+      await writeNewFile(path, request.bytes, { durable, overlaps });
       return path;
     } catch (error) {
       if (storeErrnoOf(error) !== 'EEXIST' || attempt === 3) throw error;

@@ -271,10 +271,7 @@ export class MainLoop {
     if (partners !== null) {
       // The mail polls the same registers, and its frames serve this loop too.
       const sinceMs = isEarlyPoll ? now : now - HEARTBEAT_MS;
-      const registers = [...partners.due(sinceMs), ...partners.scan()];
-      // A notification that arrives during a prefetch must not count as read.
-      await prefetchRegisters(ports, partners.withoutNotified(registers));
-      partners.read(registers, (register) => register.poll());
+      await partners.readDue(sinceMs, (register) => register.poll());
       partners.beatIfDue();
       const rootSilentMs = Math.min(silentMs, ROOT_SILENT_MS);
       peers.pollWithoutRoot(now, { silentMs, all, rootSilentMs });

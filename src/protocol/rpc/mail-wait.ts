@@ -33,7 +33,7 @@ export interface MailWaitContext {
    * Reads the registers, and calls `note` if they announce something new. It may leave out those that
    * other code has read after `sinceMs`.
    */
-  readonly look: (sinceMs: number) => void;
+  readonly look: (sinceMs: number) => Promise<void> | void;
   readonly notified?: NotifiedRegisters;
   readonly isClosed: () => boolean;
   /** Whether any call is waiting for its answer. */
@@ -147,7 +147,7 @@ export class MailWait {
       if (isEarly) notified?.look();
       // Own mail and notified writes also end the sleep, and are no reason to ask a server early.
       if (isEarly && (notified !== undefined || this.activeAtMs !== activeAtMs)) continue;
-      look(this.last.endedAtMs);
+      await look(this.last.endedAtMs);
       this.last = { endedAtMs: clock.now(), tookMs: clock.now() - beganMs, isWrite: false };
     }
   }

@@ -114,6 +114,8 @@ const keyOf = (each: Announcement): string => `${each.from} ${bellKey(each)}`;
 const areSame = (a: Iterable<string>, b: Iterable<string>): boolean =>
   [...a].join() === [...b].join();
 
+const pollUnlessFailing = (register: PeerRegister): unknown => unlessFailing(() => register.poll());
+
 export class RegisterMail implements ReplierMail {
   readonly endpoint: string;
   private readonly context: RegisterMailContext;
@@ -154,8 +156,7 @@ export class RegisterMail implements ReplierMail {
     this.waiting = new MailWait({
       clock: context.clock,
       wakeup: context.wakeup,
-      look: (sinceMs) =>
-        partners ? this.readOf(partners, partners.due(sinceMs)) : this.pollRegisters(),
+      look: (sinceMs) => (partners ? this.readDue(partners, sinceMs) : this.pollRegisters()),
       ...(partners && {
         notified: {
           coversAll: () => partners.unnotified.length === 0,
@@ -458,8 +459,13 @@ export class RegisterMail implements ReplierMail {
   }
 
   private readOf(partners: Partners, registers: readonly PeerRegister[]): void {
-    partners.read(registers, (register) => unlessFailing(() => register.poll()));
+    partners.read(registers, pollUnlessFailing);
     this.collectBells();
+  }
+
+  private async readDue(partners: Partners, sinceMs: number): Promise<void> {
+    await partners.readDue(sinceMs, pollUnlessFailing);
+    if (!this.isClosed) this.collectBells();
   }
 
   private keepPartner(endpoint: string): void {

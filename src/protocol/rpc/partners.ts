@@ -7,9 +7,12 @@
  * not follow, one after another.
  */
 import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { SerialQueue } from '../../base/ports/queues.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
 import { HEARTBEAT_MS, MASTERS_INLINE_MAX, RANKS_NAMED_MAX } from '../../base/records/limits.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
+import { prefetchRegisters } from '../members/parallel-reads.ts';
 import type { PeerRegister, Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
 import { hasEnded } from '../members/rules/register.ts';
@@ -23,12 +26,18 @@ const ROOT_BEAT_MS = 1_000;
 export const ROOT_SILENT_MS = 2 * ROOT_BEAT_MS;
 /** The registers that are scanned per heartbeat. */
 const SCANNED = { usually: 1, withoutRoot: MASTERS_INLINE_MAX };
+/**
+ * The scan takes at most this share of a member's time. Root may be silent because the server is
+ * overloaded, and more reads would keep it so.
+ */
+const SCAN_SHARE = 1 / 16;
 /** A register whose writes are notified is polled this often, in case a notification is lost. */
 const NOTIFIED_POLL_MS = 2 * HEARTBEAT_MS;
 
 export interface PartnersContext {
   readonly own: OwnRegister;
-  readonly clock: Pick<Clock, 'now'>;
+  readonly clock: Clock;
+  readonly directory: SharedDirectory;
   readonly wakeup: Wakeup;
 }
 
@@ -45,6 +54,8 @@ export class Partners {
   private readonly missed = new WeakSet<PeerRegister>();
   /** The members that root's newest frame tells this one to read. */
   private named: { frame: Frame | null; ranks: readonly number[] } = { frame: null, ranks: [] };
+  /** The main loop and the mail take turns, so that neither repeats the reads of the other. */
+  private readonly reads = new SerialQueue();
   private scannedAtMs = Number.NEGATIVE_INFINITY;
   private ownWrite = { sequence: 0, atMs: 0 };
 
@@ -90,10 +101,6 @@ export class Partners {
     return this.withoutNotified(this.all);
   }
 
-  withoutNotified(registers: readonly PeerRegister[]): PeerRegister[] {
-    return registers.filter((register) => !this.isNotified(register));
-  }
-
   /** The followed registers with a write that was notified and has not been read. */
   get changed(): PeerRegister[] {
     const isChanged = ([register, seen]: [PeerRegister, number]): boolean =>
@@ -105,27 +112,17 @@ export class Partners {
     return [...this.followed.keys()];
   }
 
-  /** The changed registers, and of the unnotified ones those that nobody has polled after `sinceMs`. */
-  due(sinceMs: number): PeerRegister[] {
-    const notifiedSinceMs = this.context.clock.now() - NOTIFIED_POLL_MS;
-    const isDue = (register: PeerRegister): boolean =>
-      register.polledAt <= (this.isNotified(register) ? notifiedSinceMs : sinceMs);
-    return [...new Set([...this.changed, ...this.all.filter(isDue)])];
-  }
-
-  /** The registers whose turn it is in the scan. Call this in every turn of the main loop. */
-  scan(): PeerRegister[] {
-    const { root, ranks } = this.peers;
-    const now = this.context.clock.now();
-    if (root === null || now - this.scannedAtMs < HEARTBEAT_MS) return [];
-    this.scannedAtMs = now;
-    const isRootSilent = hasEnded(root.frame) || root.silentForMs(now) >= ROOT_SILENT_MS;
-    const isListCut = (root.frame?.work?.all?.calling.length ?? 0) >= RANKS_NAMED_MAX;
-    return ranks
-      .map((rank) => this.peers.get(rank))
-      .filter((register) => !this.followed.has(register))
-      .toSorted((a, b) => Math.sign(a.polledAt - b.polledAt) || 0)
-      .slice(0, isRootSilent || isListCut ? SCANNED.withoutRoot : SCANNED.usually);
+  /**
+   * Reads the changed registers, those of the unnotified ones that nobody has polled after `sinceMs`,
+   * and those whose turn it is in the scan.
+   */
+  readDue(sinceMs: number, poll: (register: PeerRegister) => unknown): Promise<void> {
+    return this.reads.run(async () => {
+      const registers = [...this.due(sinceMs), ...this.scan()];
+      // A notification that arrives during a prefetch must not count as read.
+      await prefetchRegisters(this.context, this.withoutNotified(registers));
+      this.read(registers, poll);
+    });
   }
 
   /** Root only, in every turn of the main loop. */
@@ -156,6 +153,34 @@ export class Partners {
     const added = wanted.filter((register) => !this.followed.has(register));
     if (added.length > 0 || wanted.length < this.followed.size) this.follow(wanted);
     added.forEach(readOne);
+  }
+
+  private due(sinceMs: number): PeerRegister[] {
+    const notifiedSinceMs = this.context.clock.now() - NOTIFIED_POLL_MS;
+    const isDue = (register: PeerRegister): boolean =>
+      register.polledAt <= (this.isNotified(register) ? notifiedSinceMs : sinceMs);
+    return [...new Set([...this.changed, ...this.all.filter(isDue)])];
+  }
+
+  private scan(): PeerRegister[] {
+    const { root, ranks } = this.peers;
+    if (root === null) return [];
+    const now = this.context.clock.now();
+    const isRootSilent = hasEnded(root.frame) || root.silentForMs(now) >= ROOT_SILENT_MS;
+    const isListCut = (root.frame?.work?.all?.calling.length ?? 0) >= RANKS_NAMED_MAX;
+    const count = isRootSilent || isListCut ? SCANNED.withoutRoot : SCANNED.usually;
+    const intervalMs = Math.max(HEARTBEAT_MS, (count * root.readMs) / SCAN_SHARE);
+    if (now - this.scannedAtMs < intervalMs) return [];
+    this.scannedAtMs = now;
+    return ranks
+      .map((rank) => this.peers.get(rank))
+      .filter((register) => !this.followed.has(register))
+      .toSorted((a, b) => Math.sign(a.polledAt - b.polledAt) || 0)
+      .slice(0, count);
+  }
+
+  private withoutNotified(registers: readonly PeerRegister[]): PeerRegister[] {
+    return registers.filter((register) => !this.isNotified(register));
   }
 
   private get wanted(): PeerRegister[] {

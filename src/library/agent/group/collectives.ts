@@ -22,7 +22,7 @@ import { callMember, type GroupContext } from './context.ts';
 import type { Delivery } from './delivery.ts';
 import { reducerValue } from './reductions.ts';
 import { nameIn, type Roster } from './rosters.ts';
-import { GROUP, replyOf } from './round-keeper.ts';
+import { GROUP, PLAIN_BARRIER, replyOf } from './round-keeper.ts';
 import type { Fault, Known, Outcome, Part, Regrouping } from './round-keeper.ts';
 import { CARRIED_BYTES_MAX } from './value-store.ts';
 
@@ -196,6 +196,8 @@ export class Collectives {
     if (refused !== undefined) throw new FlockstepError('E_USAGE', refused);
     checkRoot(request, roster.ids.length, roster.ids.indexOf(rosters.ownId));
     const given = lineValuesOf(request);
+    const isEmpty = ({ json, packed }: LineValue): boolean => (json ?? packed ?? null) === null;
+    if (kind === 'barrier' && given.every(isEmpty)) return PLAIN_BARRIER;
     const carry = (value: LineValue) => store.carry(value, CARRIED_BYTES_MAX / given.length);
     const values = await Promise.all(given.map(carry));
     if (kind === 'allreduce' && reducer !== undefined) values.push(reducerValue(reducer));
@@ -243,9 +245,10 @@ export class Collectives {
   ): Promise<void> {
     this.learn(outcome);
     this.hasMissed = true;
+    const parts = (await this.readOutcome(outcome, roster.ids.length)) as Part[];
     await this.delivery.deliver({
       round: outcome.number,
-      parts: (await this.readOutcome(outcome, roster.ids.length)) as Part[],
+      parts: parts.length > 0 ? parts : roster.ids.map(() => PLAIN_BARRIER),
       roster,
       signal: wait.signal,
       commit: () => (this.certain = wait),

@@ -7,6 +7,7 @@
  * last outcome, so root keeps only that one. A new root first asks all members for theirs, which is
  * why a round that one survivor has completed completes for all.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { boundedText, messageOf } from '../../../base/records/errors.ts';
 import { isGroupReply, type GroupReply } from '../../../base/records/generated/group-reply.ts';
 import type { GroupRequest, Position } from '../../../base/records/generated/group-request.ts';
@@ -45,6 +46,14 @@ interface OwnSide {
   readonly knowledge: Known;
   readonly former: Roster;
 }
+
+/**
+ * The contribution to a barrier without a payload. Earlier releases read it as null, and never give it.
+ * If all members give it, the outcome lists no parts, so that its size does not grow with the group.
+ */
+export const PLAIN_BARRIER: Part = { kind: 'barrier', root: null, values: [] };
+
+const isPlainBarrier = (part: Part | undefined): boolean => isDeepStrictEqual(part, PLAIN_BARRIER);
 
 export const replyOf = (result: object): GroupReply => {
   if (!isGroupReply(result)) throw groupFailure('unknown', `${GROUP} has got an invalid answer`);
@@ -183,8 +192,8 @@ export class RoundKeeper {
     }
     if (this.gives.size === this.roster.ids.length) {
       const parts = this.roster.ids.map((id) => this.gives.get(id)?.part);
-      if (give.part.refused === undefined) this.complete('values', parts);
-      else this.complete('refused', null);
+      if (give.part.refused !== undefined) this.complete('refused', null);
+      else this.complete('values', parts.every(isPlainBarrier) ? [] : parts);
     }
     return null;
   }
