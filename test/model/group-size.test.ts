@@ -111,6 +111,19 @@ test('P-305: a first call is found through root, and without root too', async (t
   }
 });
 
+test('P-305: a silent root does not make the members flood a slow server', async (t) => {
+  const { cluster, members, callsOf } = await start(t, 18, { faults: { synchronousMs: 10 } });
+  members[0]?.pause(15_000);
+  await cluster.sleep(2_000);
+  const reads = meanOf(await callsOf(5, () => cluster.sleep(1_000), 'read'));
+  assert.ok(reads <= 20, `${reads} reads a second`);
+});
+
+test('P-290: the answers of a barrier among 16 members need no files', async (t) => {
+  const { barrier, callsOf } = await start(t, 16);
+  assert.deepEqual(new Set(await callsOf(3, barrier, 'link')), new Set([0]));
+});
+
 test('P-305: the members learn of the death of root after the member TTL', async (t) => {
   const memberTtlMs = 30_000;
   const { cluster, members } = await start(t, 5, { options: { memberTtlMs } });

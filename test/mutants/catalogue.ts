@@ -1594,6 +1594,22 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /a first call/,
   },
   {
+    name: 'scan-ignores-slow-reads',
+    file: 'protocol/rpc/partners.ts',
+    text: '(count * root.readMs) / SCAN_SHARE',
+    replacement: '0 * SCAN_SHARE',
+    tests: ['model/group-size'],
+    pattern: /flood a slow server/,
+  },
+  {
+    name: 'barrier-lists-all-parts',
+    file: 'library/agent/group/round-keeper.ts',
+    text: 'parts.every(isPlainBarrier) ? [] : parts',
+    replacement: 'parts.every(isPlainBarrier) ? [...parts] : parts',
+    tests: ['model/group-size'],
+    pattern: /need no files/,
+  },
+  {
     name: 'first-call-depends-on-root',
     file: 'protocol/rpc/partners.ts',
     text: '{ usually: 1, withoutRoot: MASTERS_INLINE_MAX }',

@@ -17,6 +17,7 @@ import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { RealDirectory } from '../../src/host/fs/directory.ts';
 import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
+import { createOnceAt } from '../../src/host/fs/publish.ts';
 import { assertOneWinnerEach } from '../support/race.ts';
 import { bytesOf, failsWith, lineOf, temporaryDirectory } from '../support/fs.ts';
 import { goldenError } from '../support/golden.ts';
@@ -25,6 +26,23 @@ const CAPACITY = 4096;
 
 const openFresh = async (test: TestContext): Promise<RealDirectory> =>
   openCoordinationDirectory(join(temporaryDirectory(test), 'd'), { create: true });
+
+describe('changes that are made at once', () => {
+  it('leave the thread free where a call may wait for a server', async (test) => {
+    // A directory that is not a job's counts as one on a server.
+    const root = temporaryDirectory(test);
+    const blocks = async (overlaps: boolean): Promise<boolean> => {
+      const target = join(root, String(overlaps));
+      const request = { temporaryDirectory: root, target, bytes: bytesOf('x'), durable: false };
+      const created = createOnceAt({ ...request, overlaps });
+      for (let turn = 0; turn < 1_000; turn += 1) await Promise.resolve();
+      const hasBlocked = existsSync(target);
+      assert.deepEqual(await created, { outcome: 'created' });
+      return hasBlocked;
+    };
+    assert.deepEqual([await blocks(false), await blocks(true)], [true, false]);
+  });
+});
 
 describe('shared paths', () => {
   it('refuses everything that could leave the root or is not plain', (test) => {
