@@ -75,6 +75,12 @@ test('a reducer that uses its member runs on each, with unchanged values', async
   await checkIntact();
 });
 
+test('each member draws its own random numbers', async (t) => {
+  const { all } = await start(t);
+  const drawn = await all((member) => member.allreduce<unknown>(large(1), () => Math.random()));
+  assert.equal(new Set(drawn).size, SIZE);
+});
+
 const UNTRAVELLED: Record<string, () => unknown> = {
   'cannot travel': () => ({ method: Math.abs }),
   'would arrive as another value': () => Object.assign(Object.create(null) as object, { a: 1 }),

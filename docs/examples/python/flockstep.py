@@ -522,6 +522,11 @@ _STANDARD_BUILTINS = frozenset(
     "abs all any bool bytearray bytes dict divmod enumerate filter float int isinstance len list "
     "map max min pow range reversed round set sorted str sum tuple zip".split()
 )
+# NumPy's ways to random numbers and to files.
+_REFUSED_NAMES = frozenset(
+    "dump fromfile fromregex genfromtxt load loadtxt memmap open_memmap rand randn random save "
+    "savetxt savez savez_compressed tofile".split()
+)
 _REFUSED_INSTRUCTIONS = ("STORE_GLOBAL", "DELETE_GLOBAL", "IMPORT_NAME", "LOAD_NAME")
 
 
@@ -531,9 +536,10 @@ class _UsesProgram(Exception):
 
 def reducer_digest(reducer: object) -> str | None:
     """Equal for reducers that give equal results. None if that cannot be told from the code."""
+    # Without NumPy, a member gets arrays as another class. With it, its settings decide what raises.
+    numpy = sys.modules.get("numpy")
     try:
-        # Without NumPy, a member gets arrays as another class.
-        text = f"python {'numpy' in sys.modules} {_describe(reducer)}"
+        text = f"python {numpy and numpy.geterr()} {_describe(reducer)}"
     except (_UsesProgram, RecursionError, ValueError):
         return None
     return hashlib.sha256(text.encode(errors="backslashreplace")).hexdigest()
@@ -567,7 +573,7 @@ def _describe(value: Any) -> str:
         return name
     for module in _STANDARD_MODULES:
         members = vars(sys.modules[module]) if module in sys.modules else {}
-        if callable(value) and members.get(name) is value:
+        if callable(value) and members.get(name) is value and name not in _REFUSED_NAMES:
             return f"{module}.{name}"
     raise _UsesProgram
 
@@ -575,6 +581,8 @@ def _describe(value: Any) -> str:
 def _describe_function(function: types.FunctionType) -> str:
     """Its code, and all that the code takes from outside."""
     codes = list(_codes_in(function.__code__))
+    if any(_REFUSED_NAMES.intersection(code.co_names) for code in codes):
+        raise _UsesProgram
     outside = [cell.cell_contents for cell in function.__closure__ or ()]
     outside += [*(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values()]
     for instruction in (each for code in codes for each in dis.get_instructions(code)):

@@ -230,6 +230,16 @@ def reduce_large():
         check(m.allreduce(text, min if m.rank == 0 else max)[0], "a" if m.rank == 0 else "c")
         with contextlib.suppress(ZeroDivisionError):
             check(m.allreduce(text, lambda *_: 1 / 0), "an exception")
+        with contextlib.suppress(ImportError):
+            import numpy
+
+            numpy.random.seed(rank)
+            drawn = m.allreduce(text, lambda *_: numpy.random.random())
+            check(drawn, numpy.random.RandomState(rank).random(2)[1])
+            with numpy.errstate(all="raise" if rank == 1 else "ignore"):
+                with contextlib.suppress(FloatingPointError):
+                    m.allreduce(numpy.ones(9_000), lambda left, right: (left + right) / 0)
+                    assert rank != 1
         m.barrier()
 
 

@@ -54,6 +54,8 @@ export const reduceInIsolation = <T>(
   values: readonly T[],
   reducer: Reducer<T>,
 ): { readonly result: T } | null => {
+  // Of the standard names, only `Math.random` gives each member another result.
+  if (/\brandom\b/.test(String(reducer))) return null;
   let hasAsked = false;
   // The reducer may catch this error, so the flag decides.
   const refuse = (): never => {
