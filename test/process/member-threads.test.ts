@@ -5,6 +5,10 @@ import { once } from 'node:events';
 import { chmodSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { goneFailure, LockHelper, type Call } from '../../src/host/fs/locks/lock-helper.ts';
+import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
+import { probeCapabilities } from '../../src/host/fs/mount/probes.ts';
+import { taskLimitText } from '../../src/host/process/task-limits.ts';
 import { agentPoolVariables } from '../../src/jobs/site/agent-threads.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { CLI } from '../support/processes.ts';
@@ -48,6 +52,20 @@ const printedUnder = (context: TestContext, limit: number, ...program: string[])
   const { stdout, stderr } = spawnSync('bash', ['-c', script, 'bash', ...program], options);
   return stdout + stderr;
 };
+
+test('a lock process that gets no threads is no fault of the file system', async (context) => {
+  const root = temporaryDirectory(context);
+  const locks = new LockProcess({ root, callTimeoutMs: 30_000 });
+  context.after(() => locks.close());
+  const probe = (free: number): Promise<unknown> => {
+    const limit = taskLimitText({ name: 'ulimit -u', max: 50, free });
+    const ended = goneFailure(`opening it: the lock process ended with SIGABRT; ${limit}`);
+    context.mock.method(LockHelper.prototype, 'submit', (call: Call) => call.reject(ended));
+    return probeCapabilities({ stateRoot: root, publicationRoot: root, locks });
+  };
+  await assert.rejects(probe(2), { code: 'E_LIMIT', message: /^the lock process .*ulimit -u\)$/ });
+  await assert.rejects(probe(40), { code: 'E_NOT_QUALIFIED' });
+});
 
 const skip = process.getuid?.() !== 0 && 'needs another user';
 

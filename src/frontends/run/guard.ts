@@ -11,6 +11,8 @@ import { writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { packageFile } from '../../host/process/package-files.ts';
+import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { withTaskLimit } from '../../host/process/task-limits.ts';
 
 const BEAT_MS = 500;
 /** A busy machine can block an event loop for seconds, however short the member TTL is. */
@@ -35,19 +37,30 @@ export interface Guard {
 export const silenceMsOf = (memberTtlMs: number): number =>
   Math.max(memberTtlMs + SILENCE_MARGIN_MS, SILENCE_MS_MIN);
 
+/** Throws E_LIMIT if the kernel refuses another thread. */
+const startThread = (workerData: object): Worker => {
+  try {
+    return new Worker(packageFile('guardThread'), {
+      workerData,
+      execArgv: [],
+      // Node aborts if it copies an environment in which a name is not UTF-8.
+      env: {},
+      // The thread only reads a counter.
+      resourceLimits: { maxOldGenerationSizeMb: 8, maxYoungGenerationSizeMb: 2 },
+    });
+  } catch (error) {
+    if (messageOf(error) !== 'EAGAIN') throw error;
+    const text = withTaskLimit('a thread could not be started');
+    throw new FlockstepError('E_LIMIT', text, { cause: error });
+  }
+};
+
 export const guardEventLoop = (silenceMs: number, what: string): Guard => {
   const beats = new Int32Array(new SharedArrayBuffer(8));
   const text =
     `flockstep: ${what}: a call of the file system has not returned for ${Math.round(silenceMs / 1000)} s; ` +
     'ended by SIGKILL (137), as nothing else ends it. Nothing is lost: its items go to others. [E_CONTROL]\n';
-  const worker = new Worker(packageFile('guardThread'), {
-    workerData: { beats, silenceMs, text },
-    execArgv: [],
-    // Node aborts if it copies an environment in which a name is not UTF-8.
-    env: {},
-    // The thread only reads a counter.
-    resourceLimits: { maxOldGenerationSizeMb: 8, maxYoungGenerationSizeMb: 2 },
-  });
+  const worker = startThread({ beats, silenceMs, text });
   worker.unref();
   // If the thread cannot start, the master runs without a watchdog.
   worker.on('error', () => undefined);

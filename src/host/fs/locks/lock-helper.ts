@@ -86,6 +86,10 @@ export interface HelperOptions {
 
 const dependsOnHandle = ({ request }: Call): boolean => 'handle' in request;
 
+/** Node hangs before it runs any code if it gets no threads, and would then outlive its master. */
+const starting = new Set<Child>();
+const abandonStarting = (): void => starting.forEach((child) => child.abandon());
+
 export class LockHelper {
   readonly #options: HelperOptions;
   readonly #child: Child;
@@ -115,6 +119,8 @@ export class LockHelper {
       stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
     });
     this.#child = child;
+    if (!process.listeners('exit').includes(abandonStarting)) process.on('exit', abandonStarting);
+    starting.add(child);
     child.readLines((line) => this.#onAnswer(JSON.parse(line) as LockAnswer));
     void child.exited.then(() => options.onExit());
     void child.ended.then(({ status, signal, startError }) =>
@@ -175,6 +181,7 @@ export class LockHelper {
     if (this.#endReason !== null) return;
     this.#endReason = this.#isReady ? reason : withTaskLimit(reason);
     if (this.#watchdog !== null) clearInterval(this.#watchdog);
+    starting.delete(this.#child);
     this.#child.abandon();
     const calls = this.#queue;
     this.#queue = [];
@@ -215,6 +222,7 @@ export class LockHelper {
   #onAnswer(answer: LockAnswer): void {
     if (answer.kind === 'ready') {
       this.#isReady = true;
+      starting.delete(this.#child);
     } else {
       const call = this.#inFlight.shift();
       this.#sinceMs = performance.now();

@@ -52,6 +52,7 @@ import { operationsFor, type LocalOperation } from '../../../base/ports/identity
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
+import { blamesTaskLimit } from '../../process/task-limits.ts';
 
 export interface ProbeOptions {
   /** The host path of the epoch's state root. Created if missing. */
@@ -104,6 +105,10 @@ type Stage = LocalOperation | 'setup' | 'facts';
 
 const failure = (stage: Stage, error: unknown): FlockstepError => {
   ignoreFailure(error);
+  if (blamesTaskLimit(messageOf(error))) {
+    const reason = messageOf(error).replace(/^.*(?=the lock process )/, '');
+    return new FlockstepError('E_LIMIT', reason, { cause: error });
+  }
   const remedy = (REMEDIES as Readonly<Record<string, string>>)[stage] ?? null;
   const cause = isFlockstepError(error) ? error.details.errno : errnoOf(error);
   const errno = typeof cause === 'string' ? cause : undefined;
@@ -277,7 +282,7 @@ const probeIn = async (
   }
 };
 
-/** Runs all nine probes and collects the facts. Throws E_NOT_QUALIFIED, E_NO_SPACE or E_NATIVE. */
+/** Runs all nine probes and collects the facts. Throws E_NOT_QUALIFIED, E_NO_SPACE, E_LIMIT or E_NATIVE. */
 export const probeCapabilities = async (options: ProbeOptions): Promise<CapabilitySnapshot> => {
   const started = performance.now();
   const roots = { state: options.stateRoot, publication: options.publicationRoot };
@@ -319,8 +324,8 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<Capabili
 
 /**
  * Runs the probes for a master. `run` returns '' if all pass, and otherwise a one-line failure for
- * the peers. A full file system is thrown instead, because it says nothing about the mount and has
- * its own exit status. The snapshot of the last success is kept for the evidence.
+ * the peers. A full file system or a limit of processes is thrown instead, because it says nothing about
+ * the mount and has its own exit status. The snapshot of the last success is kept for the evidence.
  */
 export class LocalProbes {
   readonly #options: ProbeOptions;
@@ -340,7 +345,7 @@ export class LocalProbes {
       return '';
     } catch (error) {
       const isOrdinary =
-        isFlockstepError(error) && error.code !== 'E_INVARIANT' && error.code !== 'E_NO_SPACE';
+        isFlockstepError(error) && !['E_INVARIANT', 'E_NO_SPACE', 'E_LIMIT'].includes(error.code);
       if (!isOrdinary) throw error;
       return messageOf(error);
     }
