@@ -58,3 +58,12 @@ export const parsePhaseFailure = (
   const [, rank, phase = '', said = ''] = /^master (\d+) (.+?) failed: (.*)$/s.exec(failure) ?? [];
   return rank === undefined ? null : { rank: Number(rank), phase, said };
 };
+
+/** The threads of a lock process. */
+const TASKS_OF_LOCK_PROCESS = 8;
+
+/** Whether a lock process could not start for the limit of processes, which host/process/task-limits.ts names. */
+export const blamesTaskLimit = (text: string): boolean => {
+  const free = /only (\d+) of \d+ processes and threads are left here/.exec(text)?.[1];
+  return free !== undefined && (Number(free) < TASKS_OF_LOCK_PROCESS || text.includes('EAGAIN'));
+};

@@ -57,12 +57,3 @@ export const withTaskLimit = (reason: string): string => {
   const limit = tightestTaskLimit();
   return limit === null ? reason : `${reason}; ${taskLimitText(limit)}`;
 };
-
-/** The threads of a helper process in Node. */
-const TASKS_OF_HELPER = 8;
-
-/** Whether a text from `withTaskLimit`, which may be part of a longer one, shows that limit as the cause. */
-export const blamesTaskLimit = (text: string): boolean => {
-  const free = /only (\d+) of \d+ processes and threads are left here/.exec(text)?.[1];
-  return free !== undefined && (Number(free) < TASKS_OF_HELPER || text.includes('EAGAIN'));
-};

@@ -11,6 +11,7 @@ import {
   type ErrorCode,
 } from '../../base/records/errors.ts';
 import { isFullDisk } from '../../base/records/file-failure.ts';
+import { blamesTaskLimit } from '../../base/records/lock-texts.ts';
 import { isSlowText } from '../../base/records/timeout-texts.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { ProofResult } from './rules/result.ts';
@@ -46,7 +47,8 @@ export const failedProof = async (
   if (isTimeout && inputs.localCode === undefined && !hasPeerFailed && !polled.some(isSilent))
     return slow(result, options.clusterTimeoutMs);
   const isFirst = view.cause.kind === 'founded';
-  const failed: ErrorCode = isFirst ? 'E_NOT_QUALIFIED' : 'E_CONTROL';
+  const atStart = blamesTaskLimit(result.error) ? 'E_LIMIT' : 'E_NOT_QUALIFIED';
+  const failed: ErrorCode = isFirst ? atStart : 'E_CONTROL';
   const otherwise = isFullDisk(result.error) ? 'E_NO_SPACE' : failed;
   const code = inputs.localCode ?? (hasPeerFailed ? peerFailure.code : otherwise);
   const where = isFirst ? '' : 'proving the lock again failed: ';

@@ -51,8 +51,7 @@ import { closeQuietly, readRegularFile } from '../read.ts';
 import { operationsFor, type LocalOperation } from '../../../base/ports/identity.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
-import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
-import { blamesTaskLimit } from '../../process/task-limits.ts';
+import { blamesTaskLimit, LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 
 export interface ProbeOptions {
   /** The host path of the epoch's state root. Created if missing. */
@@ -324,8 +323,8 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<Capabili
 
 /**
  * Runs the probes for a master. `run` returns '' if all pass, and otherwise a one-line failure for
- * the peers. A full file system or a limit of processes is thrown instead, because it says nothing about
- * the mount and has its own exit status. The snapshot of the last success is kept for the evidence.
+ * the peers. A full file system is thrown instead, because it says nothing about the mount and has
+ * its own exit status. The snapshot of the last success is kept for the evidence.
  */
 export class LocalProbes {
   readonly #options: ProbeOptions;
@@ -345,7 +344,7 @@ export class LocalProbes {
       return '';
     } catch (error) {
       const isOrdinary =
-        isFlockstepError(error) && !['E_INVARIANT', 'E_NO_SPACE', 'E_LIMIT'].includes(error.code);
+        isFlockstepError(error) && error.code !== 'E_INVARIANT' && error.code !== 'E_NO_SPACE';
       if (!isOrdinary) throw error;
       return messageOf(error);
     }
