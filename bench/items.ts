@@ -142,7 +142,8 @@ const take = ({ seen, scratch }: Ground, words: readonly string[]): Taken => {
   const bounded = ['timeout', '--foreground', '-k', '30', RUN_SECONDS_MAX, ...words];
   const { status, stderr, error } = spawnSync(
     'bash',
-    ['-c', 'time "$@" >/dev/null 2>"$0"', errors, ...bounded],
+    // With a socket as its input, bash would read ~/.bashrc, which may change the PATH.
+    ['--norc', '-c', 'time "$@" >/dev/null 2>"$0"', errors, ...bounded],
     {
       cwd: seen,
       env: { ...environment(), PARALLEL_HOME: scratch, LC_ALL: 'C', TIMEFORMAT: '%R %U %S' },
