@@ -247,9 +247,7 @@ export const groupText = (part: GroupPart & Where): string => {
     ['arrayMs', `allreduce of ${part.arrayBytes / 1e6} MB`],
     ['broadcastMs', `broadcast of ${part.bytes / 1e6} MB`],
   ] as const;
-  const measured = operations.filter(([key]) => part.rows.every((row) => key in row.flockstep));
-  const hasCosts = part.rows.every((row) => 'costs' in row);
-  const rows = measured.flatMap(([key, name]) =>
+  const rows = operations.flatMap(([key, name]) =>
     part.rows.map(({ members, flockstep, bare, mpi }) => {
       const beside = (ms: number | undefined): string[] =>
         ms === undefined ? ['', ''] : [figure(ms), figure(flockstep[key] / ms)];
@@ -271,9 +269,8 @@ export const groupText = (part: GroupPart & Where): string => {
     table(['operation', 'members', 'flockstep: ms', ...others], rows),
     `A broadcast raises the peak memory of its sender by ${memory('sender')} × its size, ` +
       `and that of a receiver by ${memory('receiver')} ×.`,
-    ...(hasCosts
-      ? ['The cost of a member other than root, and of root:', memberCostTable(part)]
-      : []),
+    'The cost of a member other than root, and of root:',
+    memberCostTable(part),
     ...skippedText(part),
   ].join('\n\n');
 };
