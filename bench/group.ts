@@ -1,5 +1,6 @@
 /** Collectives, calls and messages, and what a member costs, beside Open MPI and a bare exchange of files. */
 import { execFile, spawnSync } from 'node:child_process';
+import { setMaxListeners } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -61,6 +62,7 @@ const runMembers = (
 ): Promise<MemberFigures[]> =>
   inScratch(async (directory) => {
     const failed = new AbortController();
+    setMaxListeners(size, failed.signal);
     const options = { env: environment(), timeout: RUN_MS_MAX, signal: failed.signal };
     const members = Array.from({ length: size }, async (_, rank) => {
       const settings: MemberSettings = { ...workload, directory, rank, size, library };
