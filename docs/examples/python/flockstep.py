@@ -536,7 +536,7 @@ class _UsesProgram(Exception):
 
 def reducer_digest(reducer: object) -> str | None:
     """Equal for reducers that give equal results. None if that cannot be told from the code."""
-    # Without NumPy, a member gets arrays as another class. With it, its settings decide what raises.
+    # Without NumPy, a member gets arrays as another class. Its settings decide what raises.
     numpy = sys.modules.get("numpy")
     try:
         text = f"python {numpy and numpy.geterr()} {_describe(reducer)}"
