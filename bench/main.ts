@@ -20,6 +20,7 @@ import { benchGroup } from './group.ts';
 import { benchIdle } from './idle.ts';
 import { benchItems } from './items.ts';
 import { benchLarge, benchListings } from './large.ts';
+import { benchMpi } from './mpi.ts';
 import { benchOperations } from './operations.ts';
 import {
   busyText,
@@ -27,6 +28,7 @@ import {
   idleText,
   itemsText,
   largeText,
+  mpiText,
   operationsText,
   pipelineText,
   pythonText,
@@ -61,6 +63,7 @@ const NAMES = [
   'done',
   'unchanged',
   'group',
+  'mpi',
   'operations',
   'renewal',
 ] as const;
@@ -221,6 +224,10 @@ if (isWanted('group')) {
   await tellOfOther(async (build) =>
     groupText({ ...where, ...(await benchGroup(options, build)) }),
   );
+}
+if (isWanted('mpi')) {
+  const mpi = { ...where, ...(await benchMpi(options)) };
+  await tell({ schema: SCHEMA, mpi }, mpiText(mpi));
 }
 if (isWanted('operations')) {
   const operations = { ...where, fileSystem: 'NFS 4.2', ...(await benchOperations()) };

@@ -6,6 +6,7 @@ import type { IdlePart } from './idle.ts';
 import type { LargePart } from './large.ts';
 import type { OperationsPart } from './operations.ts';
 import type { PipelinePart } from './pipeline.ts';
+import type { MpiPart } from './mpi.ts';
 import type { PythonPart } from './python.ts';
 import type { RenewalPart } from './renewal.ts';
 import type { ServerCost, ServerPart } from './server.ts';
@@ -31,6 +32,7 @@ export interface BenchRecord {
   readonly space?: IdlePart & Where;
   readonly idle?: IdlePart & Where;
   readonly busy?: BusyPart & Where;
+  readonly mpi?: MpiPart & Where;
   readonly python?: PythonPart & Where;
   readonly resume?: IdlePart & Where;
   readonly pipeline?: PipelinePart & Where;
@@ -172,6 +174,17 @@ export const busyText = (part: BusyPart & Where): string => {
   ]);
   const headings = ['job', 'living workers busy', 'longest pause in starts'];
   const tables = rows.length === 0 ? [] : [table(headings, rows)];
+  return [whereText(part), ...tables, ...skippedText(part)].join('\n\n');
+};
+
+export const mpiText = (part: MpiPart & Where): string => {
+  const rows = part.rows.map(({ name, openMpi, oneMaster, twoMasters }) => [
+    name,
+    figure(openMpi),
+    ...[oneMaster, twoMasters].flatMap((ms) => [figure(ms), figure(ms / openMpi)]),
+  ]);
+  const ours = ['one master', 'two masters'].flatMap((name) => [`${name}: ms`, '× Open MPI']);
+  const tables = rows.length === 0 ? [] : [table(['4 ranks', 'Open MPI: ms', ...ours], rows)];
   return [whereText(part), ...tables, ...skippedText(part)].join('\n\n');
 };
 
@@ -334,6 +347,7 @@ export const performanceBlocks = ({
   open,
   done,
   group,
+  mpi,
   operations,
   renewal,
 }: BenchRecord): Record<string, string> => ({
@@ -351,6 +365,7 @@ export const performanceBlocks = ({
   open: open === undefined ? 'Not measured.' : largeText(open),
   done: done === undefined ? 'Not measured.' : largeText(done),
   group: group === undefined ? 'Not measured.' : groupText(group),
+  mpi: mpi === undefined ? 'Not measured.' : mpiText(mpi),
   operations: operations === undefined ? 'Not measured.' : operationsText(operations),
   renewal: renewal === undefined ? 'Not measured.' : renewalText(renewal),
 });

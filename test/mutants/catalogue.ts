@@ -1150,6 +1150,22 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /^a keyword default changes/,
   },
   {
+    name: 'mpi-message-overtakes',
+    file: 'python/flockstep/mpi/_rank/matching.py',
+    text: 'waiting.append((next',
+    replacement: 'waiting.appendleft((next',
+    tests: ['process/mpi-random'],
+    pattern: /in 1 masters/,
+  },
+  {
+    name: 'mpi-wildcard-matches-a-collective',
+    file: 'python/flockstep/mpi/_rank/rounds.py',
+    text: 'self._number = context.number + 1',
+    replacement: 'self._number = context.number',
+    tests: ['process/mpi-random'],
+    pattern: /in 1 masters/,
+  },
+  {
     name: 'file-in-a-cache-counts-for-one-call',
     file: 'python/flockstep/_used_files.py',
     text: 'if path in own:',

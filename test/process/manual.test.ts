@@ -54,7 +54,7 @@ test('the pages with commands are found', () => {
 });
 
 for (const page of pages) {
-  const needsPackage = page.endsWith('python.md') || page.endsWith('coming-from.md');
+  const needsPackage = /(python|coming-from|mpi4py)\.md$/.test(page);
   const skip =
     (needsPackage && missingCloudpickle) ||
     (page.endsWith('python-master.md') && missingPrograms({ python3: 'python3' })) ||

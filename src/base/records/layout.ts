@@ -37,6 +37,8 @@ export const layout = {
   commandLine: (folder: SharedPath): SharedPath => `${folder}/command-line.json`,
   /** See jobs/batch/later-steps.ts. */
   laterSteps: 'submissions/later',
+  /** See schemas/mpi-ranks.json. */
+  mpiRanks: (master: number): SharedPath => `mpi/${master}.json`,
   /** Unpublished temporary files of create-once. */
   temporary: 'tmp',
   epochs: 'epochs',

@@ -2,6 +2,7 @@
 import { fstatSync } from 'node:fs';
 import { isFlockstepError } from '../../base/records/errors.ts';
 import { reportFailedStart } from './commands/agent-start.ts';
+import { printPlacement } from './commands/placement.ts';
 import { exitWith } from '../run/guard.ts';
 import { helpFor, overview } from './help/help.ts';
 import {
@@ -70,6 +71,8 @@ const codeOf = async (commands: Commands, words: readonly string[]): Promise<num
       return 2;
     }
     if (executor !== undefined && isExecutor(words)) return await executor(words);
+    // It is not for people either.
+    if (words.join() === '--placement') return await printPlacement();
     const result = parse(words, exactEnvironment(), printWarning);
     if (result.kind === 'version') {
       await printData(`flockstep ${version()}\n`);

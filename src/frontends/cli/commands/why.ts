@@ -32,6 +32,8 @@ import { namedPlace, placesOf, typedPlace } from '../place.ts';
 import { printRecord } from '../../terminal/output.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { readOutdated, whyWithOutdated } from './why-outdated.ts';
+import { readRanks, whyWithRanks } from './why-ranks.ts';
+import type { MpiRanks } from '../../../base/records/generated/mpi-ranks.ts';
 import { gatherFacts, type Diagnosis } from '../../../jobs/reader/why/facts.ts';
 import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
 import { whyWithSteps, type EarlierSteps } from '../../../display/text/steps.ts';
@@ -54,6 +56,7 @@ type ChildMessage =
       readonly queued: QueuedFacts | null;
       readonly outdated: Why['causes'];
       readonly steps: EarlierSteps | null;
+      readonly ranks: readonly MpiRanks[];
     }
   | { readonly kind: 'error'; readonly code: string; readonly message: string };
 
@@ -81,7 +84,8 @@ const gatherForParent = async (parsed: Parsed): Promise<number> => {
     const queued = await readQueuedFacts(directory);
     doing('looking at the earlier steps');
     const steps = await readEarlierSteps(directory);
-    send({ kind: 'seen', seen, steps, allocations, earlyEnd, queued, outdated });
+    const ranks = readRanks(directory);
+    send({ kind: 'seen', seen, steps, allocations, earlyEnd, queued, outdated, ranks });
   } catch (error) {
     const code = isFlockstepError(error) ? error.code : 'E_INVARIANT';
     send({ kind: 'error', code, message: messageOf(error) });
@@ -120,10 +124,10 @@ const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
 };
 
 const recordOf = (
-  { seen, outdated, earlyEnd, allocations, queued, steps }: Extract<Answer, { kind: 'seen' }>,
+  { seen, outdated, earlyEnd, allocations, queued, steps, ranks }: Extract<Answer, { kind: 'seen' }>,
   parsed: Parsed,
 ): Why => {
-  const ofJob = whyWithOutdated(whyRecord(seen, typedPlace(parsed)), outdated);
+  const ofJob = whyWithOutdated(whyWithRanks(whyRecord(seen, typedPlace(parsed)), ranks), outdated);
   const withNodes = whyWithAllocations(
     whyWithEarlyEnd(ofJob, earlyEnd),
     allocations,

@@ -1,0 +1,18 @@
+/** Tells flockstep.mpi, which has no table of launchers, how many tasks were started, and for which run. */
+import { isatty } from 'node:tty';
+import { isInSlurmShell, memberPlacementOf } from '../../../jobs/site/launcher.ts';
+import { printData } from '../../terminal/output.ts';
+
+const answer = (): object => {
+  const launched = memberPlacementOf(process.env);
+  if (launched.kind === 'refused') return { refusal: launched.reason('--masters') };
+  if (launched.kind === 'none' || isInSlurmShell(process.env, isatty(0)))
+    return { size: 1, run: null };
+  const { size, run } = launched.placement;
+  return { size, run };
+};
+
+export const printPlacement = async (): Promise<number> => {
+  await printData(`${JSON.stringify(answer())}\n`);
+  return 0;
+};

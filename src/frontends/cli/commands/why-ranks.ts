@@ -1,0 +1,45 @@
+/** The part of `why` that tells of the ranks of flockstep.mpi, whose masters are a group. */
+import type { SharedDirectory } from '../../../base/ports/directory.ts';
+import { isMpiRanks, type MpiRanks } from '../../../base/records/generated/mpi-ranks.ts';
+import type { Why } from '../../../base/records/generated/why.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
+import { parseJson } from '../../../base/strings/json.ts';
+import { printable } from '../../../base/strings/words.ts';
+
+const LINES_MAX = 20;
+const LINE_CHARACTERS_MAX = 180;
+
+const recordOf = (directory: SharedDirectory, master: number): MpiRanks | null => {
+  const bytes = directory.readFresh(layout.mpiRanks(master), RECORD_BYTES_MAX);
+  const value = bytes === null ? null : parseJson(Buffer.from(bytes).toString('utf8'));
+  return isMpiRanks(value) ? value : null;
+};
+
+/** Empty unless flockstep.mpi has used the directory. An earlier launch may have had more masters. */
+export const readRanks = (directory: SharedDirectory): MpiRanks[] => {
+  const length = recordOf(directory, 0)?.masters ?? 0;
+  return Array.from({ length }, (_, master) => recordOf(directory, master) ?? []).flat();
+};
+
+const shown = (line: string): string => printable(line).slice(0, LINE_CHARACTERS_MAX);
+
+const listed = (lines: readonly string[]): string => {
+  const more = lines.length > LINES_MAX ? [`and ${lines.length - LINES_MAX} more lines`] : [];
+  return [...lines.slice(0, LINES_MAX), ...more].map((line) => `\n  ${shown(line)}`).join('');
+};
+
+/** What `why` has found out about the group concerns the masters, so only its faults are kept. */
+export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
+  if (records.length === 0) return why;
+  const failure = records.find(({ hasFailed }) => hasFailed)?.lines[0];
+  const ranks = listed(records.flatMap(({ hasFailed, lines }) => lines.slice(Number(hasFailed))));
+  const told = { remedy: '', master: null, item: null };
+  if (failure !== undefined) {
+    const text = `The run has failed: ${shown(failure)}. Shortly before, this was so:${ranks}`;
+    return { ...why, exitCode: 1, causes: [{ ...told, cause: 'interrupted-group', text }] };
+  }
+  const faults = why.exitCode === 0 ? [] : why.causes;
+  const text = `The ranks of the MPI program:${ranks}`;
+  return { ...why, causes: [...faults, { ...told, cause: 'working-group', text }] };
+};

@@ -1,0 +1,58 @@
+"""What travels between a rank and its master, and between masters."""
+from __future__ import annotations
+
+import json
+import struct
+from collections.abc import Sequence
+from typing import Any, NamedTuple, Union
+
+Bytes = Union[bytes, bytearray, memoryview]
+Json = dict[str, Any]
+
+# A message for the frame's ranks. Only ranks look into its body.
+MESSAGE = 0
+# The body is JSON with a `type`.
+NOTICE = 1
+
+# The most that a pipe holds.
+READ_BYTES = 64 * 1024
+
+# The kind, the number of ranks, and the length of the body.
+_HEADER = struct.Struct("<BIQ")
+
+
+class Frame(NamedTuple):
+    kind: int
+    ranks: tuple[int, ...]
+    body: bytes
+
+
+def head_of(kind: int, ranks: Sequence[int], body_bytes: int) -> bytes:
+    return _HEADER.pack(kind, len(ranks), body_bytes) + struct.pack(f"<{len(ranks)}I", *ranks)
+
+
+def notice_frame(notice: Json) -> bytes:
+    body = json.dumps(notice).encode()
+    return head_of(NOTICE, (), len(body)) + body
+
+
+class Parser:
+    """Finds the frames in a stream of bytes."""
+
+    def __init__(self) -> None:
+        self._rest = bytearray()
+
+    def feed(self, data: Bytes) -> list[Frame]:
+        rest, frames, at = self._rest, [], 0
+        rest += data
+        with memoryview(rest) as view:
+            while len(rest) - at >= _HEADER.size:
+                kind, count, length = _HEADER.unpack_from(rest, at)
+                start = at + _HEADER.size + 4 * count
+                if start + length > len(rest):
+                    break
+                ranks = struct.unpack_from(f"<{count}I", rest, at + _HEADER.size)
+                at = start + length
+                frames.append(Frame(kind, ranks, bytes(view[start:at])))
+        del rest[:at]
+        return frames

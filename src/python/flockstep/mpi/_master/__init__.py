@@ -1,0 +1,1 @@
+"""The process that starts ranks, routes their messages and ends them."""

@@ -1,0 +1,112 @@
+"""Starts the processes of the ranks, and ends them."""
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import os
+import resource
+import signal
+from typing import NamedTuple
+
+from ..._flockstep_error import FlockstepError
+from ..._task_limits import with_task_limit
+
+# Python names it only from 3.11 on.
+_F_SETSIG = 10
+
+
+class Pipes(NamedTuple):
+    """One side of the pipes between a rank and its master."""
+
+    from_rank: int
+    stdout: int
+    stderr: int
+    to_rank: int
+    # It carries no data. When the master's end closes, the kernel kills the rank's process group.
+    lifeline: int
+
+
+class Child:
+    def __init__(self, pid: int, pipes: Pipes) -> None:
+        self.pid, self.pipes = pid, pipes
+        # The exit status, or minus the signal. None while the process runs.
+        self.status: int | None = None
+
+    def check(self) -> int | None:
+        """The process stays a zombie, so that no other group can get the number of its own."""
+        found = os.waitid(os.P_PID, self.pid, os.WEXITED | os.WNOHANG | os.WNOWAIT)
+        if found is not None:
+            self.status = found.si_status if found.si_code == os.CLD_EXITED else -found.si_status
+        return self.status
+
+    def send_signal(self, number: int) -> None:
+        """Also reaches the processes that the rank has started."""
+        try:
+            os.killpg(self.pid, number)
+        except ProcessLookupError:
+            os.kill(self.pid, number)
+
+    def discard(self) -> None:
+        """Ends the process and all that it has started."""
+        self.send_signal(signal.SIGKILL)
+        self.release()
+
+    def release(self) -> None:
+        for descriptor in self.pipes:
+            os.close(descriptor)
+        # A killed process may hang in a call of the file system.
+        os.waitpid(self.pid, os.WNOHANG)
+
+
+def fork_ranks(count: int) -> list[Child] | Pipes:
+    """Returns in each new process too, with its side of the pipes. No thread may run yet."""
+    files = resource.getrlimit(resource.RLIMIT_NOFILE)
+    with contextlib.suppress(ValueError, OSError):
+        resource.setrlimit(resource.RLIMIT_NOFILE, (files[1], files[1]))
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    children: list[Child] = []
+    try:
+        for _ in range(count):
+            of_master, of_rank = _make_pipes()
+            pid = os.fork()
+            if pid == 0:
+                for pipes in (of_master, *(child.pipes for child in children)):
+                    for descriptor in pipes:
+                        os.close(descriptor)
+                own = _detach(of_rank)
+                resource.setrlimit(resource.RLIMIT_NOFILE, files)
+                return own
+            for descriptor in of_rank:
+                os.close(descriptor)
+            children.append(Child(pid, of_master))
+    except OSError as error:
+        for child in children:
+            child.discard()
+        text = f"only {len(children)} of {count} ranks could be started here: {error.strerror}"
+        raise FlockstepError("E_LIMIT", with_task_limit(text)) from error
+    return children
+
+
+def _make_pipes() -> tuple[Pipes, Pipes]:
+    """The master's side, and the rank's."""
+    up = [os.pipe() for _ in range(3)]
+    down = [os.pipe()[::-1] for _ in range(2)]
+    of_master, of_rank = zip(*up, *down)
+    return Pipes(*of_master), Pipes(*of_rank)
+
+
+def _detach(inherited: Pipes) -> Pipes:
+    """In a session of its own, a rank gets no signal from the terminal, and can still read it."""
+    os.setsid()
+    os.dup2(inherited.stdout, 1)
+    os.dup2(inherited.stderr, 2)
+    # A late rank has descriptors above 1023, and its program may use `select`.
+    from_rank, to_rank, lifeline = map(
+        os.dup, (inherited.from_rank, inherited.to_rank, inherited.lifeline)
+    )
+    for descriptor in inherited:
+        os.close(descriptor)
+    fcntl.fcntl(lifeline, fcntl.F_SETOWN, -os.getpid())
+    fcntl.fcntl(lifeline, _F_SETSIG, signal.SIGKILL)
+    fcntl.fcntl(lifeline, fcntl.F_SETFL, os.O_ASYNC)
+    return Pipes(from_rank, 1, 2, to_rank, lifeline)

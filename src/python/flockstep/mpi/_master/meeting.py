@@ -1,0 +1,120 @@
+"""The masters' group and its directory, from the start to the removal."""
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import shutil
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+
+from ..._flockstep_error import FlockstepError
+from ..._runtime_command import Master
+from .._blocks import Blocks
+from .._frames import Json
+from .options import Options, usage_error
+from .placement import Placement
+
+# It changes with the frames, so that different releases refuse each other.
+_PROTOCOL = 1
+
+
+class AgentEnded(Exception):
+    """The masters could not meet. The agent has said why."""
+
+    def __init__(self, status: int) -> None:
+        super().__init__(status)
+        self.status = status
+
+
+class Meeting:
+    def __init__(self, options: Options, placement: Placement, blocks: Blocks) -> None:
+        self.placement = placement
+        self._coordination = os.path.join(placement.directory, ".flockstep")
+        self.master = self._join(options)
+        try:
+            self.hosts = self._compare(blocks)
+        except BaseException:
+            self.leave()
+            raise
+        self._rank = self.master.rank
+        # A write may hang, and the master must still end its ranks.
+        self._writer = ThreadPoolExecutor(1)
+
+    def _join(self, options: Options) -> Master:
+        by_hand = not self.placement.is_launched
+        statuses: list[int] = []
+
+        def note_end(event: Json) -> None:
+            if event["type"] == "ended" and event["error"] is not None:
+                statuses.append(event["exitCode"])
+
+        try:
+            return Master(
+                self._coordination,
+                self.placement.directory,
+                on_event=note_end,
+                create=True,
+                quiet=True,
+                size=self.placement.masters if by_hand else None,
+                # Each batch job would otherwise be a run of its own.
+                run_id="mpi" if by_hand else None,
+                join_timeout=options.join_timeout,
+                member_ttl=options.member_ttl,
+            )
+        except FlockstepError as error:
+            if statuses:
+                raise AgentEnded(statuses[0]) from error
+            raise
+
+    def _compare(self, blocks: Blocks) -> list[str]:
+        own = {"protocol": _PROTOCOL, "ranks": blocks.ranks, "host": os.uname().nodename}
+        given = self.master.exchange(own)
+        for each in given:
+            if each["protocol"] != _PROTOCOL:
+                raise usage_error(f"the master on {each['host']} has another release of flockstep")
+            if each["ranks"] != blocks.ranks:
+                raise usage_error(
+                    f"the master on {each['host']} has -n {each['ranks']}, and this one has "
+                    f"-n {blocks.ranks}; give each the number of all ranks"
+                )
+        return [each["host"] for each in given]
+
+    def publish(self, lines: list[str], has_failed: bool = False) -> None:
+        """Stores what this master's ranks do, for `flockstep why`. A failed write is harmless."""
+        record = {
+            "schema": "flockstep-mpi-ranks-v1",
+            "masters": self.placement.masters,
+            "hasFailed": has_failed,
+            "lines": lines,
+        }
+        self._writer.submit(self._write, json.dumps(record))
+
+    def leave(self) -> None:
+        self.master.leave()
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            self.master.close()
+
+    def end(self, is_good: bool) -> None:
+        self.leave()
+        self._writer.shutdown()
+        if is_good and self.placement.is_temporary:
+            self._remove_if_last()
+
+    def _write(self, text: str) -> None:
+        folder = os.path.join(self._coordination, "mpi")
+        os.makedirs(folder, exist_ok=True)
+        path = os.path.join(folder, f"{self._rank}.json")
+        with open(f"{path}.tmp", "w", encoding="ascii") as file:
+            file.write(f"{text}\n")
+        os.replace(f"{path}.tmp", path)
+
+    def _remove_if_last(self) -> None:
+        """Only the server can count the masters that have left, so each takes the next number."""
+        directory = self.placement.directory
+        with contextlib.suppress(OSError):
+            taken = sum(name.startswith("left.") for name in os.listdir(directory))
+            for number in range(taken + 1, self.placement.masters):
+                with contextlib.suppress(FileExistsError):
+                    return os.mkdir(os.path.join(directory, f"left.{number}"))
+            shutil.rmtree(directory, ignore_errors=True)

@@ -1,0 +1,59 @@
+"""Joins the outputs of the ranks, so that no line has text of two."""
+from __future__ import annotations
+
+import os
+import select
+
+# A longer line is passed on in pieces.
+_LINE_BYTES_MAX = 1024 * 1024
+
+
+class Output:
+    """Standard output or standard error. A write raises OSError if it is closed or full."""
+
+    def __init__(self, descriptor: int) -> None:
+        self._descriptor = descriptor
+        # A terminal shows a prompt at once.
+        self._is_terminal = os.isatty(descriptor)
+        self._held: dict[int, bytearray] = {}
+        # The rank whose line is begun and not ended.
+        self._unfinished: int | None = None
+
+    def take(self, rank: int, data: bytes) -> None:
+        held = self._held.setdefault(rank, bytearray())
+        # A progress bar ends each of its states with a carriage return.
+        last = max(data.rfind(b"\n"), data.rfind(b"\r"))
+        end = 0 if last < 0 else len(held) + last + 1
+        held += data
+        if self._is_terminal or len(held) - end > _LINE_BYTES_MAX:
+            end = len(held)
+        self._pass_on(rank, end)
+
+    def flush(self) -> None:
+        """Writes the last lines, which lack their newline."""
+        for rank, held in self._held.items():
+            self._pass_on(rank, len(held))
+
+    def say(self, text: str) -> None:
+        """Writes lines of the master itself."""
+        self.take(-1, f"{text}\n".encode(errors="backslashreplace"))
+
+    def _pass_on(self, rank: int, end: int) -> None:
+        if end == 0:
+            return
+        held = self._held[rank]
+        data = (b"" if self._unfinished in (None, rank) else b"\n") + held[:end]
+        del held[:end]
+        self._unfinished = None if data.endswith(b"\n") else rank
+        self._write(data)
+
+    def _write(self, data: bytes) -> None:
+        """Masters may share a pipe, in which only small writes stay whole."""
+        at = 0
+        while at < len(data):
+            end = data.rfind(b"\n", at, at + select.PIPE_BUF) + 1
+            end = end or data.find(b"\n", at) + 1 or len(data)
+            try:
+                at += os.write(self._descriptor, data[at:end])
+            except BlockingIOError:
+                select.select([], [self._descriptor], [])

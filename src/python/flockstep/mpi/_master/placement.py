@@ -1,0 +1,67 @@
+"""Finds out how many masters there are, and where they meet."""
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+from typing import NamedTuple
+
+from ..._runtime_command import error_in, find_command
+from .._rank.world import RANK_VARIABLE
+from .options import Options, usage_error
+
+# Without one of these, no launcher has started this process, and the runtime need not be asked.
+LAUNCHER_VARIABLES = (
+    "FLUX_TASK_RANK",
+    "JSM_NAMESPACE_RANK",
+    "LSF_PM_TASKID",
+    "OMPI_COMM_WORLD_RANK",
+    "PMIX_RANK",
+    "PMI_ID",
+    "PMI_RANK",
+    "SLURM_STEP_ID",
+    "TORCHELASTIC_RUN_ID",
+    "_CONDOR_PROCNO",
+)
+
+
+class Placement(NamedTuple):
+    masters: int
+    directory: str = ""
+    # A launcher gives the masters their ranks, and joins their outputs.
+    is_launched: bool = False
+    # The directory is removed after a good end.
+    is_temporary: bool = False
+
+
+def placement_of(options: Options) -> Placement:
+    directory = options.directory
+    if options.masters is not None:
+        if options.masters > 1 and directory is None:
+            raise usage_error("--masters needs --dir, a directory that all masters share")
+        return Placement(options.masters, os.path.abspath(directory or ""))
+    masters, run = _ask_launcher()
+    if masters == 1:
+        if directory is not None and run is None:
+            raise usage_error("--dir needs --masters, because no launcher has started this master")
+        return Placement(1)
+    if directory is not None:
+        return Placement(masters, os.path.abspath(directory), is_launched=True)
+    if run is None:
+        raise usage_error("the launcher gives this launch no name; give a new directory with --dir")
+    directory = os.path.abspath(f"flockstep-mpi-{run}")
+    return Placement(masters, directory, is_launched=True, is_temporary=True)
+
+
+def _ask_launcher() -> tuple[int, str | None]:
+    """The number of tasks, and the name of the launch. A rank's child is no task."""
+    if RANK_VARIABLE in os.environ or os.environ.keys().isdisjoint(LAUNCHER_VARIABLES):
+        return 1, None
+    # The runtime reads nothing from its input. It only asks whether that is a terminal.
+    asked = subprocess.run([find_command(), "--placement"], capture_output=True, text=True)
+    if asked.returncode != 0:
+        raise error_in(asked.stderr)
+    answer = json.loads(asked.stdout)
+    if "refusal" in answer:
+        raise usage_error(answer["refusal"])
+    return answer["size"], answer["run"]

@@ -1,0 +1,71 @@
+"""The names of `mpi4py.MPI` that flockstep.mpi provides. Any other is refused."""
+from __future__ import annotations
+
+import sys as _sys
+from typing import Any as _Any
+
+from flockstep.mpi._rank import buffers as _buffers
+from flockstep.mpi._rank import communicators as _communicators
+from flockstep.mpi._rank import constants as _constants
+from flockstep.mpi._rank import datatypes as _datatypes
+from flockstep.mpi._rank import environment as _environment
+from flockstep.mpi._rank import errors as _errors
+from flockstep.mpi._rank import groups as _groups
+from flockstep.mpi._rank import messages as _messages
+from flockstep.mpi._rank import operations as _operations
+from flockstep.mpi._rank import pickling as _pickling
+from flockstep.mpi._rank import refused as _refused
+from flockstep.mpi._rank import requests as _requests
+from flockstep.mpi._rank import status as _status
+
+_EXPORTED = {
+    _buffers: "IN_PLACE",
+    _communicators: "Comm Intracomm COMM_NULL COMM_SELF COMM_WORLD",
+    _constants: " ".join(filter(str.isupper, vars(_constants))),
+    _datatypes: "Datatype",
+    _environment: (
+        "Alloc_mem Attach_buffer Detach_buffer Finalize Free_mem Get_library_version "
+        "Get_processor_name Get_version Init Init_thread Is_finalized Is_initialized "
+        "Is_thread_main Query_thread Wtick Wtime get_vendor"
+    ),
+    _errors: "Get_error_class Get_error_string",
+    _groups: "Group GROUP_EMPTY GROUP_NULL",
+    _messages: "Message MESSAGE_NO_PROC MESSAGE_NULL",
+    _operations: "Op",
+    _pickling: "Pickle pickle",
+    _refused: "Errhandler ERRORS_ARE_FATAL ERRORS_RETURN",
+    _requests: "Request",
+    _status: "Status",
+}
+_NAMES = {
+    **{name: vars(module)[name] for module, names in _EXPORTED.items() for name in names.split()},
+    **_datatypes.DATATYPES,
+    **_operations.OPERATIONS,
+    **_refused.CLASSES,
+    **_refused.NULL_HANDLES,
+    "Exception": _errors.MpiError,
+    "REQUEST_NULL": _requests.Request(),
+}
+_C_NAMES = ("__pyx_capi__", "_addressof", "_handleof", "_sizeof")
+
+__all__ = sorted(_NAMES)
+globals().update(_NAMES)
+# It is not documented, but many programs find the datatype of an array with it.
+_typedict = _datatypes.BY_CODE
+
+
+def __getattr__(name: str) -> _Any:
+    if name in _C_NAMES:
+        raise _errors.UnsupportedName(_errors.refusal_text(*_refused.C_INTERFACE))
+    raise _errors.refuse_name("MPI", name)
+
+
+def _initialize(rc: _Any) -> None:
+    if rc.errors == "fatal":
+        raise _errors.Unsupported("mpi4py.rc.errors = 'fatal'")
+    if rc.initialize:
+        level = rc.thread_level if rc.threads else "single"
+        _environment.Init_thread(_NAMES[f"THREAD_{level.upper()}"])
+
+
+_initialize(_sys.modules["mpi4py"].rc)

@@ -1,0 +1,186 @@
+"""`MPI.Comm`: what a communicator is, and how new ones are made of it."""
+from __future__ import annotations
+
+import json
+import operator
+import os
+from typing import Any, NoReturn
+
+from . import constants
+from .buffer_collectives import BufferCollectives
+from .constants import COMM_TYPE_SHARED, CONGRUENT, ERR_ARG, ERR_COMM, ERR_GROUP, IDENT, UNDEFINED
+from .context import TAG_MAX, Context
+from .errors import MpiError, Unsupported
+from .groups import Group, group_of, members_of
+from .matching import Operation
+from .messages import Messages
+from .object_collectives import ObjectCollectives
+from .refused import ERRORS_RETURN, Errhandler
+from .requests import Request, request_for
+from .rounds import Round, run
+from .world import world
+
+_WORLD, _SELF = 2, 4
+
+
+class Comm(Messages, ObjectCollectives, BufferCollectives):
+    def __new__(cls, comm: Comm | None = None, *_: Any, **__: Any) -> Comm:
+        """As in mpi4py, a subclass gets its communicator without calling `__init__`."""
+        self = super().__new__(cls)
+        self._shared = comm._shared if isinstance(comm, Comm) else None
+        return self
+
+    def __init__(self, comm: Comm | None = None) -> None:
+        pass
+
+    def __bool__(self) -> bool:
+        return self._shared is not None
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Comm) and self._shared is other._shared
+
+    def __hash__(self) -> int:
+        return hash(self._shared)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        for name, predefined in PREDEFINED.items():
+            if self == predefined:
+                return _predefined, (name,)
+        raise ValueError("cannot serialize a communicator that is not predefined")
+
+    def __copy__(self) -> Comm:
+        return self._like(self._shared)
+
+    def __deepcopy__(self, _memo: object) -> Comm:
+        return self._like(self._shared)
+
+    def Get_rank(self) -> int:
+        return self._context.rank
+
+    def Get_size(self) -> int:
+        return self._context.size
+
+    def Get_group(self) -> Group:
+        return group_of(self._context.members)
+
+    def Get_name(self) -> str:
+        return self._context.name
+
+    def Set_name(self, name: str) -> None:
+        self._context.name = name
+
+    def Is_intra(self) -> bool:
+        return self.Get_size() > 0
+
+    def Is_inter(self) -> bool:
+        return not self.Is_intra()
+
+    def Get_topology(self) -> int:
+        return UNDEFINED
+
+    rank, size, group = property(Get_rank), property(Get_size), property(Get_group)
+    name, topology = property(Get_name, Set_name), property(Get_topology)
+    is_intra, is_inter, is_topo = property(Is_intra), property(Is_inter), False
+
+    def Compare(self, comm: Comm) -> int:
+        of_groups = self.Get_group().Compare(comm.Get_group())
+        return CONGRUENT if of_groups == IDENT and self != comm else of_groups
+
+    def Get_attr(self, keyval: int) -> int:
+        values = {
+            constants.TAG_UB: TAG_MAX,
+            constants.HOST: constants.PROC_NULL,
+            constants.IO: constants.ANY_SOURCE,
+            constants.WTIME_IS_GLOBAL: 0,
+            constants.APPNUM: 0,
+            constants.LASTUSEDCODE: constants.ERR_LASTCODE,
+            constants.UNIVERSE_SIZE: world.blocks.ranks,
+        }
+        if keyval not in values:
+            raise MpiError(constants.ERR_KEYVAL, f"there is no attribute {keyval}")
+        return values[keyval]
+
+    def Get_errhandler(self) -> Errhandler:
+        return ERRORS_RETURN
+
+    def Set_errhandler(self, errhandler: Errhandler) -> None:
+        if errhandler is not ERRORS_RETURN:
+            raise Unsupported("other error handlers than ERRORS_RETURN")
+
+    @staticmethod
+    def Get_parent() -> Comm:
+        return COMM_NULL
+
+    def Abort(self, errorcode: int = 0) -> NoReturn:
+        status = errorcode % 256 or int(errorcode != 0)
+        world.report_failure(status, f"has called Abort({errorcode})")
+        os._exit(status)
+
+    def Dup(self, info: object = None) -> Comm:
+        return self._like(self._context.derive(None, self._context.members))
+
+    Clone = Dup
+
+    def Idup(self, info: object = None) -> tuple[Comm, Request]:
+        return self.Dup(), request_for(Operation(is_done=True))
+
+    def Create(self, group: Group) -> Comm:
+        return self._like(self._context.derive(None, self._checked(group)))
+
+    def Create_group(self, group: Group, tag: int = 0) -> Comm:
+        """Only the group's members call it, so it is counted apart from the other derivations."""
+        members = self._checked(group)
+        return self._like(self._context.derive((operator.index(tag), members), members))
+
+    def Split(self, color: int = 0, key: int = 0) -> Comm:
+        color = operator.index(color)
+        if color < 0 and color != UNDEFINED:
+            raise MpiError(ERR_ARG, f"a color is a number from 0 or UNDEFINED, not {color}")
+        return self._split(None if color == UNDEFINED else color, key)
+
+    def Split_type(self, split_type: int, key: int = 0, info: object = None) -> Comm:
+        if split_type not in (COMM_TYPE_SHARED, UNDEFINED):
+            raise Unsupported("other types than COMM_TYPE_SHARED in Split_type")
+        return self._split(None if split_type == UNDEFINED else os.uname().nodename, key)
+
+    def Free(self) -> None:
+        if self._context.number in (_WORLD, _SELF):
+            raise MpiError(ERR_COMM, "a predefined communicator cannot be freed")
+        self._shared = None
+
+    def free(self) -> None:
+        if self not in PREDEFINED.values():
+            self.Free()
+
+    def _split(self, color: int | str | None, key: int) -> Comm:
+        context = self._context
+        own = json.dumps([color, operator.index(key)]).encode()
+        given = [json.loads(bytes(each)) for each in run(Round(context, "Split").allgather(own))]
+        ranks = [rank for rank, each in enumerate(given) if color is not None and each[0] == color]
+        ranks.sort(key=lambda rank: int(given[rank][1]))
+        return self._like(context.derive(None, tuple(context.members[rank] for rank in ranks)))
+
+    def _checked(self, group: Group) -> tuple[int, ...]:
+        members = members_of(group)
+        if not set(members) <= set(self._context.members):
+            raise MpiError(ERR_GROUP, "the group has ranks that the communicator lacks")
+        return members
+
+    def _like(self, context: Context | None) -> Comm:
+        comm = Comm.__new__(type(self))
+        comm._shared = context
+        return comm
+
+
+class Intracomm(Comm):
+    pass
+
+
+def _predefined(name: str) -> Comm:
+    return PREDEFINED[name]
+
+
+COMM_NULL = Comm()
+COMM_SELF = Intracomm()._like(Context(_SELF, (world.rank,), "MPI_COMM_SELF"))
+COMM_WORLD = Intracomm()._like(Context(_WORLD, tuple(range(world.blocks.ranks)), "MPI_COMM_WORLD"))
+PREDEFINED = {"COMM_NULL": COMM_NULL, "COMM_SELF": COMM_SELF, "COMM_WORLD": COMM_WORLD}

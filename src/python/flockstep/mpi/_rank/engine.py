@@ -1,0 +1,211 @@
+"""Sends, receives and waits. Threads may share it.
+
+It has no thread of its own: one of the threads that wait reads the pipe for all. The master keeps
+what arrives while the rank computes.
+"""
+from __future__ import annotations
+
+import contextlib
+import itertools
+import os
+import select
+import struct
+import threading
+from collections.abc import Callable, Iterator, Sequence
+
+from .._frames import MESSAGE, Bytes
+from .matching import Matcher, Message, Operation, Receive
+from .pipe import Pipe
+from .waits import SAMPLE_MS, Waits
+
+# The fields of a Message before its data.
+_ENVELOPE = struct.Struct("<QqiiQ")
+# The context of the message which says that a synchronous send was matched.
+_MATCHED = 0
+# A poll ends after this many reads, even if other ranks keep sending.
+_READS_MAX = 64
+
+
+class Task(Operation):
+    """A nonblocking collective. Its steps yield the receives that they need."""
+
+    def __init__(self, steps: Iterator[Receive]) -> None:
+        super().__init__()
+        self._steps = steps
+        self._needed: Receive | None = None
+
+    def advance(self) -> None:
+        while not self.is_done and (self._needed is None or self._needed.is_done):
+            try:
+                self._needed = next(self._steps, None)
+            except Exception as error:
+                self._needed, self.error = None, error
+            self.is_done = self._needed is None
+
+
+class Engine:
+    def __init__(self, pipe: Pipe, rank: int) -> None:
+        self.pipe, self.rank = pipe, rank
+        # It is done when all ranks have finalized.
+        self.finalization = Operation()
+        self._changed = threading.Condition(threading.RLock())
+        self._matcher = Matcher()
+        self._tokens = itertools.count(1)
+        self._unmatched: dict[int, Operation] = {}
+        self._tasks: list[Task] = []
+        self._waits = Waits(pipe)
+        # The thread that sleeps on the pipe, and a second pipe by which the others wake it.
+        self._sleeper: int | None = None
+        self._woken, self._wake = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
+        self._poll = select.poll()
+        for descriptor in (pipe.incoming, self._woken):
+            self._poll.register(descriptor, select.POLLIN)
+
+    def send(
+        self, ranks: Sequence[int], context: int, source: int, tag: int, data: Bytes, token: int = 0
+    ) -> None:
+        """`ranks` are those of the world. The data are copied before it returns."""
+        if self.rank in ranks:
+            ranks = [rank for rank in ranks if rank != self.rank]
+            with self._changed:
+                copy = memoryview(bytes(data))
+                self._arrive(Message(context, tag, source, self.rank, token, copy))
+                self._notify()
+        if ranks:
+            self.pipe.send(ranks, _ENVELOPE.pack(context, tag, source, self.rank, token), data)
+
+    def send_synchronously(
+        self, rank: int, context: int, source: int, tag: int, data: Bytes
+    ) -> Operation:
+        operation = Operation(awaited=f"rank {rank} to receive a message with tag {tag}")
+        token = next(self._tokens)
+        self._unmatched[token] = operation
+        self.send([rank], context, source, tag, data, token)
+        return operation
+
+    def post(self, receive: Receive) -> Receive:
+        with self._changed:
+            message = self._matcher.find(receive, takes=True)
+            if message is None:
+                self._matcher.post(receive)
+            else:
+                self.match(receive, message)
+        return receive
+
+    def match(self, receive: Receive, message: Message) -> None:
+        receive.complete(message)
+        if message.token != 0:
+            self.send([message.origin], _MATCHED, 0, 0, b"", message.token)
+
+    def cancel(self, receive: Receive) -> None:
+        with self._changed:
+            self._read_all()
+            if not receive.is_done:
+                self._matcher.withdraw(receive)
+                receive.is_done = receive.is_cancelled = True
+                self._notify()
+
+    def start(self, steps: Iterator[Receive]) -> Task:
+        task = Task(steps)
+        with self._changed:
+            task.advance()
+            if not task.is_done:
+                self._tasks.append(task)
+        return task
+
+    def probe(self, wanted: Receive, takes: bool, waits: bool) -> Message | None:
+        def is_found() -> bool:
+            wanted.message = wanted.message or self._matcher.find(wanted, takes)
+            return wanted.message is not None
+
+        if waits:
+            self.wait_until(is_found, [wanted])
+        else:
+            self.test(is_found)
+        return wanted.message
+
+    def test(self, is_done: Callable[[], bool]) -> bool:
+        """Takes what has arrived, and waits for nothing."""
+        with self._changed:
+            self._read_all()
+            if is_done():
+                return True
+        # A program that polls must leave the processor to the master and to other ranks.
+        os.sched_yield()
+        return False
+
+    def wait(self, operation: Operation) -> None:
+        """Raises the operation's error. After an interrupt, a receive takes no message."""
+        try:
+            if not operation.is_done:
+                self.wait_until(lambda: operation.is_done, [operation])
+        except BaseException:
+            if isinstance(operation, Receive):
+                self.cancel(operation)
+            raise
+        if operation.error is not None:
+            raise operation.error
+
+    def wait_until(self, is_done: Callable[[], bool], operations: Sequence[Operation]) -> None:
+        thread = threading.get_ident()
+        with self._changed:
+            self._waits.begin(thread, operations)
+            try:
+                while not is_done():
+                    # A signal handler may call MPI while its own thread is the sleeper.
+                    if self._sleeper not in (None, thread):
+                        self._changed.wait()
+                    elif not self._read():
+                        self._sleep(thread)
+            finally:
+                self._waits.end(thread)
+
+    def _sleep(self, thread: int) -> None:
+        self._sleeper = thread
+        self._changed.release()
+        try:
+            ready = self._poll.poll(SAMPLE_MS)
+        finally:
+            self._changed.acquire()
+            self._sleeper = None
+            self._changed.notify_all()
+        if not ready:
+            self._waits.sample()
+        elif any(descriptor == self._woken for descriptor, _ in ready):
+            os.read(self._woken, 4096)
+
+    def _notify(self) -> None:
+        self._changed.notify_all()
+        if self._sleeper is not None:
+            with contextlib.suppress(BlockingIOError):
+                os.write(self._wake, b"\0")
+
+    def _read_all(self) -> None:
+        for _ in range(_READS_MAX):
+            if not self._read():
+                return
+
+    def _read(self) -> bool:
+        frames = self.pipe.read()
+        if not frames:
+            return frames is not None
+        for kind, _, body in frames:
+            if kind == MESSAGE:
+                data = memoryview(body)[_ENVELOPE.size:]
+                self._arrive(Message._make((*_ENVELOPE.unpack_from(body), data)))
+            else:
+                self.finalization.is_done = True
+        if self._tasks:
+            for task in self._tasks:
+                task.advance()
+            self._tasks = [task for task in self._tasks if not task.is_done]
+        self._notify()
+        return True
+
+    def _arrive(self, message: Message) -> None:
+        if message.context == _MATCHED:
+            self._unmatched.pop(message.token).is_done = True
+            return
+        receive = self._matcher.arrive(message)
+        if receive is not None:
+            self.match(receive, message)

@@ -1,0 +1,93 @@
+"""The functions of the module `MPI`: its start and end, the clock and the host."""
+from __future__ import annotations
+
+import os
+import threading
+import time
+
+from . import constants
+from .constants import ERR_OTHER, THREAD_MULTIPLE, THREAD_SINGLE
+from .errors import MpiError
+from .world import world
+
+_VENDOR = "flockstep"
+_initialized = {"level": THREAD_SINGLE, "thread": 0}
+_attached: list[object] = []
+
+
+def Init_thread(required: int = THREAD_MULTIPLE) -> int:
+    if world.is_initialized:
+        raise MpiError(ERR_OTHER, "MPI is initialized already")
+    world.is_initialized = True
+    _initialized.update(level=required, thread=threading.get_ident())
+    return required
+
+
+def Init() -> None:
+    Init_thread(THREAD_SINGLE)
+
+
+def Finalize() -> None:
+    """A rank that ends with status 0 has finalized too, so no exit handler is needed."""
+    if world.is_rank:
+        engine = world.engine()
+        engine.pipe.tell({"type": "finalizes"})
+        engine.wait(engine.finalization)
+    world.is_finalized = True
+
+
+def Is_initialized() -> bool:
+    return world.is_initialized
+
+
+def Is_finalized() -> bool:
+    return world.is_finalized
+
+
+def Query_thread() -> int:
+    return _initialized["level"]
+
+
+def Is_thread_main() -> bool:
+    return _initialized["thread"] == threading.get_ident()
+
+
+def Get_processor_name() -> str:
+    return os.uname().nodename
+
+
+def Wtime() -> float:
+    return time.perf_counter()
+
+
+def Wtick() -> float:
+    return time.get_clock_info("perf_counter").resolution
+
+
+def Get_version() -> tuple[int, int]:
+    return constants.VERSION, constants.SUBVERSION
+
+
+def Get_library_version() -> str:
+    return f"{_VENDOR}.mpi, which needs no MPI library"
+
+
+def get_vendor() -> tuple[str, tuple[int, int, int]]:
+    return _VENDOR, (0, 0, 0)
+
+
+def Attach_buffer(buf: object) -> None:
+    """The master buffers every send, so this memory is only kept for `Detach_buffer`."""
+    _attached[:] = [buf]
+
+
+def Detach_buffer() -> object:
+    return _attached.pop() if _attached else None
+
+
+def Alloc_mem(size: int, info: object = None) -> memoryview:
+    return memoryview(bytearray(size))
+
+
+def Free_mem(mem: memoryview) -> None:
+    mem.release()

@@ -1,0 +1,70 @@
+"""The collectives on Python objects. Every rank gets copies, also of its own values."""
+from __future__ import annotations
+
+import functools
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any
+
+from .._frames import Bytes
+from .handle import Handle
+from .operations import SUM
+from .pickling import dumped, loaded
+from .rounds import Fold, Round, run
+
+_Reducer = Callable[[Any, Any], Any]
+
+
+def _fold_with(op: _Reducer) -> Fold:
+    def fold(values: Sequence[Bytes]) -> Bytes:
+        return values[0] if len(values) == 1 else dumped(functools.reduce(op, map(loaded, values)))
+
+    return fold
+
+
+class ObjectCollectives(Handle):
+    def barrier(self) -> None:
+        run(Round(self._context, "barrier").barrier())
+
+    def bcast(self, obj: object = None, root: int = 0) -> Any:
+        data = dumped(obj) if root == self._context.rank else None
+        return loaded(run(Round(self._context, "bcast", root).broadcast(data)))
+
+    def gather(self, sendobj: object, root: int = 0) -> list[Any] | None:
+        data = dumped(sendobj)
+        pieces = run(Round(self._context, "gather", root).gather(data))
+        return None if pieces is None else list(map(loaded, pieces))
+
+    def allgather(self, sendobj: object) -> list[Any]:
+        data = dumped(sendobj)
+        return list(map(loaded, run(Round(self._context, "allgather").allgather(data))))
+
+    def scatter(self, sendobj: Iterable[object] | None = None, root: int = 0) -> Any:
+        pieces = self._one_for_each(sendobj) if root == self._context.rank else None
+        return loaded(run(Round(self._context, "scatter", root).scatter(pieces)))
+
+    def alltoall(self, sendobj: Iterable[object] | None) -> list[Any]:
+        pieces = self._one_for_each(sendobj)
+        return list(map(loaded, run(Round(self._context, "alltoall").alltoall(pieces))))
+
+    def reduce(self, sendobj: object, op: _Reducer = SUM, root: int = 0) -> Any:
+        data = dumped(sendobj)
+        return loaded(run(Round(self._context, "reduce", root).reduce(data, _fold_with(op))))
+
+    def allreduce(self, sendobj: object, op: _Reducer = SUM) -> Any:
+        data = dumped(sendobj)
+        return loaded(run(Round(self._context, "allreduce").allreduce(data, _fold_with(op))))
+
+    def scan(self, sendobj: object, op: _Reducer = SUM) -> Any:
+        data = dumped(sendobj)
+        return loaded(run(Round(self._context, "scan").scan(data, _fold_with(op), False)))
+
+    def exscan(self, sendobj: object, op: _Reducer = SUM) -> Any:
+        data = dumped(sendobj)
+        return loaded(run(Round(self._context, "exscan").scan(data, _fold_with(op), True)))
+
+    def _one_for_each(self, objects: Iterable[object] | None) -> list[bytes]:
+        size = self._context.size
+        listed = [None] * size if objects is None else list(objects)
+        if len(listed) != size:
+            raise ValueError(f"expecting {size} items, got {len(listed)}")
+        return list(map(dumped, listed))

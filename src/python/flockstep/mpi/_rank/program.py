@@ -1,0 +1,63 @@
+"""Runs the user's program as `python` would."""
+from __future__ import annotations
+
+import builtins
+import importlib.machinery
+import os
+import runpy
+import sys
+import types
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from ..._flockstep_error import FlockstepError
+
+
+class Program(NamedTuple):
+    # "-m", "-c", or "" for a file.
+    flag: str
+    name: str
+    arguments: list[str]
+
+
+def program_of(words: Sequence[str]) -> Program:
+    flag = words[0] if words and words[0] in ("-m", "-c") else ""
+    rest = list(words[1:] if flag else words)
+    if not rest:
+        raise FlockstepError("E_USAGE", "give a program, -m MODULE or -c CODE")
+    name = rest[0]
+    if not flag and not os.path.exists(name):
+        is_python = os.path.basename(name).startswith("python")
+        hint = "; give the program without the interpreter" if is_python else ""
+        raise FlockstepError("E_USAGE", f"the program {name} does not exist{hint}")
+    return Program(flag, name, rest[1:])
+
+
+def prepare(program: Program) -> None:
+    """Sets `sys.argv` and the beginning of `sys.path`, where `python -m` has put a directory."""
+    flag, name, arguments = program
+    sys.argv[:] = [flag or name, *arguments]
+    if flag == "-m":
+        return
+    is_safe = sys.flags.isolated or getattr(sys.flags, "safe_path", False)
+    if not flag and os.path.isdir(name):
+        sys.path[:0 if is_safe else 1] = [name]
+    elif not is_safe:
+        sys.path[0] = "" if flag else os.path.dirname(os.path.realpath(name))
+
+
+def run(program: Program) -> None:
+    """The module stays `__main__` after its end, because exit handlers may pickle its classes."""
+    flag, name, _ = program
+    main = sys.modules["__main__"] = types.ModuleType("__main__")
+    vars(main)["__builtins__"] = builtins
+    if flag == "-c":
+        exec(compile(name, "<string>", "exec", dont_inherit=True), vars(main))
+    elif flag == "-m" or os.path.isdir(name):
+        # The interpreter calls this for `-m`. The public function restores the former module.
+        run_as_main = vars(runpy)["_run_module_as_main"]
+        run_as_main(name if flag else "__main__", alter_argv=bool(flag))
+    else:
+        main.__file__ = path = os.path.abspath(name)
+        main.__loader__ = loader = importlib.machinery.SourceFileLoader("__main__", path)
+        exec(compile(loader.get_data(path), path, "exec", dont_inherit=True), vars(main))

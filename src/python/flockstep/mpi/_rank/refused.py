@@ -1,0 +1,41 @@
+"""The classes that exist only because annotations and `isinstance` mention them."""
+from __future__ import annotations
+
+from typing import Any
+
+from .errors import Refusing, Unsupported
+
+C_INTERFACE = (
+    "mpi4py's C interface",
+    "compiled users of MPI, such as petsc4py and parallel h5py, need a real MPI",
+)
+
+
+class Errhandler(Refusing):
+    """Errors are always raised."""
+
+    def Free(self) -> None:
+        pass
+
+
+ERRORS_RETURN = Errhandler()
+ERRORS_ARE_FATAL = Errhandler()
+
+
+class _Null(Refusing):
+    """Only the null handle of such a class can be made."""
+
+    def __init__(self, *arguments: Any, **named: Any) -> None:
+        if arguments or named:
+            raise Unsupported(f"MPI.{type(self).__name__}")
+
+    def __bool__(self) -> bool:
+        return False
+
+    def __eq__(self, other: object) -> bool:
+        return type(other) is type(self)
+
+
+_NAMES = "Cartcomm Distgraphcomm File Graphcomm Grequest Info Intercomm Prequest Session Topocomm Win"
+CLASSES = {name: type(name, (_Null,), {}) for name in _NAMES.split()}
+NULL_HANDLES = {f"{name.upper()}_NULL": CLASSES[name]() for name in ("File", "Info", "Win")}

@@ -1,0 +1,197 @@
+"""`MPI.Request`. A method in lowercase also returns the objects that have arrived."""
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any, Optional
+
+from .constants import ERR_REQUEST, UNDEFINED
+from .errors import MpiError, Refusing
+from .matching import Operation, Receive
+from .pickling import loaded
+from .status import Status, describe
+from .world import world
+
+# The indices of the requests that are done, and their objects. None if no request was active.
+_Some = tuple[Optional[list[int]], Optional[list[Any]]]
+
+
+class Request(Refusing):
+    def __init__(self, request: Request | None = None) -> None:
+        if not isinstance(request, (Request, type(None))):
+            raise TypeError(f"expecting a Request, got {type(request).__name__}")
+        self._operation: Operation | None = None if request is None else request._operation
+        self._has_object: bool = request is not None and request._has_object
+
+    def __bool__(self) -> bool:
+        return self._operation is not None
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Request) and self._operation is other._operation
+
+    def Cancel(self) -> None:
+        """A send has left already, so it completes as usual."""
+        operation = self._active()
+        if isinstance(operation, Receive):
+            world.engine().cancel(operation)
+
+    def Free(self) -> None:
+        """The operation goes on."""
+        self._active()
+        self._operation = None
+
+    def free(self) -> None:
+        self._operation = None
+
+    def Get_status(self, status: Status | None = None) -> bool:
+        is_done = _settle([self], all, waits=False)
+        if is_done:
+            describe(status, self._operation)
+        return is_done
+
+    cancel, get_status = Cancel, Get_status
+
+    def wait(self, status: Status | None = None) -> Any:
+        _settle([self], all, waits=True)
+        return self._finish(status)
+
+    def test(self, status: Status | None = None) -> tuple[bool, Any]:
+        return (True, self._finish(status)) if _settle([self], all, waits=False) else (False, None)
+
+    def Wait(self, status: Status | None = None) -> bool:
+        self.wait(status)
+        return True
+
+    def Test(self, status: Status | None = None) -> bool:
+        return self.test(status)[0]
+
+    @staticmethod
+    def waitany(requests: Sequence[Request], status: Status | None = None) -> tuple[int, Any]:
+        index, _, value = _finish_any(requests, status, waits=True)
+        return index, value
+
+    @staticmethod
+    def testany(requests: Sequence[Request], status: Status | None = None) -> tuple[int, bool, Any]:
+        return _finish_any(requests, status, waits=False)
+
+    @staticmethod
+    def Waitany(requests: Sequence[Request], status: Status | None = None) -> int:
+        return _finish_any(requests, status, waits=True)[0]
+
+    @staticmethod
+    def Testany(requests: Sequence[Request], status: Status | None = None) -> tuple[int, bool]:
+        return _finish_any(requests, status, waits=False)[:2]
+
+    @staticmethod
+    def waitall(requests: Sequence[Request], statuses: list[Status] | None = None) -> list[Any]:
+        _settle(requests, all, waits=True)
+        return _finish_each(requests, statuses)
+
+    @staticmethod
+    def testall(
+        requests: Sequence[Request], statuses: list[Status] | None = None
+    ) -> tuple[bool, list[Any] | None]:
+        is_done = _settle(requests, all, waits=False)
+        return is_done, _finish_each(requests, statuses) if is_done else None
+
+    @staticmethod
+    def Waitall(requests: Sequence[Request], statuses: list[Status] | None = None) -> bool:
+        Request.waitall(requests, statuses)
+        return True
+
+    @staticmethod
+    def Testall(requests: Sequence[Request], statuses: list[Status] | None = None) -> bool:
+        return Request.testall(requests, statuses)[0]
+
+    @staticmethod
+    def waitsome(requests: Sequence[Request], statuses: list[Status] | None = None) -> _Some:
+        return _finish_some(requests, statuses, waits=True)
+
+    @staticmethod
+    def testsome(requests: Sequence[Request], statuses: list[Status] | None = None) -> _Some:
+        return _finish_some(requests, statuses, waits=False)
+
+    @staticmethod
+    def Waitsome(
+        requests: Sequence[Request], statuses: list[Status] | None = None
+    ) -> list[int] | None:
+        return _finish_some(requests, statuses, waits=True)[0]
+
+    @staticmethod
+    def Testsome(
+        requests: Sequence[Request], statuses: list[Status] | None = None
+    ) -> list[int] | None:
+        return _finish_some(requests, statuses, waits=False)[0]
+
+    def _active(self) -> Operation:
+        if self._operation is None:
+            raise MpiError(ERR_REQUEST, "the request is REQUEST_NULL")
+        return self._operation
+
+    def _finish(self, status: Status | None) -> Any:
+        operation, self._operation = self._operation, None
+        describe(status, operation)
+        if operation is not None and operation.error is not None:
+            raise operation.error
+        if operation is None or operation.message is None or not self._has_object:
+            return None
+        return loaded(operation.message.data)
+
+
+def request_for(operation: Operation, has_object: bool = False) -> Request:
+    request = Request()
+    request._operation, request._has_object = operation, has_object
+    return request
+
+
+def _settle(
+    requests: Sequence[Request], enough: Callable[[Iterable[bool]], bool], waits: bool
+) -> bool:
+    """Whether `all` or `any` of the active requests are done. True if none is active."""
+    operations = [each._operation for each in requests if each._operation is not None]
+    if not operations:
+        return True
+
+    def is_done() -> bool:
+        # Each arrival asks again, so a wait for thousands must not look at all that are done.
+        while enough is all and operations and operations[-1].is_done:
+            operations.pop()
+        return not operations if enough is all else any(each.is_done for each in operations)
+
+    if not waits:
+        return world.engine().test(is_done)
+    world.engine().wait_until(is_done, operations)
+    return True
+
+
+def _done_among(requests: Sequence[Request]) -> list[int]:
+    operations = (each._operation for each in requests)
+    return [index for index, each in enumerate(operations) if each is not None and each.is_done]
+
+
+def _finish_any(
+    requests: Sequence[Request], status: Status | None, waits: bool
+) -> tuple[int, bool, Any]:
+    if not any(requests):
+        describe(status, None)
+        return UNDEFINED, True, None
+    if not _settle(requests, any, waits):
+        return UNDEFINED, False, None
+    index = _done_among(requests)[0]
+    return index, True, requests[index]._finish(status)
+
+
+def _finish_some(requests: Sequence[Request], statuses: list[Status] | None, waits: bool) -> _Some:
+    if not any(requests):
+        return None, None
+    _settle(requests, any, waits)
+    indices = _done_among(requests)
+    return indices, _finish_each([requests[index] for index in indices], statuses)
+
+
+def _finish_each(requests: Sequence[Request], statuses: list[Status] | None) -> list[Any]:
+    """A list of statuses that is too short grows."""
+    if statuses is None:
+        return [request._finish(None) for request in requests]
+    if len(statuses) < len(requests):
+        statuses.extend(Status() for _ in range(len(requests) - len(statuses)))
+    return [request._finish(status) for request, status in zip(requests, statuses)]

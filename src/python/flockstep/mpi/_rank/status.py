@@ -1,0 +1,68 @@
+"""`MPI.Status`."""
+from __future__ import annotations
+
+from .constants import ANY_SOURCE, ANY_TAG, SUCCESS, UNDEFINED
+from .datatypes import BYTE, Datatype
+from .errors import Refusing
+from .matching import Operation
+
+
+class Status(Refusing):
+    def __init__(self, status: Status | None = None) -> None:
+        if not isinstance(status, (Status, type(None))):
+            raise TypeError(f"expecting a Status, got {type(status).__name__}")
+        self.source, self.tag, self.error = ANY_SOURCE, ANY_TAG, SUCCESS
+        # In bytes.
+        self.count = 0
+        self.cancelled = False
+        vars(self).update({} if status is None else vars(status))
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, Status) and vars(self) == vars(other)
+
+    def Get_source(self) -> int:
+        return self.source
+
+    def Set_source(self, source: int) -> None:
+        self.source = source
+
+    def Get_tag(self) -> int:
+        return self.tag
+
+    def Set_tag(self, tag: int) -> None:
+        self.tag = tag
+
+    def Get_error(self) -> int:
+        return self.error
+
+    def Set_error(self, error: int) -> None:
+        self.error = error
+
+    def Get_count(self, datatype: Datatype = BYTE) -> int:
+        count, rest = divmod(self.count, datatype.extent)
+        return UNDEFINED if rest else count
+
+    def Get_elements(self, datatype: Datatype) -> int:
+        return self.Get_count(datatype)
+
+    def Set_elements(self, datatype: Datatype, count: int) -> None:
+        self.count = count * datatype.extent
+
+    def Is_cancelled(self) -> bool:
+        return self.cancelled
+
+    def Set_cancelled(self, flag: bool) -> None:
+        self.cancelled = bool(flag)
+
+
+def describe(status: Status | None, operation: Operation | None) -> None:
+    """Without a message, the status is the empty one."""
+    if status is None:
+        return
+    message = None if operation is None else operation.message
+    status.source, status.tag, status.count = (
+        (ANY_SOURCE, ANY_TAG, 0)
+        if message is None
+        else (message.source, message.tag, len(message.data))
+    )
+    status.cancelled = operation is not None and operation.is_cancelled

@@ -1,0 +1,105 @@
+"""Tells the master what this rank waits for, once a wait has lasted."""
+from __future__ import annotations
+
+import os
+import signal
+import sys
+import threading
+import types
+from collections.abc import Sequence
+
+from .._frames import Json
+from .matching import Operation
+from .pipe import Pipe
+
+SAMPLE_MS = 1000
+# A thread that was just woken still looks as if it waited, so one sample proves nothing.
+_SAMPLES_IF_CERTAIN = 2
+_SAMPLES_IF_UNCERTAIN = 10
+_AWAITED_SHOWN = 3
+_PACKAGE = os.path.dirname(os.path.dirname(os.path.abspath(__file__))) + os.sep
+
+
+def is_own(frame: types.FrameType) -> bool:
+    return frame.f_code.co_filename.startswith(_PACKAGE)
+
+
+class Waits:
+    """The engine's lock protects it."""
+
+    def __init__(self, pipe: Pipe) -> None:
+        self._pipe = pipe
+        self._operations: dict[int, Sequence[Operation]] = {}
+        self._last: Json | None = None
+        self._samples = 0
+        self._is_reported = False
+
+    def begin(self, thread: int, operations: Sequence[Operation]) -> None:
+        self._operations[thread] = operations
+
+    def end(self, thread: int) -> None:
+        self._operations.pop(thread, None)
+        self._reset(None)
+
+    def sample(self) -> None:
+        notice = self._notice()
+        if notice != self._last:
+            self._reset(notice)
+        self._samples += 1
+        if notice is None:
+            return
+        if self._samples == (_SAMPLES_IF_CERTAIN if notice["is_certain"] else _SAMPLES_IF_UNCERTAIN):
+            self._is_reported = True
+            self._pipe.tell(notice)
+
+    def _reset(self, notice: Json | None) -> None:
+        self._last, self._samples = notice, 0
+        if self._is_reported:
+            self._is_reported = False
+            self._pipe.tell({"type": "runs"})
+
+    def _notice(self) -> Json | None:
+        """None unless the main thread waits."""
+        frames = sys._current_frames()
+        active = {
+            thread
+            for thread, frame in frames.items()
+            if thread not in self._operations and not _waits_for_thread(frame)
+        }
+        if threading.main_thread().ident in active:
+            return None
+        texts = [_describe(frames[thread], each) for thread, each in self._operations.items()]
+        has_timer = signal.getitimer(signal.ITIMER_REAL)[0] > 0
+        return {
+            "type": "waits",
+            "text": ", and ".join(dict.fromkeys(texts)),
+            "is_certain": not active and not has_timer,
+            "frames": self._pipe.frames_read,
+        }
+
+
+def _waits_for_thread(frame: types.FrameType) -> bool:
+    """Whether the thread waits without a timeout for another: in `join`, an event or a queue."""
+    if frame.f_code.co_filename != threading.__file__:
+        return False
+    if frame.f_code.co_name not in ("wait", "join", "_wait_for_tstate_lock", "_shutdown"):
+        return False
+    return frame.f_locals.get("timeout") in (None, -1)
+
+
+def _describe(innermost: types.FrameType, operations: Sequence[Operation]) -> str:
+    """For example "in recv for a message from rank 0, at farm.py:12"."""
+    frame: types.FrameType | None = innermost
+    while frame is not None and not is_own(frame):
+        frame = frame.f_back
+    name = ""
+    while frame is not None and is_own(frame):
+        name, frame = frame.f_code.co_name, frame.f_back
+    texts = (each.describe() for each in operations if not each.is_done)
+    awaited = [text for text in dict.fromkeys(texts) if text]
+    if len(awaited) > _AWAITED_SHOWN:
+        awaited[_AWAITED_SHOWN:] = ["others"]
+    text = f"in {name}" + (f" for {' and '.join(awaited)}" if awaited else "")
+    if frame is None:
+        return text
+    return f"{text}, at {os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}"
