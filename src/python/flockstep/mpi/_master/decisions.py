@@ -70,8 +70,8 @@ class Decisions:
         activities = [(rank, text) for each in stuck.values() for rank, text in each["activities"]]
         lines = "".join(f"  {line}\n" for line in activity_lines(activities))
         if all(each["is_certain"] for each in stuck.values()):
-            summary = "deadlock: no rank can go on"
-            return self._fail(Failure(1, summary, f"flockstep: all ranks wait or have ended\n{lines}"))
+            details = f"flockstep: all ranks wait or have ended\n{lines}"
+            return self._fail(Failure(1, "deadlock: no rank can go on", details))
         if self._has_warned:
             return None
         self._has_warned = True

@@ -40,12 +40,13 @@ class _Form(NamedTuple):
 
     def part(self, displacement: int, count: int) -> memoryview:
         """Both are in units of the datatype."""
-        start, length = (operator.index(each) * self.datatype.extent for each in (displacement, count))
+        extent = self.datatype.extent
+        start, length = operator.index(displacement) * extent, operator.index(count) * extent
         if start < 0 or length < 0:
             raise ValueError(f"message: negative count {count} or displacement {displacement}")
         if length > 0 and start + length > len(self.memory):
-            text = f"{count} values from {displacement} on exceed a buffer of {len(self.memory)} bytes"
-            raise MpiError(ERR_COUNT, text)
+            values = f"{count} values from {displacement} on"
+            raise MpiError(ERR_COUNT, f"{values} exceed a buffer of {len(self.memory)} bytes")
         return self.memory[start:start + length]
 
     def values_from(self, displacement: int) -> int:
@@ -131,7 +132,17 @@ def _form_of(given: object, is_written: bool, pairs: tuple[type, ...]) -> _Form:
     if not view.contiguous:
         raise LayoutError("the buffer is not contiguous")
     datatype = _inferred(view) if named is None else _datatype_of(named)
-    return _Form(pickle.PickleBuffer(view).raw(), counts, displacements, datatype)
+    return _Form(_bytes_of(exporter, view), counts, displacements, datatype)
+
+
+def _bytes_of(exporter: Any, view: memoryview) -> memoryview:
+    """`cast` refuses empty arrays and Fortran's order.
+
+    The other way is not for a view: Python may crash when it collects one that is still exported.
+    """
+    if view.nbytes == 0:
+        return memoryview(bytearray())
+    return view.cast("B") if view.c_contiguous else pickle.PickleBuffer(exporter).raw()
 
 
 def _view_of(exporter: Any) -> memoryview:

@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import concurrent.futures
-import functools
 import itertools
 import sys
 import threading
@@ -38,7 +37,7 @@ class MPIPoolExecutor(Executor):
         initargs: Iterable[Any] = (),
         **options: Any,
     ) -> None:
-        """As with `mpiexec -m mpi4py.futures`, all other ranks work, whatever `max_workers` says."""
+        """As under `mpiexec -m mpi4py.futures`, all other ranks work, despite `max_workers`."""
         if max_workers is not None and max_workers <= 0:
             raise ValueError("max_workers must be greater than 0")
         if initializer is not None and not callable(initializer):
@@ -99,7 +98,7 @@ class MPIPoolExecutor(Executor):
         until = None if timeout is None else time.monotonic() + timeout
         rest = iter(iterable)
         chunks = iter(lambda: list(itertools.islice(rest, chunksize)), [])
-        return _results(list(map(functools.partial(self.submit, _run_chunk, fn), chunks)), until, unordered)
+        return _results([self.submit(_run_chunk, fn, chunk) for chunk in chunks], until, unordered)
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
         with self._lock:

@@ -70,7 +70,8 @@ def fill(target: memoryview, data: memoryview | bytes) -> None:
     """Short data leave the rest untouched."""
     if len(data) > len(target):
         target[:] = data[:len(target)]
-        raise MpiError(ERR_TRUNCATE, f"{len(data)} bytes have arrived for a buffer of {len(target)}")
+        text = f"{len(data)} bytes have arrived for a buffer of {len(target)}"
+        raise MpiError(ERR_TRUNCATE, text)
     target[:len(data)] = data
 
 

@@ -64,7 +64,7 @@ class ObjectCollectives(Handle):
 
     def _one_for_each(self, objects: Iterable[object] | None) -> list[bytes]:
         size = self._context.size
-        listed = [None] * size if objects is None else list(objects)
+        listed = list([None] * size if objects is None else objects)
         if len(listed) != size:
             raise ValueError(f"expecting {size} items, got {len(listed)}")
         return list(map(dumped, listed))

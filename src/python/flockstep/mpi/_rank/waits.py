@@ -48,7 +48,8 @@ class Waits:
         self._samples += 1
         if notice is None:
             return
-        if self._samples == (_SAMPLES_IF_CERTAIN if notice["is_certain"] else _SAMPLES_IF_UNCERTAIN):
+        needed = _SAMPLES_IF_CERTAIN if notice["is_certain"] else _SAMPLES_IF_UNCERTAIN
+        if self._samples == needed:
             self._is_reported = True
             self._pipe.tell(notice)
 

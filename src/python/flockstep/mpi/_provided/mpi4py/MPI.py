@@ -37,7 +37,7 @@ _EXPORTED = {
     _requests: "Request",
     _status: "Status",
 }
-_NAMES = {
+_NAMES: dict[str, _Any] = {
     **{name: vars(module)[name] for module, names in _EXPORTED.items() for name in names.split()},
     **_datatypes.DATATYPES,
     **_operations.OPERATIONS,
