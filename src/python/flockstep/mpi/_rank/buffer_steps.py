@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from .._frames import Bytes
-from .buffers import Buffer, blocks_of, buffer_of, is_in_place, vector_of
+from .buffers import blocks_of, buffer_of, is_in_place, operands_of, vector_of
 from .constants import ERR_COUNT
 from .context import Context
 from .datatypes import Datatype
@@ -74,24 +74,6 @@ def alltoall(parts_of: Parts, context: Context, sendbuf: object, recvbuf: object
     return _into_each(targets, Round(context, "Alltoall").alltoall(pieces))
 
 
-def _operands(sendbuf: object, recvbuf: object) -> tuple[Buffer, memoryview]:
-    """The rank's contribution, and the memory for the result."""
-    result = buffer_of(recvbuf, is_written=True)
-    own = result if is_in_place(sendbuf) else buffer_of(sendbuf)
-    if _layout_of(own.datatype) != _layout_of(result.datatype):
-        raise ValueError("mismatch in send and receive MPI datatypes")
-    if len(own.memory) != len(result.memory):
-        counts = [len(each.memory) // own.datatype.extent for each in (own, result)]
-        raise ValueError("mismatch in send count {} and receive count {}".format(*counts))
-    return own, result.memory
-
-
-def _layout_of(datatype: Datatype) -> str:
-    """`long` and `long long` are the same where they have the same size."""
-    is_long = datatype.code in ("l", "L") and datatype.extent == 8
-    return {"l": "q", "L": "Q"}[datatype.code] if is_long else datatype.code
-
-
 def _reduction(
     context: Context, kind: str, op: Op, datatype: Datatype, root: int = 0
 ) -> tuple[Round, Fold]:
@@ -99,20 +81,20 @@ def _reduction(
     if not isinstance(op, Op):
         raise TypeError(f"expecting an Op, got {type(op).__name__}")
     fold = op.fold_for(datatype)
-    return Round(context, f"{kind} {op!r} {_layout_of(datatype)}", root), fold
+    return Round(context, f"{kind} {op!r} {datatype.layout}", root), fold
 
 
 def reduce(
     context: Context, sendbuf: object, recvbuf: object, op: Op = SUM, root: int = 0
 ) -> Steps[None]:
     is_root = context.checked_root(root) == context.rank
-    own, target = _operands(sendbuf, recvbuf) if is_root else (buffer_of(sendbuf), None)
+    own, target = operands_of(sendbuf, recvbuf) if is_root else (buffer_of(sendbuf), None)
     this, fold = _reduction(context, "Reduce", op, own.datatype, root)
     return _into(target, this.reduce(own.memory, fold))
 
 
 def allreduce(context: Context, sendbuf: object, recvbuf: object, op: Op = SUM) -> Steps[None]:
-    own, target = _operands(sendbuf, recvbuf)
+    own, target = operands_of(sendbuf, recvbuf)
     this, fold = _reduction(context, "Allreduce", op, own.datatype)
     return _into(target, this.allreduce(own.memory, fold))
 
@@ -120,7 +102,7 @@ def allreduce(context: Context, sendbuf: object, recvbuf: object, op: Op = SUM) 
 def scan(
     is_exclusive: bool, context: Context, sendbuf: object, recvbuf: object, op: Op = SUM
 ) -> Steps[None]:
-    own, target = _operands(sendbuf, recvbuf)
+    own, target = operands_of(sendbuf, recvbuf)
     this, fold = _reduction(context, f"Scan {is_exclusive}", op, own.datatype)
     return _into(target, this.scan(own.memory, fold, is_exclusive))
 

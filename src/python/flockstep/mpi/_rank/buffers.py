@@ -7,7 +7,7 @@ import pickle
 import sys
 from typing import Any, NamedTuple
 
-from .constants import ERR_BUFFER, ERR_COUNT
+from .constants import ERR_BUFFER
 from .datatypes import BY_CODE, BYTE, Datatype
 from .errors import MpiError, Unsupported
 
@@ -39,14 +39,14 @@ class _Form(NamedTuple):
     datatype: Datatype
 
     def part(self, displacement: int, count: int) -> memoryview:
-        """Both are in units of the datatype."""
+        """Both are in units of the datatype. An empty part may lie anywhere."""
         extent = self.datatype.extent
         start, length = operator.index(displacement) * extent, operator.index(count) * extent
         if start < 0 or length < 0:
             raise ValueError(f"message: negative count {count} or displacement {displacement}")
         if length > 0 and start + length > len(self.memory):
             values = f"{count} values from {displacement} on"
-            raise MpiError(ERR_COUNT, f"{values} exceed a buffer of {len(self.memory)} bytes")
+            raise ValueError(f"message: {values} exceed a buffer of {len(self.memory)} bytes")
         return self.memory[start:start + length]
 
     def values_from(self, displacement: int) -> int:
@@ -56,8 +56,6 @@ class _Form(NamedTuple):
                 f"message: cannot infer count, buffer length {len(self.memory)} is not a multiple "
                 f"of datatype extent {self.datatype.extent}"
             )
-        if not 0 <= displacement <= count:
-            raise ValueError(f"message: displacement {displacement} out of bounds")
         return count - displacement
 
 
@@ -77,6 +75,8 @@ def blocks_of(
     """Equal parts, one for each rank. A count is that of one part."""
     form = _form_of(given, is_written, (list, tuple))
     start, count = operator.index(form.displacements or 0), form.counts
+    if start != 0 and start * form.datatype.extent > len(form.memory):
+        raise ValueError(f"message: displacement {start} out of bounds")
     if count is None:
         count, rest = divmod(form.values_from(start), blocks)
         if rest != 0:
@@ -106,6 +106,18 @@ def vector_of(
         if len(each) != blocks:
             raise ValueError(f"expecting {blocks} items, got {len(each)}")
     return list(map(form.part, displacements, counts)), form.datatype
+
+
+def operands_of(sendbuf: object, recvbuf: object) -> tuple[Buffer, memoryview]:
+    """The rank's contribution, and the memory for the result."""
+    result = buffer_of(recvbuf, is_written=True)
+    own = result if is_in_place(sendbuf) else buffer_of(sendbuf)
+    if own.datatype.layout != result.datatype.layout:
+        raise ValueError("mismatch in send and receive MPI datatypes")
+    if len(own.memory) != len(result.memory):
+        counts = [len(each.memory) // own.datatype.extent for each in (own, result)]
+        raise ValueError("mismatch in send count {} and receive count {}".format(*counts))
+    return own, result.memory
 
 
 def _is_sequence(value: object) -> bool:
@@ -170,6 +182,8 @@ def _inferred(view: memoryview) -> Datatype:
 
 def _datatype_of(named: object) -> Datatype:
     if isinstance(named, Datatype):
+        if not named:
+            raise ValueError("message: the datatype is DATATYPE_NULL")
         return named
     if not isinstance(named, str):
         raise TypeError(f"message: expecting a datatype, got {type(named).__name__}")

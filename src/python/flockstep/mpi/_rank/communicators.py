@@ -26,8 +26,10 @@ _WORLD, _SELF = 2, 4
 class Comm(Messages, ObjectCollectives, BufferCollectives):
     def __new__(cls, comm: Comm | None = None, *_: Any, **__: Any) -> Comm:
         """As in mpi4py, a subclass gets its communicator without calling `__init__`."""
+        if not isinstance(comm, (Comm, type(None))):
+            raise TypeError(f"expecting a Comm, got {type(comm).__name__}")
         self = super().__new__(cls)
-        self._shared = comm._shared if isinstance(comm, Comm) else None
+        self._shared = None if comm is None else comm._shared
         return self
 
     def __init__(self, comm: Comm | None = None) -> None:

@@ -70,6 +70,12 @@ class Datatype(Refusing):
             raise MpiError(ERR_TYPE, "DATATYPE_NULL has no size")
         return _BYTES.get(self.code) or struct.calcsize(self.code)
 
+    @property
+    def layout(self) -> str:
+        """Like `code`, but `long` and `long long` are the same where they have the same size."""
+        is_long = self.code in ("l", "L") and self.extent == 8
+        return {"l": "q", "L": "Q"}[self.code] if is_long else self.code
+
     def Get_size(self) -> int:
         return self.extent if len(self.code) < 2 else sum(map(struct.calcsize, self.code[:2]))
 

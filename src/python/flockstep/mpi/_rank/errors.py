@@ -35,6 +35,9 @@ class MpiError(RuntimeError):
     def __str__(self) -> str:
         return self.error_string
 
+    def __repr__(self) -> str:
+        return f"MPI.Exception({self.error_code})"
+
     def __int__(self) -> int:
         return self.error_code
 

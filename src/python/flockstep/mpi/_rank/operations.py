@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
 from .._frames import Bytes
-from .buffers import buffer_of
+from .buffers import operands_of
 from .constants import ERR_OP, ERR_TRUNCATE
 from .datatypes import Datatype
 from .errors import MpiError, Refusing
@@ -82,7 +82,7 @@ class Op(Refusing):
         return self.is_commutative
 
     def Reduce_local(self, inbuf: object, inoutbuf: object) -> None:
-        left, (right, datatype) = buffer_of(inbuf).memory, buffer_of(inoutbuf, is_written=True)
+        (left, datatype), right = operands_of(inbuf, inoutbuf)
         right[:] = self.fold_for(datatype)([left, right])
 
     @property

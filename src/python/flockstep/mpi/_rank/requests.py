@@ -1,6 +1,7 @@
 """`MPI.Request`. A method in lowercase also returns the objects that have arrived."""
 from __future__ import annotations
 
+import itertools
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Optional
 
@@ -16,11 +17,15 @@ _Some = tuple[Optional[list[int]], Optional[list[Any]]]
 
 
 class Request(Refusing):
-    def __init__(self, request: Request | None = None) -> None:
+    _operation: Operation | None = None
+    _has_object = False
+
+    def __new__(cls, request: Request | None = None) -> Request:
         if not isinstance(request, (Request, type(None))):
             raise TypeError(f"expecting a Request, got {type(request).__name__}")
-        self._operation: Operation | None = None if request is None else request._operation
-        self._has_object: bool = request is not None and request._has_object
+        self = super().__new__(cls)
+        vars(self).update({} if request is None else vars(request))
+        return self
 
     def __bool__(self) -> bool:
         return self._operation is not None
@@ -190,8 +195,7 @@ def _finish_some(requests: Sequence[Request], statuses: list[Status] | None, wai
 
 def _finish_each(requests: Sequence[Request], statuses: list[Status] | None) -> list[Any]:
     """A list of statuses that is too short grows."""
-    if statuses is None:
-        return [request._finish(None) for request in requests]
-    if len(statuses) < len(requests):
+    if isinstance(statuses, list):
         statuses.extend(Status() for _ in range(len(requests) - len(statuses)))
-    return [request._finish(status) for request, status in zip(requests, statuses)]
+    padded = itertools.chain(statuses or (), itertools.repeat(None))
+    return [request._finish(status) for request, status in zip(requests, padded)]
