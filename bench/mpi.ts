@@ -70,7 +70,11 @@ export const benchMpi = async ({ short }: { readonly short: boolean }): Promise<
   );
   if (python === undefined)
     return { rows: [], skipped: ['all, because no python3 has mpi4py in a network namespace'] };
-  const runs = { openMpi: [] as Figures[], oneMaster: [] as Figures[], twoMasters: [] as Figures[] };
+  const runs = {
+    openMpi: [] as Figures[],
+    oneMaster: [] as Figures[],
+    twoMasters: [] as Figures[],
+  };
   // The launches take turns, so that a change in the machine's load reaches all of them.
   for (let round = 0; round < (short ? 1 : 3); round += 1)
     for (const name of ['openMpi', 'oneMaster', 'twoMasters'] as const)

@@ -124,7 +124,15 @@ const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
 };
 
 const recordOf = (
-  { seen, outdated, earlyEnd, allocations, queued, steps, ranks }: Extract<Answer, { kind: 'seen' }>,
+  {
+    seen,
+    outdated,
+    earlyEnd,
+    allocations,
+    queued,
+    steps,
+    ranks,
+  }: Extract<Answer, { kind: 'seen' }>,
   parsed: Parsed,
 ): Why => {
   const ofJob = whyWithOutdated(whyWithRanks(whyRecord(seen, typedPlace(parsed)), ranks), outdated);
