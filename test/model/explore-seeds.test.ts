@@ -50,6 +50,8 @@ class Campaign {
   /** The time that the coverage build takes for one seed on this client. */
   measureMs = (_client: number): number => 5;
   executionMs = 5;
+  /** The further time that the creation of this shared file takes. */
+  writeMs = (_path: string): number => 0;
   readonly #world: SimulatedWorld;
 
   constructor(world: SimulatedWorld, redundant: number) {
@@ -107,6 +109,7 @@ class Campaign {
     };
     const directory = overriding(ports.directory, {
       createOnce: async (path, bytes, options) => {
+        if (this.writeMs(path) > 0) await ports.clock.sleep(this.writeMs(path));
         const made = await ports.directory.createOnce(path, bytes, options);
         if (!path.includes('/coverage/') || made.outcome !== 'created') return made;
         const { inputs } = JSON.parse(Buffer.from(bytes).toString()) as CoverageEntry;
@@ -232,4 +235,13 @@ test('--stop-on-finding stops at a crashing seed before any execution', () =>
       assert.equal(outcomeOf(await exit).error?.code, 'E_FINDING');
     assert.deepEqual([campaign.executed, campaign.count('crashes')], [[], 1]);
     await campaign.assertComplete(campaign.start(2, { explore }));
+  }));
+
+test('seeds are measured from the smallest on, also if one shard gets its listing late', () =>
+  simulate({ seed: 1 }, async (world) => {
+    const campaign = new Campaign(world, 60);
+    campaign.writeMs = (path) => (path.includes('/ledger/1/') ? 500 : 0);
+    await campaign.assertComplete(campaign.start(1));
+    const bySize = campaign.measured.toSorted((a, b) => a.length - b.length);
+    assert.deepEqual(campaign.measured, bySize);
   }));

@@ -114,9 +114,12 @@ export class Seeds {
       if (this.holdsClaims) this.#searched = this.#waitingSinceMs = this.#idleSinceMs = null;
       return null;
     }
-    const { clock, workers } = this.#context;
+    const { clock, workers, isListed } = this.#context;
     const waitedMs = clock.now() - (this.#waitingSinceMs ??= clock.now());
-    const room = this.holdsClaims && waitedMs >= IN_ORDER_MS ? Math.max(1, workers) : 1;
+    const isInOrder = waitedMs < IN_ORDER_MS;
+    // The shards get a listing one after another, so a smaller seed may still be missing.
+    if (this.holdsClaims && isInOrder && this.#isRoot && !isListed()) return null;
+    const room = this.holdsClaims && !isInOrder ? Math.max(1, workers) : 1;
     const started: Promise<void>[] = [];
     while (this.#running.size < room) {
       const seeds = this.#nextBatch();
