@@ -1,12 +1,12 @@
 /** The wheel in a fresh virtual environment, on an imitated host without Node or a compiler, and on Slurm. */
 import assert from 'node:assert/strict';
-import { chmodSync, existsSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { platformTag } from '../../src/pack/platform-tag.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { bareHost, whyNoBareHost } from './bare-host.ts';
-import { missingSlurm } from './slurm-cluster.ts';
+import { missingSlurm, SlurmCluster } from './slurm-cluster.ts';
 import { sweepOnSlurm } from './slurm-python.ts';
 import { builtWheel, installCommand, whyNoWheel } from './wheel-helpers.ts';
 
@@ -52,6 +52,14 @@ with flockstep.Executor("sweep", workers=1) as pool:
 print(*squares, *sorted(set(masters)), second.wait())
 `;
 
+const RANKS = `
+from mpi4py import MPI
+
+ranks = MPI.COMM_WORLD.gather(MPI.COMM_WORLD.rank)
+if ranks:
+    print(*ranks)
+`;
+
 test('the platform tag promises no host that lacks what the programs need', () => {
   const needs = { glibc: '2.28', glibcxx: '3.4.21', libraries: ['libstdc++.so.6'] };
   const tag = (more: object): string => platformTag({ ...needs, ...more }, 'aarch64');
@@ -90,6 +98,11 @@ test('the wheel', { skip: whyNoBareHost() || whyNoWheel() }, async (context) => 
     succeeds('flockstep', 'verify', 'sweep');
   });
 
+  await context.test('runs an mpi4py program, and installs no mpi4py', () => {
+    assert.equal(succeeds('python', '-m', 'flockstep.mpi', '-n', '3', '-c', RANKS), '0 1 2\n');
+    assert.match(onBareHost(root, path, 'python', '-c', RANKS).stderr, /No module named 'mpi4py'/);
+  });
+
   await context.test('gives the command, with its exit status and an unchanged environment', () => {
     const command = ['flockstep', 'run', '--print', '--', 'env', '-u', '{}', ':::', 'X'];
     // Where the path has a space, pip's own script starts through sh, which drops such a name.
@@ -104,4 +117,18 @@ test(
   'on Slurm, calls go on without their script, and later scripts add to them and collect them',
   { skip: missingSlurm() || whyNoWheel() },
   sweepOnSlurm,
+);
+
+test(
+  'the tasks of srun are the masters of an mpi4py program',
+  { skip: missingSlurm() || whyNoWheel() },
+  async (context) => {
+    const cluster = await SlurmCluster.start(context, 2);
+    const [shell, ...words] = installCommand(builtWheel(), 'venv');
+    assert.equal((await cluster.command(shell, words)).status, 0);
+    const master = ['venv/bin/python', '-m', 'flockstep.mpi', '-n', '5', '-c', RANKS];
+    const said = await cluster.command('srun', ['--quiet', '-N', '2', ...master]);
+    assert.deepEqual(said, { status: 0, stdout: '0 1 2 3 4\n', stderr: '' });
+    assert.doesNotMatch(readdirSync(cluster.root).join(), /flockstep-mpi/);
+  },
 );

@@ -2,7 +2,7 @@
  * One rig from its start to its end; the first process of the rig's namespaces. When it ends, for
  * whatever reason, the kernel ends what it has started, and its mounts and networks are gone.
  *
- *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|replaced|operations|patterns|faults|shell] [FAULT…]
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|replaced|operations|mpi|patterns|faults|shell] [FAULT…]
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD kmeans PROJECT
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD large-group MEMBERS
  *
@@ -17,6 +17,7 @@ import { arch, availableParallelism, loadavg, release } from 'node:os';
 import { join } from 'node:path';
 import { notRun, plansOf, runFault, type FaultRecord } from './faults.ts';
 import { bagJob, demoJob, lastEvidence, slowCalls, treeJob } from './jobs.ts';
+import { runMpi } from './mpi.ts';
 import { runPatterns } from './patterns.ts';
 import { run } from './processes.ts';
 import { output, type Rig, type RigSpec } from './rig.ts';
@@ -125,6 +126,7 @@ const examine = async (
     const see = () => seeLockKinds(rig, expected, options.directory);
     return { ...facts, locks: await step('kinds of lock', see) };
   }
+  if (options.depth === 'mpi') return runMpi(rig, spec, options.directory).then(() => facts);
   if (expected.kind === 'refused') {
     const refusal = await step('refused', () => seeRefusal(rig, expected));
     const doctor = await step('doctor', () => seeDoctor(rig));

@@ -19,6 +19,7 @@ export type Depth =
   | 'operations'
   | 'kmeans'
   | 'large-group'
+  | 'mpi'
   | 'patterns'
   | 'faults'
   | 'shell';

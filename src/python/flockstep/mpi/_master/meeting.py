@@ -20,11 +20,11 @@ _PROTOCOL = 1
 
 
 class AgentEnded(Exception):
-    """The masters could not meet. The agent has said why."""
+    """The masters could not meet. `cause` is None if the agent has printed it."""
 
-    def __init__(self, status: int) -> None:
+    def __init__(self, status: int, cause: FlockstepError | None) -> None:
         super().__init__(status)
-        self.status = status
+        self.status, self.cause = status, cause
 
 
 class Meeting:
@@ -43,17 +43,12 @@ class Meeting:
 
     def _join(self, options: Options) -> Master:
         by_hand = not self.placement.is_launched
-        statuses: list[int] = []
-
-        def note_end(event: Json) -> None:
-            if event["type"] == "ended" and event["error"] is not None:
-                statuses.append(event["exitCode"])
-
+        events: dict[str, Json] = {}
         try:
             return Master(
                 self._coordination,
                 self.placement.directory,
-                on_event=note_end,
+                on_event=lambda event: events.update({event["type"]: event}),
                 create=True,
                 quiet=True,
                 size=self.placement.masters if by_hand else None,
@@ -63,9 +58,11 @@ class Meeting:
                 member_ttl=options.member_ttl,
             )
         except FlockstepError as error:
-            if statuses:
-                raise AgentEnded(statuses[0]) from error
-            raise
+            ended = events.get("ended")
+            if ended is None or ended["error"] is None:
+                raise
+            # An agent prints a wrong option although it is quiet, and then sends no greeting.
+            raise AgentEnded(ended["exitCode"], error if "hello" in events else None) from error
 
     def _compare(self, blocks: Blocks) -> list[str]:
         own = {"protocol": _PROTOCOL, "ranks": blocks.ranks, "host": os.uname().nodename}

@@ -56,6 +56,8 @@ def _run_master(
     except FlockstepError as error:
         return _refuse(error)
     except AgentEnded as ended:
+        if ended.cause is not None:
+            print(f"flockstep: {ended.cause}", file=sys.stderr)
         return ended.status
     except _Stopped as stopped:
         failure = stopped_by(stopped.args[0])

@@ -1,0 +1,41 @@
+/** A random mpi4py program with one master of two ranks on each client. */
+import assert from 'node:assert/strict';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { inDirectory, MPI, programNamed } from '../process/mpi-helpers.ts';
+import { PATIENT } from '../support/kmeans.ts';
+import { waitFor, type Client, type Ended, type Rig, type RigSpec } from './rig.ts';
+
+const PATIENCE_MS = 600_000;
+const PROGRAM = ['-n', '4', programNamed('random_program.py'), '1', '1'];
+
+const endsOf = async (
+  clients: readonly Client[],
+  place: string,
+  optionsOf: (client: Client) => string[],
+): Promise<Ended[]> => {
+  const start = [...inDirectory(place), ...PATIENT, ...MPI];
+  const masters = await Promise.all(
+    clients.map((client) => client.start([...start, ...optionsOf(client), ...PROGRAM])),
+  );
+  await waitFor(() => masters.every(({ isOver }) => isOver()), 'the masters', PATIENCE_MS);
+  return Promise.all(masters.map(({ ended }) => ended));
+};
+
+/** `directory` is one that all clients see. */
+export const runMpi = async (rig: Rig, { expected }: RigSpec, directory: string): Promise<void> => {
+  const place = join(directory, 'mpi');
+  mkdirSync(place);
+  const meeting = (client: Client) => ['--masters', '2', '--dir', join(client.directory, 'mpi')];
+  const ends = await endsOf(rig.clients, place, meeting);
+  const statuses = ends.map(({ status }) => status);
+  const stdout = ends.map((end) => end.stdout).join('');
+  const stderr = ends.map((end) => end.stderr).join('');
+  if (expected.kind === 'refused') {
+    assert.deepEqual([statuses, stdout], [[expected.status, expected.status], ''], stderr);
+    return assert.match(stderr, /lock/);
+  }
+  const [alone] = await endsOf([rig.clients[0]], place, () => []);
+  assert.match(alone?.stdout ?? '', /^seed 1 rank 3: /m);
+  assert.deepEqual([statuses, stdout, stderr], [[0, 0], alone?.stdout, '']);
+};
