@@ -13,7 +13,8 @@ import struct
 import threading
 from collections.abc import Callable, Iterator, Sequence
 
-from .._frames import MESSAGE, Bytes
+from .._frames import MESSAGE, Bytes, Frame
+from .errors import Unsupported
 from .matching import Matcher, Message, Operation, Receive
 from .pipe import Pipe
 from .waits import SAMPLE_MS, Waits
@@ -57,9 +58,7 @@ class Engine:
         # The thread that sleeps on the pipe, and a second pipe by which the others wake it.
         self._sleeper: int | None = None
         self._woken, self._wake = os.pipe2(os.O_NONBLOCK | os.O_CLOEXEC)
-        self._poll = select.poll()
-        for descriptor in (pipe.incoming, self._woken):
-            self._poll.register(descriptor, select.POLLIN)
+        self._is_reading = False
 
     def send(
         self, ranks: Sequence[int], context: int, source: int, tag: int, data: Bytes, token: int = 0
@@ -100,9 +99,13 @@ class Engine:
     def cancel(self, receive: Receive) -> None:
         with self._changed:
             self._read_all()
+            self._withdraw(receive)
+
+    def _withdraw(self, receive: Receive) -> None:
+        with self._changed:
             if not receive.is_done:
                 self._matcher.withdraw(receive)
-                receive.is_done = receive.is_cancelled = True
+                receive.is_cancelled = receive.is_done = True
                 self._notify()
 
     def start(self, steps: Iterator[Receive]) -> Task:
@@ -141,7 +144,7 @@ class Engine:
                 self.wait_until(lambda: operation.is_done, [operation])
         except BaseException:
             if isinstance(operation, Receive):
-                self.cancel(operation)
+                self._withdraw(operation)
             raise
         if operation.error is not None:
             raise operation.error
@@ -149,7 +152,7 @@ class Engine:
     def wait_until(self, is_done: Callable[[], bool], operations: Sequence[Operation]) -> None:
         thread = threading.get_ident()
         with self._changed:
-            self._waits.begin(thread, operations)
+            interrupted = self._waits.begin(thread, operations)
             try:
                 while not is_done():
                     # A signal handler may call MPI while its own thread is the sleeper.
@@ -158,21 +161,28 @@ class Engine:
                     elif not self._read():
                         self._sleep(thread)
             finally:
-                self._waits.end(thread)
+                self._waits.end(thread, interrupted)
+                if interrupted is not None:
+                    self._notify()
 
     def _sleep(self, thread: int) -> None:
-        self._sleeper = thread
+        # A signal handler runs within `poll`, and cannot use the same object.
+        poll = select.poll()
+        for descriptor in (self.pipe.incoming, self._woken):
+            poll.register(descriptor, select.POLLIN)
+        former, self._sleeper = self._sleeper, thread
         self._changed.release()
         try:
-            ready = self._poll.poll(SAMPLE_MS)
+            ready = poll.poll(SAMPLE_MS)
         finally:
             self._changed.acquire()
-            self._sleeper = None
+            self._sleeper = former
             self._changed.notify_all()
         if not ready:
             self._waits.sample()
         elif any(descriptor == self._woken for descriptor, _ in ready):
-            os.read(self._woken, 4096)
+            with contextlib.suppress(BlockingIOError):
+                os.read(self._woken, 4096)
 
     def _notify(self) -> None:
         self._changed.notify_all()
@@ -186,9 +196,19 @@ class Engine:
                 return
 
     def _read(self) -> bool:
-        frames = self.pipe.read()
+        if self._is_reading:
+            raise Unsupported("receiving after a signal handler has interrupted an arrival")
+        if not self.pipe.is_readable():
+            return False
+        # After an exception it stays set, because messages may be lost.
+        self._is_reading = True
+        self._take(self.pipe.read())
+        self._is_reading = False
+        return True
+
+    def _take(self, frames: Sequence[Frame]) -> None:
         if not frames:
-            return frames is not None
+            return
         for kind, _, body in frames:
             if kind == MESSAGE:
                 data = memoryview(body)[_ENVELOPE.size:]
@@ -200,7 +220,6 @@ class Engine:
                 task.advance()
             self._tasks = [task for task in self._tasks if not task.is_done]
         self._notify()
-        return True
 
     def _arrive(self, message: Message) -> None:
         if message.context == _MATCHED:

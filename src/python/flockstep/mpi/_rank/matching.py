@@ -46,13 +46,15 @@ class Receive(Operation):
         return self.source in (ANY_SOURCE, message.source) and self.tag in (ANY_TAG, message.tag)
 
     def complete(self, message: Message) -> None:
-        self.message, self.is_done = message, True
+        self.message = message
         if self._target is not None:
             try:
                 fill(self._target, message.data)
             except MpiError as error:
                 self.error = error
             self._target = None
+        # This comes last, because another thread may see it without the engine's lock.
+        self.is_done = True
 
     def describe(self) -> str:
         if is_collective(self.context):

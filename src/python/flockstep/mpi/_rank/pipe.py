@@ -3,13 +3,17 @@ from __future__ import annotations
 
 import json
 import os
+import select
+import signal
 import threading
 from collections.abc import Sequence
 
 from .._frames import MESSAGE, READ_BYTES, Bytes, Frame, Json, Parser, head_of, notice_frame
 
-# Up to this size, joining the parts of a frame costs less than a second write.
-_JOINED_BYTES_MAX = 16 * 1024
+# The signals that programs handle.
+_SIGNALS = [
+    signal.Signals[f"SIG{name}"] for name in "ALRM CHLD HUP INT PROF TERM USR1 USR2 XCPU".split()
+]
 
 
 class Pipe:
@@ -32,14 +36,17 @@ class Pipe:
         start: Json = json.loads(self._early.pop(0).body)
         return start
 
-    def read(self) -> list[Frame] | None:
-        """The frames that one read completes. None if there is nothing to read."""
+    def is_readable(self) -> bool:
+        return bool(self._early or select.select([self.incoming], [], [], 0)[0])
+
+    def read(self) -> list[Frame]:
+        """The frames that one read completes."""
         frames, self._early = self._early, []
         if not frames:
             try:
                 data = os.read(self.incoming, READ_BYTES)
             except BlockingIOError:
-                return None
+                return []
             if not data:
                 os._exit(1)
             frames = self._parser.feed(data)
@@ -48,15 +55,23 @@ class Pipe:
 
     def send(self, ranks: Sequence[int], envelope: bytes, data: Bytes) -> None:
         """The master always reads, so this waits for no other rank."""
-        head = head_of(MESSAGE, ranks, len(envelope) + len(data)) + envelope
-        self._write(*([head + data] if len(data) <= _JOINED_BYTES_MAX else [head, data]))
+        self._write(head_of(MESSAGE, ranks, len(envelope) + len(data)) + envelope, data)
 
     def tell(self, notice: Json) -> None:
         self._write(notice_frame(notice))
 
-    def _write(self, *parts: Bytes) -> None:
+    def _write(self, head: bytes, data: Bytes = b"") -> None:
+        """A signal handler that sends or raises must not do so within a frame."""
         with self._writing:
-            for part in parts:
-                written = os.write(self._outgoing, part)
-                while written < len(part):
-                    written += os.write(self._outgoing, memoryview(part)[written:])
+            if len(head) + len(data) <= select.PIPE_BUF:
+                os.write(self._outgoing, head + data)
+                return
+            blocked = signal.pthread_sigmask(signal.SIG_BLOCK, ())
+            try:
+                signal.pthread_sigmask(signal.SIG_BLOCK, _SIGNALS)
+                written = os.writev(self._outgoing, [head, data])
+                while written < len(head) + len(data):
+                    rest = memoryview(data)[max(0, written - len(head)):]
+                    written += os.writev(self._outgoing, [head[written:], rest])
+            finally:
+                signal.pthread_sigmask(signal.SIG_SETMASK, blocked)

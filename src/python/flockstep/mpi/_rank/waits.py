@@ -5,6 +5,7 @@ import os
 import signal
 import sys
 import threading
+import time
 import types
 from collections.abc import Sequence
 
@@ -16,6 +17,8 @@ SAMPLE_MS = 1000
 # A thread that was just woken still looks as if it waited, so one sample proves nothing.
 _SAMPLES_IF_CERTAIN = 2
 _SAMPLES_IF_UNCERTAIN = 10
+# A rank that uses more of a processor between two samples has a thread that computes.
+_IDLE_SECONDS_MAX = 0.02
 _AWAITED_SHOWN = 3
 _PACKAGE = os.path.dirname(os.path.dirname(os.path.abspath(__file__))) + os.sep
 
@@ -32,18 +35,26 @@ class Waits:
         self._operations: dict[int, Sequence[Operation]] = {}
         self._last: Json | None = None
         self._samples = 0
+        self._used_seconds = 0.0
         self._is_reported = False
 
-    def begin(self, thread: int, operations: Sequence[Operation]) -> None:
+    def begin(self, thread: int, operations: Sequence[Operation]) -> Sequence[Operation] | None:
+        """In a signal handler, returns what the interrupted call waits for."""
+        interrupted = self._operations.get(thread)
         self._operations[thread] = operations
+        return interrupted
 
-    def end(self, thread: int) -> None:
-        self._operations.pop(thread, None)
+    def end(self, thread: int, interrupted: Sequence[Operation] | None) -> None:
+        if interrupted is None:
+            del self._operations[thread]
+        else:
+            self._operations[thread] = interrupted
         self._reset(None)
 
     def sample(self) -> None:
         notice = self._notice()
-        if notice != self._last:
+        before, self._used_seconds = self._used_seconds, time.process_time()
+        if notice != self._last or self._used_seconds - before > _IDLE_SECONDS_MAX:
             self._reset(notice)
         self._samples += 1
         if notice is None:
