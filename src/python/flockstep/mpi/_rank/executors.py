@@ -108,6 +108,10 @@ class MPIPoolExecutor(Executor):
             futures = [future for future in futures if not future.cancel()]
         if wait:
             concurrent.futures.wait(futures)
+            # A future is done before its callbacks have run.
+            for pool in [self._pool] if self._pool else shared_pool:
+                with pool.settling:
+                    pass
 
     def _forget(self, future: Any) -> None:
         with self._lock:
@@ -161,9 +165,11 @@ class MPICommExecutor:
         self._executor = MPIPoolExecutor(**self._options, _pool=self._pool)
         return self._executor
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, *_: object) -> bool:
+        """As in mpi4py, a worker leaves the block at its first exception, such as that of None."""
         executor, pool, self._executor, self._pool = self._executor, self._pool, None, None
         if executor is not None:
             executor.shutdown()
         if pool is not None:
             pool.close()
+        return executor is None

@@ -44,6 +44,8 @@ class Pool:
         # The executors that each worker has been set up for.
         self._prepared: set[tuple[int, int]] = set()
         self._is_closed = False
+        # It is held until the callbacks of a future have returned.
+        self.settling = threading.RLock()
         target = self._collect if comm.size > 1 else self._work_alone
         self._thread = threading.Thread(target=target, daemon=True)
         self._thread.start()
@@ -86,7 +88,8 @@ class Pool:
                 call = self._running.pop(status.source)
                 self._idle.append(status.source)
                 self._dispatch()
-            _settle(call.future, answer)
+            with self.settling:
+                _settle(call.future, answer)
 
     def _work_alone(self) -> None:
         worker = Worker()
@@ -97,7 +100,9 @@ class Pool:
                     return
                 call = self._queued.popleft()
             if call.future.set_running_or_notify_cancel():
-                _settle(call.future, worker.answer(*call.setup, call.task))
+                answer = worker.answer(*call.setup, call.task)
+                with self.settling:
+                    _settle(call.future, answer)
 
 
 def _settle(future: Future[Any], answer: tuple[bytes, str | None]) -> None:
