@@ -30,7 +30,73 @@ def raised(function, *arguments):
     raise AssertionError(f"{function} has not raised")
 
 
+def arguments_as_in_mpi4py():
+    class Doubling(MPI.Intracomm):
+        def send(self, obj, dest, tag=0):
+            super().send(2 * obj, dest, tag)
+
+    doubling = Doubling(comm)
+    assert doubling.sendrecv(1, rank, source=rank) == 1
+    assert type(doubling.Dup()) is Doubling and type(doubling.Split()) is MPI.Intracomm
+
+    assert comm.Split(rank / size).size == size
+    own = bytearray(1)
+    comm.Scatterv([bytes(range(size)), [1.0] * size, MPI.BYTE], own, root=0.0)
+    assert own[0] == rank
+    assert isinstance(raised(comm.send, 0, "0"), TypeError)
+    assert isinstance(raised(MPI.Request.waitall, iter([])), TypeError)
+    mixed = array.array("d", [1] * size), array.array("q", [0])
+    assert isinstance(raised(comm.Reduce_scatter_block, *mixed), ValueError)
+
+
+def signal_handlers():
+    """One handler waits within a wait, and others send while a long message is written."""
+    def ask(*_):
+        comm.send("question", last)
+        answers.append(comm.recv(source=last, tag=1))
+        comm.send("thanks", last)
+
+    answers = []
+    if rank == 0:
+        signal.signal(signal.SIGALRM, ask)
+        signal.setitimer(signal.ITIMER_REAL, 0.05)
+        assert comm.recv(source=last, tag=2) == "thanks" and answers == ["question"]
+        signal.signal(signal.SIGALRM, lambda *_: comm.send(None, last, 3))
+        signal.setitimer(signal.ITIMER_REAL, 0.001, 0.005)
+        comm.Send(bytes(2**23), last, 4)
+        signal.setitimer(signal.ITIMER_REAL, 0)
+        comm.send("end", last, 3)
+    if rank == last:
+        for tag in (1, 2):
+            comm.send(comm.recv(source=0), 0, tag)
+        arrived = bytearray(2**23)
+        comm.Recv(arrived, 0, 4)
+        assert arrived == bytes(2**23)
+        while comm.recv(source=0, tag=3) is None:
+            pass
+    # In a barrier, a message of another rank could arrive just as the first handler starts.
+    comm.bcast(None)
+
+
+def executor_block():
+    from mpi4py.futures import MPICommExecutor
+
+    has_gone_on = False
+    with MPICommExecutor() as executor:
+        assert executor.submit(abs, -1).result() == 1
+        late = []
+        future = executor.submit(time.sleep, 0.02)
+        future.add_done_callback(lambda _: late.append(time.sleep(0.05)))
+        executor.shutdown()
+        assert late == [None]
+        has_gone_on = True
+    assert has_gone_on == (rank == 0)
+
+
 def semantics():
+    arguments_as_in_mpi4py()
+    signal_handlers()
+    executor_block()
     for function, arguments, expected in (
         (comm.send, (0, size), MPI.ERR_RANK),
         (comm.send, (0, 0, -2), MPI.ERR_TAG),

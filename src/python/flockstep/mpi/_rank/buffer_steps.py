@@ -116,12 +116,14 @@ def reduce_scatter(
     if recvcounts is None and is_in_place(sendbuf):
         raise ValueError("expecting recvcounts for IN_PLACE")
     own = result if is_in_place(sendbuf) else buffer_of(sendbuf)
+    if own.datatype.layout != result.datatype.layout:
+        raise ValueError("mismatch in send and receive MPI datatypes")
     if recvcounts is not None:
         vector_of([own.memory, list(recvcounts), own.datatype], context.size)
     extent = own.datatype.extent
-    wanted = len(result.memory) if recvcounts is None else recvcounts[context.rank] * extent
+    wanted = len(result.memory) if recvcounts is None else int(recvcounts[context.rank]) * extent
     this, fold = _reduction(context, "Reduce_scatter", op, own.datatype)
-    return _into(result.memory, _reduce_and_scatter(this, own.memory, fold, int(wanted)))
+    return _into(result.memory, _reduce_and_scatter(this, own.memory, fold, wanted))
 
 
 def reduce_scatter_block(
@@ -138,6 +140,6 @@ def _reduce_and_scatter(this: Round, own: Bytes, fold: Fold, wanted: int) -> Ste
     if lengths is None or total is None:
         return (yield from this.scatter(None))
     ends = list(itertools.accumulate(int(bytes(length)) for length in lengths))
-    if ends[-1] > len(total):
+    if ends[-1] != len(total):
         raise MpiError(ERR_COUNT, f"the ranks ask for {ends[-1]} bytes of {len(total)}")
     return (yield from this.scatter([total[start:end] for start, end in zip([0, *ends], ends)]))

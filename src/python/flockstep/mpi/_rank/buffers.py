@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import itertools
-import operator
 import pickle
 import sys
 from typing import Any, NamedTuple
@@ -10,6 +9,7 @@ from typing import Any, NamedTuple
 from .constants import ERR_BUFFER
 from .datatypes import BY_CODE, BYTE, Datatype
 from .errors import MpiError, Unsupported
+from .integers import integer_of
 
 _NATIVE_ORDER = "@=" + ("<" if sys.byteorder == "little" else ">!")
 
@@ -41,7 +41,7 @@ class _Form(NamedTuple):
     def part(self, displacement: int, count: int) -> memoryview:
         """Both are in units of the datatype. An empty part may lie anywhere."""
         extent = self.datatype.extent
-        start, length = operator.index(displacement) * extent, operator.index(count) * extent
+        start, length = integer_of(displacement) * extent, integer_of(count) * extent
         if start < 0 or length < 0:
             raise ValueError(f"message: negative count {count} or displacement {displacement}")
         if length > 0 and start + length > len(self.memory):
@@ -74,7 +74,7 @@ def blocks_of(
 ) -> tuple[list[memoryview], Datatype]:
     """Equal parts, one for each rank. A count is that of one part."""
     form = _form_of(given, is_written, (list, tuple))
-    start, count = operator.index(form.displacements or 0), form.counts
+    start, count = integer_of(form.displacements or 0), form.counts
     if start != 0 and start * form.datatype.extent > len(form.memory):
         raise ValueError(f"message: displacement {start} out of bounds")
     if count is None:
@@ -84,6 +84,7 @@ def blocks_of(
                 f"message: cannot infer count, number of entries {form.values_from(start)} is not "
                 f"a multiple of required number of blocks {blocks}"
             )
+    count = integer_of(count)
     return [form.part(start + block * count, count) for block in range(blocks)], form.datatype
 
 
@@ -99,9 +100,9 @@ def vector_of(
     elif not _is_sequence(counts):
         counts = [counts] * blocks
     if displacements is None:
-        displacements = [0, *itertools.accumulate(map(operator.index, counts))][:-1]
+        displacements = [0, *itertools.accumulate(map(integer_of, counts))][:-1]
     elif not _is_sequence(displacements):
-        displacements = [block * displacements for block in range(blocks)]
+        displacements = [block * integer_of(displacements) for block in range(blocks)]
     for each in (counts, displacements):
         if len(each) != blocks:
             raise ValueError(f"expecting {blocks} items, got {len(each)}")

@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import json
-import operator
 import os
 from typing import Any, NoReturn
 
@@ -12,6 +11,7 @@ from .constants import COMM_TYPE_SHARED, CONGRUENT, ERR_ARG, ERR_COMM, ERR_GROUP
 from .context import TAG_MAX, Context
 from .errors import MpiError, Unsupported
 from .groups import Group, group_of, members_of
+from .integers import integer_of
 from .matching import Operation
 from .messages import Messages
 from .object_collectives import ObjectCollectives
@@ -127,15 +127,15 @@ class Comm(Messages, ObjectCollectives, BufferCollectives):
         return self.Dup(), request_for(Operation(is_done=True))
 
     def Create(self, group: Group) -> Comm:
-        return self._like(self._context.derive(None, self._checked(group)))
+        return _plain(self._context.derive(None, self._checked(group)))
 
     def Create_group(self, group: Group, tag: int = 0) -> Comm:
         """Only the group's members call it, so it is counted apart from the other derivations."""
         members = self._checked(group)
-        return self._like(self._context.derive((operator.index(tag), members), members))
+        return _plain(self._context.derive((integer_of(tag), members), members))
 
     def Split(self, color: int = 0, key: int = 0) -> Comm:
-        color = operator.index(color)
+        color = integer_of(color)
         if color < 0 and color != UNDEFINED:
             raise MpiError(ERR_ARG, f"a color is a number from 0 or UNDEFINED, not {color}")
         return self._split(None if color == UNDEFINED else color, key)
@@ -156,11 +156,11 @@ class Comm(Messages, ObjectCollectives, BufferCollectives):
 
     def _split(self, color: int | str | None, key: int) -> Comm:
         context = self._context
-        own = json.dumps([color, operator.index(key)]).encode()
+        own = json.dumps([color, integer_of(key)]).encode()
         given = [json.loads(bytes(each)) for each in run(Round(context, "Split").allgather(own))]
         ranks = [rank for rank, each in enumerate(given) if color is not None and each[0] == color]
         ranks.sort(key=lambda rank: int(given[rank][1]))
-        return self._like(context.derive(None, tuple(context.members[rank] for rank in ranks)))
+        return _plain(context.derive(None, tuple(context.members[rank] for rank in ranks)))
 
     def _checked(self, group: Group) -> tuple[int, ...]:
         members = members_of(group)
@@ -178,11 +178,16 @@ class Intracomm(Comm):
     pass
 
 
+def _plain(context: Context | None) -> Comm:
+    """As in mpi4py, only a duplicate keeps the class that a program has derived."""
+    return Intracomm()._like(context)
+
+
 def _predefined(name: str) -> Comm:
     return PREDEFINED[name]
 
 
 COMM_NULL = Comm()
-COMM_SELF = Intracomm()._like(Context(_SELF, (world.rank,), "MPI_COMM_SELF"))
-COMM_WORLD = Intracomm()._like(Context(_WORLD, tuple(range(world.blocks.ranks)), "MPI_COMM_WORLD"))
+COMM_SELF = _plain(Context(_SELF, (world.rank,), "MPI_COMM_SELF"))
+COMM_WORLD = _plain(Context(_WORLD, tuple(range(world.blocks.ranks)), "MPI_COMM_WORLD"))
 PREDEFINED = {"COMM_NULL": COMM_NULL, "COMM_SELF": COMM_SELF, "COMM_WORLD": COMM_WORLD}

@@ -5,11 +5,11 @@ import collections
 import functools
 import hashlib
 import itertools
-import operator
 
 from .._frames import Bytes
 from .constants import ANY_SOURCE, ANY_TAG, ERR_RANK, ERR_ROOT, ERR_TAG, PROC_NULL
 from .errors import MpiError
+from .integers import integer_of
 from .matching import Message, Operation, Receive
 from .world import world
 
@@ -67,7 +67,7 @@ class Context:
         return self._checked_rank(root, ERR_ROOT)
 
     def _checked_rank(self, given: int, error_class: int, *special: int) -> int:
-        rank = operator.index(given)
+        rank = integer_of(given)
         if not 0 <= rank < self.size and rank not in special:
             raise MpiError(error_class, f"there is no rank {rank} among {self.size}")
         return rank
@@ -78,7 +78,7 @@ def posted(receive: Receive) -> Receive:
 
 
 def _checked_tag(given: int) -> int:
-    tag = operator.index(given)
+    tag = integer_of(given)
     if not 0 <= tag <= TAG_MAX:
         raise MpiError(ERR_TAG, f"a tag is a number from 0 to {TAG_MAX}, not {tag}")
     return tag

@@ -1,11 +1,11 @@
 """`MPI.Group`: an ordered set of ranks of the world."""
 from __future__ import annotations
 
-import operator
 from collections.abc import Iterable, Sequence
 
 from .constants import ERR_GROUP, ERR_RANK, IDENT, PROC_NULL, SIMILAR, UNDEFINED, UNEQUAL
 from .errors import MpiError, Refusing
+from .integers import integer_of
 from .world import world
 
 
@@ -90,9 +90,9 @@ class Group(Refusing):
 
     def _member_at(self, rank: int) -> int:
         members = members_of(self)
-        if not 0 <= operator.index(rank) < len(members):
+        if not 0 <= integer_of(rank) < len(members):
             raise MpiError(ERR_RANK, f"there is no rank {rank} among {len(members)}")
-        return members[rank]
+        return members[integer_of(rank)]
 
 
 def group_of(members: Iterable[int]) -> Group:

@@ -89,6 +89,8 @@ MESSAGE_NO_PROC = _message_for(NO_MESSAGE)
 
 
 class Messages(Handle):
+    """Its public methods never call each other through `self`: a subclass may replace one."""
+
     def Send(self, buf: object, dest: int, tag: int = 0) -> None:
         self._context.send(_memory(buf, dest), dest, tag)
 
@@ -96,7 +98,7 @@ class Messages(Handle):
         return request_for(self._context.send(_memory(buf, dest), dest, tag))
 
     def Ssend(self, buf: object, dest: int, tag: int = 0) -> None:
-        self.Issend(buf, dest, tag).wait()
+        Messages.Issend(self, buf, dest, tag).wait()
 
     def Issend(self, buf: object, dest: int, tag: int = 0) -> Request:
         return request_for(self._context.send(_memory(buf, dest), dest, tag, is_synchronous=True))
@@ -111,7 +113,7 @@ class Messages(Handle):
         return request_for(self._context.send(dumped(obj), dest, tag))
 
     def ssend(self, obj: object, dest: int, tag: int = 0) -> None:
-        self.issend(obj, dest, tag).wait()
+        Messages.issend(self, obj, dest, tag).wait()
 
     def issend(self, obj: object, dest: int, tag: int = 0) -> Request:
         return request_for(self._context.send(dumped(obj), dest, tag, is_synchronous=True))
@@ -142,21 +144,21 @@ class Messages(Handle):
         source: int = ANY_SOURCE, recvtag: int = ANY_TAG, status: Status | None = None,
     ) -> None:
         wanted = self._wanted_into(recvbuf, source, recvtag)
-        self.Send(sendbuf, dest, sendtag)
+        Messages.Send(self, sendbuf, dest, sendtag)
         _received(posted(wanted), status)
 
     def Sendrecv_replace(
         self, buf: object, dest: int, sendtag: int = 0, source: int = ANY_SOURCE,
         recvtag: int = ANY_TAG, status: Status | None = None,
     ) -> None:
-        self.Sendrecv(buf, dest, sendtag, buf, source, recvtag, status)
+        Messages.Sendrecv(self, buf, dest, sendtag, buf, source, recvtag, status)
 
     def sendrecv(
         self, sendobj: object, dest: int, sendtag: int = 0, recvbuf: object = None,
         source: int = ANY_SOURCE, recvtag: int = ANY_TAG, status: Status | None = None,
     ) -> Any:
         wanted = self._context.wanted(source, recvtag)
-        self.send(sendobj, dest, sendtag)
+        Messages.send(self, sendobj, dest, sendtag)
         return loaded(_received(posted(wanted), status))
 
     def Probe(

@@ -26,7 +26,7 @@ class ObjectCollectives(Handle):
         run(Round(self._context, "barrier").barrier())
 
     def bcast(self, obj: object = None, root: int = 0) -> Any:
-        data = dumped(obj) if root == self._context.rank else None
+        data = dumped(obj) if self._is_root(root) else None
         return loaded(run(Round(self._context, "bcast", root).broadcast(data)))
 
     def gather(self, sendobj: object, root: int = 0) -> list[Any] | None:
@@ -39,7 +39,7 @@ class ObjectCollectives(Handle):
         return list(map(loaded, run(Round(self._context, "allgather").allgather(data))))
 
     def scatter(self, sendobj: Iterable[object] | None = None, root: int = 0) -> Any:
-        pieces = self._one_for_each(sendobj) if root == self._context.rank else None
+        pieces = self._one_for_each(sendobj) if self._is_root(root) else None
         return loaded(run(Round(self._context, "scatter", root).scatter(pieces)))
 
     def alltoall(self, sendobj: Iterable[object] | None) -> list[Any]:
@@ -61,6 +61,9 @@ class ObjectCollectives(Handle):
     def exscan(self, sendobj: object, op: _Reducer = SUM) -> Any:
         data = dumped(sendobj)
         return loaded(run(Round(self._context, "exscan").scan(data, _fold_with(op), True)))
+
+    def _is_root(self, root: int) -> bool:
+        return self._context.checked_root(root) == self._context.rank
 
     def _one_for_each(self, objects: Iterable[object] | None) -> list[bytes]:
         size = self._context.size

@@ -2,7 +2,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Any, Optional
 
 from .constants import ERR_REQUEST, UNDEFINED
@@ -17,6 +17,8 @@ _Some = tuple[Optional[list[int]], Optional[list[Any]]]
 
 
 class Request(Refusing):
+    """Its public methods never call each other through `self`: a subclass may replace one."""
+
     _operation: Operation | None = None
     _has_object = False
 
@@ -63,11 +65,11 @@ class Request(Refusing):
         return (True, self._finish(status)) if _settle([self], all, waits=False) else (False, None)
 
     def Wait(self, status: Status | None = None) -> bool:
-        self.wait(status)
+        Request.wait(self, status)
         return True
 
     def Test(self, status: Status | None = None) -> bool:
-        return self.test(status)[0]
+        return Request.test(self, status)[0]
 
     @staticmethod
     def waitany(requests: Sequence[Request], status: Status | None = None) -> tuple[int, Any]:
@@ -152,6 +154,8 @@ def _settle(
     requests: Sequence[Request], enough: Callable[[Iterable[bool]], bool], waits: bool
 ) -> bool:
     """Whether `all` or `any` of the active requests are done. True if none is active."""
+    if isinstance(requests, Iterator):
+        raise TypeError(f"expecting a sequence of requests, got {type(requests).__name__}")
     operations = [each._operation for each in requests if each._operation is not None]
     if not operations:
         return True

@@ -1,6 +1,7 @@
 """The names of `mpi4py.MPI` that flockstep.mpi provides. Any other is refused."""
 from __future__ import annotations
 
+import os as _os
 import sys as _sys
 from typing import Any as _Any
 
@@ -61,10 +62,14 @@ def __getattr__(name: str) -> _Any:
 
 
 def _initialize(rc: _Any) -> None:
-    if rc.errors == "fatal":
-        raise _errors.Unsupported("mpi4py.rc.errors = 'fatal'")
-    if rc.initialize:
-        level = rc.thread_level if rc.threads else "single"
+    def setting(name: str) -> str:
+        return str(_os.environ.get(f"MPI4PY_RC_{name.upper()}") or getattr(rc, name)).lower()
+
+    off = ("0", "false", "n", "no", "off")
+    if setting("errors") in ("abort", "fatal"):
+        raise _errors.Unsupported(f"mpi4py.rc.errors = {setting('errors')!r}")
+    if setting("initialize") not in off:
+        level = "single" if setting("threads") in off else setting("thread_level")
         _environment.Init_thread(_NAMES[f"THREAD_{level.upper()}"])
 
 
