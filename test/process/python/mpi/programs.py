@@ -82,7 +82,7 @@ def executor_block():
     from mpi4py.futures import MPICommExecutor
 
     has_gone_on = False
-    with MPICommExecutor() as executor:
+    with MPICommExecutor(globals=None, env=None) as executor:
         assert executor.submit(abs, -1).result() == 1
         late = []
         future = executor.submit(time.sleep, 0.02)
@@ -102,6 +102,8 @@ def semantics():
         (comm.send, (0, 0, -2), MPI.ERR_TAG),
         (comm.bcast, (0, -1), MPI.ERR_ROOT),
         (MPI.COMM_NULL.Get_size, (), MPI.ERR_COMM),
+        (MPI.COMM_NULL.Get_attr, (MPI.TAG_UB,), MPI.ERR_COMM),
+        (MPI.Cartcomm.__new__, (MPI.Cartcomm, comm), MPI.ERR_UNSUPPORTED_OPERATION),
         (comm.Allreduce, (MPI.IN_PLACE, array.array("d", [1]), MPI.BOR), MPI.ERR_OP),
     ):
         assert raised(function, *arguments).Get_error_class() == expected

@@ -78,6 +78,7 @@ class Comm(Messages, ObjectCollectives, BufferCollectives):
         return not self.Is_intra()
 
     def Get_topology(self) -> int:
+        self._require()
         return UNDEFINED
 
     rank, size, group = property(Get_rank), property(Get_size), property(Get_group)
@@ -89,6 +90,7 @@ class Comm(Messages, ObjectCollectives, BufferCollectives):
         return CONGRUENT if of_groups == IDENT and self != comm else of_groups
 
     def Get_attr(self, keyval: int) -> int:
+        self._require()
         values = {
             constants.TAG_UB: TAG_MAX,
             constants.HOST: constants.PROC_NULL,
@@ -103,9 +105,11 @@ class Comm(Messages, ObjectCollectives, BufferCollectives):
         return values[keyval]
 
     def Get_errhandler(self) -> Errhandler:
+        self._require()
         return ERRORS_RETURN
 
     def Set_errhandler(self, errhandler: Errhandler) -> None:
+        self._require()
         if errhandler is not ERRORS_RETURN:
             raise Unsupported("other error handlers than ERRORS_RETURN")
 

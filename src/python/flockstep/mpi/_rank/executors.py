@@ -42,6 +42,7 @@ class MPIPoolExecutor(Executor):
             raise ValueError("max_workers must be greater than 0")
         if initializer is not None and not callable(initializer):
             raise TypeError("initializer must be a callable")
+        options = {name: value for name, value in options.items() if value is not None}
         self._pool: Pool | None = options.pop("_pool", None)
         named = dict(options.pop("initkwargs", {}))
         rest = (dict(options.pop("globals", ())), initializer, tuple(initargs), named)

@@ -12,6 +12,9 @@ class Handle(Refusing):
 
     @property
     def _context(self) -> Context:
+        return self._require()
+
+    def _require(self) -> Context:
         if self._shared is None:
             raise MpiError(ERR_COMM, "the communicator is COMM_NULL, or was freed")
         return self._shared

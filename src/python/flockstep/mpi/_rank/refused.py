@@ -25,9 +25,11 @@ ERRORS_ARE_FATAL = Errhandler()
 class _Null(Refusing):
     """Only the null handle of such a class can be made."""
 
-    def __init__(self, *arguments: Any, **named: Any) -> None:
+    def __new__(cls, *arguments: Any, **named: Any) -> _Null:
         if arguments or named:
-            raise Unsupported(f"MPI.{type(self).__name__}")
+            names = (each.__name__ for each in cls.__mro__ if each in CLASSES.values())
+            raise Unsupported(f"MPI.{next(names)}")
+        return super().__new__(cls)
 
     def __bool__(self) -> bool:
         return False
