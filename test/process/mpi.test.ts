@@ -117,13 +117,29 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
       await eventually(() => !stdout.trim().split(' ').some(isRunning), 'the end of all processes');
     });
 
+  test('after `sys.exit` on one rank, the others still print', async (context) => {
+    const code = `import os, sys, time
+if os.environ["FLOCKSTEP_MPI_RANK"] == "0":
+    time.sleep(0.5)
+    print("usage")
+sys.exit(2)`;
+    const { statuses, stdout } = await launch(context, 1, ['-n', '2', '-c', code]).ended;
+    assert.deepEqual([statuses, stdout], [[2], 'usage\n']);
+  });
+
+  test('collectives that differ without a deadlock give a warning', async (context) => {
+    const code = 'from mpi4py.MPI import COMM_WORLD as comm; comm.bcast(1, root=comm.rank)';
+    const { stderr } = await launch(context, 1, ['-n', '2', '-c', code]).ended;
+    assert.match(stderr, /^flockstep: warning: the collectives of rank 1 on COMM_WORLD/);
+  });
+
   const WAITS = [
     /rank 0: waiting in ssend for rank 3 to receive a message with tag 5, at programs\.py:\d+/,
     /rank 2: waiting in Barrier, at programs\.py:\d+/,
     /rank 3: waiting in waitall for a message from rank 0 with tag 6, at/,
   ];
 
-  test('`why` shows who waits while a rank computes, and a deadlock ends the run', async (context) => {
+  test('`why` shows who waits, a further master is refused, and a deadlock ends the run', async (context) => {
     const { directory, ended } = launch(context, 2, ['-n', '4', PROGRAMS, 'stuck', 'go']);
     const why = () =>
       spawnSync(process.execPath, [CLI, 'why', 'masters'], { cwd: directory, encoding: 'utf8' });
@@ -133,6 +149,10 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     }, 'a report of the waits');
     assert.equal(shown.status, 0, shown.stdout);
     assert.match(shown.stdout, /rank 1: computing/);
+    const meeting = ['--masters', '2', '--dir', 'masters', '-c', 'pass'];
+    const extra = await start(context, [...inDirectory(directory), ...MPI, ...meeting]).ended;
+    assert.equal(extra.status, 69);
+    assert.match(extra.stderr, /^flockstep: 2 masters already run in .*\[E_IN_USE\]\n$/);
     writeFileSync(join(directory, 'go'), '');
     const { statuses, stderr } = await ended;
     assert.deepEqual(statuses, [1, 1]);

@@ -4,7 +4,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from .._frames import Json
-from .waits import activity_lines
+from .waits import activity_lines, ranks_text
 
 # The stages of a master, by the least advanced of its ranks.
 RUNNING, FINALIZED, ENDED = range(3)
@@ -29,6 +29,9 @@ class Decisions:
         self._stage = RUNNING
         self._stuck: dict[int, Json] = {}
         self._has_failed = self._has_warned = False
+        # The first `sys.exit` with a bad status. It ends the run once no rank computes.
+        self._exit: Failure | None = None
+        self._checksums: dict[int, int | None] = {}
 
     def take(self, master: int, report: Json) -> Json | None:
         """Returns the notice for all masters that this report leads to, if any."""
@@ -36,6 +39,9 @@ class Decisions:
             return None
         if report["type"] == "failed":
             return self._fail(Failure(*report["failure"]))
+        if report["type"] == "exited":
+            self._exit = self._exit or Failure(*report["failure"])
+            return None
         if report["type"] == "runs":
             self._stuck.pop(master, None)
             return None
@@ -43,10 +49,25 @@ class Decisions:
             self._stuck[master] = report
             return self._judge_waits()
         self._stages[master] = report["stage"]
+        self._checksums.update(report["checksums"])
         if min(self._stages) == self._stage:
             return None
         self._stage = min(self._stages)
-        return {"type": "all-reached", "stage": self._stage}
+        if self._stage == ENDED and self._exit is not None:
+            return self._fail(self._exit)
+        warning = self._unlike_collectives() if self._stage == ENDED else ""
+        return {"type": "all-reached", "stage": self._stage, "warning": warning}
+
+    def _unlike_collectives(self) -> str:
+        """A rank that only sends in a collective does not wait, so no deadlock shows its error."""
+        known = sorted(each for each in self._checksums.items() if each[1] is not None)
+        others = [rank for rank, checksum in known if checksum != known[0][1]]
+        if not others:
+            return ""
+        return (
+            f"flockstep: warning: the collectives of {ranks_text(others)} on COMM_WORLD, or their "
+            f"roots, were not those of rank {known[0][0]}, so the results may be wrong"
+        )
 
     def _fail(self, failure: Failure) -> Json:
         self._has_failed = True
@@ -67,6 +88,8 @@ class Decisions:
                 return None
         if min(self._stages) == ENDED:
             return None
+        if self._exit is not None:
+            return self._fail(self._exit)
         activities = [(rank, text) for each in stuck.values() for rank, text in each["activities"]]
         lines = "".join(f"  {line}\n" for line in activity_lines(activities))
         if all(each["is_certain"] for each in stuck.values()):

@@ -15,6 +15,10 @@ class Endpoint:
     def __init__(self, rank: int, child: Child) -> None:
         self.rank, self.child = rank, child
         self.has_finalized = False
+        # Whether its program has called `sys.exit` with a status other than 0.
+        self.has_exited = False
+        # The checksum of its collectives, once it has ended.
+        self.collectives: int | None = None
         # The rank's last notice of a wait, until a frame passes in either direction.
         self.wait: Json | None = None
         self._parser = Parser()

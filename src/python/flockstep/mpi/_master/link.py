@@ -90,13 +90,16 @@ class Link:
 
     def _receive(self) -> None:
         parsers = [Parser() for _ in range(self.size)]
+        current = self._group
         while True:
             try:
-                source, _, data = self._group.receive(deadline=_RECEIVE_SECONDS)
+                source, _, data = current.receive(deadline=_RECEIVE_SECONDS)
             except FlockstepError as error:
-                if error.reason == "deadline":
-                    continue
-                return self._report(error)
+                if self._is_about_newcomer(error):
+                    current = self._master.communicator()
+                elif error.reason != "deadline":
+                    return self._report(error)
+                continue
             for frame in parsers[source].feed(data):
                 notice = json.loads(frame.body) if frame.kind == NOTICE else {}
                 if notice.get("type") != "round":
@@ -118,12 +121,24 @@ class Link:
             if own is not None:
                 self.tell(others, {"type": "round", "number": done})
             try:
-                given = self._master.exchange(own)
+                given = self._exchange(own)
             except FlockstepError as error:
                 return self._report_unless_gone(error)
             for master in others:
                 for frame in Parser().feed(given[master] or b""):
                     self._report((master, frame))
+
+    def _exchange(self, own: bytes | None) -> list[bytes | None]:
+        while True:
+            try:
+                return self._master.exchange(own)
+            except FlockstepError as error:
+                if not self._is_about_newcomer(error):
+                    raise
+
+    def _is_about_newcomer(self, error: FlockstepError) -> bool:
+        """A master that was started once too often joins the group, and leaves it at once."""
+        return error.reason == "view" and not self.gone
 
     def _report_unless_gone(self, error: FlockstepError) -> None:
         """Only a receive tells a master that is lost from one that has finished."""

@@ -65,6 +65,9 @@ class Meeting:
             raise AgentEnded(ended["exitCode"], error if "hello" in events else None) from error
 
     def _compare(self, blocks: Blocks) -> list[str]:
+        if self.master.rank >= blocks.masters:
+            text = f"{blocks.masters} masters already run in {self.placement.directory}"
+            raise AgentEnded(69, FlockstepError("E_IN_USE", f"{text}; give this run another --dir"))
         own = {"protocol": _PROTOCOL, "ranks": blocks.ranks, "host": os.uname().nodename}
         given = self.master.exchange(own)
         for each in given:

@@ -50,7 +50,8 @@ def parse(arguments: Sequence[str]) -> Options | None:
         if flag in ("-h", "--help"):
             return None
         if flag not in _COUNTS and flag not in _TEXTS:
-            raise usage_error(f"there is no option {flag}; see python -m flockstep.mpi --help")
+            hint = "give the options of Python before -m flockstep.mpi, and see --help for ours"
+            raise usage_error(f"there is no option {flag}; {hint}")
         if not equals and words:
             value = words.pop(0)
         if not value:

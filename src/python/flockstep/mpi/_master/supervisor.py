@@ -26,6 +26,8 @@ _FORWARDED_SIGNALS = (signal.SIGUSR1, signal.SIGUSR2)
 _GRACE_SECONDS = 3
 # How long a master that has failed waits for the word of master 0, and for its killed ranks.
 _LAST_WAIT_SECONDS = 15
+# How long the other ranks may run after a `sys.exit` with a bad status.
+_EXIT_SECONDS = 10
 _TICK_SECONDS = 1
 
 
@@ -49,6 +51,8 @@ class Supervisor:
         self._last_state: Json = {"type": "runs"}
         self._last_lines: list[str] = []
         self._failure: Failure | None = None
+        # When the first `sys.exit` with a bad status ends the other ranks.
+        self._exit: tuple[float, Failure] | None = None
         self._is_decided = False
         self._kill_at = self._give_up_at = math.inf
 
@@ -79,6 +83,8 @@ class Supervisor:
     def _tick(self) -> None:
         if time.monotonic() >= self._kill_at:
             self._signal_ranks(signal.SIGKILL)
+        if self._exit is not None and time.monotonic() >= self._exit[0]:
+            self._fail(self._exit[1])
         if self._failure is not None:
             return
         activities = self._activities()
@@ -133,6 +139,11 @@ class Supervisor:
         elif notice["type"] == "fails":
             summary = f"{_name_of(endpoint)} {notice['what']}"
             self._fail(Failure(notice["status"], summary, notice["details"]), spared=endpoint)
+        elif notice["type"] == "exits":
+            summary = f"{_name_of(endpoint)} {notice['what']}"
+            self._note_exit(endpoint, Failure(notice["status"], summary, notice["details"]))
+        elif notice["type"] == "collectives":
+            endpoint.collectives = notice["checksum"]
 
     def forward(self, ranks_by_master: dict[int, list[int]], body: bytes) -> None:
         assert self._link is not None
@@ -169,7 +180,7 @@ class Supervisor:
             status = None if endpoint.has_ended else endpoint.child.check()
             if status is not None:
                 self._router.drain(endpoint)
-            if status:
+            if status and not endpoint.has_exited:
                 self._fail(_ended_badly(endpoint, status))
         self._check_stage()
 
@@ -180,7 +191,15 @@ class Supervisor:
         )
         if stage > self._own_stage and self._failure is None:
             self._own_stage = stage
-            self._report({"type": "reached", "stage": stage})
+            checksums = [(each.rank, each.collectives) for each in self._endpoints]
+            self._report({"type": "reached", "stage": stage, "checksums": checksums})
+
+    def _note_exit(self, endpoint: Endpoint, failure: Failure) -> None:
+        """Under MPI this rank would wait for the others, which may still print the reason."""
+        endpoint.has_exited = True
+        if self._exit is None:
+            self._exit = (time.monotonic() + _EXIT_SECONDS, failure)
+            self._report(failure.notice("exited"))
 
     # --- Between masters ---
 
@@ -208,6 +227,8 @@ class Supervisor:
         elif decision["type"] == "all-fail":
             self._decide(Failure(*decision["failure"]), is_own=self._number == 0)
         else:
+            if self._number == 0 and decision["warning"]:
+                self._say(decision["warning"])
             self._stage_of_all = decision["stage"]
             for endpoint in self._endpoints:
                 if endpoint.has_finalized:

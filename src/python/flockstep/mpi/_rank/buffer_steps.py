@@ -81,7 +81,7 @@ def _reduction(
     if not isinstance(op, Op):
         raise TypeError(f"expecting an Op, got {type(op).__name__}")
     fold = op.fold_for(datatype)
-    return Round(context, f"{kind} {op!r} {datatype.layout}", root), fold
+    return Round(context, kind, root, f"{op!r} of the type code {datatype.layout}"), fold
 
 
 def reduce(

@@ -8,7 +8,7 @@ from typing import Any, NoReturn
 from . import constants
 from .buffer_collectives import BufferCollectives
 from .constants import COMM_TYPE_SHARED, CONGRUENT, ERR_ARG, ERR_COMM, ERR_GROUP, IDENT, UNDEFINED
-from .context import TAG_MAX, Context
+from .context import SELF_CONTEXT, TAG_MAX, WORLD_CONTEXT, Context
 from .errors import MpiError, Unsupported
 from .groups import Group, group_of, members_of
 from .integers import integer_of
@@ -20,7 +20,6 @@ from .requests import Request, request_for
 from .rounds import Round, run
 from .world import world
 
-_WORLD, _SELF = 2, 4
 
 
 class Comm(Messages, ObjectCollectives, BufferCollectives):
@@ -150,7 +149,7 @@ class Comm(Messages, ObjectCollectives, BufferCollectives):
         return self._split(None if split_type == UNDEFINED else os.uname().nodename, key)
 
     def Free(self) -> None:
-        if self._context.number in (_WORLD, _SELF):
+        if self._context.number in (WORLD_CONTEXT, SELF_CONTEXT):
             raise MpiError(ERR_COMM, "a predefined communicator cannot be freed")
         self._shared = None
 
@@ -192,6 +191,6 @@ def _predefined(name: str) -> Comm:
 
 
 COMM_NULL = Comm()
-COMM_SELF = _plain(Context(_SELF, (world.rank,), "MPI_COMM_SELF"))
-COMM_WORLD = _plain(Context(_WORLD, tuple(range(world.blocks.ranks)), "MPI_COMM_WORLD"))
+COMM_SELF = _plain(Context(SELF_CONTEXT, (world.rank,), "MPI_COMM_SELF"))
+COMM_WORLD = _plain(Context(WORLD_CONTEXT, tuple(range(world.blocks.ranks)), "MPI_COMM_WORLD"))
 PREDEFINED = {"COMM_NULL": COMM_NULL, "COMM_SELF": COMM_SELF, "COMM_WORLD": COMM_WORLD}

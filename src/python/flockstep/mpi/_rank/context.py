@@ -14,6 +14,7 @@ from .matching import Message, Operation, Receive
 from .world import world
 
 TAG_MAX = 2**31 - 1
+WORLD_CONTEXT, SELF_CONTEXT = 2, 4
 NO_MESSAGE = Message(0, ANY_TAG, PROC_NULL, PROC_NULL, 0, memoryview(b""))
 
 

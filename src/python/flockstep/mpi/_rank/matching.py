@@ -28,6 +28,8 @@ class Operation:
         self.message: Message | None = None
         self.error: BaseException | None = None
         self._awaited = awaited
+        # Of a collective: its root, operation and datatype, in which the ranks must agree.
+        self.terms = ""
 
     def describe(self) -> str:
         return self._awaited

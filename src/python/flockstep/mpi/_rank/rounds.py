@@ -11,7 +11,7 @@ from collections.abc import Callable, Generator, Iterable, Sequence
 from typing import Any, TypeVar
 
 from .._frames import Bytes
-from .context import Context
+from .context import WORLD_CONTEXT, Context
 from .matching import Receive
 from .world import world
 
@@ -50,8 +50,8 @@ def _unpack(data: Bytes) -> list[Bytes]:
 class Round:
     """One collective. Messages of one sender keep their order, so one tag serves all its steps."""
 
-    def __init__(self, context: Context, kind: str, root: int = 0) -> None:
-        """Ranks that differ in the kind or the root never match, and are reported as a deadlock."""
+    def __init__(self, context: Context, kind: str, root: int = 0, terms: str = "") -> None:
+        """Ranks that differ in the kind, the root or other terms never match each other."""
         self._context, self._engine = context, world.engine()
         self._root = context.checked_root(root)
         self._number = context.number + 1
@@ -59,8 +59,11 @@ class Round:
         self._leaders = [segment[0] for segment in context.segments]
         self._segment = next(each for each in context.segments if self._rank in each)
         self._leader = self._segment[0]
-        purpose = zlib.crc32(f"{kind} {self._root}".encode())
-        self._tag = (next(context.rounds) % 2**31) << 32 | purpose
+        self._terms = ", ".join(filter(None, (terms, f"root {self._root}" if self._root else "")))
+        purpose = f"{kind} {self._terms}".encode()
+        self._tag = (next(context.rounds) % 2**31) << 32 | zlib.crc32(purpose)
+        if context.number == WORLD_CONTEXT:
+            world.collectives = zlib.crc32(purpose, world.collectives)
 
     def broadcast(self, data: Bytes | None) -> Steps[Bytes]:
         """The master copies the message for its ranks."""
@@ -162,6 +165,7 @@ class Round:
 
     def _receive(self, source: int) -> Steps[Bytes]:
         receive = Receive(self._number, source, self._tag, self._context.members[source])
+        receive.terms = self._terms
         yield self._engine.post(receive)
         assert receive.message is not None
         return receive.message.data

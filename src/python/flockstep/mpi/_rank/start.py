@@ -1,6 +1,7 @@
 """Turns a fork of the master into a rank, and reports how its program ends."""
 from __future__ import annotations
 
+import atexit
 import importlib
 import io
 import os
@@ -26,6 +27,8 @@ def run_rank(program: Program, incoming: int, outgoing: int) -> int:
     if start is None:
         os._exit(1)
     world.begin(Engine(pipe, start["rank"]), Blocks(*start["blocks"]))
+    # The first handler runs last.
+    atexit.register(world.report_collectives)
     _open_streams()
     programs.prepare(program)
     # The processes of `multiprocessing` inherit the path, and may import the program again.
@@ -66,13 +69,12 @@ def _open_streams() -> None:
 
 def _report_exit(code: object) -> int:
     """A failure is reported at once, because other threads and exit handlers may never end."""
+    status, details = 1, f"{code}\n"
     if code is None or isinstance(code, int):
-        status = (code or 0) % 256
-        if status != 0:
-            world.report_failure(status, f"has ended with status {status}")
-        return status
-    world.report_failure(1, "has ended with status 1", f"{code}\n")
-    return 1
+        status, details = (code or 0) % 256, ""
+    if status != 0:
+        world.report_failure(status, f"has ended with status {status}", details, kind="exits")
+    return status
 
 
 def _report_exception(error: BaseException, has_own_hook: bool) -> int:

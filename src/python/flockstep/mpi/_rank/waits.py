@@ -111,7 +111,8 @@ def _describe(innermost: types.FrameType, operations: Sequence[Operation]) -> st
     awaited = [text for text in dict.fromkeys(texts) if text]
     if len(awaited) > _AWAITED_SHOWN:
         awaited[_AWAITED_SHOWN:] = ["others"]
-    text = f"in {name}" + (f" for {' and '.join(awaited)}" if awaited else "")
+    terms = "".join(dict.fromkeys(f" ({each.terms})" for each in operations if each.terms))
+    text = f"in {name}{terms}" + (f" for {' and '.join(awaited)}" if awaited else "")
     if frame is None:
         return text
     return f"{text}, at {os.path.basename(frame.f_code.co_filename)}:{frame.f_lineno}"

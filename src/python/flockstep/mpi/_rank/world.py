@@ -21,6 +21,8 @@ class World:
         self.rank = int(os.environ.get(RANK_VARIABLE, 0))
         self.blocks = Blocks(int(os.environ.get(SIZE_VARIABLE, 1)), 1)
         self.is_initialized = self.is_finalized = False
+        # A checksum of the kinds and roots of this rank's collectives on COMM_WORLD.
+        self.collectives = 0
         self._engine: Engine | None = None
 
     @property
@@ -40,13 +42,19 @@ class World:
             raise MpiError(ERR_OTHER, f"a rank cannot communicate {when}")
         return self._engine
 
-    def report_failure(self, status: int, what: str, details: str = "") -> None:
-        """The master then ends all other ranks. `what` continues the name of this one."""
+    def report_collectives(self) -> None:
+        if self._engine is not None:
+            self._engine.pipe.tell({"type": "collectives", "checksum": self.collectives})
+
+    def report_failure(
+        self, status: int, what: str, details: str = "", kind: str = "fails"
+    ) -> None:
+        """`what` continues the name of this rank. After "exits", the others get time to end."""
         for stream in (sys.stdout, sys.stderr):
             with contextlib.suppress(Exception):
                 stream.flush()
         if self._engine is not None:
-            notice = {"type": "fails", "status": status, "what": what, "details": details}
+            notice = {"type": kind, "status": status, "what": what, "details": details}
             self._engine.pipe.tell(notice)
 
     def _forget_engine(self) -> None:
