@@ -18,6 +18,7 @@ import { benchBusy } from './busy.ts';
 import { benchFiles } from './files.ts';
 import { benchGroup } from './group.ts';
 import { benchIdle } from './idle.ts';
+import { benchIterate } from './iterate.ts';
 import { benchItems } from './items.ts';
 import { benchLarge, benchListings } from './large.ts';
 import { benchMpi } from './mpi.ts';
@@ -27,6 +28,7 @@ import {
   groupText,
   idleText,
   itemsText,
+  iterateText,
   largeText,
   mpiText,
   operationsText,
@@ -63,6 +65,7 @@ const NAMES = [
   'done',
   'unchanged',
   'group',
+  'iterate',
   'mpi',
   'operations',
   'renewal',
@@ -224,6 +227,10 @@ if (isWanted('group')) {
   await tellOfOther(async (build) =>
     groupText({ ...where, ...(await benchGroup(options, build)) }),
   );
+}
+if (isWanted('iterate')) {
+  const iterate = { ...where, ...(await benchIterate(options)) };
+  await tell({ schema: SCHEMA, iterate }, iterateText(iterate));
 }
 if (isWanted('mpi')) {
   const mpi = { ...where, ...(await benchMpi(options)) };

@@ -6,6 +6,7 @@ import type { IdlePart } from './idle.ts';
 import type { LargePart } from './large.ts';
 import type { OperationsPart } from './operations.ts';
 import type { PipelinePart } from './pipeline.ts';
+import type { IteratePart } from './iterate.ts';
 import type { MpiPart } from './mpi.ts';
 import type { PythonPart } from './python.ts';
 import type { RenewalPart } from './renewal.ts';
@@ -32,6 +33,7 @@ export interface BenchRecord {
   readonly space?: IdlePart & Where;
   readonly idle?: IdlePart & Where;
   readonly busy?: BusyPart & Where;
+  readonly iterate?: IteratePart & Where;
   readonly mpi?: MpiPart & Where;
   readonly python?: PythonPart & Where;
   readonly resume?: IdlePart & Where;
@@ -175,6 +177,16 @@ export const busyText = (part: BusyPart & Where): string => {
   const headings = ['job', 'living workers busy', 'longest pause in starts'];
   const tables = rows.length === 0 ? [] : [table(headings, rows)];
   return [whereText(part), ...tables, ...skippedText(part)].join('\n\n');
+};
+
+export const iterateText = (part: IteratePart & Where): string => {
+  const rows = part.rows.map(({ bytes, members, storedMs, unstoredMs, barrierMs, writeMs }) => [
+    bytes < 1e6 ? `${bytes / 1e3} kB` : `${bytes / 1e6} MB`,
+    `${members}`,
+    ...[storedMs, unstoredMs, barrierMs, writeMs, storedMs / (barrierMs + writeMs)].map(figure),
+  ]);
+  const head = ['state', 'members', 'round: ms', 'not stored: ms', 'barrier: ms', 'write: ms'];
+  return [whereText(part), table([...head, 'round ÷ (barrier + write)'], rows)].join('\n\n');
 };
 
 export const mpiText = (part: MpiPart & Where): string => {
@@ -347,6 +359,7 @@ export const performanceBlocks = ({
   open,
   done,
   group,
+  iterate,
   mpi,
   operations,
   renewal,
@@ -365,6 +378,7 @@ export const performanceBlocks = ({
   open: open === undefined ? 'Not measured.' : largeText(open),
   done: done === undefined ? 'Not measured.' : largeText(done),
   group: group === undefined ? 'Not measured.' : groupText(group),
+  iterate: iterate === undefined ? 'Not measured.' : iterateText(iterate),
   mpi: mpi === undefined ? 'Not measured.' : mpiText(mpi),
   operations: operations === undefined ? 'Not measured.' : operationsText(operations),
   renewal: renewal === undefined ? 'Not measured.' : renewalText(renewal),

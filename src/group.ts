@@ -36,6 +36,12 @@ export {
 } from './library/agent/communicator.ts';
 export type { FailureReason, WaitOptions } from './library/agent/wait.ts';
 export type { CompletionOptions, Item } from './library/agent/item.ts';
+export type {
+  IterateOptions,
+  IterationError,
+  RoundPlace,
+  Step,
+} from './library/agent/iterate/client.ts';
 export type { MapOptions } from './library/agent/map/maps.ts';
 export type { MapError } from './library/agent/map/outcomes.ts';
 export type { LockOption } from './base/records/lock-kinds.ts';

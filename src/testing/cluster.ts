@@ -33,7 +33,11 @@ const inOrder = (deliver: Deliver): Deliver => {
   };
 };
 
-const simulatedHost = (world: SimulatedWorld, master: SimulatedMaster): MemberHost => ({
+const simulatedHost = (
+  world: SimulatedWorld,
+  master: SimulatedMaster,
+  onKilled: () => void,
+): MemberHost => ({
   clock: master.ports.clock,
   files: {
     read: async (path) => {
@@ -55,6 +59,7 @@ const simulatedHost = (world: SimulatedWorld, master: SimulatedMaster): MemberHo
     if (exit.kind === 'returned') return exit.value;
     if (exit.kind === 'threw') throw exit.error;
     // A killed master never returns. Its member learns of the kill through the channel.
+    onKilled();
     return new Promise(() => {});
   },
 });
@@ -70,15 +75,21 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
         world.files.put(`input/${name}`, Buffer.from(content));
       const watch = new DeadlockWatch(world, optionsOf(options, 0));
       const channels: { end(why: string): void }[] = [];
+      // A test may kill all members, and add new ones that resume their work.
+      let mayRestart = false;
       const start = async (rank: number): Promise<TestMember> => {
         const master = world.createMaster({ client: rank % clients });
-        const host = { ...simulatedHost(world, master), watcher: watch.watch(rank) };
+        const onKilled = (): void => {
+          mayRestart = options.join === true;
+          channel.end('killed');
+        };
+        const host = { ...simulatedHost(world, master, onKilled), watcher: watch.watch(rank) };
         const { channel, entered } = enterCluster(host, optionsOf(options, rank), memberOf(rank));
         channels.push(channel);
         return Object.assign(await entered, {
           kill: () => {
             master.kill();
-            channel.end('killed');
+            onKilled();
           },
           pause: (durationMs: number) => master.pause(durationMs),
         });
@@ -100,7 +111,9 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
       });
       const endChannels = (why: string): void => channels.forEach((channel) => channel.end(why));
       // The world ends before it has delivered the exit of the last agent.
-      const ended = allEnded(members).then(() => endChannels('all members have ended'));
+      const ended = allEnded(members).then(() =>
+        mayRestart ? finished.promise : endChannels('all members have ended'),
+      );
       const deadlock = await Promise.race([finished.promise, ended, watch.found()]);
       isOver = true;
       if (deadlock === undefined) return;

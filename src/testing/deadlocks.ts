@@ -34,7 +34,7 @@ interface Operation {
 
 /** Null for a request that does not wait for another member. */
 const describe = (request: AgentRequest): string | null => {
-  if (request.type === 'recover') return 'recover';
+  if (request.type === 'recover' || request.type === 'iterate') return request.type;
   if (request.type === 'exchange')
     return request.root === undefined ? request.kind : `${request.kind} with root ${request.root}`;
   if (request.type === 'send') return `send to ${request.to} with tag ${request.tag}`;

@@ -1,22 +1,24 @@
 /** docs/how-to/without-mpi.md and its examples, on the installed packages, real launchers and real clients. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import {
-  cpSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { hostname, tmpdir } from 'node:os';
+import { cpSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { reasonToSkip, RIGS, UNSHARE } from '../rig/catalogue.ts';
 import { launchRig } from '../rig/launch.ts';
 import { temporaryDirectory } from '../support/fs.ts';
-import { commandOf, expectedOutput, LANGUAGES, MEMBERS, writePreludes } from '../support/kmeans.ts';
-import { inLongForm, skipUnlessLong } from '../support/long.ts';
+import {
+  commandOf,
+  expectedOutput,
+  LANGUAGES,
+  MEMBERS,
+  withoutRepeats,
+  writePreludes,
+} from '../support/kmeans.ts';
+import { inLongForm } from '../support/long.ts';
+import { CLI } from '../support/processes.ts';
 import { removeTree } from '../support/remove-tree.ts';
 import { waitUntil } from '../support/wait.ts';
 import { isRoot } from './batch/ordinary-user.ts';
@@ -74,8 +76,8 @@ const install = (): void => {
   run(project, 'sh', '-c', lineOfPage('seq'));
 };
 
-const expected = (size: number, gone?: { rank: number; host: string }): string =>
-  expectedOutput(readFileSync(join(project, 'points.txt'), 'utf8'), size, gone);
+const expected = (size: number, left?: number): string =>
+  expectedOutput(readFileSync(join(project, 'points.txt'), 'utf8'), size, left);
 
 /** Runs a command in the directory of one test. */
 type Start = (words: readonly string[]) => Promise<Said>;
@@ -114,7 +116,11 @@ const withSlurm = async (context: TestContext): Promise<Start> => {
 };
 
 const assertEnd = ({ status, stdout, stderr }: Said, output: string, expectedStatus = 0): void =>
-  assert.deepEqual({ status, stdout }, { status: expectedStatus, stdout: output }, stdout + stderr);
+  assert.deepEqual(
+    { status, stdout: withoutRepeats(stdout) },
+    { status: expectedStatus, stdout: output },
+    stdout + stderr,
+  );
 
 const missingOpenMpi = isRoot
   ? missingPrograms({ mpirun: 'openmpi-bin', unshare: 'util-linux', ip: 'iproute2' })
@@ -145,14 +151,14 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
   test('the page shows the loop of the example, and the output of a sequential program', () => {
     const [loop = 'none'] = blocksOf('ts');
     const example = readFileSync(join(examples, 'kmeans.ts'), 'utf8');
-    assert.ok(example.includes(loop.replaceAll(/^(?=.)/gm, '  ')));
-    assert.equal(blocksOf('text')[1], expected(MEMBERS, { rank: 1, host: 'node1' }));
+    assert.ok(example.includes(loop));
+    assert.equal(blocksOf('text')[1], expected(MEMBERS, 2));
   });
 
   const systems = new Set(['moosefs', ...inLongForm('nfs4.2')]);
   for (const spec of RIGS.filter(({ name }) => systems.has(name)))
     test(
-      `${spec.name}: k-means on two clients is right in every round, also when a member is killed`,
+      `${spec.name}: k-means on two clients is right in every round, when one member is killed or all are`,
       { skip: reasonToSkip(spec) },
       async () => {
         const { status, record } = await launchRig(spec.name, 'kmeans', [project]);
@@ -176,13 +182,13 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
 
     test(`${name} ${tolerant} lets the survivors finish`, { skip: missing }, async (context) => {
       const start = await open(context);
-      const death = { rank: 1, gate: temporaryDirectory(context), isNoticedFirst: false };
+      const death = { ranks: [1], gate: temporaryDirectory(context), isNoticedFirst: false };
       const said = await start([
         ...launch,
         tolerant,
         ...commandOf(project, afterDeath.language, death),
       ]);
-      assertEnd(said, expected(MEMBERS, { rank: 1, host: hostname() }), afterDeath.status);
+      assertEnd(said, expected(MEMBERS, 2), afterDeath.status);
     });
   }
 
@@ -196,25 +202,68 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
       );
       const job = ['--quiet', '--wait', '--ntasks=2', '--output=said', `--wrap=${script}`];
       assert.equal((await start(['sbatch', ...job])).status, 0);
-      assertEnd(await start(['cat', 'said']), expected(1).repeat(LANGUAGES.length));
+      const { stdout } = await start(['cat', 'said']);
+      assert.equal(stdout.replace(/^flockstep: .* begins anew.*\n/m, ''), expected(1).repeat(2));
     },
   );
 
   for (const language of LANGUAGES)
     test(
-      `${language}: the example adds no sums of a member that joins late`,
-      { skip: skipUnlessLong || missingSlurm() },
+      `${language}: batch jobs join, are cancelled and expire, and the centres are right`,
+      { skip: missingSlurm() },
       async (context) => {
-        const start = await withSlurm(context);
-        const gate = temporaryDirectory(context);
-        const held = commandOf(project, language, { rank: null, gate, isNoticedFirst: true });
-        const group = start(['srun', '-n', `${MEMBERS}`, ...held]);
-        await waitUntil(() => readdirSync(gate).length === MEMBERS, 'the rounds', PATIENCE_MS);
-        await start(commandOf(project, language));
-        const { status, stdout, stderr } = await group;
-        assert.equal(status, 1);
-        assert.match(stderr, /a new member lacks the centres/);
-        assert.ok(expected(MEMBERS).startsWith(stdout), stdout);
+        const cluster = await SlurmCluster.start(context, 2);
+        const path = (name: string): string => join(cluster.root, name);
+        const said = (): string => readFileSync(path('said'), 'utf8');
+        const rounds = async (limit: number): Promise<void> => {
+          writeFileSync(path('limit'), `${limit}`);
+          await waitUntil(
+            () => said().split('moved').length > limit,
+            `round ${limit}`,
+            PATIENCE_MS,
+          );
+        };
+        const status = async (): Promise<string> =>
+          (await cluster.command(process.execPath, [CLI, 'status', '--dir', 'job'])).stdout;
+        const shows = async (text: RegExp): Promise<void> => {
+          for (
+            const untilMs = Date.now() + PATIENCE_MS;
+            !text.test(await status());
+            await sleep(1_000)
+          )
+            assert.ok(Date.now() < untilMs, `status does not show ${text}`);
+        };
+        const submit = (): Promise<string> =>
+          cluster.submit([
+            ...['--account=test', '--time=10', '--output=said', '--open-mode=append'],
+            `--wrap=exec ${commandOf(project, language, 'paced').join(' ')}`,
+          ]);
+        for (const name of ['said', 'limit']) writeFileSync(path(name), '');
+
+        const first = await submit();
+        await rounds(2);
+        await shows(/round 3 with 1 member; the state of round 2 was stored/);
+        const later = [await submit(), await submit()];
+        await shows(/group {2}3 members/);
+        await rounds(4);
+        await cluster.command('scancel', [first]);
+        await shows(/group {2}2 members/);
+        await rounds(7);
+        for (const job of later) cluster.administer('update', `JobId=${job}`, 'TimeLimit=1');
+        await cluster.untilEmpty();
+        for (const job of later) assert.equal((await cluster.verdict(job)).state, 'TIMEOUT');
+        await shows(/the state of round 7 was stored .* by a group of 2/);
+        writeFileSync(path('limit'), '100');
+        for (const job of [await submit(), await submit()]) {
+          await cluster.untilEmpty();
+          assert.equal((await cluster.verdict(job)).state, 'COMPLETED', said());
+        }
+
+        const lines = (output: string): string[] => [
+          ...new Set(output.replaceAll(/ group of \d,/g, '').match(/^(round|\d).*/gm)),
+        ];
+        assert.deepEqual(lines(said()), lines(expected(1)));
+        assert.match(said(), /2: group of 1.*4: group of 3.*7: group of 2.*state of round 7\n/s);
       },
     );
 });

@@ -1,58 +1,71 @@
-/** The k-means examples with three members on two clients, undisturbed and with a member killed. */
+/** The k-means examples with three members on two clients, undisturbed and with members killed. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { commandOf, expectedOutput, LANGUAGES, MEMBERS, type Language } from '../support/kmeans.ts';
+import {
+  commandOf,
+  expectedOutput,
+  MEMBERS,
+  withoutRepeats,
+  type Language,
+} from '../support/kmeans.ts';
 import { inLongForm } from '../support/long.ts';
 import { run } from './processes.ts';
-import { waitFor, type Rig } from './rig.ts';
+import { waitFor, type Client, type Ended, type Rig } from './rig.ts';
 
 const PATIENCE_MS = 600_000;
 
-type Trial = readonly [language: Language, victim?: number];
+const ALL = [0, 1, 2];
+
+type Trial = readonly [language: Language, victims: readonly number[]];
 
 const TRIALS: readonly Trial[] = [
-  ...LANGUAGES.map((language): Trial => [language]),
-  ['TypeScript', 0],
-  ['Python', 1],
-  ...inLongForm<Trial>(['TypeScript', 1], ['Python', 0]),
+  ['TypeScript', [0]],
+  ['Python', [1]],
+  ['TypeScript', ALL],
+  ['Python', ALL],
+  ...inLongForm<Trial>(['TypeScript', []], ['Python', []], ['TypeScript', [1]], ['Python', [0]]),
 ];
 
-/** Each victim is on client a, so that the survivors are on different clients. */
-const runTrial = async (rig: Rig, project: string, [language, victim]: Trial): Promise<string> => {
-  const [a, b] = rig.clients;
-  const name = `${language}-${victim ?? 'undisturbed'}`;
-  const gate = join(a.local, name);
-  mkdirSync(gate);
-  const death = victim === undefined ? undefined : { rank: victim, gate, isNoticedFirst: true };
+/** Starts one member on each of the clients, as mpirun does on its hosts. */
+const launch = async (clients: Client[], name: string, command: string[]): Promise<Ended[]> => {
+  const { length } = clients;
   const members = await Promise.all(
-    [a, a, b].map((client, rank) =>
+    clients.map((client, rank) =>
       client.start([
         ...['sh', '-c', 'mkdir -p "$0" && cd "$0" && exec "$@"', join(client.directory, name)],
-        // As mpirun does on each host.
-        ...['env', `OMPI_COMM_WORLD_RANK=${rank}`, `OMPI_COMM_WORLD_SIZE=${MEMBERS}`],
-        ...['PMIX_NAMESPACE=7', ...commandOf(project, language, death)],
+        ...['env', `OMPI_COMM_WORLD_RANK=${rank}`, `OMPI_COMM_WORLD_SIZE=${length}`],
+        ...[`PMIX_NAMESPACE=${length}`, ...command],
       ]),
     ),
   );
   await waitFor(() => members.every(({ isOver }) => isOver()), name, PATIENCE_MS);
-  const ends = await Promise.all(members.map(({ ended }) => ended));
+  return Promise.all(members.map(({ ended }) => ended));
+};
+
+/** A single victim is on client a, so that the survivors are on different clients. */
+const runTrial = async (rig: Rig, project: string, [language, ranks]: Trial): Promise<string> => {
+  const [a, b] = rig.clients;
+  const name = `${language}-${ranks.join('') || 'undisturbed'}`;
+  const gate = join(a.local, name);
+  mkdirSync(gate);
+  const death = ranks.length === 0 ? undefined : { ranks, gate, isNoticedFirst: true };
+  const ends = await launch([a, a, b], name, commandOf(project, language, death));
+  if (ranks === ALL) ends.push(...(await launch([b, a], name, commandOf(project, language))));
+  const points = readFileSync(join(project, 'points.txt'), 'utf8');
+  const resumed = 'flockstep: the computation goes on from the stored state of round 3\n';
   assert.deepEqual(
     {
       name,
       statuses: ends.map(({ status }) => status),
-      stdout: ends.map(({ stdout }) => stdout).join(''),
+      stdout: withoutRepeats(ends.map(({ stdout }) => stdout).join('')),
       stderr: ends.map(({ stderr }) => stderr).join(''),
     },
     {
       name,
-      statuses: ends.map((_, rank) => (rank === victim ? null : 0)),
-      stdout: expectedOutput(
-        readFileSync(join(project, 'points.txt'), 'utf8'),
-        MEMBERS,
-        death && { rank: death.rank, host: a.name },
-      ),
-      stderr: '',
+      statuses: ends.map((_, rank) => (ranks.includes(rank) ? null : 0)),
+      stdout: expectedOutput(points, MEMBERS, ranks.length === 0 ? MEMBERS : 2),
+      stderr: ranks === ALL ? resumed : '',
     },
   );
   return name;

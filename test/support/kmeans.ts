@@ -17,22 +17,21 @@ const ROUND_AFTER_DEATH = 4;
 export const PATIENT = ['FLOCKSTEP_JOIN_TIMEOUT=600', 'FLOCKSTEP_CLUSTER_TIMEOUT=240'];
 
 export interface Death {
-  /** With null, nobody dies. */
-  readonly rank: number | null;
+  readonly ranks: readonly number[];
   /** An empty directory that all members see. */
   readonly gate: string;
   /** Whether the survivors begin their next round only after the group has changed. */
   readonly isNoticedFirst: boolean;
 }
 
-/** Both preludes wait until all members have ended a round. Then the victim kills its agent and itself. */
+/** Both preludes wait until all members have ended a round. Then each victim kills its agent and itself. */
 const NODE_PRELUDE = `
 import { subscribe } from 'node:diagnostics_channel';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from 'flockstep';
 
-const { rank, gate, isNoticedFirst } = JSON.parse(process.env.DEATH);
+const { ranks, gate, isNoticedFirst } = JSON.parse(process.env.DEATH);
 const children = [];
 subscribe('child_process', (child) => children.push(child.process));
 const { allreduce } = Cluster.prototype;
@@ -40,7 +39,7 @@ let round = 0;
 Cluster.prototype.allreduce = async function (...words) {
   if (++round === ${ROUND_AFTER_DEATH}) {
     writeFileSync(gate + '/' + this.rank, '');
-    if (this.rank === rank) {
+    if (ranks.includes(this.rank)) {
       while (readdirSync(gate).length < ${MEMBERS}) await sleep(50);
       for (const { pid } of [...children, process]) process.kill(pid, 'SIGKILL');
     }
@@ -60,7 +59,7 @@ rounds, allreduce = itertools.count(1), Master.allreduce
 def dying(self, *words):
     if next(rounds) == ${ROUND_AFTER_DEATH}:
         open(f"{death['gate']}/{self.rank}", "w").close()
-        if self.rank == death["rank"]:
+        if self.rank in death["ranks"]:
             while len(os.listdir(death["gate"])) < ${MEMBERS}:
                 time.sleep(0.05)
             for pid in self._lines.agent.pid, os.getpid():
@@ -74,20 +73,53 @@ del sys.argv[0]
 runpy.run_path(sys.argv[0], run_name="__main__")
 `;
 
+/** With these preludes, a round waits while the file `said` has as many rounds as the file `limit` says. */
+const NODE_PACE = `
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Cluster } from 'flockstep';
+
+const { allreduce } = Cluster.prototype;
+const read = (name) => readFileSync(name, 'utf8');
+Cluster.prototype.allreduce = async function (...words) {
+  while (read('said').split('moved').length > Number(read('limit'))) await sleep(100);
+  return allreduce.apply(this, words);
+};
+`;
+
+const PYTHON_PACE = `
+import pathlib, runpy, sys, time
+from flockstep import Master
+
+allreduce, said, limit = Master.allreduce, pathlib.Path("said"), pathlib.Path("limit")
+
+def paced(self, *words):
+    while said.read_text().count("moved") >= int(limit.read_text() or 0):
+        time.sleep(0.1)
+    return allreduce(self, *words)
+
+Master.allreduce = paced
+del sys.argv[0]
+runpy.run_path(sys.argv[0], run_name="__main__")
+`;
+
 export const writePreludes = (project: string): void => {
   writeFileSync(join(project, 'dying.mjs'), NODE_PRELUDE);
   writeFileSync(join(project, 'dying.py'), PYTHON_PRELUDE);
+  writeFileSync(join(project, 'paced.mjs'), NODE_PACE);
+  writeFileSync(join(project, 'paced.py'), PYTHON_PACE);
 };
 
 /** `project` has the examples, the preludes, points.txt, the installed package and `venv`. */
-export const commandOf = (project: string, language: Language, death?: Death): string[] => {
+export const commandOf = (project: string, language: Language, how?: Death | 'paced'): string[] => {
+  const stem = how === 'paced' ? how : 'dying';
   const own = (name: string): string => join(project, name);
   const [interpreter, prelude, program] =
     language === 'TypeScript'
-      ? [process.execPath, `--import=${own('dying.mjs')}`, own('kmeans.js')]
-      : [own('venv/bin/python3'), own('dying.py'), own('kmeans.py')];
+      ? [process.execPath, `--import=${own(`${stem}.mjs`)}`, own('kmeans.js')]
+      : [own('venv/bin/python3'), own(`${stem}.py`), own('kmeans.py')];
   const start =
-    death === undefined ? [interpreter] : [`DEATH=${JSON.stringify(death)}`, interpreter, prelude];
+    how === undefined ? [interpreter] : [`DEATH=${JSON.stringify(how)}`, interpreter, prelude];
   return ['env', ...PATIENT, ...start, program, own('points.txt'), `${CENTRES}`];
 };
 
@@ -119,22 +151,20 @@ const sequential = (points: readonly Point[]): { moves: number[]; centres: Point
   return { moves, centres };
 };
 
-/** What all members print together for the text of points.txt. */
-export const expectedOutput = (
-  text: string,
-  size: number,
-  gone?: { readonly rank: number; readonly host: string },
-): string => {
+/** A member that ends after rank 0 has left is rank 0 then, and prints the centres again. */
+export const withoutRepeats = (output: string): string =>
+  [...new Set(output.split('\n'))].join('\n');
+
+/** What all members print together for the text of points.txt. `left` is the size after the death. */
+export const expectedOutput = (text: string, size: number, left = size): string => {
   const points = [...text.matchAll(/(\d+) (\d+)/g)].map(([, x, y]): Point => [
     Number(x),
     Number(y),
   ]);
   const { moves, centres } = sequential(points);
   const lines = moves.map((moved, before) => {
-    const left = gone !== undefined && before + 1 >= ROUND_AFTER_DEATH ? size - 1 : size;
-    return `round ${before + 1}: group of ${left}, moved ${moved.toFixed(4)}`;
+    const members = before + 1 >= ROUND_AFTER_DEATH ? left : size;
+    return `round ${before + 1}: group of ${members}, moved ${moved.toFixed(4)}`;
   });
-  if (gone !== undefined)
-    lines.splice(ROUND_AFTER_DEATH - 1, 0, `rank ${gone.rank} on ${gone.host} is gone`);
   return [...lines, ...centres.map(([x, y]) => `${x.toFixed(4)} ${y.toFixed(4)}`), ''].join('\n');
 };

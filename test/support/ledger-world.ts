@@ -195,6 +195,7 @@ export class World {
     };
     const known = new Set<string>();
     return {
+      makeDurable: async () => {},
       readFresh: (path) => {
         if (!this.files.has(path) && !known.has(path)) this.guessed.push(path);
         return this.#visible(path);

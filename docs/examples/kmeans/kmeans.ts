@@ -1,12 +1,12 @@
 /**
- * k-means on a group of members, which goes on when one of them dies.
+ * k-means on a group whose members may come and go.
  *
  *   mpirun --enable-recovery -n 3 node kmeans.js points.txt 4
  *
  * The file has one point a line, as numbers between spaces. Its first k points are the first centres.
  */
 import { readFileSync } from 'node:fs';
-import { isFlockstepError, join } from 'flockstep/group';
+import { join } from 'flockstep/group';
 
 type Point = number[];
 
@@ -31,34 +31,22 @@ const add = (left: Float64Array[], right: Float64Array[]): Float64Array[] =>
   left.map((sum, centre) => sum.map((x, at) => x + right[centre]![at]!));
 
 await using cluster = await join({ dir: 'job', output: 'out', create: true });
-let { rank, size } = cluster;
 
-/** Adds the sums of all members. If one is gone, the others share the points anew and try again. */
-const sumsOfAll = async (centres: Point[]): Promise<Float64Array[]> => {
-  for (;;) {
+const last = await cluster.iterate(
+  { centres: points.slice(0, Number(k)), moved: Infinity, round: 0 },
+  async ({ centres, round }, { rank, size }) => {
     const share = points.filter((_, index) => index % size === rank);
-    try {
-      return await cluster.allreduce(sumsOf(share, centres), add);
-    } catch (error) {
-      if (!isFlockstepError(error) || error.code !== 'E_EXCHANGE') throw error;
-      const group = await cluster.recover();
-      if (group.joined.length > 0) throw new Error('a new member lacks the centres');
-      ({ rank, size } = group);
-      if (rank === 0)
-        for (const gone of group.gone) console.log(`rank ${gone.rank} on ${gone.host} is gone`);
-    }
-  }
-};
+    const sums = await cluster.allreduce(sumsOf(share, centres), add);
+    const means = sums.map(([count, ...sum], at) =>
+      count ? sum.map((x) => x / count) : centres[at]!,
+    );
+    const moved = Math.max(...means.map((mean, at) => distance(mean, centres[at]!)));
+    if (rank === 0) console.log(`round ${round + 1}: group of ${size}, moved ${moved.toFixed(4)}`);
+    return { centres: means, moved, round: round + 1 };
+  },
+  { until: ({ moved, round }) => moved <= 1e-6 || round >= 100, version: points },
+);
 
-// Every member gets the same sums, so all have the same centres and stop in the same round.
-let centres = points.slice(0, Number(k));
-for (let round = 1, moved = Infinity; round <= 100 && moved > 1e-6; round++) {
-  const next = (await sumsOfAll(centres)).map(([count, ...sum], centre) =>
-    count ? sum.map((x) => x / count) : centres[centre]!,
-  );
-  moved = Math.max(...next.map((point, centre) => distance(point, centres[centre]!)));
-  centres = next;
-  if (rank === 0) console.log(`round ${round}: group of ${size}, moved ${moved.toFixed(4)}`);
-}
-if (rank === 0) for (const centre of centres) console.log(...centre.map((x) => x.toFixed(4)));
+if (cluster.rank === 0)
+  for (const centre of last.centres) console.log(...centre.map((x) => x.toFixed(4)));
 await cluster.leave();

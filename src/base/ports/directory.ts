@@ -119,6 +119,8 @@ export interface SharedDirectory {
    * protocol never renames over a file, because that is slow on some mounts and refused on others.
    */
   replace(path: SharedPath, bytes: Uint8Array): Promise<void>;
+  /** Syncs a complete file that any process has written, and its name. */
+  makeDurable(path: SharedPath): Promise<void>;
   /** Durably creates a directory and its missing parents. The directory may already exist. */
   makeDirectory(path: SharedPath): Promise<void>;
   /**

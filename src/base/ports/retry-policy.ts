@@ -207,6 +207,8 @@ const DIRECTORY_METHODS: Retryable<SharedDirectory> = {
   createTrail: true,
   createOnce: true,
   replace: true,
+  // A second sync may succeed although the first has dropped the data.
+  makeDurable: false,
   makeDirectory: true,
   examine: true,
   keepsOwnTime: true,

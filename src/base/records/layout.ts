@@ -167,6 +167,12 @@ export const layout = {
   memberStates: (epoch: string): SharedPath => `epochs/${epoch}/members`,
   memberState: (epoch: string, id: string, number: number): SharedPath =>
     `epochs/${epoch}/members/${id}.${number}.json`,
+  /** See protocol/iteration/records.ts. */
+  iterations: (epoch: string): SharedPath => `epochs/${epoch}/iterations`,
+  iteration: (epoch: string, key: string, number: number): SharedPath =>
+    `epochs/${epoch}/iterations/${key}.${number}.json`,
+  iterationValue: (epoch: string, key: string, file: string): SharedPath =>
+    `epochs/${epoch}/iterations/${key}.${file}`,
   calls: (epoch: string): SharedPath => `epochs/${epoch}/calls`,
   /** The journal of a replier, if it is kept in the state root. */
   callJournal: (epoch: string, endpoint: string): SharedPath =>

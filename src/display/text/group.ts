@@ -1,6 +1,7 @@
 /** Says what the members of a group do, for `status`, `top` and `why`. */
 import { fit, widthOf } from '../../base/strings/columns.ts';
 import { plural } from '../../base/strings/words.ts';
+import type { Status } from '../../base/records/generated/status.ts';
 import { isRound } from '../../base/records/member-state.ts';
 import type { Group, Member, Wait } from '../../jobs/reader/rules/group.ts';
 import { roughly } from './job-tables.ts';
@@ -207,6 +208,20 @@ export const groupHeadline = ({ members, deadlock }: Group): string => {
   });
   const circle = deadlock === undefined ? '' : `; probable deadlock: ${circleText(deadlock)}`;
   return `${plural(members.length, 'member')}: ${counts.join(', ')}${circle}`;
+};
+
+/** For example "round 12 with 3 members; the state of round 11 was stored 2 s ago". */
+export const iterationText = (iteration: NonNullable<Status['iteration']>): string => {
+  const { round, members, storedRound, storedSecondsAgo, finished } = iteration;
+  const which = finished
+    ? `the last state, of round ${storedRound},`
+    : `the state of round ${storedRound}`;
+  const stored =
+    storedSecondsAgo === undefined
+      ? 'no state is stored yet'
+      : `${which} was stored ${roughly(storedSecondsAgo)} ago`;
+  if (round !== undefined) return `round ${round} with ${plural(members, 'member')}; ${stored}`;
+  return storedSecondsAgo === undefined ? stored : `${stored} by a group of ${members}`;
 };
 
 const activityOf = (member: Member): string => {

@@ -13,7 +13,7 @@ import {
   type Sort,
   type Failure,
 } from './job-tables.ts';
-import { groupHeadline, memberLines } from './group.ts';
+import { groupHeadline, iterationText, memberLines } from './group.ts';
 import { absentLines, headline, isGroupWithoutItems, rateText } from './status-text.ts';
 import { bar } from './progress.ts';
 import { withinSelection } from './selection-text.ts';
@@ -175,12 +175,14 @@ const headLines = (status: Status, columns: number): Line[] => {
 
 /** The members take the screen, or half of it if the job has items too. */
 const groupLines = (status: Status, rows: number): Line[] => {
-  const { group, state } = status;
-  if (group === undefined || state !== 'running') return [];
+  const { group, state, iteration } = status;
+  const round = iteration === undefined ? [] : [{ text: iterationText(iteration) }];
+  if (group === undefined || state !== 'running') return round;
   const room = isGroupWithoutItems(status) ? rows : Math.floor(rows / 2);
-  const [head = '', ...members] = memberLines(group, room - GROUP_SCREEN_LINES);
+  const [head = '', ...members] = memberLines(group, room - GROUP_SCREEN_LINES - round.length);
   return [
     { text: groupHeadline(group), how: group.deadlock === undefined ? 'green' : 'red' },
+    ...round,
     { text: `${INDENT}${head}`, how: 'bold' },
     ...members.map((text) => ({ text: `${INDENT}${text}` })),
   ];

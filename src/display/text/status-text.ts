@@ -2,7 +2,7 @@
 import type { Status } from '../../base/records/generated/status.ts';
 import { leftText } from '../../protocol/master/rules/time-left.ts';
 import { campaignLines } from './campaign.ts';
-import { groupHeadline, memberLines } from './group.ts';
+import { groupHeadline, iterationText, memberLines } from './group.ts';
 import {
   hostRows,
   idleLine,
@@ -38,8 +38,8 @@ const isStopping = ({ state, masters }: Status): boolean =>
 const hasOpenItems = ({ items }: Status): boolean => items.pending + items.leased > 0;
 
 /** The members of such a group only communicate, so the lines about items and workers say nothing. */
-export const isGroupWithoutItems = ({ group, items }: Status): boolean =>
-  group !== undefined && items.items === 0;
+export const isGroupWithoutItems = ({ group, iteration, items }: Status): boolean =>
+  (group ?? iteration) !== undefined && items.items === 0;
 
 const stateText = (status: Status): string => {
   const { state, paused } = status;
@@ -219,6 +219,7 @@ export const statusText = (status: Status, columns: number): string => {
   return [
     headline(status),
     ...(group === undefined ? [] : [`  group  ${groupHeadline(group)}`]),
+    ...(status.iteration === undefined ? [] : [`  state  ${iterationText(status.iteration)}`]),
     ...(hasItems ? [itemsLine(status)] : []),
     ...delayedLines(status),
     ...outsideLines(status.items, status.incomplete).map((line) => `         ${line}`),

@@ -5,9 +5,9 @@
  * directories.
  */
 import { randomBytes } from 'node:crypto';
-import { isAbsolute } from 'node:path';
+import { dirname, isAbsolute } from 'node:path';
 import { invariant } from '../../base/records/assert.ts';
-import { isFlockstepError, storeErrnoOf } from '../../base/records/errors.ts';
+import { isFlockstepError, storeError, storeErrnoOf } from '../../base/records/errors.ts';
 import type {
   CreateOnceOutcome,
   FileReading,
@@ -37,6 +37,7 @@ import { Medium, type SyncMode } from './mount/medium.ts';
 import { hostPathOf } from './paths.ts';
 import { createOnceAt, type CreateOnceRequest } from './publish.ts';
 import { examineFile, readFilePart, readRegularFile, listNames } from './read.ts';
+import { syncFile } from './user-files.ts';
 import { readTogether } from './registers/read-together.ts';
 import { createRegisterFile } from './registers/register.ts';
 import { createFrameFiles } from './registers/frame-files.ts';
@@ -218,6 +219,14 @@ export class RealDirectory implements SharedDirectory {
       if (storeErrnoOf(error) !== 'ENOENT' || triesLeft === 1) throw error;
       return this.replace(path, bytes, triesLeft - 1);
     });
+  }
+
+  async makeDurable(path: SharedPath): Promise<void> {
+    const hostPath = hostPathOf(this.root, path);
+    await syncFile(hostPath).catch((error: unknown) => {
+      throw storeError('sync', hostPath, error);
+    });
+    await this.#directorySync.add(dirname(hostPath));
   }
 
   async makeDirectory(path: SharedPath): Promise<void> {

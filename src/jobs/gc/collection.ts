@@ -7,6 +7,7 @@ import {
   type Collection,
 } from '../../base/records/generated/collection.ts';
 import { printable } from '../../base/strings/words.ts';
+import { planReplacedIterations } from './iterations.ts';
 import { planLeftovers } from './leftovers.ts';
 import { Plan, type CollectionPorts } from './plan.ts';
 import { noJobToRetire, openItems, planFence, planRetired } from './retirement.ts';
@@ -19,6 +20,8 @@ const ACTIONS_MAX = 100_000;
 export interface CollectionOptions {
   readonly isDry: boolean;
   readonly retire: boolean;
+  /** Removes the stored states of programs that others have replaced. */
+  readonly replaced?: boolean;
   /** Retires the job even if items are left. */
   readonly unfinished: boolean;
   /** How long to watch for signs of life. Default: the job's member TTL. */
@@ -29,11 +32,14 @@ export interface CollectionOptions {
   readonly store?: StoreCollection;
 }
 
-const fill = (plan: Plan, found: Survey, { retire, unfinished }: CollectionOptions): void => {
+const fill = (plan: Plan, found: Survey, options: CollectionOptions): void => {
+  const { retire, unfinished, replaced = false } = options;
   const fence = retire ? planFence(plan, found, unfinished) : null;
   const retired = planRetired(plan, found, { fence, hasSubmissions: retire });
   if (found.live.length === 0) planStages(plan, found, retired);
   planLeftovers(plan, found, fence);
+  if (replaced && !retire && found.job !== null && found.live.length === 0)
+    planReplacedIterations(plan, found.job.view.epoch);
   // If a retirement was interrupted, the job is gone already, and the same command removes the rest.
   const isBegun = found.views.length > 0 && plan.actions.length > 0;
   if (retire && !isBegun) throw noJobToRetire(plan.ports.directory);

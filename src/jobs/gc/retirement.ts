@@ -73,6 +73,12 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
     throw inUse(
       'a stored request waits for the next run; give --unfinished to retire the job all the same',
     );
+  const iteration = found.job?.iteration();
+  if (iteration?.isLast === false && iteration.state.round > 0 && !isForced)
+    throw inUse(
+      `a computation can be resumed after round ${iteration.state.round}; ` +
+        'give --unfinished to retire the job all the same',
+    );
   if (committing > 0)
     throw inUse(
       `${plural(committing, 'result')} of the job can be found only in ${root}: ` +

@@ -9,6 +9,7 @@ import { lastEntry } from '../../protocol/explore/log.ts';
 import { hostname } from 'node:os';
 import { NO_TOTALS, type CoverageTotals } from '../../base/records/exploration/entry.ts';
 import { FlockstepError } from '../../base/records/errors.ts';
+import { newestRecords, type Iteration } from '../../protocol/iteration/records.ts';
 import { layout } from '../../base/records/layout.ts';
 import { ABORT, type Abort, type Evidence, type View } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -157,6 +158,11 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
   /** Whether programs have been its members, in this run or an earlier one. */
   hasMemberStates(): boolean {
     return this.#has('members');
+  }
+
+  /** The newest record of the computation of `iterate` that has run last. */
+  iteration(): Iteration | undefined {
+    return this.#has('iterations') ? newestRecords(this.directory, this.view.epoch)[0] : undefined;
   }
 
   hasAdditions(): boolean {

@@ -14,6 +14,7 @@ import type { LedgerCounts } from '../../base/records/items/item.ts';
 import type { Abort, Evidence, Frame, Overview, View } from '../../base/records/record-kinds.ts';
 import { diedWhileListing } from '../../protocol/ledger/rules/shard-owners.ts';
 import { countsOf, publicCounts } from '../../protocol/ledger/rules/counts.ts';
+import type { Iteration } from '../../protocol/iteration/records.ts';
 import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
 import { absentHosts } from './absent-hosts.ts';
 import { latestFailures, type Failure } from './latest-failures.ts';
@@ -45,6 +46,8 @@ export interface JobState extends JobProgress {
   readonly masters: readonly MasterState[];
   /** What the masters' programs do. Present if the masters are the members of a group. */
   readonly memberStates?: MemberStates;
+  /** What `iterate` has stored last. Absent while members run. */
+  readonly iteration?: Iteration;
   /** No member of the group is alive, and their programs had not finished. */
   readonly isInterrupted?: boolean;
   /** Newest first; none once the job is done. */
@@ -141,10 +144,17 @@ export const readState = async (
   job: JobReader,
   { isDiagnosis = false } = {},
 ): Promise<JobState> => {
-  const state = withMemberStates(job, await readProgress(job, isDiagnosis));
+  const state = withIteration(job, withMemberStates(job, await readProgress(job, isDiagnosis)));
   const totals = isDiagnosis ? null : await job.coverage();
   if (totals === null) return state;
   return { ...state, campaign: campaignOf(totals, job.ports.clock.wall()) };
+};
+
+const withIteration = (job: JobReader, state: JobState): JobState => {
+  const iteration = state.phase === 'running' ? undefined : job.iteration();
+  if (iteration === undefined) return state;
+  const isLeftOpen = state.phase === 'done' && !iteration.isLast;
+  return { ...state, iteration, ...(isLeftOpen && { phase: 'resumable' }) };
 };
 
 /** A group may have no items, or more to do than those, so the ledger cannot say that it is done. */

@@ -54,9 +54,30 @@ export const groupIn = ({ masters, memberStates, isInterrupted }: JobState): Gro
   return groupOf(observed, Date.now());
 };
 
+const storedAgo = (storedRound: number, at: number): { storedSecondsAgo?: number } =>
+  storedRound === 0 ? {} : { storedSecondsAgo: seconds(Date.now() - at) };
+
+/** While the computation runs, its rank 0 knows more than the stored records. */
+const iterationOf = ({
+  phase,
+  masters,
+  memberStates,
+  iteration,
+}: JobState): Status['iteration'] => {
+  if (iteration !== undefined) {
+    const { state, members, isLast: finished, at } = iteration;
+    return { members, storedRound: state.round, ...storedAgo(state.round, at), finished };
+  }
+  const running = memberStates?.get(masters[0]?.incarnation ?? '')?.iteration;
+  if (phase !== 'running' || running === undefined) return undefined;
+  const { at, ...progress } = running;
+  return { ...progress, ...storedAgo(progress.storedRound, at), finished: false };
+};
+
 export const statusOf = (state: JobState): Status => {
   const { view, phase, recent, leftMs, abort, ageMs } = state;
   const group = groupIn(state);
+  const iteration = iterationOf(state);
   return {
     schema: 'flockstep-status-v1',
     exitCode: phase === 'running' || phase === 'done' ? 0 : 1,
@@ -68,6 +89,7 @@ export const statusOf = (state: JobState): Status => {
     masters: state.masters.map((master) => masterOf(master, ageMs)),
     ...(state.absent.length === 0 ? {} : { absent: absentOf(state) }),
     ...(group && { group }),
+    ...(iteration && { iteration }),
     items: state.items,
     proof: proofOf(state),
     abort:

@@ -34,6 +34,7 @@ import { OpenMaps } from './map/open-maps.ts';
 import {
   AGENT_VERSION,
   BAD_LINES_MAX,
+  ITERATION_NOTICE,
   parseRequest,
   type AgentMessage,
   type AgentMessageOf,
@@ -96,10 +97,12 @@ const bytesOf = (text = '', base64?: string): Buffer =>
  * round instead, because other members wait for them.
  */
 const checkedNumbers = (request: AgentRequest, line: string): AgentRequest => {
-  const hasData = ['call', 'respond', 'exchange', 'send'].includes(request.type);
+  const hasData = ['call', 'respond', 'exchange', 'iterate', 'send'].includes(request.type);
   const why = hasData ? whyInexact(line) : '';
   if (why === '') return request;
   if (request.type === 'respond') return { type: 'respond', id: request.id, ok: false, text: why };
+  if (request.type === 'iterate')
+    return { type: 'iterate', id: request.id, error: { name: 'RangeError', message: why } };
   if (request.type === 'exchange') return { ...request, refused: `exchange: ${why}` };
   throw usage(`${request.type}: ${why}`);
 };
@@ -220,6 +223,8 @@ export class Agent {
       case 'map-claim':
       case 'map-end':
         return this.maps.handle(request);
+      case 'iterate-end':
+        return this.group?.iterations.abandon();
       case 'hold':
         return this.pool.setHold(request.on);
       case 'respond':
@@ -317,6 +322,9 @@ export class Agent {
             const calls = await this.openCalls();
             return calls.call(calls.endpoint, procedure, args);
           },
+          notify: (text) =>
+            this.world.send({ type: 'notice', kind: ITERATION_NOTICE, text: boundedText(text) }),
+          leave: () => void (this.askedToLeave ??= this.leave({ type: 'leave', finished: false })),
           program: {
             awaitsItem: () => this.pool.isAwaited,
             isServing: () => this.served.isAwaited,

@@ -22,6 +22,8 @@ export interface AgentChannel {
   onProgramIdle?(awaitsAgent: () => boolean, listener: () => void): void;
   /** Tells the user of a failure that no operation has reported to the program. */
   warn?(text: string): void;
+  /** Prints a line for the user that is no warning. */
+  tell?(text: string): void;
   /** Closes the connection, which makes the agent end. */
   close(): void;
 }

@@ -8,7 +8,9 @@ import { CallSite } from './call-site.ts';
 import type { AgentChannel, ItemFiles } from './channel.ts';
 import { Communicator } from './communicator.ts';
 import { GroupClient } from './group-client.ts';
-import { FAIL_FAST, type AgentMessage, type AgentMessageOf } from './messages.ts';
+import { IterationClient, type IterateOptions, type Step } from './iterate/client.ts';
+import { RoundCommunicator } from './iterate/round-communicator.ts';
+import { FAIL_FAST, ITERATION_NOTICE, type AgentMessage, type AgentMessageOf } from './messages.ts';
 import { Item } from './item.ts';
 import { Lines, errorOfEnd } from './lines.ts';
 import { Maps, type MapOptions } from './map/maps.ts';
@@ -117,6 +119,7 @@ export class Cluster<P = any> {
   private readonly transfer: Transfer;
   private readonly group: GroupClient;
   private readonly maps: Maps;
+  private readonly iterations: IterationClient;
   private readonly lines: Lines;
   private readonly files: ItemFiles;
   private readonly options: MemberOptions;
@@ -152,6 +155,7 @@ export class Cluster<P = any> {
     this.transfer = new Transfer(files);
     this.group = new GroupClient(this.lines, this.transfer, this.place);
     this.maps = new Maps(this.lines, files, this.claimsEnded.promise);
+    this.iterations = new IterationClient(this.group, this.transfer, this.maps.history);
     this.ended.then(this.claimsEnded.resolve, this.claimsEnded.reject);
     channel.onProgramExit?.((failure, status) => this.abandon(failure, status));
   }
@@ -274,12 +278,39 @@ export class Cluster<P = any> {
    * @example
    * const scores = await cluster.map(seeds, (seed) => simulate(seed, steps), { version: steps });
    */
-  map<T, R>(
+  async map<T, R>(
     values: Iterable<T>,
     fn: (value: T, index: number) => R,
     options: MapOptions = {},
   ): Promise<Awaited<R>[]> {
+    // A map is known by the maps before it, which a member that joins or resumes has not run.
+    if (this.iterations.isRunning) refuseUsage('map: it cannot run during iterate');
     return this.maps.run(values, fn, options);
+  }
+
+  /**
+   * Computes in rounds, and resolves to the last state on every member. In each round, all members call
+   * `step` with the same state, and what rank 0 returns is the next one. `step` may use every collective,
+   * and `communicator()`. If members join or are gone, the new ones repeat the round.
+   *
+   * Each state is stored, and the same program again goes on from it. It compares the first state, the text
+   * of `step`, `version`, and what earlier calls of `map` and `iterate` have returned. **It compares no
+   * variable, function or file that `step` uses.** Put those into `version`.
+   *
+   * If `step` or `until` throws, every member gets an `IterationError`, and the stored state stays.
+   *
+   * @example
+   * const last = await cluster.iterate(
+   *   { round: 0, total: 0 },
+   *   async ({ round, total }, { rank, size }) => ({
+   *     round: round + 1,
+   *     total: total + (await cluster.allreduce(sumOfShare(round, rank, size), add)),
+   *   }),
+   *   { until: ({ round }) => round === 100 },
+   * );
+   */
+  iterate<State>(first: State, step: Step<State>, options: IterateOptions<State>): Promise<State> {
+    return this.iterations.run(first, step, options);
   }
 
   /** Adds an input to the job. `added` is false if an item with the same content exists. */
@@ -403,8 +434,13 @@ export class Cluster<P = any> {
     return this.group.recover(options);
   }
 
-  /** Returns a communicator for point-to-point messages, with the current members and their ranks. */
+  /**
+   * Returns a communicator for point-to-point messages, with the current members and their ranks. In a
+   * step of `iterate`, it has those of the round.
+   */
   communicator(): Communicator {
+    const { round } = this.iterations;
+    if (round !== null) return new RoundCommunicator(this.group, round);
     return new Communicator(this.group, this.place.readMembers());
   }
 
@@ -521,6 +557,7 @@ export class Cluster<P = any> {
         break;
       case 'notice':
         if (message.kind === FAIL_FAST.lost) this.warn(message.text);
+        if (message.kind === ITERATION_NOTICE) this.channel.tell?.(message.text);
         break;
       case 'ended':
         this.finish(message);

@@ -186,10 +186,21 @@ export class GroupClient {
       () => ({ type: 'recover' }),
       options,
     )) as AgentMessageOf<'recovered'>;
-    this.toldViews.collectives = this.place.current.view;
-    this.toldViews.ranks = this.place.current.view;
-    this.recovery = recovery;
+    this.noteRecovery(recovery, this.place.current.view);
     return group;
+  }
+
+  noteRecovery(recovery: number, view: number): void {
+    this.toldViews.collectives = view;
+    this.toldViews.ranks = view;
+    this.recovery = recovery;
+  }
+
+  async iterate(
+    report: Omit<AgentRequestOf<'iterate'>, 'type' | 'id'>,
+  ): Promise<AgentMessageOf<'iterated'>['instruction']> {
+    const answer = await this.ask(() => ({ type: 'iterate', ...report }), {});
+    return (answer as AgentMessageOf<'iterated'>).instruction;
   }
 
   async send(

@@ -29,6 +29,9 @@ export const BAD_LINES_MAX = 16;
 /** The kinds of the notices with which an agent says that fail-fast has ended it. */
 export const FAIL_FAST = { lost: 'fail-fast-loss', finished: 'fail-fast-finish' } as const;
 
+/** The kind of the notices that say from which state a computation goes on. */
+export const ITERATION_NOTICE = 'iterate';
+
 /** The status of a call that was not sent, because its member is gone or its rank has shifted. */
 export const VIEW_STATUS = 'VIEW';
 
@@ -54,6 +57,8 @@ const TYPES = new Set([
   'respond',
   'exchange',
   'recover',
+  'iterate',
+  'iterate-end',
   'send',
   'receive',
   'probe',

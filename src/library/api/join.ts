@@ -264,6 +264,10 @@ class ProcessChannel implements AgentChannel {
     void this.child.ended.then(() => process.off('beforeExit', look));
   }
 
+  tell(text: string): void {
+    console.error(`flockstep: ${text}`);
+  }
+
   warn(text: string): void {
     process.emitWarning(text, 'MemberFailureWarning');
   }

@@ -9,6 +9,7 @@ a program take the items of a job itself.
 """
 from ._errors import BrokenExecutor, CallFailed, ResumeWarning
 from ._executor import Executor
+from ._iteration import IterationError
 from ._job import Job, open
 from ._master import Communicator, FlockstepError, Group, Item, Journal, Marked, Message
 from ._reads import reads
@@ -22,6 +23,7 @@ __all__ = [
     "FlockstepError",
     "Group",
     "Item",
+    "IterationError",
     "Job",
     "Journal",
     "Marked",

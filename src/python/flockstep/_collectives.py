@@ -72,11 +72,14 @@ class Collectives:
 
     def recover(self, deadline: float | None) -> Group:
         answer = self._lines.ask(deadline, type="recover")
-        group, self.recovery = answer["group"], answer["recovery"]
-        self._was_interrupted = False
+        group = answer["group"]
+        self.note_recovery(answer["recovery"])
         gone = tuple(GoneMember(each["id"], each["rank"], each["host"]) for each in group["gone"])
         members, joined = tuple(group["members"]), tuple(group["joined"])
         return Group(group["rank"], group["size"], members, gone, joined)
+
+    def note_recovery(self, recovery: int) -> None:
+        self.recovery, self._was_interrupted = recovery, False
 
     @contextlib.contextmanager
     def _noting_interrupt(self) -> Iterator[None]:

@@ -12,6 +12,7 @@ FlockstepError with a code of docs/reference/errors.md.
 from __future__ import annotations
 
 import atexit
+import contextlib
 import copy
 import functools
 import os
@@ -24,6 +25,7 @@ from typing import Any, Callable, Iterator, Mapping, Sequence, TypeVar, Union
 from ._collectives import Collectives, Group
 from ._flockstep_error import FlockstepError
 from ._items import Item, Items, base64_of, failure_of
+from ._iteration import IterationError, Iterations
 from ._lines import Lines, in_background
 from ._messages import Communicator, Message, Messages, Place
 from ._pack import Json
@@ -31,7 +33,8 @@ from ._procedures import Journal, Marked, Procedure, effect_class_of, response_t
 from ._transfer import Transfer
 
 __all__ = [
-    "Communicator", "FlockstepError", "Group", "Item", "Journal", "Marked", "Master", "Message"
+    "Communicator", "FlockstepError", "Group", "Item", "IterationError", "Journal", "Marked",
+    "Master", "Message",
 ]
 
 _T = TypeVar("_T")
@@ -106,6 +109,7 @@ class Master(Messages):
         self._lines = lines = Lines(words, self._take, self._announce)
         Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(lines, self._transfer)
+        self._iterations = Iterations(lines, self._transfer, self._collectives)
         _watch_program()
         lines.listen()
         _open_masters.add(self)
@@ -269,9 +273,30 @@ class Master(Messages):
         """Forms the group anew after a collective has failed. All members must call it."""
         return self._collectives.recover(deadline)
 
+    def iterate(
+        self, first: _T, step: Callable[[_T, int, int], _T], *, until: Callable[[_T], object],
+        version: object = None, store_interval: float = 0,
+    ) -> _T:
+        """Computes in rounds, and returns the first state of which `until` is true.
+
+        In each round, all members call `step(state, rank, size)`, and what rank 0 returns is the
+        next state. If members join or are gone, the new ones repeat the round. Each state is
+        stored, or one in `store_interval` seconds, and the same program again goes on from it.
+        It is the same if `first`, the text of `step` and `version` are, so put the data and
+        whatever else `step` uses into `version`.
+
+        If `step` or `until` raises an exception, every member gets an IterationError.
+        """
+        last: _T = self._iterations.run(first, step, until, version, store_interval)
+        return last
+
     def communicator(self) -> Communicator:
-        """Sends and receives with the current ranks, also after other members have left."""
-        return Communicator(self._transfer, self._read_members(), self._collectives.recovery)
+        """Sends and receives with the current ranks, or in a step with those of its round.
+
+        They stay valid after other members have left.
+        """
+        place = self._iterations.round or self._read_members()
+        return Communicator(self._transfer, place, self._collectives.recovery)
 
     def _default_command(self) -> str:
         return "flockstep"
@@ -330,6 +355,9 @@ class Master(Messages):
             self._lines.items.put(self._claims_end)
         elif kind in ("qualified", "renewed"):
             self.generation = message["generation"]
+        elif kind == "notice" and message["kind"] == "iterate":
+            with contextlib.suppress(OSError, ValueError):
+                print(f"flockstep: {message['text']}", file=sys.stderr, flush=True)
         elif kind == "open":
             self._transfer.prefix = message["valuePrefix"]
         elif kind in ("settled", "revoked"):

@@ -334,7 +334,7 @@ export class SimulatedDirectory implements SharedDirectory {
     return `/simulated/client-${this.context.client}/${this.full(path)}`;
   }
 
-  /** Syncs a file and the names that lead to it. Not part of the port. */
+  /** Syncs a file and the names that lead to it. */
   async makeDurable(path: string): Promise<void> {
     const { client, files } = this.context;
     await this.context.perform('sync', path, () => {

@@ -239,6 +239,7 @@ export class Client {
   }
 
   readonly directory: SharedDirectory = {
+    makeDurable: async () => {},
     readFresh: (path) => {
       this.#operation();
       const seen = this.#cached(this.#contents.get(path), this.#faults.staleReopen);

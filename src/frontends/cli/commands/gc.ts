@@ -76,6 +76,7 @@ export const gc = async (parsed: Parsed): Promise<number> => {
   const options: CollectionOptions = {
     isDry,
     retire,
+    replaced,
     unfinished: values.unfinished ?? false,
     memberTtlMs: given.has('member-ttl') ? values['member-ttl'] : undefined,
     filesMax: values['max-files'],

@@ -9,7 +9,7 @@ import type { Clock } from '../../../base/ports/clock.ts';
 import type { AgentRequestOf } from '../messages.ts';
 
 export type GroupOperation = AgentRequestOf<
-  'call' | 'exchange' | 'recover' | 'send' | 'receive' | 'probe'
+  'call' | 'exchange' | 'recover' | 'iterate' | 'send' | 'receive' | 'probe'
 >;
 
 export interface ProcessUse {

@@ -5,6 +5,7 @@ import type { Clock } from '../../../base/ports/clock.ts';
 import { assertNever } from '../../../base/records/assert.ts';
 import { isGroupRequest, whyGroupRequest } from '../../../base/records/generated/group-request.ts';
 import type { View } from '../../../base/records/record-kinds.ts';
+import { Iterations } from '../iterate/iterations.ts';
 import type { AgentMessage } from '../messages.ts';
 import type { Wait } from '../wait.ts';
 import { Activity, type GroupOperation, type ProgramWatch } from './activity.ts';
@@ -33,6 +34,9 @@ export interface GroupOptions {
   readonly isLeaving: () => boolean;
   readonly callBuiltIn: CallBuiltIn;
   readonly program: ProgramWatch;
+  /** Tells the user from which state a computation goes on. */
+  readonly notify: (text: string) => void;
+  readonly leave: () => void;
 }
 
 export class Group implements GroupContext {
@@ -44,6 +48,7 @@ export class Group implements GroupContext {
   readonly departures: Departures;
   readonly idle: IdleMembers;
   readonly activity: Activity;
+  readonly iterations: Iterations;
   /** What this agent serves to the others. */
   readonly procedures: readonly Procedure[];
   private readonly collectives: Collectives;
@@ -55,7 +60,7 @@ export class Group implements GroupContext {
   readonly stateFile: StateFile;
 
   constructor(link: MemberLink, view: View, options: GroupOptions) {
-    const { clock, served, readsPacked, isLeaving, callBuiltIn, program } = options;
+    const { clock, served, readsPacked, isLeaving, callBuiltIn, program, notify, leave } = options;
     const { id, directory } = link;
     this.link = link;
     this.clock = clock;
@@ -81,7 +86,10 @@ export class Group implements GroupContext {
       this.callee.procedure,
       this.idle.procedure,
     ];
-    this.stateFile = new StateFile(this, view, { activity: this.activity, inbox: this.inbox });
+    const { rosters, recoveries, store, collectives, activity, inbox } = this;
+    const context = { link, clock, rosters, recoveries, store, collectives, notify, leave };
+    this.iterations = new Iterations({ ...context, isFounder: view.cause.kind === 'founded' });
+    this.stateFile = new StateFile(this, view, { activity, inbox, iterations: this.iterations });
   }
 
   enter(view: View): void {
@@ -96,7 +104,7 @@ export class Group implements GroupContext {
     let answer: AgentMessage | null = null;
     this.activity.begin(request);
     try {
-      answer = await this.perform(request, wait);
+      answer = await this.iterations.beside(request, wait, () => this.perform(request, wait));
       return answer;
     } finally {
       const hasFoundNothing = answer?.type === 'probed' && answer.message === null;
@@ -118,6 +126,8 @@ export class Group implements GroupContext {
         return this.collectives.exchange(request, wait);
       case 'recover':
         return this.recoveries.during(this.collectives.recover(id, wait));
+      case 'iterate':
+        return this.iterations.answer(request, wait);
       case 'send':
         await this.outbox.send(request, wait);
         return { type: 'sent', id };

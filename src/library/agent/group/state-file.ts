@@ -11,6 +11,7 @@ import type { MemberState } from '../../../base/records/generated/member-state.t
 import { layout } from '../../../base/records/layout.ts';
 import { isRound, stateFileOf } from '../../../base/records/member-state.ts';
 import type { View } from '../../../base/records/record-kinds.ts';
+import type { Iterations } from '../iterate/iterations.ts';
 import { LASTING_MS, type Activity, type GroupOperation, type Lasting } from './activity.ts';
 import type { GroupContext } from './context.ts';
 import type { Inbox } from './inbox.ts';
@@ -24,7 +25,8 @@ type State = Omit<MemberState, 'schema' | 'at' | 'waits'> & { readonly waits: re
 
 /** The id of the member that an operation names. */
 const partnerOf = (rosters: Rosters, request: GroupOperation): string | undefined => {
-  if (request.type === 'exchange' || request.type === 'recover') return undefined;
+  if (request.type === 'exchange' || request.type === 'recover' || request.type === 'iterate')
+    return undefined;
   if (request.type === 'call') return rosters.idOf(request.peer, rosters.told(request.toldView));
   const peer = request.member ?? (request.type === 'send' ? request.to : request.from);
   return peer === undefined ? undefined : rosters.idOf(peer, rosters.meant(request.view));
@@ -33,7 +35,8 @@ const partnerOf = (rosters: Rosters, request: GroupOperation): string | undefine
 const waitOf = (rosters: Rosters, { request, sinceMs }: Lasting): OpenWait => {
   const partner = partnerOf(rosters, request);
   return {
-    type: request.type === 'exchange' ? 'collective' : request.type,
+    type: request.type === 'exchange' || request.type === 'iterate' ? 'collective' : request.type,
+    ...(request.type === 'iterate' && { name: request.type }),
     ...(request.type === 'exchange' && { name: request.kind }),
     ...(request.type === 'call' && { name: request.procedure }),
     members: partner === undefined ? [] : [partner],
@@ -71,17 +74,23 @@ export class StateFile {
   private readonly context: GroupContext;
   private readonly activity: Activity;
   private readonly inbox: Inbox;
+  private readonly iterations: Iterations;
   private readonly own: Pick<MemberState, 'host' | 'pid'>;
   private readonly closed = new AbortController();
   private readonly running: Promise<void>;
   private number = 0;
   private written: { readonly path: string; readonly content: string } | null = null;
 
-  constructor(context: GroupContext, view: View, sources: { activity: Activity; inbox: Inbox }) {
+  constructor(
+    context: GroupContext,
+    view: View,
+    sources: { activity: Activity; inbox: Inbox; iterations: Iterations },
+  ) {
     const { host = '', pid = 0 } = view.members[context.rosters.rank] ?? {};
     this.context = context;
     this.activity = sources.activity;
     this.inbox = sources.inbox;
+    this.iterations = sources.iterations;
     this.own = { host, pid };
     this.running = this.run(view);
   }
@@ -176,12 +185,14 @@ export class StateFile {
         ? rosters.meant(request.view)
         : [],
     );
+    const iteration = this.iterations.progress;
     return {
       ...this.own,
       rank: roster.ids.indexOf(rosters.ownId),
       program: isStopped ? 'stopped' : isWaiting ? 'waits' : 'computes',
       waits: summaryOf(waits),
       unreceived: isWaiting ? this.inbox.unreceived : [],
+      ...(iteration && { iteration }),
       ...(waits.length > 0 && { ranks: [...roster.ids] }),
     };
   }

@@ -77,18 +77,18 @@ export class ValueStore {
   }
 
   /** Prepares a value for the client. Throws E_RECORD if its file is missing or cut short. */
-  async deliver(value: Carried): Promise<LineValue> {
+  async deliver(value: Carried, placeOf = pathOf): Promise<LineValue> {
     if ('text' in value || !this.readsPacked) {
       if ('file' in value && value.bytes > UNPACKED_BYTES_MAX)
         refuseUsage(
           `a value of ${value.bytes} bytes has arrived, for which this client is too old`,
         );
-      return { json: await this.readJson(value) };
+      return { json: await this.readJson(value, placeOf) };
     }
     if ('base64' in value) return { json: null, packed: value };
     const { file, bytes, sha256 } = value;
-    await this.awaitWhole(value);
-    return { json: null, packed: { path: this.directory.hostPath(pathOf(file)), bytes, sha256 } };
+    await this.awaitWhole(placeOf(file), bytes);
+    return { json: null, packed: { path: this.directory.hostPath(placeOf(file)), bytes, sha256 } };
   }
 
   /** Like `deliver`, for a value's only reader. Releases the value once it is read, or if it cannot be. */
@@ -105,9 +105,12 @@ export class ValueStore {
   }
 
   /** Throws E_RECORD for a damaged value, and E_USAGE for one that JSON cannot hold. */
-  async readJson(value: Carried): Promise<unknown> {
+  async readJson(value: Carried, placeOf = pathOf): Promise<unknown> {
     if ('text' in value) return JSON.parse(value.text);
-    const bytes = 'file' in value ? await this.read(value) : Buffer.from(value.base64, 'base64');
+    const bytes =
+      'file' in value
+        ? await this.read(placeOf(value.file), value)
+        : Buffer.from(value.base64, 'base64');
     const header = parseHeader(bytes.subarray(0, bytes.indexOf(0x0a) + 1));
     if (header.marks.some((mark) => mark.bytes !== undefined))
       refuseUsage('a value with arrays has arrived, for which this client is too old');
@@ -210,10 +213,9 @@ export class ValueStore {
     return { file: `${this.id}.${path.slice(this.prefix.length)}`, bytes, sha256 };
   }
 
-  private async read(value: ValueFile): Promise<Uint8Array> {
-    await this.awaitWhole(value);
+  private async read(path: string, value: ValueFile): Promise<Uint8Array> {
+    await this.awaitWhole(path, value.bytes);
     const { directory } = this;
-    const path = pathOf(value.file);
     const bytes = await withRetry(directory, () => directory.readFresh(path, value.bytes));
     if (bytes === null || contentDigest(bytes) !== value.sha256)
       throw damagedValue(`${directory.hostPath(path)} does not have the digest of its sender`);
@@ -221,9 +223,8 @@ export class ValueStore {
   }
 
   /** This host may see a file, or its end, later than the envelope that names it. */
-  private async awaitWhole({ file, bytes }: ValueFile): Promise<void> {
+  private async awaitWhole(path: string, bytes: number): Promise<void> {
     const { directory, clock } = this;
-    const path = pathOf(file);
     const lastByte = (): Uint8Array | null | undefined =>
       directory.readPart === undefined
         ? directory.readFresh(path, bytes)?.subarray(bytes - 1)
@@ -240,7 +241,7 @@ export class ValueStore {
         );
       await clock.sleep(nextPollMs(waitedMs, POLL));
       // A fresh listing clears a cached absence.
-      await withRetry(directory, () => directory.listFresh(layout.payloads));
+      await withRetry(directory, () => directory.listFresh(path.slice(0, path.lastIndexOf('/'))));
     }
   }
 }

@@ -20,6 +20,11 @@ export class MapHistory {
   /** The XOR of a digest for each ended map, because concurrent maps end in any order. */
   private ended = 0n;
 
+  /** Of all that has ended. */
+  get digest(): string {
+    return this.ended.toString(16).padStart(64, '0');
+  }
+
   /** Returns the identity of a map that begins now. */
   begin(source: string, version: string | number | undefined): string {
     const code = hash('sha256', JSON.stringify([source, String(version ?? '')]));

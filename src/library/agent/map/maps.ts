@@ -59,10 +59,10 @@ const checkArguments = (fn: unknown, { concurrency = 1, version = '' }: MapOptio
 };
 
 export class Maps {
+  readonly history = new MapHistory();
   private readonly lines: Lines;
   private readonly files: ItemFiles;
   private readonly ended: Promise<MemberEnd>;
-  private readonly history = new MapHistory();
   private readonly open = new Set<OpenMap>();
   private count = 0;
 

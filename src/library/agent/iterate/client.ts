@@ -1,0 +1,179 @@
+/** The client's side of `Cluster.iterate`. It follows the agent's instructions, which have the rules. */
+import { createHash, hash } from 'node:crypto';
+import { inspect } from 'node:util';
+import {
+  FlockstepError,
+  isFlockstepError,
+  knownCode,
+  refuseUsage,
+} from '../../../base/records/errors.ts';
+import type { GroupClient } from '../group-client.ts';
+import type { MapHistory } from '../map/identity.ts';
+import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
+import { warnOfIgnored } from '../operands.ts';
+import type { Ranks } from '../place.ts';
+import { REASON_CHARACTERS_MAX, withoutMiddle } from '../reasons.ts';
+import { pack, unpack } from '../values/pack.ts';
+import type { Transfer } from '../values/transfer.ts';
+
+/** This member's place in one round of `Cluster.iterate`. */
+export interface RoundPlace {
+  readonly rank: number;
+  readonly size: number;
+}
+
+/** The options of `Cluster.iterate`. */
+export interface IterateOptions<State> {
+  /** Says whether a state is the last. Every member calls it, and the answer of rank 0 counts. */
+  readonly until: (state: State) => boolean | Promise<boolean>;
+  /** Any value that members can exchange, such as the data. Another version begins anew. */
+  readonly version?: unknown;
+  /** The least time between two stored states. The last state is always stored. Default: 0. */
+  readonly storeIntervalMs?: number;
+}
+
+/** The error with which `Cluster.iterate` rejects on every member if `step` or `until` has thrown. */
+export interface IterationError extends Error {
+  /** The member that has thrown. There, `cause` is what it has thrown. */
+  readonly rank: number;
+  readonly host: string;
+  /** The `code` of the thrown error, if it is a text. */
+  readonly code?: string;
+}
+
+/** Makes the next state. Only what rank 0 returns counts. */
+export type Step<State> = (state: State, place: RoundPlace) => State | Promise<State>;
+
+type Instruction = AgentMessageOf<'iterated'>['instruction'];
+type InstructionOf<Action> = Extract<Instruction, { action: Action }>;
+type Report = Omit<AgentRequestOf<'iterate'>, 'type' | 'id'>;
+type Thrown = NonNullable<Report['error']>;
+
+const OPTIONS = new Set(['until', 'version', 'storeIntervalMs']);
+
+const checkArguments = (step: unknown, options?: Partial<IterateOptions<never>>): void => {
+  if (typeof step !== 'function') refuseUsage('iterate: the second argument is a function');
+  if (typeof options?.until !== 'function')
+    refuseUsage('iterate: the option `until` is a function that says whether a state is the last');
+  for (const name of Object.keys(options ?? {}))
+    if (!OPTIONS.has(name)) warnOfIgnored(`iterate ignores the option \`${name}\``);
+};
+
+const packAs = (name: string, value: unknown): Uint8Array[] => {
+  try {
+    return pack(value);
+  } catch (error) {
+    if (!isFlockstepError(error)) throw error;
+    throw new FlockstepError(error.code, `iterate: ${name}: ${error.message}`);
+  }
+};
+
+const digestOf = (chunks: readonly Uint8Array[]): string =>
+  chunks.reduce((digest, chunk) => digest.update(chunk), createHash('sha256')).digest('hex');
+
+const fieldsOf = (thrown: unknown): Thrown => {
+  const error: Error & { code?: unknown } =
+    thrown instanceof Error ? thrown : new Error(inspect(thrown));
+  const short = (text: unknown): string => withoutMiddle(String(text), REASON_CHARACTERS_MAX);
+  const code = typeof error.code === 'string' && { code: short(error.code) };
+  return { name: short(error.name), message: short(error.message), ...code };
+};
+
+const errorOf = ({ rank, host, error }: InstructionOf<'throw'>, cause: unknown): IterationError => {
+  const { name, message, code } = error;
+  const options = cause === undefined ? {} : { cause };
+  const made =
+    name === 'FlockstepError'
+      ? new FlockstepError(knownCode(code ?? ''), message, options)
+      : Object.assign(new Error(message, options), error);
+  return Object.assign(made, { rank, host });
+};
+
+export class IterationClient {
+  isRunning = false;
+  /** The members of the round whose step is running. */
+  round: Ranks | null = null;
+  private readonly group: GroupClient;
+  private readonly transfer: Transfer;
+  private readonly history: MapHistory;
+
+  constructor(group: GroupClient, transfer: Transfer, history: MapHistory) {
+    this.group = group;
+    this.transfer = transfer;
+    this.history = history;
+  }
+
+  async run<State>(
+    first: State,
+    step: Step<State>,
+    options: IterateOptions<State>,
+  ): Promise<State> {
+    checkArguments(step, options);
+    if (this.isRunning) refuseUsage('iterate: this member is in another call of iterate');
+    this.isRunning = true;
+    try {
+      return await this.follow(Buffer.concat(packAs('the first state', first)), step, options);
+    } finally {
+      this.isRunning = false;
+    }
+  }
+
+  /** Each attempt at a round reads its state anew, so a step may change the one that it gets. */
+  private async follow<State>(
+    first: Uint8Array,
+    step: Step<State>,
+    { until, version = null, storeIntervalMs = 0 }: IterateOptions<State>,
+  ): Promise<State> {
+    const program = {
+      first: digestOf([first]),
+      step: hash('sha256', Function.prototype.toString.call(step)),
+      version: digestOf(packAs('version', version)),
+      earlier: this.history.digest,
+    };
+    let report: Report = { program, storeIntervalMs: Math.ceil(storeIntervalMs) };
+    let state: unknown;
+    let own: { readonly rank: number; readonly thrown: unknown } | null = null;
+    for (;;) {
+      const instruction = await this.group.iterate(report);
+      if (instruction.action === 'throw')
+        throw errorOf(instruction, own?.rank === instruction.rank ? own.thrown : undefined);
+      if (instruction.action === 'return') {
+        this.history.end(instruction.digest, []);
+        return state as State;
+      }
+      let isReading = instruction.action === 'until';
+      own = null;
+      try {
+        if (instruction.action === 'step') {
+          report = await this.runStep(instruction, (place) => step(state as State, place));
+          continue;
+        }
+        const { payload: json, packed } = instruction.state ?? {};
+        state = instruction.state ? await this.transfer.read({ json, packed }) : unpack(first);
+        isReading = false;
+        report = { isLast: Boolean(await until(state as State)) };
+      } catch (thrown) {
+        own = { rank: instruction.rank, thrown };
+        report = { error: fieldsOf(thrown), isUnreadable: isReading };
+      }
+    }
+  }
+
+  private async runStep(
+    { rank, members, view, recovery }: InstructionOf<'step'>,
+    step: (place: RoundPlace) => unknown,
+  ): Promise<Report> {
+    const size = members.length;
+    this.group.noteRecovery(recovery, view);
+    this.round = { view, rank, size, members };
+    try {
+      const next = await step({ rank, size });
+      if (rank !== 0) return {};
+      if (next === undefined) refuseUsage('iterate: the step of rank 0 must return the next state');
+      const { json, packed } = await this.transfer.prepare(next)();
+      return { payload: json, ...(packed && { packed }) } as Report;
+    } finally {
+      this.round = null;
+    }
+  }
+}

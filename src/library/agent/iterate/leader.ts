@@ -1,0 +1,91 @@
+/** What rank 0 does for a computation: it chooses the state to go on from, and stores the new ones. */
+import { differenceOf, newestRecords } from '../../../protocol/iteration/records.ts';
+import type { Program, State } from '../../../protocol/iteration/records.ts';
+import { fileOf, StateStore, type Stored } from '../../../protocol/iteration/state-store.ts';
+import { invariant } from '../../../base/records/assert.ts';
+import type { GroupContext } from '../group/context.ts';
+import type { Roster } from '../group/rosters.ts';
+
+export interface Begun {
+  readonly program: Program;
+  readonly storeIntervalMs: number;
+}
+
+type LeaderContext = GroupContext & { readonly notify: (text: string) => void };
+
+export class Leader {
+  /** The number of members in the last meeting at which this one was rank 0. */
+  members = 0;
+  private readonly context: LeaderContext;
+  private readonly begun: Begun;
+  private opened: StateStore | null = null;
+  private storedAtMs = 0;
+
+  constructor(context: LeaderContext, begun: Begun) {
+    this.context = context;
+    this.begun = begun;
+  }
+
+  get newest(): Stored | undefined {
+    return this.opened?.stored[0];
+  }
+
+  private get store(): StateStore {
+    invariant(this.opened !== null, 'rank 0 opens the store before a round');
+    return this.opened;
+  }
+
+  /**
+   * Resolves to the state of the next round. `held` is this member's own, which may be newer than the
+   * stored one. No other member has a newer one, because rank 0 is the oldest.
+   */
+  async resume(roster: Roster, held: State, damaged: readonly string[]): Promise<State> {
+    const { notify } = this.context;
+    this.members = roster.ids.length;
+    if (this.opened === null) await this.open(roster, held);
+    for (const file of damaged) this.store.forget(file);
+    const isHeldWhole = !damaged.includes(fileOf(held) ?? '');
+    const stored = this.newest?.state;
+    if (stored === undefined && !(isHeldWhole && held.round > 0)) throw this.store.allDamaged();
+    const state =
+      stored === undefined || (isHeldWhole && held.round > stored.round) ? held : stored;
+    if (damaged.length > 0)
+      notify(
+        `a state is damaged or missing, so the computation goes back to round ${state.round + 1}`,
+      );
+    return state;
+  }
+
+  async adopt(state: State): Promise<State> {
+    await this.store.adopt(state);
+    return state;
+  }
+
+  async storeIfDue(state: State, isLast: boolean): Promise<void> {
+    const { clock } = this.context;
+    const { newest, members } = this;
+    if (newest?.state.round === state.round && newest.isLast === isLast) return;
+    if (!isLast && clock.now() - this.storedAtMs < this.begun.storeIntervalMs) return;
+    await this.store.save({ state, isLast, members, at: Math.round(clock.wall()) });
+    this.storedAtMs = clock.now();
+  }
+
+  sweep(current: State): Promise<void> {
+    return this.store.sweep(current);
+  }
+
+  private async open({ view }: Roster, held: State): Promise<void> {
+    const { link, clock, notify } = this.context;
+    const { directory, epoch, id } = link;
+    const { program } = this.begun;
+    const [before] = newestRecords(directory, epoch, program.position);
+    this.opened = await StateStore.open({ directory, clock, epoch, id, view, program, notify });
+    this.storedAtMs = clock.now();
+    const round = this.newest?.state.round ?? 0;
+    const difference = before === undefined ? '' : differenceOf(program, before.program);
+    if (held.round > 0 && this.newest?.isLast !== true) return;
+    if (round > 0) notify(`the computation goes on from the stored state of round ${round}`);
+    else if (difference !== '')
+      notify(`the computation begins anew, because it has ${difference} than the stored one`);
+  }
+}

@@ -1,0 +1,272 @@
+/** The rules of `iterate` in simulated clusters. iterate-sweep.test.ts has the faults at each step. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Cluster, IterationError } from '../../src/group.ts';
+import { amount } from '../support/long.ts';
+import { ROUNDS, withTrial, type Outcome, type State, type Trial } from './iterate/program.ts';
+
+const FILE = 20_000;
+
+const errorOf = (outcome: Outcome | undefined): IterationError =>
+  outcome !== undefined && 'error' in outcome
+    ? (outcome.error as IterationError)
+    : assert.fail('iterate has not failed');
+
+const upTo = (rounds: number) => ({ until: ({ marks }: State) => marks.length >= rounds });
+
+/** Kills the members, and adds one in their place. */
+const restart = ({ cluster }: Trial): Promise<Cluster> => {
+  for (const member of cluster.members) member.kill();
+  return cluster.add();
+};
+
+const damage = ({ world }: Trial, path: string | undefined): void => {
+  const bytes = Buffer.from(world.files.pristine(path ?? '') ?? assert.fail(`no file ${path}`));
+  bytes[bytes.length - 80] = 0x58;
+  world.files.put(path ?? '', bytes);
+};
+
+test('a member that joins gets the state, and the round is repeated with it', () =>
+  withTrial({ masters: 2, bytes: FILE }, async (trial) => {
+    let late: Promise<Outcome> | undefined;
+    trial.onStep = async (_member, round, rank) => {
+      if (round !== 3 || rank !== 0 || late !== undefined) return;
+      const joined = trial.cluster.add();
+      late = joined.then((member) => trial.run(member));
+      await joined;
+    };
+    trial.assertWhole([...(await trial.runAll()), await (late ?? assert.fail())]);
+    const steps = trial.begun.map(({ length }) => length + 1);
+    assert.deepEqual(steps.join(''), '112233333444');
+    assert.deepEqual([trial.notices, trial.files('.value').length], [[], 2]);
+  }));
+
+test('a finished computation runs no round, and goes on if `until` wants more', () =>
+  withTrial({ masters: 2 }, async (trial) => {
+    const outcomes = await trial.runAll();
+    const { length } = trial.begun;
+    // The others are still members, and do not take part.
+    trial.assertWhole([...outcomes, await trial.run(await trial.cluster.add())]);
+    assert.equal(trial.begun.length, length);
+    trial.assertWhole([await trial.run(await restart(trial), upTo(20))], 20);
+    assert.equal(trial.notices.length, 2);
+    assert.match(
+      trial.notices.join(),
+      /round 4 is stored and is the last.*goes on from .* round 4$/,
+    );
+    assert.ok(trial.files('.json').length <= 8);
+  }));
+
+test('a first state that is the last one needs no round', () =>
+  withTrial({ masters: 2 }, async (trial) => {
+    trial.assertWhole(await trial.runAll(upTo(0)), 0);
+    assert.deepEqual(trial.begun, []);
+  }));
+
+test('the answer of rank 0 to `until` counts', () =>
+  withTrial({ masters: 3 }, async (trial) => {
+    const { members } = trial.cluster;
+    const runs = members.map((member) => trial.run(member, upTo(ROUNDS - member.rank)));
+    trial.assertWhole(await Promise.all(runs));
+  }));
+
+test('another version begins anew and says so, and the former one is kept', () =>
+  withTrial({ masters: 1 }, async (trial) => {
+    const outcomes = await trial.runAll();
+    const version = { data: Float64Array.of(1, 2) };
+    trial.begun.length = 0;
+    trial.assertWhole([await trial.run(await restart(trial), { version })]);
+    assert.match(trial.notices.join(), /^the computation begins anew, .* another version than/);
+    assert.equal(trial.begun.splice(0).length, ROUNDS);
+    trial.assertWhole([...outcomes, await trial.run(await restart(trial))]);
+    assert.deepEqual(trial.begun, []);
+  }));
+
+test('a member with another version is refused and leaves, and the others go on', () =>
+  withTrial({ masters: 2 }, async (trial) => {
+    let other: Promise<Outcome> | undefined;
+    trial.onStep = async (_member, round) => {
+      if (round !== 2 || other !== undefined) return;
+      const joined = trial.cluster.add();
+      other = joined.then((member) => trial.run(member, { version: 2 }));
+      await joined;
+    };
+    trial.assertWhole(await trial.runAll());
+    const { code, message } = errorOf(await other);
+    assert.equal(code, 'E_IN_USE');
+    assert.match(message, /this one has another version;/);
+  }));
+
+test('a member that joins in the second computation takes the last state of the first', () =>
+  withTrial({ masters: 2 }, async (trial) => {
+    const firsts = await trial.runAll();
+    trial.begun.length = 0;
+    let late: Promise<Outcome[]> | undefined;
+    trial.onStep = async (_member, round) => {
+      if (round !== 2 || late !== undefined) return;
+      const joined = trial.cluster.add();
+      late = joined.then(async (member) => [await trial.run(member), await trial.run(member)]);
+      await joined;
+    };
+    const seconds = await trial.runAll();
+    const [first, second] = await (late ?? assert.fail());
+    assert.deepEqual(first, firsts[0]);
+    assert.notDeepEqual(first, second);
+    trial.assertWhole([...seconds, second ?? assert.fail()]);
+  }));
+
+for (const rank of [0, 2])
+  test(`an exception on rank ${rank} ends all members, and the same call resumes`, () =>
+    withTrial({ masters: 3 }, async (trial) => {
+      const thrown = Object.assign(new RangeError('bad input'), { code: 'MINE' });
+      trial.onStep = (_member, round, own) => round === 3 && own === rank && Promise.reject(thrown);
+      const errors = (await trial.runAll()).map(errorOf);
+      for (const error of errors)
+        assert.deepEqual(
+          [error.name, error.message, error.code, error.rank],
+          ['RangeError', 'bad input', 'MINE', rank],
+        );
+      assert.deepEqual(
+        errors.flatMap(({ cause }) => cause ?? []),
+        [thrown],
+      );
+      trial.onStep = () => {};
+      trial.assertWhole(await trial.runAll());
+      assert.match(trial.notices.join(), /^the computation goes on from .* round 2$/);
+    }));
+
+test('a round is not stored if a member throws after its last collective', () =>
+  withTrial({ masters: 2 }, async ({ cluster }) => {
+    const begun: number[] = [];
+    const run = (member: Cluster, failing: number) =>
+      member.iterate<number>(
+        0,
+        async (state, { rank }) => {
+          if (rank === 0) begun.push(state);
+          if (rank === 1 && state === failing) await cluster.sleep(500).then(() => assert.fail());
+          return state + 1;
+        },
+        { until: (state) => state === 3 },
+      );
+    await Promise.all(cluster.members.map((member) => assert.rejects(run(member, 1), { rank: 1 })));
+    assert.deepEqual(await Promise.all(cluster.members.map((member) => run(member, 9))), [3, 3]);
+    assert.deepEqual(begun, [0, 1, 1, 2]);
+  }));
+
+for (const [what, onStep, message] of [
+  ['collectives that differ', (it: Cluster) => it.rank === 1 && it.barrier(), /began barrier/],
+  ['recover', (it: Cluster) => it.recover(), /iterate recovers by itself/],
+  ['a map', (it: Cluster) => it.map([1], String), /cannot run during iterate/],
+  ['an inner iterate', (it: Cluster) => it.iterate(0, Number, { until: Boolean }), /another call/],
+] as const)
+  test(`a step with ${what} fails, and is not repeated`, () =>
+    withTrial({ masters: 2 }, async (trial) => {
+      trial.onStep = onStep;
+      for (const outcome of await trial.runAll()) assert.match(errorOf(outcome).message, message);
+      assert.equal(trial.begun.length, 2);
+    }));
+
+test('a ring of messages is repeated after a death, without a message of the failed round', () =>
+  withTrial({ masters: 4 }, async ({ cluster }) => {
+    const victim = cluster.members.find(({ rank }) => rank === 1);
+    const runs = cluster.members.map((member) =>
+      member.iterate<number>(
+        0,
+        async (state, { rank, size }) => {
+          const world = member.communicator();
+          const received = world.receive({ from: (rank + size - 1) % size });
+          if (state === 1 && member === victim) victim.kill();
+          await world.send((rank + 1) % size, 0, [state, size]);
+          assert.deepEqual((await received).data, [state, size]);
+          return state + 1;
+        },
+        { until: (state) => state === 3 },
+      ),
+    );
+    const ends = await Promise.allSettled(runs);
+    assert.deepEqual(
+      ends.flatMap((end) => (end.status === 'fulfilled' ? end.value : [])),
+      [3, 3, 3],
+    );
+  }));
+
+test('with an interval, survivors lose no round, and the last state is stored', () =>
+  withTrial({ masters: 2, bytes: FILE, options: { storeIntervalMs: 1e6 } }, async (trial) => {
+    const [victim, survivor] = trial.cluster.members.toSorted((a, b) => a.rank - b.rank);
+    trial.onStep = (member, round) => round === 3 && member === victim && victim.kill();
+    void trial.run(victim ?? assert.fail());
+    const outcome = await trial.run(survivor ?? assert.fail());
+    assert.deepEqual([trial.files('.json').length, trial.files('.value').length], [3, 1]);
+    trial.assertWhole([outcome, await trial.run(await restart(trial))]);
+  }));
+
+for (const suffix of ['.json', '.value'] as const) {
+  test(`after damage to the newest ${suffix} file, the state before is taken with a notice`, () =>
+    withTrial({ masters: 1, bytes: FILE }, async (trial) => {
+      await trial.runAll();
+      damage(trial, trial.files(suffix).at(-1));
+      trial.assertWhole([await trial.run(await restart(trial))]);
+      assert.deepEqual(trial.begun.map(({ length }) => length + 1).join(''), '12344');
+      assert.match(trial.notices.join(), /is damaged/);
+    }));
+
+  test(`damage to all ${suffix} files is an error`, () =>
+    withTrial({ masters: 1, bytes: FILE }, async (trial) => {
+      await trial.runAll();
+      for (const path of trial.files(suffix)) damage(trial, path);
+      const { code, message } = errorOf(await trial.run(await restart(trial)));
+      assert.equal(code, 'E_RECORD');
+      assert.match(message, /every stored state is damaged/);
+    }));
+}
+
+test('a full disk ends all members with its error, and the stored state stays', () =>
+  withTrial({ masters: 2 }, async (trial) => {
+    const { faults } = trial.world;
+    const failure = faults.failure.bind(faults);
+    trial.onStep = (_member, round) => {
+      if (round < 3) return;
+      faults.failure = (operation, client, path) =>
+        operation === 'sync' && path.includes('iterations/')
+          ? { errno: 'ENOSPC', effect: 'before' }
+          : failure(operation, client, path);
+    };
+    for (const outcome of await trial.runAll()) assert.equal(errorOf(outcome).code, 'E_NO_SPACE');
+    [trial.onStep, faults.failure] = [() => {}, failure];
+    trial.assertWhole(await trial.runAll());
+  }));
+
+test('a map after a computation is another map if the last state differs', () =>
+  withTrial({ masters: 1 }, async (trial) => {
+    const run = async (member: Cluster, rounds: number): Promise<number[]> => {
+      const last = await member.iterate<number>(0, (it) => it + 1, { until: (it) => it >= rounds });
+      return member.map([10], (value) => value + last);
+    };
+    assert.deepEqual(await run(trial.cluster.members[0] ?? assert.fail(), 1), [11]);
+    assert.deepEqual(await run(await restart(trial), 2), [12]);
+  }));
+
+for (let seed = 1; seed <= amount('FLOCKSTEP_SEEDS', 2, 300); seed += 1)
+  test(`members come and go under drawn faults, seed ${seed}`, () => {
+    const faults = { drawn: { visibilityMsMax: 200, budget: 5 } };
+    const settings = { masters: 2, seed, faults, bytes: (seed % 2) * FILE, options: upTo(10) };
+    return withTrial(settings, async (trial) => {
+      const { cluster, world } = trial;
+      const random = world.random.fork('changes');
+      // A simulation in which no member was killed ends with its last member.
+      (await cluster.add()).kill();
+      trial.onStep = () => cluster.sleep(300);
+      const living = new Map(
+        cluster.members.slice(0, 2).map((each) => [each, trial.runAndLeave(each)]),
+      );
+      for (let change = 0; change < 6; change += 1) {
+        await cluster.sleep(random.below(2_000));
+        const victims = [...living.keys()].filter(() => random.chance(0.4));
+        for (const victim of victims) living.delete(victim);
+        for (const victim of victims) victim.kill();
+        const member = await cluster.add();
+        living.set(member, trial.runAndLeave(member));
+      }
+      trial.assertWhole(await Promise.all(living.values()), 10);
+    });
+  });

@@ -1,0 +1,125 @@
+/**
+ * A computation in a simulated cluster, with the check of its history. Each attempt at a round adds a
+ * mark of its own to the state, so a round that is lost or applied twice changes the list of marks.
+ */
+import assert from 'node:assert/strict';
+import type { Cluster, IterateOptions } from '../../../src/group.ts';
+import { startCluster, type ClusterOptions, type TestCluster } from '../../../src/testing/index.ts';
+import type { SimulatedWorld } from '../../../src/testing/sim/index.ts';
+
+export const ROUNDS = 4;
+export const TTL_MS = 3_000;
+const POINTS = 12;
+
+export interface State {
+  readonly marks: string[];
+  readonly padding: Uint8Array;
+}
+
+export type Outcome = { readonly last: State } | { readonly error: Error & { code?: string } };
+
+export interface Settings {
+  /** Above 16 KiB, each state is a file. */
+  readonly bytes?: number;
+  readonly options?: Partial<IterateOptions<State>>;
+}
+
+export class Trial {
+  /** The marks of the state with which each step has begun. */
+  readonly begun: string[][] = [];
+  readonly notices: string[] = [];
+  /** Runs at the start of each step. */
+  onStep = (_member: Cluster, _round: number, _rank: number): unknown => undefined;
+  cluster!: TestCluster;
+  #attempts = 0;
+  readonly #settings: Settings;
+
+  constructor(settings: Settings) {
+    this.#settings = settings;
+  }
+
+  get world(): SimulatedWorld {
+    return this.cluster.world ?? assert.fail('the cluster is in memory');
+  }
+
+  /** The paths of the stored records or values, the oldest first. */
+  files(suffix: '.json' | '.value'): string[] {
+    return this.world.files
+      .paths()
+      .filter((path) => path.includes('/iterations/') && path.endsWith(suffix))
+      .toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  }
+
+  run(member: Cluster, options: Partial<IterateOptions<State>> = {}): Promise<Outcome> {
+    const first = { marks: [], padding: new Uint8Array(this.#settings.bytes ?? 0) };
+    const step = async (state: State, { rank, size }: { rank: number; size: number }) => {
+      this.begun.push([...state.marks]);
+      // The state is changed in place, which a repeated round must not see.
+      state.marks.push(`${state.marks.length + 1}.${(this.#attempts += 1)}`);
+      await this.onStep(member, state.marks.length, rank);
+      const share = Array.from({ length: POINTS }, (_, at) => at).filter(
+        (at) => at % size === rank,
+      );
+      assert.equal(await member.allreduce(share.length, (left, right) => left + right), POINTS);
+      return state;
+    };
+    const until = ({ marks }: State): boolean => marks.length >= ROUNDS;
+    return member
+      .iterate<State>(first, step, { until, ...this.#settings.options, ...options })
+      .then(
+        (last) => ({ last }),
+        (error: Error) => ({ error }),
+      );
+  }
+
+  /** Runs the program as a whole batch job would. */
+  async runAndLeave(member: Cluster, options?: Partial<IterateOptions<State>>): Promise<Outcome> {
+    const outcome = await this.run(member, options);
+    await member.leave().catch(() => undefined);
+    return outcome;
+  }
+
+  runAll(options?: Partial<IterateOptions<State>>): Promise<Outcome[]> {
+    return Promise.all(this.cluster.members.map((member) => this.run(member, options)));
+  }
+
+  /** All have the same last state, and every state with which a step has begun has led to it. */
+  assertWhole(outcomes: readonly Outcome[], rounds = ROUNDS): void {
+    const lasts = outcomes.map((each) =>
+      'last' in each ? each.last.marks : assert.fail(each.error),
+    );
+    const [marks = []] = lasts;
+    assert.deepEqual(
+      marks.map((mark) => Number.parseInt(mark, 10)),
+      Array.from({ length: rounds }, (_, index) => index + 1),
+    );
+    for (const each of lasts) assert.deepEqual(each, marks);
+    for (const each of this.begun) assert.deepEqual(each, marks.slice(0, each.length));
+  }
+}
+
+export const withTrial = async (
+  { bytes = 0, options = {}, ...cluster }: Settings & Omit<ClusterOptions, 'options'>,
+  body: (trial: Trial) => Promise<void>,
+): Promise<void> => {
+  const trial = new Trial({ bytes, options });
+  trial.cluster = await startCluster({
+    clients: 3,
+    join: true,
+    options: { memberTtlMs: TTL_MS },
+    memberOf: () => ({
+      onEvent: (event) =>
+        void (
+          event.type === 'notice' &&
+          event.kind === 'iterate' &&
+          trial.notices.push(event.text)
+        ),
+    }),
+    ...cluster,
+  });
+  try {
+    await body(trial);
+  } finally {
+    await trial.cluster.close();
+  }
+};
