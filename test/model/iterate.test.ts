@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cluster, IterationError } from '../../src/group.ts';
+import { verdictOf } from '../../src/library/agent/iterate/meeting.ts';
 import { amount } from '../support/long.ts';
 import { ROUNDS, withTrial, type Outcome, type State, type Trial } from './iterate/program.ts';
 
@@ -196,7 +197,7 @@ test('with an interval, survivors lose no round, and the last state is stored', 
     trial.onStep = (member, round) => round === 3 && member === victim && victim.kill();
     void trial.run(victim ?? assert.fail());
     const outcome = await trial.run(survivor ?? assert.fail());
-    assert.deepEqual([trial.files('.json').length, trial.files('.value').length], [3, 1]);
+    assert.deepEqual([trial.files('.json').length, trial.files('.value').length], [4, 2]);
     trial.assertWhole([outcome, await trial.run(await restart(trial))]);
   }));
 
@@ -219,6 +220,55 @@ for (const suffix of ['.json', '.value'] as const) {
       assert.match(message, /every stored state is damaged/);
     }));
 }
+
+test('a member that cannot read the state is no failure of the others', () => {
+  const program = { position: 1, first: '', step: '', version: '', earlier: '' };
+  const reader = { type: 'standing', program, damaged: 'a.value' } as const;
+  const failure = { message: 'a member recovers', isConsequence: true };
+  const other = { type: 'standing', program, failure } as const;
+  assert.equal(verdictOf([other, reader], other).kind, 'compute');
+  assert.equal(verdictOf([other, { type: 'standing', program }], other).kind, 'failed');
+});
+
+test('a member that joins once the last state is stored holds up nobody', () =>
+  withTrial({ masters: 2 }, async (trial) => {
+    const late: Outcome[] = [];
+    const runs = trial.cluster.members.map((member) => {
+      const until = async ({ marks }: State): Promise<boolean> => {
+        if (marks.length < ROUNDS || member.rank === 0) return marks.length === ROUNDS;
+        await trial.cluster.sleep(1_000);
+        if (late.length === 0) late.push(await trial.run(await trial.cluster.add()));
+        return true;
+      };
+      return trial.run(member, { until });
+    });
+    trial.assertWhole([...(await Promise.all(runs)), ...late]);
+  }));
+
+test('a step may await its collectives late, although a death fails them all', () =>
+  withTrial({ masters: 2 }, async ({ cluster }) => {
+    const runs = cluster.members.map((member) =>
+      member.iterate<number>(
+        0,
+        async (state, { rank }) => {
+          if (rank === 1) member.kill();
+          const [first, second] = [member.barrier(), member.gather(state)];
+          await first;
+          return state + ((await second)?.length ?? 0);
+        },
+        { until: (state) => state === 2 },
+      ),
+    );
+    assert.equal(await Promise.any(runs), 2);
+  }));
+
+test('a bound step needs a version', () =>
+  withTrial({ masters: 1 }, async ({ cluster }) => {
+    const member = cluster.members[0] ?? assert.fail();
+    const step = ((by: number, state: number) => state + by).bind(null, 1);
+    await assert.rejects(member.iterate(0, step, { until: Boolean }), /needs a `version`/);
+    assert.equal(await member.iterate(0, step, { until: Boolean, version: 1 }), 1);
+  }));
 
 test('a full disk ends all members with its error, and the stored state stays', () =>
   withTrial({ masters: 2 }, async (trial) => {

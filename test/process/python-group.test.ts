@@ -114,6 +114,40 @@ describe('members in Python', SUITE, () => {
     );
   });
 
+  test('a computation fails, resumes and is replaced, as status, why and gc see it', async (context) => {
+    const { root, run } = membersOf(context, 'count_in_rounds');
+    const both = (...rounds: (number | null)[]): Promise<string[]> => {
+      const environment = { ROUNDS: JSON.stringify(rounds) };
+      return Promise.all([0, 1].map((rank) => run({ options: { size: 2, rank }, environment })));
+    };
+    const said = async (...words: string[]): Promise<string> => {
+      const line = ['env', '-C', root, process.execPath, main, ...words, 'out'];
+      return (await start(context, line).ended).stdout;
+    };
+    const programs = (): number =>
+      new Set(
+        readdirSync(root, { recursive: true, encoding: 'utf8' }).flatMap(
+          (path) => /iterations\/[^.]+/.exec(path) ?? [],
+        ),
+      ).size;
+    assert.deepEqual(await both(3, 1, 2), ['1 KeyError False\n', '1 KeyError True\n']);
+    assert.match(await said('status'), /the state of round 2 was stored/);
+    assert.match(await said('why'), /has not finished, and goes on with round 3/);
+    assert.deepEqual(await both(3, 1, null), ['3\n', '3\n']);
+    assert.deepEqual(await both(4, 1, null), ['4\n', '4\n']);
+    assert.deepEqual(await both(4, 5, null), ['5\n', '5\n']);
+    assert.equal(programs(), 2);
+    await said('gc', '--yes', '--replaced');
+    assert.equal(programs(), 1);
+    assert.match(await said('status'), /the last state, of round 1,/);
+  });
+
+  test('a step is known by its code and its default values', async (context) => {
+    const { run } = membersOf(context, 'tell_steps_apart');
+    for (const step of [0, 1, 2, 3])
+      assert.equal(await run({ environment: { STEP: `${step}` } }), `${step + 1}\n`);
+  });
+
   test('without a launcher a member is alone, and its journal outlives it', async (context) => {
     const { root, run } = membersOf(context, 'keep_effects');
     assert.deepEqual([await run(), await run()], ['[1, 2]\n', '[3, 4]\n']);

@@ -9,12 +9,12 @@ import { projectRoot } from './files.ts';
 
 /** Change a digest only after reading the schema's diff: a published field is a promise. */
 const PUBLISHED: Readonly<Record<string, string>> = {
-  'agent-message': '4864ae1c3b7ef19ca95aa40e0245f845ee297110d7fdf0534537d1509828bb3c',
-  'agent-request': 'e9154ba3d8fcc7a9427d620a2310a55b6ac32dc169b1984ff034f7e342d447d4',
+  'agent-message': '49c3dd4ace60994498316444310b3a4650e743beb2c0c16af1809825a06c1296',
+  'agent-request': '0d30c20b078fb7234851ea8cc97030b355fc19529b61f77aa684e48167749cae',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
   result: '4b66b0276e7cdfb5eede858b3209b5b0e67508d50a80aae9b40ff3d3c98b3f1b',
-  status: '301512320aee75f577ee6952b8a071798b9ab8850028cc51001071bc048bfef6',
+  status: '1d32fd56ca50663d8f1d725ccf341eae5e245c554f9a42603db395005e23fca4',
 };
 
 /** Shorter blocks, such as a list of strings with its limits, are equal by coincidence. */

@@ -214,13 +214,16 @@ const SENTENCES: {
     remedy: 'Make room. If the job has ended, run the same command again.',
   }),
   'nobody-works': (cause, place) => {
-    const { left, code, said, gone, isCutShort, hasNoItems = false } = cause;
+    const { left, code, said, gone, isCutShort, storedRound, hasNoItems = false } = cause;
     const failure = failureOf(cause, place);
     const isSaidMoot = (said === '' && gone.length > 0) || (said === NOTHING_LEFT && left > 0);
     return {
       text: [
         ...(failure === null ? [] : [failure.text]),
         left === 0 ? 'Nobody works on it.' : `Nobody works on it; ${plural(left, 'item')} left.`,
+        ...(storedRound === undefined
+          ? []
+          : [`Its computation has not finished, and goes on with round ${storedRound + 1}.`]),
         ...(isCutShort ? ['It was still looking for inputs: new ones are not taken.'] : []),
         ...(gone.length === 0 ? [] : [goneText(gone)]),
         ...(isSaidMoot || failure !== null ? [] : [lastMessage(said, code)]),

@@ -360,16 +360,16 @@ export class Cluster<P = any> {
 
   /** Contributes a payload and resolves to the payloads of all members, indexed by rank. */
   exchange<T = unknown>(payload: unknown, options: WaitOptions = {}): Promise<T[]> {
-    return this.collect('exchange', payload, options);
+    return this.iterations.guard(this.collect('exchange', payload, options));
   }
 
   /** Resolves when all members have called it. */
-  async barrier(options: WaitOptions = {}): Promise<void> {
-    await this.collect('barrier', null, options);
+  barrier(options: WaitOptions = {}): Promise<void> {
+    return this.iterations.guard(this.collect('barrier', null, options).then(() => undefined));
   }
 
   /** Resolves to the value of the member `root`, on every member. The others' `value` is ignored. */
-  async broadcast<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T> {
+  broadcast<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T> {
     const isRoot = this.place.current.rank === root;
     // The root gets a copy too, so that the members stay alike if they change what they get.
     let own: unknown = null;
@@ -377,28 +377,29 @@ export class Cluster<P = any> {
       if (isRoot) own = this.transfer.copy(value ?? null);
       return { value: own };
     };
-    const values = await this.group.exchange({ kind: 'broadcast', root, contribution }, options);
-    return (isRoot ? own : values[root]) as T;
+    const round = this.group.exchange({ kind: 'broadcast', root, contribution }, options);
+    return this.iterations.guard(round.then((values) => (isRoot ? own : values[root]) as T));
   }
 
   /**
    * Resolves to `values[rank]` of the member `root`, which gives one value for each member. The others'
    * `values` are ignored.
    */
-  async scatter<T>(values: readonly T[] | null, root = 0, options: WaitOptions = {}): Promise<T> {
+  scatter<T>(values: readonly T[] | null, root = 0, options: WaitOptions = {}): Promise<T> {
     const contribution = (): { value: null } | { shares: readonly T[] } => {
       if (this.place.current.rank !== root) return { value: null };
       if (!Array.isArray(values)) refuseUsage('scatter: the root must give an array of values');
       return { shares: values };
     };
-    return (await this.group.exchange({ kind: 'scatter', root, contribution }, options))[root] as T;
+    const round = this.group.exchange({ kind: 'scatter', root, contribution }, options);
+    return this.iterations.guard(round.then((shares) => shares[root] as T));
   }
 
   /** Resolves to all values, indexed by rank, on the member `root`, and to null on the others. */
-  async gather<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T[] | null> {
+  gather<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T[] | null> {
     const isRoot = this.place.current.rank === root;
-    const values = await this.collect<T>('gather', value, options, root);
-    return isRoot ? values : null;
+    const round = this.collect<T>('gather', value, options, root);
+    return this.iterations.guard(round.then((values) => (isRoot ? values : null)));
   }
 
   /**
@@ -410,7 +411,7 @@ export class Cluster<P = any> {
    * const total = await cluster.allreduce(count, (left, right) => left + right);
    */
   allreduce<T>(value: T, reducer: (left: T, right: T) => T, options: WaitOptions = {}): Promise<T> {
-    return this.group.allreduce(value, reducer, options);
+    return this.iterations.guard(this.group.allreduce(value, reducer, options));
   }
 
   /**

@@ -837,9 +837,10 @@ export const COMMANDS: readonly CommandSpec[] = [
       master that had only stalled runs that item again.
 
       Only two options remove results. --replaced removes earlier attempts, the results for earlier
-      contents of an input, and stored files and pickles that no result names. --files removes the
-      files from {out} and output above 64 KiB. Its items stay done, as do those of later steps, and
-      --rerun all remakes the files. If a run starts meanwhile, \`gc\` stops with status 69.
+      contents of an input, stored files and pickles that no result names, and the states that
+      \`iterate\` has stored for earlier programs. --files removes the files from {out} and output
+      above 64 KiB. Its items stay done, as do those of later steps, and --rerun all remakes the
+      files. If a run starts meanwhile, \`gc\` stops with status 69.
 
       --retire removes the job itself. The next run then begins a new job, which runs all items
       again. An item that left neither output nor files has no result file and is forgotten, so save

@@ -65,7 +65,7 @@ export const newestRecords = (
       const opened = readRecordOnce(directory, layout.iteration(epoch, key, number), ITERATION);
       return opened.ok && keyOf(opened.value.program) === key ? [opened.value] : [];
     })
-    .toSorted((a, b) => b.view - a.view || b.program.position - a.program.position);
+    .toSorted((a, b) => b.view - a.view || b.call - a.call);
 
 const DIFFERENCES = {
   position: 'number of earlier calls of iterate',

@@ -30,6 +30,7 @@ export interface StoreContext {
   readonly id: string;
   /** A view in which this member is rank 0. */
   readonly view: number;
+  readonly call: number;
   readonly program: Program;
   readonly notify: (text: string) => void;
 }
@@ -65,7 +66,10 @@ export class StateStore {
     return store;
   }
 
-  /** Resolves when the state is durable. Throws E_EVICTED if another rank 0 has taken over. */
+  /**
+   * Resolves when the state is durable. Throws E_EVICTED if another rank 0 has taken over. After any
+   * other failure the store must be opened anew, because the record may or may not exist.
+   */
   async save(stored: Stored): Promise<void> {
     const file = fileOf(stored.state);
     if (file !== undefined) await this.context.directory.makeDurable(this.valuePath(file));
@@ -101,8 +105,8 @@ export class StateStore {
 
   /** Tries the next number. Resolves to false if another member has used it, or a higher one. */
   private async append({ state, isLast, members, at }: Stored): Promise<boolean> {
-    const { directory, id, view, program } = this.context;
-    const head = { schema: 'flockstep-iteration-v1', program, incarnation: id, view };
+    const { directory, id, view, call, program } = this.context;
+    const head = { schema: 'flockstep-iteration-v1', program, incarnation: id, view, call };
     const bytes = sealRecord({ ...head, state, isLast, members, at });
     this.number += 1;
     const path = this.recordPath(this.number);

@@ -4,6 +4,7 @@ from __future__ import annotations
 import functools
 import hashlib
 import io
+import types
 from typing import Any, Callable, Iterable
 
 from ._collectives import Collectives
@@ -13,6 +14,8 @@ from ._messages import Place
 from ._pack import Json, Parts
 from ._transfer import Transfer, value_of
 from ._unpack import unpack
+
+_LITERALS = int, float, complex, str, bytes, slice
 
 
 class IterationError(Exception):
@@ -116,29 +119,29 @@ def _digest(chunks: Iterable[bytes | memoryview]) -> str:
 
 
 def _text_of(function: Any) -> str:
-    """Its source. A function that has none, as one from `python -c`, is known by its byte code."""
-    # These take long to import, and most members never iterate.
-    import inspect
-    import textwrap
-
+    """Describes the code that runs. Its source file may have changed since Python has read it."""
     while isinstance(function, functools.partial):
         function = function.func
-    if not inspect.isroutine(function):
+    texts = []
+    if hasattr(function, "__wrapped__"):
+        texts.append(_text_of(function.__wrapped__))
+    if not hasattr(function, "__code__"):
         function = type(function).__call__
-    try:
-        return textwrap.dedent(inspect.getsource(function))
-    except (OSError, TypeError):
-        code = getattr(function, "__code__", None)
-        return function.__name__ if code is None else _text_of_code(code)
+    if hasattr(function, "__code__"):
+        defaults = function.__defaults__, tuple((function.__kwdefaults__ or {}).items())
+        texts.append(_text_of_constant((function.__code__, defaults)))
+    return " ".join(texts)
 
 
-def _text_of_code(code: Any) -> str:
-    def text_of_constant(constant: object) -> str:
-        if isinstance(constant, frozenset):
-            return repr(sorted(map(repr, constant)))
-        return _text_of_code(constant) if hasattr(constant, "co_code") else repr(constant)
-
-    return repr((code.co_code, code.co_names, list(map(text_of_constant, code.co_consts))))
+def _text_of_constant(value: object) -> str:
+    if isinstance(value, types.CodeType):
+        value = value.co_code, value.co_names, value.co_freevars, value.co_consts
+    if isinstance(value, tuple):
+        return repr([_text_of_constant(each) for each in value])
+    if isinstance(value, frozenset):
+        return repr(sorted(map(_text_of_constant, value)))
+    # The text of another object may hold its address.
+    return repr(value) if isinstance(value, _LITERALS) else type(value).__name__
 
 
 def _fields_of(error: Exception) -> Json:

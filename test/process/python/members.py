@@ -243,4 +243,29 @@ def reduce_large():
         m.barrier()
 
 
+def count_in_rounds():
+    """Prints the last state. Only the `until` of rank 0 knows the limit."""
+    limit, by, failing = json.loads(os.environ["ROUNDS"])
+    with member() as m:
+
+        def step(state, rank, size):
+            if rank == 1 and state == failing:
+                raise KeyError("no such point")
+            return state + m.allreduce(by, operator.add) // size
+
+        try:
+            print(m.iterate(0, step, until=lambda it: m.rank > 0 or it >= limit, version=by))
+        except flockstep.IterationError as error:
+            print(error.rank, error.name, error.__cause__ is not None)
+        m.barrier()
+
+
+def tell_steps_apart():
+    """Prints the last state of each of two lambdas on one line, and of two default values."""
+    steps = [lambda it, *_: it + 1, lambda it, *_: it + 2]
+    steps += [lambda it, *_, by=by: it + by for by in (3, 4)]
+    with member() as m:
+        print(m.iterate(0, steps[int(os.environ["STEP"])], until=bool))
+
+
 globals()[sys.argv[1]]()

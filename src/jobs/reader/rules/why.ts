@@ -108,6 +108,8 @@ export interface JobDiagnosis {
   readonly masters: readonly MasterFacts[];
   /** Present if the masters are the members of a group. */
   readonly group?: Group;
+  /** The last stored round of a computation that has not finished. */
+  readonly storedRound?: number;
   /** Newest first. */
   readonly absent?: readonly AbsentHost[];
   /** Null if the masters have not created the ledger yet. */
@@ -180,6 +182,7 @@ export type Cause =
       readonly isCutShort: boolean;
       /** The ledger has no item at all, as that of a group whose programs only communicate. */
       readonly hasNoItems?: boolean;
+      readonly storedRound?: number;
       /** Present if this proof has ended the run. */
       readonly failedProof?: FailedProof;
     }
@@ -325,11 +328,15 @@ const noLiveMaster = (job: JobDiagnosis, left: number): Cause => {
   const failed = job.masters.find(({ failure }) => failure !== null)?.failure;
   const { code = '', text = '' } = job.abort ?? failed ?? ended ?? {};
   const gone = job.masters.filter((master) => master.process === 'absent' && !hasEnded(master));
-  const { isCutShort, failedProof, group } = job;
+  const { isCutShort, failedProof, group, storedRound } = job;
   if (group?.interrupted === true && left === 0) return { kind: 'interrupted-group', group, gone };
   const isOfProof = failedProof !== undefined && PROOF_CODES.has(code);
   const known = { left, code, said: text, gone, isCutShort, hasNoItems: job.items?.items === 0 };
-  const cause = { kind: 'nobody-works', ...known } as const;
+  const cause = {
+    kind: 'nobody-works',
+    ...known,
+    ...(storedRound !== undefined && { storedRound }),
+  } as const;
   return isOfProof ? { ...cause, failedProof } : cause;
 };
 
@@ -488,7 +495,7 @@ export const causesOf = (facts: WhyFacts): readonly Cause[] => {
   if (masters.some(({ isAlive }) => isAlive)) return [...first, ...causesWhileRunning(facts, job)];
   const isAborted = hasRunFailed(job.abort, items);
   const isOver = items !== null && openCount(items) === 0 && !job.isCutShort && !isAborted;
-  const isInterrupted = job.group?.interrupted === true;
+  const isInterrupted = job.group?.interrupted === true || job.storedRound !== undefined;
   if (isOver && !isInterrupted && arrivals(facts).length === 0)
     return [{ kind: 'finished', done: items.done - (items.earlier ?? 0), failed: items.failed }];
   const asleep = silentMasters(job).filter(({ kind }) => kind !== 'dead-master');

@@ -173,6 +173,7 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
   return {
     masters,
     ...(group && { group }),
+    ...(state.iteration?.isLast === false && { storedRound: state.iteration.state.round }),
     absent: state.absent.map((it) => ({
       ...it,
       host: printable(it.host),

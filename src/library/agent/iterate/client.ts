@@ -15,6 +15,7 @@ import type { Ranks } from '../place.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../reasons.ts';
 import { pack, unpack } from '../values/pack.ts';
 import type { Transfer } from '../values/transfer.ts';
+import { handled } from './round-communicator.ts';
 
 /** This member's place in one round of `Cluster.iterate`. */
 export interface RoundPlace {
@@ -51,10 +52,16 @@ type Thrown = NonNullable<Report['error']>;
 
 const OPTIONS = new Set(['until', 'version', 'storeIntervalMs']);
 
+const sourceOf = (step: unknown): string => Function.prototype.toString.call(step);
+
 const checkArguments = (step: unknown, options?: Partial<IterateOptions<never>>): void => {
   if (typeof step !== 'function') refuseUsage('iterate: the second argument is a function');
   if (typeof options?.until !== 'function')
     refuseUsage('iterate: the option `until` is a function that says whether a state is the last');
+  if (options?.version === undefined && sourceOf(step).endsWith('{ [native code] }'))
+    refuseUsage(
+      'iterate: a bound or built-in step has no text to compare, so it needs a `version`',
+    );
   for (const name of Object.keys(options ?? {}))
     if (!OPTIONS.has(name)) warnOfIgnored(`iterate ignores the option \`${name}\``);
 };
@@ -103,6 +110,11 @@ export class IterationClient {
     this.history = history;
   }
 
+  /** Returns the operation, whose rejection is no unhandled one if a step has begun it. */
+  guard<T>(operation: Promise<T>): Promise<T> {
+    return this.round === null ? operation : handled(operation);
+  }
+
   async run<State>(
     first: State,
     step: Step<State>,
@@ -126,7 +138,7 @@ export class IterationClient {
   ): Promise<State> {
     const program = {
       first: digestOf([first]),
-      step: hash('sha256', Function.prototype.toString.call(step)),
+      step: hash('sha256', sourceOf(step)),
       version: digestOf(packAs('version', version)),
       earlier: this.history.digest,
     };

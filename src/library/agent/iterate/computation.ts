@@ -29,7 +29,7 @@ import type { GroupContext } from '../group/context.ts';
 import { nameIn, type Roster } from '../group/rosters.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
 import { groupFailure, type Wait } from '../wait.ts';
-import { Leader, type Begun } from './leader.ts';
+import { finishedNotice, Leader, type Begun } from './leader.ts';
 import { verdictOf, type Failure, type Standing, type Verdict } from './meeting.ts';
 
 export type Instruction = AgentMessageOf<'iterated'>['instruction'];
@@ -57,6 +57,8 @@ interface Setback {
   readonly failure?: Failure;
   /** The file of a state that an earlier round had made, and that cannot be read. */
   readonly damaged?: string;
+  /** Whether this member's `until` has said that the current state is the last. */
+  readonly isAfterLast?: boolean;
 }
 
 const isExchangeFailure = (error: unknown): error is FlockstepError =>
@@ -94,10 +96,13 @@ export class Computation {
 
   /** Returns the last instruction. */
   async *run(): Dialogue<Instruction> {
-    const { directory, epoch } = this.context.link;
+    const { link, rosters, isFounder } = this.context;
+    const { directory, epoch } = link;
     await directory.makeDirectory(layout.iterations(epoch));
     let setback: Setback | null = null;
-    let isOver = yield* this.takeFinished(0);
+    // Members that were started together meet, so that the answer of rank 0 to `until` counts.
+    const isOnItsOwn = !isFounder || rosters.first.ids.length === 1;
+    let isOver = isOnItsOwn && (yield* this.takeFinished(0));
     while (!isOver) {
       const { roster, standings, verdict } = await this.meet(setback);
       setback = null;
@@ -109,8 +114,8 @@ export class Computation {
       } else if (verdict.kind === 'compute') {
         const damaged = standings.flatMap((each) => each.damaged ?? []);
         setback = yield* this.compute(roster, damaged);
-        isOver = setback === null;
-        if (!isOver) this.cancelOperations();
+        if (setback !== null) this.cancelOperations();
+        isOver = setback === null || this.holdsLastState(setback);
       }
     }
     return { action: 'return', digest: digestOf(this.program, this.state) };
@@ -138,18 +143,19 @@ export class Computation {
    * again, because the program may want more rounds than before.
    */
   private async *takeFinished(patienceMs: number): Dialogue<boolean> {
-    const { clock, rosters, isFounder, notify } = this.context;
+    const { clock, notify } = this.context;
     for (const untilMs = clock.now() + patienceMs; ; await clock.sleep(HEARTBEAT_MS)) {
       const state = this.finishedState();
       if (state === null && clock.now() < untilMs) continue;
       if (state === null || (yield* this.offer(state)).isLast !== true) return false;
-      if (rosters.rank === 0 || !isFounder)
-        notify(
-          `the state of round ${state.round} is stored and is the last, so no round runs; ` +
-            'after a change of other code or data, give another version',
-        );
+      notify(finishedNotice(state.round));
       return true;
     }
+  }
+
+  /** A member that joins once the last state is stored takes that state, and comes to no meeting. */
+  private holdsLastState({ isAfterLast = false }: Setback): boolean {
+    return isAfterLast && this.finishedState()?.round === this.state.round;
   }
 
   private finishedState(): State | null {
@@ -203,6 +209,7 @@ export class Computation {
     const rank = roster.ids.indexOf(rosters.ownId);
     const leader = rank === 0 ? this.leader : null;
     const place = { rank, members: [...roster.ids], view: roster.view, recovery: this.recovery };
+    let isAfterLast = false;
     try {
       let next = await leader?.resume(roster, this.state, damaged);
       for (let isResumed = true; ; isResumed = false) {
@@ -215,10 +222,12 @@ export class Computation {
         if (judged.error !== undefined) return this.thrown(roster, judged.error);
 
         const verdict = { type: 'verdict', isLast: judged.isLast === true } as const;
+        isAfterLast = verdict.isLast;
         await leader?.storeIfDue(state, verdict.isLast);
         const verdicts = await this.exchange('end-of-until', leader && verdict, roster);
         await leader?.sweep(state);
         if (checked(verdicts[0], 'verdict').isLast) return null;
+        isAfterLast = false;
 
         const { error, payload, packed } = yield { action: 'step', ...place };
         if (error !== undefined) return this.thrown(roster, error);
@@ -228,7 +237,11 @@ export class Computation {
       }
     } catch (error) {
       this.wait.signal.throwIfAborted();
-      return { roster, failure: failureOf(error) };
+      return {
+        roster,
+        failure: failureOf(error),
+        isAfterLast: isAfterLast && isConsequence(error),
+      };
     }
   }
 

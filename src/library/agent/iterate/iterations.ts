@@ -20,6 +20,7 @@ export class Iterations {
   private running: Running | null = null;
   /** The computations that this program has finished. A later one may use their last states. */
   private finished = { count: 0, digest: '' };
+  private calls = 0;
 
   constructor(context: ComputationContext) {
     this.context = context;
@@ -82,7 +83,9 @@ export class Iterations {
     const earlier = contentDigest(Buffer.from(`${digest} ${given.earlier ?? ''}`));
     const { first, step, version } = given;
     const program = { position: count + 1, first, step, version, earlier };
-    const computation = new Computation(this.context, { program, storeIntervalMs }, wait);
+    this.calls += 1;
+    const begun = { program, storeIntervalMs, call: this.calls };
+    const computation = new Computation(this.context, begun, wait);
     this.running = { computation, dialogue: computation.run(), action: null };
     return this.running;
   }

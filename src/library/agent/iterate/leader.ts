@@ -9,7 +9,16 @@ import type { Roster } from '../group/rosters.ts';
 export interface Begun {
   readonly program: Program;
   readonly storeIntervalMs: number;
+  /** Counts this member's calls of `iterate`. */
+  readonly call: number;
 }
+
+export const finishedNotice = (round: number): string =>
+  `the state of round ${round} is stored and is the last, so no round runs; ` +
+  'after a change of other code or data, give another version';
+
+const resumedNotice = (round: number): string =>
+  `the computation goes on from the stored state of round ${round}`;
 
 type LeaderContext = GroupContext & { readonly notify: (text: string) => void };
 
@@ -20,6 +29,8 @@ export class Leader {
   private readonly begun: Begun;
   private opened: StateStore | null = null;
   private storedAtMs = 0;
+  /** Whether the notice about a finished computation waits for the answer of `until`. */
+  private isNoticeDue = false;
 
   constructor(context: LeaderContext, begun: Begun) {
     this.context = context;
@@ -49,6 +60,7 @@ export class Leader {
     if (stored === undefined && !(isHeldWhole && held.round > 0)) throw this.store.allDamaged();
     const state =
       stored === undefined || (isHeldWhole && held.round > stored.round) ? held : stored;
+    this.isNoticeDue &&= damaged.length === 0;
     if (damaged.length > 0)
       notify(
         `a state is damaged or missing, so the computation goes back to round ${state.round + 1}`,
@@ -62,11 +74,18 @@ export class Leader {
   }
 
   async storeIfDue(state: State, isLast: boolean): Promise<void> {
-    const { clock } = this.context;
+    const { clock, notify } = this.context;
     const { newest, members } = this;
+    if (this.isNoticeDue) notify((isLast ? finishedNotice : resumedNotice)(state.round));
+    this.isNoticeDue = false;
     if (newest?.state.round === state.round && newest.isLast === isLast) return;
     if (!isLast && clock.now() - this.storedAtMs < this.begun.storeIntervalMs) return;
-    await this.store.save({ state, isLast, members, at: Math.round(clock.wall()) });
+    try {
+      await this.store.save({ state, isLast, members, at: Math.round(clock.wall()) });
+    } catch (error) {
+      this.opened = null;
+      throw error;
+    }
     this.storedAtMs = clock.now();
   }
 
@@ -77,14 +96,17 @@ export class Leader {
   private async open({ view }: Roster, held: State): Promise<void> {
     const { link, clock, notify } = this.context;
     const { directory, epoch, id } = link;
-    const { program } = this.begun;
+    const { program, call } = this.begun;
     const [before] = newestRecords(directory, epoch, program.position);
-    this.opened = await StateStore.open({ directory, clock, epoch, id, view, program, notify });
-    this.storedAtMs = clock.now();
+    const context = { directory, clock, epoch, id, view, call, program, notify };
+    this.opened = await StateStore.open(context);
     const round = this.newest?.state.round ?? 0;
+    // If each new rank 0 waited a whole interval, short batch jobs would never store a state.
+    this.storedAtMs = held.round > round ? -Infinity : clock.now();
     const difference = before === undefined ? '' : differenceOf(program, before.program);
-    if (held.round > 0 && this.newest?.isLast !== true) return;
-    if (round > 0) notify(`the computation goes on from the stored state of round ${round}`);
+    if (this.newest?.isLast === true) this.isNoticeDue = true;
+    else if (held.round > 0) return;
+    else if (round > 0) notify(resumedNotice(round));
     else if (difference !== '')
       notify(`the computation begins anew, because it has ${difference} than the stored one`);
   }

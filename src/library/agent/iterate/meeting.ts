@@ -18,7 +18,10 @@ export type Verdict =
 /** `standings` are by rank. The oldest member has the lowest rank, so a running program prevails. */
 export const verdictOf = (standings: readonly Standing[], own: Standing): Verdict => {
   const failures = standings.flatMap(({ failure }, rank) => (failure ? { rank, failure } : []));
-  const failed = failures.find(({ failure }) => !failure.isConsequence) ?? failures[0];
+  // A member that cannot read the state fails the others' collective, and all go back to an earlier state.
+  const isDamaged = standings.some(({ damaged }) => damaged !== undefined);
+  const cause = failures.find(({ failure }) => !failure.isConsequence);
+  const failed = isDamaged ? cause : (cause ?? failures[0]);
   if (failed !== undefined) return { kind: 'failed', ...failed };
   const latest = Math.max(...standings.map(({ program }) => program.position));
   if (own.program.position < latest) return { kind: 'behind' };

@@ -3,15 +3,15 @@ import { handledElsewhere } from '../../../base/records/expected-failures.ts';
 import { Communicator, type MessageFilter, type ReceivedMessage } from '../communicator.ts';
 import type { WaitOptions } from '../wait.ts';
 
-const handled = <T>(operation: Promise<T>): Promise<T> => {
+/**
+ * A step may begin one operation, and await it only after another. If a death fails both, the step never
+ * gets to the first, whose unhandled rejection would end this member too.
+ */
+export const handled = <T>(operation: Promise<T>): Promise<T> => {
   operation.catch(handledElsewhere);
   return operation;
 };
 
-/**
- * A step may begin a receive, and await it only after a send. If a death fails both, the step never gets
- * to the receive, whose unhandled rejection would end this member too.
- */
 export class RoundCommunicator extends Communicator {
   override send(
     to: number | string,
