@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { fileWordsOf } from '../../src/base/template/file-words.ts';
+import { fileWordsOf, type NamedPath } from '../../src/base/template/file-words.ts';
 import type { CommandSource } from '../../src/base/template/template.ts';
 import { realDependencies } from '../../src/host/inputs/dependencies.ts';
 import { FileFinder } from '../../src/host/inputs/file-finder.ts';
@@ -15,6 +15,7 @@ import { pathsOf } from '../../src/base/records/legacy/named-files.ts';
 import { DIRECTORY_NAMES_MAX } from '../../src/base/records/limits.ts';
 import { ground } from './support/inputs.ts';
 
+const isRecorded = ({ exemption }: NamedPath): boolean => exemption === undefined;
 const itemOf = (value: string) => ({ id: '', path: value, parameters: [{ name: 's', value }] });
 
 test('values, arguments and plain words of a script may be paths; declared output is not', () => {
@@ -23,9 +24,9 @@ test('values, arguments and plain words of a script may be paths; declared outpu
       source,
       { environment: { DB: '/db' }, here: process.cwd() },
       () => false,
-    )({ ...itemOf('ann'), ...more })?.map(({ name, place }) =>
-      place === undefined ? name : `own ${name}`,
-    );
+    )({ ...itemOf('ann'), ...more })
+      ?.filter(isRecorded)
+      .map(({ name, place }) => (place === undefined ? name : `own ${name}`));
   const wordsOf = (...command: string[]): string[] => namesOf({ command })?.slice(1) ?? [];
   assert.deepEqual(
     wordsOf('x', 'a b', '--ref=r', 'in/{s}.fq', '{out}/x', '/dev/stdout', '.', '/'),
@@ -43,7 +44,10 @@ test('values, arguments and plain words of a script may be paths; declared outpu
   for (const line of ['(cd {out}; x); cat d/r', 'cd {out}; cd -; cat d/r', 'D=d; x --ref=$D/$1'])
     assert.ok(wordsOf('sh', '-c', line, 'sh', 'r').includes('d/r'), line);
   assert.deepEqual(wordsOf('sh', '-c', 'x {out} >>"$0"', 'witness'), []);
-  assert.deepEqual(namesOf({ command: ['x', 'o', 'o/{s}', 'p'], makes: ['o/{s}', '{s}'] }), ['p']);
+  assert.deepEqual(namesOf({ command: ['x', 'o', 'o/{s}', 'p'], makes: ['o/{s}', '{s}'] }), [
+    'o',
+    'p',
+  ]);
   assert.deepEqual(namesOf({ command: ['x', 'in'], workdir: '{}' }), ['own ann', 'own ann/in']);
   assert.deepEqual(namesOf({ command: ['cat', '{}/x'] }, { from: [] }), []);
   assert.deepEqual(namesOf({ command: ['cat', '-f{s}'] }, { from: [] }), ['own ann']);
@@ -69,7 +73,7 @@ const jobOf = (context: TestContext, ...command: string[]) => {
   const last = new Map<string, readonly ComparedPath[]>();
   const run = async (value: string, action = (): void => undefined, hasFailed = false) => {
     recorder.expire();
-    const watch = await recorder.begin(wordsOf(itemOf(value)) ?? []);
+    const watch = await recorder.begin(wordsOf(itemOf(value))?.filter(isRecorded) ?? []);
     action();
     watch.end();
     recorder.expire();

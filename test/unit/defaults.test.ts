@@ -53,6 +53,13 @@ test('a flag changes its own option of a master, and no other', () => {
     '-I %': { placeholder: '%' },
     '--workdir {out}': { workdir: '{out}', here: '/' },
     '--makes out/{/}': { makes: ['out/{/}'], input: 'in', inputPrefixes: [], items: 'files' },
+    '--makes o/{/} --clean': {
+      makes: ['o/{/}'],
+      clean: true,
+      input: 'in',
+      inputPrefixes: [],
+      items: 'files',
+    },
     '--max-output 7k': { outputBytesMax: 7168 },
     '--max-attempts 7': { maxAttempts: 7 },
     '--retry-on 7,memory': { retryOn: [7, 'memory'] },

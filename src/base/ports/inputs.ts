@@ -2,6 +2,9 @@
  * Finds the inputs of a job and opens their contents. The returned paths are valid only on this host
  * and never enter a record.
  */
+import type { DeclaredPath } from '../template/declared-paths.ts';
+import type { ItemValues } from '../template/file-words.ts';
+import type { Standing } from '../records/items/standing.ts';
 import type { SizeAndTime, ItemInput } from '../records/items/item-input.ts';
 import type { ComparedPath, Lease, MadePath, Parameters } from '../records/items/item.ts';
 import type { Program } from '../records/record-kinds.ts';
@@ -214,16 +217,44 @@ export interface StartingAttempt extends Lease {
 }
 
 /** The paths that a command has made, or why its attempt has failed. */
-export type Made = { readonly made: MadePath[] } | { readonly failure: string };
+export type Made =
+  /** `notice` names what may be left in them from before the command. */
+  { readonly made: MadePath[]; readonly notice?: string } | { readonly failure: string };
+
+/** Call this after a command that has succeeded. One that was ended at a limit need not make its paths. */
+export type FindMade = (isAtLimit: boolean) => Promise<Made>;
 
 export type PreparedPaths =
-  /** Call this after a command that has succeeded. */
-  { readonly findMade: () => Promise<Made> } | { readonly refusal: string };
+  { readonly findMade: FindMade; readonly notice?: string } | { readonly refusal: string };
 
-/** Null if the path is as an attempt has left it. Without a stamp, it need only exist. */
+/** Null unless the path holds the result of another item. With a notice, the item may replace it. */
+export type ConflictOf = (
+  declared: DeclaredPath,
+) => Promise<{ readonly refusal: string } | { readonly notice: string } | null>;
+
+/**
+ * Null if the path is as an attempt has left it. Without a stamp, it need only exist, and must not have
+ * been written after both the time `since.ms` and the last change of the file `since.path`.
+ */
 export type FaultOfMade = (
   made: Omit<MadePath, 'template'>,
+  since?: { readonly ms: number; readonly path: string },
 ) => Promise<'is missing' | 'has changed' | null>;
+
+/** What the attempts of a job say about the paths that its line names. */
+export interface RecordedPaths {
+  /** Whether a command has created the path, or a directory above it. */
+  readonly isCreated: (name: string) => boolean;
+  /** Whether an attempt has a record of this path, which all items name. */
+  readonly isRecorded: (name: string) => boolean;
+}
+
+export interface StandingFacts extends Partial<RecordedPaths> {
+  readonly doubted?: readonly string[];
+}
+
+/** What is known of an item whose input is not open. */
+export type ListedItem = Pick<FoundInput, 'id' | 'name' | 'origin' | 'parameters' | 'from'>;
 
 export interface InputPort {
   /**
@@ -265,7 +296,9 @@ export interface InputPort {
     path: string,
   ): Promise<string>;
   /** Makes the parents of an attempt's paths of `--makes`, and notes what is at those paths. */
-  prepareDeclared?(attempt: StartingAttempt): Promise<PreparedPaths>;
+  prepareDeclared?(attempt: StartingAttempt, conflictOf?: ConflictOf): Promise<PreparedPaths>;
+  /** What the placeholders most likely stand for. It looks at no file. */
+  valuesOf?(item: ListedItem): ItemValues;
   /** True if the items have `from`, so that each attempt needs a stage. */
   isStep?(): boolean;
   /**
@@ -329,6 +362,8 @@ export interface DependenciesPort {
   besideScripts?(): Promise<Neighbour[]>;
   /** Begins a comparison with the files that are there now. */
   compare(): PathsNow;
+  /** The standing of each path that the line names for these items. */
+  standingsOf?(items: readonly ItemValues[], facts: StandingFacts): Promise<Standing[]>;
   readonly faultOfMade: FaultOfMade;
   /** Whether a value is the path of an existing file of any kind. */
   readonly namesFile: (value: string) => boolean;

@@ -232,6 +232,7 @@ const CORPUS_METHODS: Retryable<CorpusPort> = {
   open: true,
   layOut: true,
   prepareDeclared: true,
+  valuesOf: true,
   copyToStage: true,
   isStep: true,
   hasChanged: true,

@@ -57,6 +57,8 @@ export const layout = {
   /** See protocol/ledger/selection/verdicts.ts. */
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
   doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,
+  /** See protocol/ledger/selection/limit-marks.ts. */
+  limitsMark: (epoch: string, name: string): SharedPath => `epochs/${epoch}/rounds/limits.${name}`,
   /** See protocol/ledger/selection/published-names.ts. */
   republished: (epoch: string): SharedPath => `epochs/${epoch}/republished`,
   /** An empty directory for each selection, and another one once all its inputs are listed. */

@@ -19,6 +19,8 @@ export interface DeclaredPath {
   readonly kind: 'own' | 'out' | 'common';
   /** Why the item must not run. */
   readonly refusal?: string;
+  /** A value has made the path end above the place that the template has for it. */
+  readonly isAstray?: true;
 }
 
 export type DeclaredPaths = (values: CommandValues) => DeclaredPath[];
@@ -51,6 +53,20 @@ const whyUnfit = (
   return isShared ? `--with names ${path}, so every item would depend on it` : null;
 };
 
+const countOfParents = (path: string): number => path.split('/').filter((it) => it === '..').length;
+
+/** With an empty value, `out/{}` is all of `out`, and with `../data` it is not in `out` at all. */
+const isAstray = (parts: Argument, text: string, template: string): boolean => {
+  const slashes = /\/*$/.exec(template)?.[0].length ?? 0;
+  const last =
+    text
+      .slice(0, text.length - slashes)
+      .split('/')
+      .at(-1) ?? '';
+  const beginsFixed = typeof parts.find((part) => part !== '') === 'string';
+  return /^\.{0,2}$/.test(last) || (beginsFixed && countOfParents(text) > countOfParents(template));
+};
+
 /**
  * Parses `--makes`, and returns the function that expands it for an item. `here` is the working
  * directory.
@@ -65,7 +81,8 @@ export const declaredPathsOf = (
     return parsed.map((parts, at): DeclaredPath => {
       const template = source.makes?.[at] ?? '';
       const words = slotsIn([parts]).map(({ word }) => word);
-      const path = spelled(textOf(parts, values), template, here);
+      const text = textOf(parts, values);
+      const path = spelled(text, template, here);
       const isOwn = words.length > 0 || source.hasOneItem === true;
       const kind = words.includes('out') ? 'out' : isOwn ? 'own' : 'common';
       const why = kind === 'out' && path === '' ? null : whyUnfit(parts, path, values, here);
@@ -73,6 +90,7 @@ export const declaredPathsOf = (
         template,
         path,
         kind,
+        ...(isAstray(parts, text, template) && { isAstray: true }),
         ...(why !== null && { refusal: `--makes ${template}: ${why}` }),
       };
     });

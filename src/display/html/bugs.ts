@@ -4,6 +4,7 @@
  *
  * Guarantee: text from the target reaches the markup only through `tag`, which escapes it.
  */
+import { tag, type Child, type Markup } from './markup.ts';
 import { reportPathOf, type Bug } from '../../jobs/reader/exploration/bugs.ts';
 import { frameText, titleOf } from '../../base/records/exploration/bugs.ts';
 import type { Campaign } from '../../base/records/exploration/entry.ts';
@@ -26,20 +27,6 @@ export interface BugFacts {
   /** The beginning of a file in the output directory; null if it cannot be read. */
   readonly readHead: (path: string, bytesMax: number) => Buffer | null;
 }
-
-type Markup = { readonly html: string };
-type Child = Markup | string;
-
-const escaped = (text: string): string =>
-  text
-    .replaceAll(/[^\n\t]+/g, printable)
-    .replaceAll(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
-
-/** `opening` is the name, with any fixed attributes. */
-const tag = (opening: string, ...children: readonly Child[]): Markup => {
-  const inner = children.map((child) => (typeof child === 'string' ? escaped(child) : child.html));
-  return { html: `<${opening}>${inner.join('')}</${opening.split(' ')[0]}>` };
-};
 
 const isGone = ({ fixedAt, movedTo }: Bug): boolean => fixedAt !== null || movedTo.length > 0;
 

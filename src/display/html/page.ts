@@ -1,7 +1,7 @@
 /**
  * Inserts the data of a report into the built page. Names and output from users are stored as
  * compressed base64, which a browser cannot mistake for markup, and are displayed only as text. The
- * section of bugs is markup, which bugs.ts has escaped.
+ * sections of bugs and of outdated results are markup, which markup.ts has escaped.
  */
 import { createGzip } from 'node:zlib';
 import type { ReportData } from './data.ts';
@@ -30,7 +30,7 @@ const gzipped = async (parts: Iterable<string>): Promise<Buffer> => {
 export const pageOf = async (
   page: string,
   data: Packed<ReportData>,
-  bugs = '',
+  sections = '',
 ): Promise<string> => {
   const headline = headlineOf(data, statusCounts(data.items.status));
   const packed = (await gzipped(jsonParts(data))).toString('base64');
@@ -41,5 +41,5 @@ export const pageOf = async (
     .split(PLACES.data)
     .join(packed)
     .split(PLACES.bugs)
-    .join(bugs);
+    .join(sections);
 };

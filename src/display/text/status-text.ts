@@ -223,6 +223,7 @@ export const statusText = (status: Status, columns: number): string => {
     ...(hasItems ? [itemsLine(status)] : []),
     ...delayedLines(status),
     ...outsideLines(status.items, status.incomplete).map((line) => `         ${line}`),
+    ...(status.outdated ?? []).map((line) => `         ${line}`),
     ...(status.campaign ? campaignLines(status.campaign, status.fuzzers) : []).map(
       (line) => `  ${line}`,
     ),

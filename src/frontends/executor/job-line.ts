@@ -37,6 +37,7 @@ const UNFIT: readonly FlagName[] = [
   'feedback',
   'once-per-content',
   'makes',
+  'clean',
   'workdir',
   'placeholder',
   'dry-run',

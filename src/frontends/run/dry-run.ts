@@ -16,14 +16,9 @@ import { printData, printJson, printMessage, printWarning } from '../terminal/ou
 import type { Settings } from '../../library/options/settings.ts';
 import { withLostRemedy } from '../../protocol/ledger/selection/lost-items.ts';
 import { NEVER_RUN } from '../../library/api/preview-reasons.ts';
-import { fileWordsOf } from '../../base/template/file-words.ts';
-import { cachedStatus } from '../../host/fs/file-stamp.ts';
-import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { doubtsTexts } from '../../base/records/items/doubts.ts';
-import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';
-import { tidy } from '../../base/strings/paths.ts';
-import { programFiles } from '../../host/workers/command/programs.ts';
-import { declaredPathsOf } from '../../base/template/declared-paths.ts';
+import { kindOf, reasonText, type Standing } from '../../base/records/items/standing.ts';
+import { pathLines, standingsIn } from './dry-run-paths.ts';
 import { NOT_RUN } from '../../base/ports/store.ts';
 import { unlessFailing } from '../../base/records/expected-failures.ts';
 
@@ -41,45 +36,6 @@ const noticesOf = ({ job }: RunPreview): string[] => [
   ...(job === undefined ? [] : doubtsTexts(job.doubts)),
   ...(typeof job?.lost === 'string' ? [withLostRemedy(job.lost)] : []),
 ];
-
-/** The files beside the inputs that count for the listed commands and the finished items. */
-const comparedLines = async (
-  { first, job }: RunPreview,
-  { master, step }: Settings,
-  shown: number,
-): Promise<string[]> => {
-  const wordsOf = fileWordsOf(
-    master,
-    { environment: exactEnvironment(), here: process.cwd() },
-    namesFile,
-  );
-  const ofWords = first
-    .flatMap(
-      (values) =>
-        wordsOf({
-          ...values,
-          isDirectory: cachedStatus(bytesOfText(values.path))?.isDirectory() === true,
-        }) ?? [],
-    )
-    .flatMap(({ name }) => {
-      const status = cachedStatus(bytesOfText(name));
-      return status?.isDirectory() === true
-        ? [`${name}/`]
-        : status?.isFile() === true
-          ? [name]
-          : [];
-    });
-  const programs = [...(await programFiles(master.command, undefined, master.workdir))];
-  const names = new Set([
-    ...programs.filter(([word, file]) => word === file).map(([word]) => tidy(word)),
-    ...(step?.shared ?? []).map(({ given }) => given),
-    ...ofWords,
-    ...(job?.compared ?? []),
-  ]);
-  const listed = [...names].slice(0, shown).map((name) => escapeRawBytes(name));
-  const more = names.size > shown ? ' and more (see --verbose)' : '';
-  return names.size === 0 ? [] : [`compared: ${listed.join(', ')}${more}`];
-};
 
 const summaryLines = ({ items, first, job }: RunPreview, notices: readonly string[]): string[] => {
   const all = plural(items, 'item');
@@ -109,6 +65,7 @@ const warnOfDirectory = (path: string): void => {
 const recordOf = (
   { items, job }: RunPreview,
   lists: Pick<DryRun, 'commands' | 'refused'>,
+  standings: readonly Standing[],
 ): DryRun => {
   const { pending: toRun, failed } = job?.counts ?? { pending: items, failed: 0 };
   const record: DryRun = {
@@ -119,6 +76,11 @@ const recordOf = (
     failed,
     toRun,
     ...lists,
+    paths: standings.map(({ name, reason }) => ({
+      name,
+      standing: kindOf(reason),
+      reason: reasonText(reason),
+    })),
   };
   invariant(isDryRun(record), `the record fits its schema (${whyDryRun()})`);
   return record;
@@ -138,12 +100,11 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
   for (const text of found.earlierProblems ?? []) await say(text);
   if (!quiet) for (const path of [settings.output, settings.dir]) warnOfDirectory(path);
   const expand = commandExpander(master, namesFile);
-  const declared = declaredPathsOf(master, process.cwd());
   const commands: DryRun['commands'] = [];
   const refused: DryRun['refused'] = [];
   for (const values of found.first) {
     const name = values.name ?? values.path;
-    const refusal = declared(values).find((each) => each.refusal !== undefined)?.refusal;
+    const { refusal } = values;
     const expansion = refusal === undefined ? expand(values) : { refusal: NOT_RUN + refusal };
     if ('argv' in expansion) {
       commands.push({ name, ...expansion, reason: values.reason ?? NEVER_RUN });
@@ -158,10 +119,11 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
     refused.push({ name, text });
     await say(`input refused: ${name}: ${text}`);
   }
-  for (const line of quiet ? [] : await comparedLines(found, settings, shown)) await say(line);
+  const standings = await standingsIn(found, settings);
+  for (const line of quiet ? [] : pathLines(standings, found, shown)) await say(line);
   const notices = noticesOf(found);
   for (const line of quiet ? notices : summaryLines(found, notices)) await say(line);
-  const record = recordOf(found, { commands, refused });
+  const record = recordOf(found, { commands, refused }, standings);
   if (json) await printJson(record);
   return record.exitCode;
 };

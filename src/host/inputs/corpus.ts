@@ -16,6 +16,8 @@ import { ResultStore, type ResultStoreOptions } from '../../protocol/commit/resu
 import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type {
+  ConflictOf,
+  ListedItem,
   EnteredJob,
   EnteredStep,
   OpenedContent,
@@ -40,11 +42,10 @@ import { layout } from '../../base/records/layout.ts';
 import { whyNoRoom } from '../fs/mount/free-space.ts';
 import type { Values } from './values/value-inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
-import {
-  declaredPathsOf,
-  sourceOf,
-  type DeclaredPaths,
-} from '../../base/template/declared-paths.ts';
+import { sourceOf } from '../../base/template/declared-paths.ts';
+import type { ItemValues } from '../../base/template/file-words.ts';
+import { inputFileOf, textOfValues } from '../../base/records/items/values.ts';
+import type { DeclaredOutputs } from './declared-outputs.ts';
 import { prepareDeclared } from './made-paths.ts';
 import { PathOwners } from './path-owners.ts';
 import { parseMakes, slotsIn } from '../../base/template/template.ts';
@@ -61,6 +62,8 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
   readonly values?: Values | null;
   /** The results of other jobs, and what all items share. */
   readonly step?: StepSource | undefined;
+  /** Present with `declared`. */
+  readonly outputs?: DeclaredOutputs | undefined;
   /** For `--dry-run`: a step does not wait for its earlier job, and writes nothing. */
   readonly isPreview?: boolean;
   /** This master was restarted, and its earlier process has already read the pipes among the inputs. */
@@ -88,7 +91,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   private readonly values: Values | null;
   private readonly product: MultipliedFiles | null;
   private readonly owners: PathOwners | null;
-  private readonly declaredPaths: DeclaredPaths;
+  private readonly outputs: DeclaredOutputs | undefined;
   private readonly catalog: SourceCatalog;
   private readonly kept: KeptContents;
   private readonly optionsDigest: string | undefined;
@@ -137,7 +140,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     const { declared } = options;
     const mayCollide = declared !== undefined && slotsIn(parseMakes(sourceOf(declared))).length > 0;
     this.owners = mayCollide ? new PathOwners(declared, options.watch === true) : null;
-    this.declaredPaths = declaredPathsOf(declared ? sourceOf(declared) : {}, process.cwd());
+    this.outputs = options.outputs;
     this.kept = new KeptContents(output, bytesMax);
   }
 
@@ -212,8 +215,16 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return copy;
   }
 
-  prepareDeclared(attempt: StartingAttempt): Promise<PreparedPaths> {
-    return prepareDeclared(this.declaredPaths(attempt));
+  prepareDeclared(attempt: StartingAttempt, conflictOf?: ConflictOf): Promise<PreparedPaths> {
+    return this.outputs?.prepare(attempt, conflictOf) ?? prepareDeclared([]);
+  }
+
+  valuesOf({ id, name, origin, parameters, from }: ListedItem): ItemValues {
+    const file = inputFileOf(parameters);
+    const path =
+      (from === undefined ? textOfValues(parameters) : '') ??
+      this.inputs.likelyPathOf(file?.value ?? name ?? id, file?.origin ?? origin);
+    return { id, name, origin, from, path, ...(parameters && { parameters }) };
   }
 
   hasChanged(opened: OpenedContent): Promise<boolean> {

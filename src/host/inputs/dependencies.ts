@@ -5,12 +5,14 @@ import type { FileWords } from '../../base/template/file-words.ts';
 import type { DependenciesPort } from '../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../base/records/items/item.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
+import { textOfBytes } from '../../base/strings/bytes.ts';
 import { tidy } from '../../base/strings/paths.ts';
 import { isDirectoryItem } from './files/reader.ts';
 import { PathValues } from './named-files.ts';
 import { PathRecorder } from './path-recorder.ts';
 import { PathComparison } from './path-states.ts';
 import { ProgramWatch } from './program-watch.ts';
+import { standingsOf } from './standing.ts';
 import { faultOfMade } from './made-paths.ts';
 
 /** The limit of `paths` in schemas/shared.json, and of their names in one transaction. */
@@ -59,8 +61,11 @@ export const realDependencies = (
     const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
     const named = await paths.lookUp(() => wordsOf({ ...item, isDirectory }));
     if (named === null) return null;
-    const programs = watch().versions.map(({ name }) => tidy(name));
-    const files = await recorder.begin(named.filter(({ name }) => !programs.includes(name)));
+    // A program in PATH may have the name of a path here, as `test` has, so its file counts.
+    const programs = watch().versions.map(({ path }) => tidy(textOfBytes(path)));
+    const files = await recorder.begin(
+      named.filter(({ name, exemption }) => exemption === undefined && !programs.includes(name)),
+    );
     return {
       end: () => files.end(),
       paths: async (hasFailed) => withinLimits(await files.paths(hasFailed)),
@@ -80,6 +85,8 @@ export const realDependencies = (
     forget: () => (made = undefined),
     beginFiles,
     compare: () => new PathComparison().port,
+    standingsOf: (items, facts) =>
+      standingsOf(items, wordsOf, { ...facts, programs: findPrograms }),
     faultOfMade,
     namesFile: paths.namesFile,
   };

@@ -1,10 +1,11 @@
 /**
  * Checks that a command makes the paths that `--makes` declares, and compares them later.
  *
- * A path may be left from an earlier attempt, which may have been killed halfway. Nothing of the user's
- * is removed, so the path counts as made only if its status differs from that before the command.
+ * A path may be left from an earlier attempt, which may have been killed halfway. Only `--clean` removes
+ * it, so the path counts as made only if its status differs from that before the command.
  */
 import type { BigIntStats } from 'node:fs';
+import { relative, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { DeclaredPath } from '../../base/template/declared-paths.ts';
 import { directoryOf } from '../fs/file-names.ts';
@@ -18,11 +19,13 @@ import {
   statRenewedInput,
 } from '../fs/file-stamp.ts';
 import { lstatInput, makeInputDirectory } from '../fs/input-calls.ts';
-import type { FaultOfMade, Made, PreparedPaths } from '../../base/ports/inputs.ts';
+import type { ConflictOf, FaultOfMade, Made, PreparedPaths } from '../../base/ports/inputs.ts';
 import { NOT_RUN } from '../../base/ports/store.ts';
 import { errnoOf } from '../../base/records/errors.ts';
 import type { MadePath } from '../../base/records/items/item.ts';
 import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';
+import { isAtOrBelow } from '../../base/strings/paths.ts';
+import { plural, printable } from '../../base/strings/words.ts';
 import { FileClocks } from './files/file-clocks.ts';
 import {
   digestsOf,
@@ -30,6 +33,8 @@ import {
   filesExcept,
   hasDigests,
   headOf,
+  isCheckpoint,
+  readHead,
   stateAt,
   type PathState,
 } from './path-states.ts';
@@ -41,9 +46,10 @@ interface Look extends PathState {
 }
 
 const clocks = new FileClocks();
+const WHOLE = { isWhole: true };
 
 const lookAt = async (path: string): Promise<Look | null> => {
-  const state = await stateAt(path, freshInputStatus);
+  const state = await stateAt(path, freshInputStatus, WHOLE);
   const link = state && (await lstatInput(bytesOfText(path)).catch(onFailure(null)));
   return state && { ...state, link: link ?? state.status };
 };
@@ -51,10 +57,9 @@ const lookAt = async (path: string): Promise<Look | null> => {
 const statusesOf = ({ link, status, listing }: Look): Map<string, BigIntStats> =>
   new Map([['.', status], ['..', link], ...(listing ?? [])]);
 
-/** A directory that is too large to list may have been written below its top. */
 const isLeftAlone = (before: Look, after: Look): boolean => {
   const [old, now] = [statusesOf(before), statusesOf(after)];
-  if (after.listing === null || old.size !== now.size) return false;
+  if (old.size !== now.size) return false;
   return [...now].every(([name, status]) => {
     const earlier = old.get(name);
     return earlier !== undefined && changeBetween(earlier, status) === 'none';
@@ -66,11 +71,7 @@ const recordOf = async (
   { status, listing }: Look,
 ): Promise<MadePath> => {
   const entry = { template, name: path };
-  if (status.isDirectory())
-    return {
-      ...entry,
-      directory: listing ? digestsOf(filesExcept(listing, [])) : { unlisted: true },
-    };
+  if (listing) return { ...entry, directory: digestsOf(filesExcept(listing, [])) };
   if (!status.isFile()) return entry;
   const head = await headOf(path, status);
   return {
@@ -91,6 +92,7 @@ const prepare = async ({ path, kind }: DeclaredPath): Promise<Look | null> => {
     if ((await cachedInputStatus(parent))?.isDirectory() !== true) await makeInputDirectory(parent);
     return null;
   }
+  if (before.status.isFile()) await headOf(path, before.status);
   // Another write within the same tick of the file system's clock would not show.
   const waitsMs = [...statusesOf(before).values()].map((each) => clocks.waitMs(fileStatusOf(each)));
   const waitMs = waitsMs.reduce((longest, each) => Math.max(longest, each), 0);
@@ -98,28 +100,101 @@ const prepare = async ({ path, kind }: DeclaredPath): Promise<Look | null> => {
   return before;
 };
 
+/** flockstep makes the directory of `--workdir`, so that is no output of the command. */
+const hasOnlyWorkdir = (path: string, { listing }: Look, workdir: string | undefined): boolean =>
+  workdir !== undefined &&
+  isAtOrBelow(resolve(workdir), resolve(path)) &&
+  [...(listing?.keys() ?? [])].every((below) => isAtOrBelow(relative(path, workdir), below));
+
+/** Null if nothing suggests that the path still has a part of what was there before the command. */
+const leftoverIn = async (path: string, before: Look, after: Look): Promise<string | null> => {
+  const kept = filesExcept(before.listing ?? new Map(), []).filter(([below, status]) => {
+    const now = after.listing?.get(below);
+    return now !== undefined && changeBetween(status, now) === 'none' && !isCheckpoint(below);
+  });
+  const [first] = kept.map(([below]) => below).toSorted();
+  if (first !== undefined)
+    return `still has ${plural(kept.length, 'file')} from before its command, such as ${first}; if that is old output`;
+  const [old, now] = [before.status, after.status];
+  if (!old.isFile() || old.ino !== now.ino || old.size === 0n || old.size >= now.size) return null;
+  const isContinued =
+    (await headOf(path, old)) === (await readHead(bytesOfText(path), Number(old.size)));
+  return isContinued
+    ? 'has grown from the file that was there before; if the command appends'
+    : null;
+};
+
+/** What a command's declared paths need beyond their names. */
+export interface Preparation {
+  readonly workdir?: string | undefined;
+  /** The absolute paths that the item reads. A declared directory with one of them has more than output. */
+  readonly read?: readonly string[];
+  readonly conflictOf?: ConflictOf | undefined;
+  /** Removes the paths, and resolves to why the item must not run. */
+  readonly clean?: (() => Promise<string | null>) | undefined;
+}
+
 const findMade = async (
   paths: readonly DeclaredPath[],
   before: readonly (Look | null)[],
+  { workdir, read = [], isAtLimit }: Preparation & { readonly isAtLimit: boolean },
 ): Promise<Made> => {
   const made: MadePath[] = [];
+  let notice: string | undefined;
   for (const [at, declared] of paths.entries()) {
     const { template, path, kind } = declared;
     if (kind === 'common') continue;
     const [old = null, now] = [before[at], await lookAt(path)];
     const failure = `did not make ${escapeRawBytes(kind === 'out' ? template : path)} (--makes)`;
-    if (now === null) return { failure };
+    if (now === null || hasOnlyWorkdir(path, now, workdir)) {
+      if (isAtLimit) continue;
+      if (now !== null) return { failure: `${failure}: it has written nothing into its --workdir` };
+      return {
+        failure: /[*?]/.test(template) ? `${failure}; * and ? are no wildcards there` : failure,
+      };
+    }
     if (old !== null && isLeftAlone(old, now))
-      return { failure: `${failure}; if the command skips what exists, remove the old one` };
+      return {
+        failure: `${failure}; if the command skips what exists, remove the old one or give --clean`,
+      };
+    const holdsInput = read.some((each) => isAtOrBelow(each, resolve(path)));
+    const left = old === null || holdsInput ? null : await leftoverIn(path, old, now);
+    if (left !== null)
+      notice ??= printable(
+        escapeRawBytes(`${path} (--makes) ${left}, repeat the line with --clean --rerun all`),
+      );
     if (kind === 'own') made.push(await recordOf(declared, now));
   }
-  return { made };
+  return { made, ...(notice !== undefined && { notice }) };
+};
+
+const firstConflict = async (
+  paths: readonly DeclaredPath[],
+  conflictOf: ConflictOf | undefined,
+): ReturnType<ConflictOf> => {
+  let notice: Awaited<ReturnType<ConflictOf>> = null;
+  for (const declared of paths.filter(({ kind }) => kind === 'own')) {
+    if (conflictOf === undefined || (await freshInputStatus(bytesOfText(declared.path))) === null)
+      continue;
+    const conflict = await conflictOf(declared);
+    if (conflict !== null && 'refusal' in conflict) return conflict;
+    notice ??= conflict;
+  }
+  return notice;
 };
 
 /** Implements `InputPort.prepareDeclared`. */
-export const prepareDeclared = async (paths: readonly DeclaredPath[]): Promise<PreparedPaths> => {
+export const prepareDeclared = async (
+  paths: readonly DeclaredPath[],
+  preparation: Preparation = {},
+): Promise<PreparedPaths> => {
+  const refuse = (why: string): PreparedPaths => ({ refusal: NOT_RUN + escapeRawBytes(why) });
   const unfit = paths.find(({ refusal }) => refusal !== undefined)?.refusal;
-  if (unfit !== undefined) return { refusal: NOT_RUN + escapeRawBytes(unfit) };
+  if (unfit !== undefined) return refuse(unfit);
+  const conflict = await firstConflict(paths, preparation.conflictOf);
+  if (conflict !== null && 'refusal' in conflict) return refuse(conflict.refusal);
+  const unclean = (await preparation.clean?.()) ?? null;
+  if (unclean !== null) return refuse(unclean);
   const before: (Look | null)[] = [];
   for (const declared of paths)
     try {
@@ -127,10 +202,12 @@ export const prepareDeclared = async (paths: readonly DeclaredPath[]): Promise<P
     } catch (error) {
       const errno = errnoOf(error);
       if (errno === undefined) throw error;
-      const why = `the directory of ${escapeRawBytes(declared.path)} (--makes) cannot be made: ${errno}`;
-      return { refusal: NOT_RUN + why };
+      return refuse(`the directory of ${declared.path} (--makes) cannot be made: ${errno}`);
     }
-  return { findMade: () => findMade(paths, before) };
+  return {
+    ...conflict,
+    findMade: (isAtLimit) => findMade(paths, before, { ...preparation, isAtLimit }),
+  };
 };
 
 /** A path that this user may not look at does not count as missing. */
@@ -143,15 +220,36 @@ const isDenied = (path: Buffer): Promise<boolean> =>
     },
   );
 
-export const faultOfMade: FaultOfMade = async ({ name: path, file, directory }) => {
+/** The clocks of a host and of a file server may differ, so a write must be later by both. */
+const isWrittenSince = async (
+  path: string,
+  status: BigIntStats,
+  since: NonNullable<Parameters<FaultOfMade>[1]>,
+): Promise<boolean> => {
+  const mark = await cachedInputStatus(bytesOfText(since.path));
+  if (mark === null) return false;
+  const { listing } =
+    (status.isDirectory() ? await stateAt(path, freshInputStatus, WHOLE) : null) ?? {};
+  const statuses = listing
+    ? filesExcept(listing, [])
+        .filter(([below]) => !isCheckpoint(below))
+        .map(([, each]) => each)
+    : [status];
+  return statuses.some(({ mtimeNs, mtimeMs }) => mtimeNs > mark.mtimeNs && mtimeMs > since.ms);
+};
+
+export const faultOfMade: FaultOfMade = async ({ name: path, file, directory }, since) => {
   const bytes = bytesOfText(path);
   // If only the existence of the path was recorded, a stat suffices, which saves opening the file.
-  const found = (file ?? directory) ? null : await statRenewedInput(bytes).catch(onFailure(null));
+  const found =
+    (file ?? directory ?? since) ? null : await statRenewedInput(bytes).catch(onFailure(null));
   const status = found ?? (await freshInputStatus(bytes));
   if (status === null) return (await isDenied(bytes)) ? null : 'is missing';
+  if (since !== undefined)
+    return (await isWrittenSince(path, status, since)) ? 'has changed' : null;
   if (file !== undefined)
     return status.isFile() && !(await fileDiffers(path, file, status)) ? null : 'has changed';
   if (directory === undefined || directory.unlisted === true) return null;
-  const { listing } = (await stateAt(path, freshInputStatus)) ?? {};
+  const { listing } = (await stateAt(path, freshInputStatus, WHOLE)) ?? {};
   return listing && hasDigests(filesExcept(listing, []), directory) ? null : 'has changed';
 };

@@ -19,6 +19,8 @@ import {
 } from '../fs/file-stamp.ts';
 import type { FilesOfCommand } from '../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../base/records/items/item.ts';
+import { DIRECTORY_NAMES_MAX } from '../../base/records/limits.ts';
+import { EXPANDED } from '../../base/template/shell/syntax.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
 import { FileFinder } from './file-finder.ts';
@@ -27,10 +29,12 @@ import {
   digestsOf,
   filesExcept,
   headOf,
+  isCheckpoint,
   remember,
   stateAt,
   type Listing,
   type PathState,
+  type Scope,
 } from './path-states.ts';
 import { onFailure } from '../../base/records/expected-failures.ts';
 
@@ -42,6 +46,17 @@ const MEMBERS_MAX = 512;
 
 type Look = Promise<PathState | null>;
 type Status = BigIntStats | undefined;
+
+const scopeOf = ({ outputs, except }: NamedPath): Scope => ({
+  enters: (below) => !outputs.includes(below),
+  except,
+});
+
+/** These tell a later run which of the names that fit the patterns are output. */
+const outputEntries = ({ name, outputs, except }: NamedPath): ComparedPath[] =>
+  (except === undefined ? [] : outputs)
+    .filter((below) => !below.includes(EXPANDED))
+    .map((below) => ({ name: `${name}/${below}`, during: 'created' }));
 
 export class PathRecorder {
   private readonly finder = new FileFinder();
@@ -80,7 +95,9 @@ export class PathRecorder {
     const isShared = place === undefined || this.looks.has(name);
     const before = await this.look(path);
     const ownFiles =
-      place === undefined || !before?.listing ? [] : filesExcept(before.listing, outputs);
+      place === undefined || !before?.listing
+        ? []
+        : filesExcept(before.listing, outputs).filter(([below]) => !isCheckpoint(below));
     const files = ownFiles.length > OWN_FILES_MAX ? [] : ownFiles;
     if (before?.status.isFile() === true) await headOf(name, before.status);
     await Promise.all(files.map(([below, status]) => headOf(`${name}/${below}`, status)));
@@ -90,7 +107,7 @@ export class PathRecorder {
         if (isShared || before === null || before.listing === null) return;
         const enters = (below: string): boolean =>
           before.listing?.has(below) === true && !outputs.includes(below);
-        atEnd = stateAt(name, cachedInputStatus, enters);
+        atEnd = stateAt(name, cachedInputStatus, { enters });
       },
       paths: async (hasFailed) => {
         const entry = { name, ...(place !== undefined && { place }) };
@@ -104,6 +121,8 @@ export class PathRecorder {
         if (before.status.isFile())
           return [await this.fileEntry(entry, before.status, after.status)];
         if (before.listing === undefined) return [];
+        if (before.except !== undefined)
+          return [this.entryBesideOutputs(name, before, after), ...outputEntries(path)];
         const named = files.map(([below]) => below);
         return this.directoryEntries(entry, [before, after], named, outputs);
       },
@@ -128,18 +147,15 @@ export class PathRecorder {
 
   private async lookFirst(path: NamedPath): Look {
     if (!(await this.exists(path))) return null;
-    return stateAt(path.name, freshInputStatus, (below) => !path.outputs.includes(below));
+    return stateAt(path.name, freshInputStatus, scopeOf(path));
   }
 
   /** A cached status suffices, because a command that has opened the file has refreshed the cache. */
   private async lookAgain(path: NamedPath, last: PathState | null): Look {
-    if (last?.listing === null) return last;
+    // A listing for each command would cost time in proportion to the square of their number.
+    if (last?.listing === null || (last?.excepted?.length ?? 0) > DIRECTORY_NAMES_MAX) return last;
     if (last === null && !(await this.exists(path))) return null;
-    const now = await stateAt(
-      path.name,
-      cachedInputStatus,
-      (below) => !path.outputs.includes(below),
-    );
+    const now = await stateAt(path.name, cachedInputStatus, scopeOf(path));
     const isSame =
       last !== null && now !== null && changeBetween(last.status, now.status) === 'none';
     return isSame && now.listing === undefined ? last : now;
@@ -167,6 +183,24 @@ export class PathRecorder {
     };
   }
 
+  private digestsOf(listing: Listing): ReturnType<typeof digestsOf> {
+    const digests = this.digests.get(listing) ?? digestsOf(filesExcept(listing, []));
+    this.digests.set(listing, digests);
+    return digests;
+  }
+
+  /** The entry of a directory that all items name, and in which each writes its output. */
+  private entryBesideOutputs(name: string, before: PathState, after: PathState): ComparedPath {
+    const old = before.listing ? this.digestsOf(before.listing) : {};
+    // A directory that has nothing but output is output.
+    if (old.digest === undefined) return { name, during: 'created' };
+    const except = before.except?.map((texts) => [...texts]) ?? [];
+    const isSame = after.listing && this.digestsOf(after.listing).digest === old.digest;
+    return isSame
+      ? { name, directory: { ...old, except } }
+      : { name, during: 'changed', directory: { except } };
+  }
+
   /** The files in `named` get entries even if they are unchanged. */
   private async directoryEntries(
     entry: ComparedPath,
@@ -179,7 +213,9 @@ export class PathRecorder {
     const isWritten = (one: Status, other: Status): boolean =>
       one === undefined || other === undefined || changeBetween(one, other) === 'written';
     const all = old && now ? [...new Set([...old.keys(), ...now.keys()])] : [];
-    const changed = all.filter((below) => isWritten(old?.get(below), now?.get(below)));
+    const changed = all.filter(
+      (below) => !isCheckpoint(below) && isWritten(old?.get(below), now?.get(below)),
+    );
     const hasChanged = changed.length > 0 || isWritten(before.status, after.status);
     if (hasChanged && (old?.size === 0 || this.created.has(name)))
       return [{ ...entry, during: 'created' }];
@@ -187,11 +223,7 @@ export class PathRecorder {
     if (!old || !now || (place !== undefined && changed.length > MEMBERS_MAX))
       return [{ ...own, directory: { unlisted: true } }];
     if (place === undefined && hasChanged) return [{ ...own, directory: {} }];
-    if (place === undefined) {
-      const directory = this.digests.get(old) ?? digestsOf(filesExcept(old, []));
-      this.digests.set(old, directory);
-      return [{ name, directory }];
-    }
+    if (place === undefined) return [{ name, directory: this.digestsOf(old) }];
     const members = [...new Set([...named, ...changed])].filter(
       (below) =>
         old.get(below)?.isDirectory() !== true && !outputs.some((each) => isAtOrBelow(below, each)),

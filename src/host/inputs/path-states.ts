@@ -8,10 +8,17 @@
 import { hash } from 'node:crypto';
 import { constants, type BigIntStats } from 'node:fs';
 import { resolve } from 'node:path';
-import { fileStatusOf, freshInputStatus, keyAcrossMounts, stampOf } from '../fs/file-stamp.ts';
+import {
+  fileStatusOf,
+  freshInputStatus,
+  identityKey,
+  keyAcrossMounts,
+  stampOf,
+} from '../fs/file-stamp.ts';
 import { callsForInput } from '../fs/input-calls.ts';
 import { listEntries, yieldIfDue } from '../fs/listing.ts';
 import { closeWith, openWith } from '../fs/read.ts';
+import { matcherOf, type OutputPattern } from '../../base/template/output-patterns.ts';
 import type { PathsNow } from '../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../base/records/items/item.ts';
 import { matchesStamp } from '../../base/records/items/stamp.ts';
@@ -28,9 +35,19 @@ const NAMES_REMEMBERED = 512;
 const STICKY = 0o1000n;
 const OF_JOB = /^\.flockstep(?:-dir|-stage)?$/;
 
+/** Whether a directory with this name in it belongs to a job. */
+export const marksJob = (name: string): boolean => OF_JOB.test(name) || name === layout.marker;
+
 /** Programs and file systems change these while a directory is only read. */
 export const IGNORED =
   /^(?:__pycache__|\.(?:git|snapshots?|DS_Store|.+\.swp|(?:nfs|fuse_hidden)[0-9a-f]+))$/;
+
+/**
+ * JupyterLab copies a file to this folder when the user opens it. A listing has these copies all the
+ * same, because the digests that earlier releases have stored cover them.
+ */
+export const isCheckpoint = (path: string): boolean =>
+  /(?:^|\/)\.ipynb_checkpoints(?:\/|$)/.test(path);
 
 /** Forgets the key that was used longest ago, so that a directory which all items name stays. */
 export const remember = <T>(known: Map<string, T>, key: string, value: T): void => {
@@ -51,47 +68,80 @@ export interface PathState {
   readonly status: BigIntStats;
   /** Only for a directory. Null if it has too many names. */
   readonly listing?: Listing | null;
+  /** With a scope that has patterns: those patterns, and the names that fit them. */
+  readonly except?: readonly OutputPattern[];
+  readonly excepted?: readonly string[];
+  /** The directory belongs to a job, so its listing is empty. */
+  readonly isOfJob?: boolean;
 }
+
+/** What a listing covers. */
+export interface Scope {
+  readonly enters?: (below: string) => boolean;
+  /** What fits is neither looked at nor counted. */
+  readonly except?: readonly OutputPattern[] | undefined;
+  /** The directory is one item's output, so it is listed whatever its size and mode. */
+  readonly isWhole?: boolean;
+}
+
+/** The names whose statuses are asked for at the same time. */
+const STATUSES_AT_ONCE = 1000;
 
 const listBelow = async (
   root: string,
   statusOf: StatusOf,
-  enters: (below: string) => boolean,
-): Promise<Listing | null> => {
+  { enters = () => true, except, isWhole = false }: Scope,
+): Promise<Omit<PathState, 'status'>> => {
   const listing = new Map<string, BigIntStats>();
+  const entered = new Set<string>();
+  const isExcepted = matcherOf(except);
+  const excepted: string[] = [];
   const folders = [''];
   for (const folder of folders) {
     await yieldIfDue();
     // A folder that cannot be listed counts as empty, because the user's commands cannot list it either.
     const listed = await listEntries(bytesOfText(`${root}/${folder}`)).catch(onFailure([]));
     const all = listed.map(({ bytes }) => textOfBytes(bytes));
-    if (all.some((name) => OF_JOB.test(name) || name === layout.marker)) continue;
-    const names = all.filter((name) => !IGNORED.test(name) && !name.startsWith('.flockstep'));
-    if (listing.size + names.length > DIRECTORY_NAMES_MAX) return null;
-    const found = await Promise.all(
-      names.map((name) => statusOf(bytesOfText(`${root}/${folder}${name}`))),
-    );
-    for (const [at, status] of found.entries()) {
-      const below = `${folder}${names[at]}`;
-      if (status?.isFile() === true || status?.isDirectory() === true) listing.set(below, status);
-      if (status?.isDirectory() === true && enters(below)) folders.push(`${below}/`);
+    if (all.some(marksJob)) {
+      if (folder === '') return { listing, isOfJob: true };
+      continue;
+    }
+    const paths: string[] = [];
+    for (const name of all.filter((each) => !IGNORED.test(each) && !each.startsWith('.flockstep')))
+      (isExcepted(folder + name) ? excepted : paths).push(folder + name);
+    if (!isWhole && listing.size + paths.length > DIRECTORY_NAMES_MAX) return { listing: null };
+    while (paths.length > 0) {
+      const batch = paths.splice(0, STATUSES_AT_ONCE);
+      const found = await Promise.all(
+        batch.map((below) => statusOf(bytesOfText(`${root}/${below}`))),
+      );
+      for (const [at, below] of batch.entries()) {
+        const status = found[at];
+        if (status?.isFile() === true || status?.isDirectory() === true) listing.set(below, status);
+        if (status?.isDirectory() !== true || !enters(below)) continue;
+        // Only the limit ends a circle of links, so a listing that is past it enters each directory once.
+        if (listing.size <= DIRECTORY_NAMES_MAX || !entered.has(identityKey(status)))
+          folders.push(`${below}/`);
+        entered.add(identityKey(status));
+      }
     }
   }
-  return listing;
+  return { listing, ...(except && { except, excepted }) };
 };
 
 /** Null if the path is absent. A pipe or a device has a status alone. */
 export const stateAt = async (
   path: string,
   statusOf: StatusOf,
-  enters: (below: string) => boolean = () => true,
+  scope: Scope = {},
 ): Promise<PathState | null> => {
   const status = await statusOf(bytesOfText(path));
-  if (status?.isDirectory() !== true || (status.mode & STICKY) !== 0n) return status && { status };
-  return { status, listing: await listBelow(path, statusOf, enters) };
+  if (status?.isDirectory() !== true) return status && { status };
+  if ((status.mode & STICKY) !== 0n && scope.isWhole !== true) return { status };
+  return { status, ...(await listBelow(path, statusOf, scope)) };
 };
 
-const readHead = async (path: Buffer, bytes: number): Promise<string | undefined> => {
+export const readHead = async (path: Buffer, bytes: number): Promise<string | undefined> => {
   const calls = await callsForInput(path);
   const head = Buffer.allocUnsafe(Math.min(bytes, HEAD_BYTES));
   let descriptor: number | null = null;
@@ -142,21 +192,27 @@ const digestOf = (files: readonly [string, BigIntStats][], unitNs: bigint): stri
 const MICROSECOND_NS = 1_000n;
 const SECOND_NS = 1_000_000_000n;
 
+type Files = readonly [string, BigIntStats][];
+type Digests = NonNullable<ComparedPath['directory']>;
+
 /** A copy keeps times to the microsecond, or only to the second. */
-export const digestsOf = (
-  files: readonly [string, BigIntStats][],
-): NonNullable<ComparedPath['directory']> =>
+const digestsOfAll = (files: Files): Digests =>
   files.length === 0
     ? {}
     : { digest: digestOf(files, MICROSECOND_NS), coarse: digestOf(files, SECOND_NS) };
 
-export const hasDigests = (
-  files: readonly [string, BigIntStats][],
-  { digest, coarse }: NonNullable<ComparedPath['directory']>,
-): boolean => {
-  const isCut = files.every(([, status]) => modifiedNsOf(status) % SECOND_NS === 0n);
-  const now = digestsOf(files);
-  return now.digest === digest || (isCut && now.coarse === coarse);
+const withoutCheckpoints = (files: Files): Files => files.filter(([name]) => !isCheckpoint(name));
+
+export const digestsOf = (files: Files): Digests => digestsOfAll(withoutCheckpoints(files));
+
+export const hasDigests = (files: Files, { digest, coarse }: Digests): boolean => {
+  const fits = (chosen: Files): boolean => {
+    const isCut = chosen.every(([, status]) => modifiedNsOf(status) % SECOND_NS === 0n);
+    const now = digestsOfAll(chosen);
+    return now.digest === digest || (isCut && now.coarse === coarse);
+  };
+  const own = withoutCheckpoints(files);
+  return fits(own) || (own.length < files.length && fits(files));
 };
 
 /**
@@ -171,8 +227,6 @@ const membersOf = ({ name, place }: ComparedPath, all: readonly ComparedPath[]):
 
 /** Compares recorded paths with the files that are there now. Use each for one reading of a job. */
 export class PathComparison {
-  /** The first files and directories that were compared. */
-  readonly names = new Set<string>();
   private readonly pathOf: (name: string) => string;
   /** Many items name the same reference. */
   private readonly states = new Map<string, Promise<PathState | null>>();
@@ -200,9 +254,8 @@ export class PathComparison {
       if (during === 'created' || directory?.unlisted === true) continue;
       if (directory !== undefined && during === 'changed' && place === undefined) continue;
       const isListed = directory === undefined && listed.has(name);
+      if (isListed && isCheckpoint(name)) continue;
       const state = isListed ? null : await this.stateOf(path, directory ? paths : []);
-      if (state !== null && this.names.size < NAMES_REMEMBERED)
-        this.names.add(directory === undefined ? name : `${name}/`);
       const now = listed.get(name) ?? state?.status;
       if (directory !== undefined && state?.listing !== undefined)
         found.push(...this.inDirectory(path, state.listing, paths, listed));
@@ -227,12 +280,17 @@ export class PathComparison {
       path,
       all.filter(({ during }) => during === 'created'),
     );
-    const key = directory === undefined ? name : [name, '', ...outputs].join('\0');
+    const { except } = directory ?? {};
+    const key =
+      directory === undefined ? name : [name, JSON.stringify(except ?? []), ...outputs].join('\0');
     const state =
       this.states.get(key) ??
       (directory === undefined
         ? freshInputStatus(bytesOfText(this.pathOf(name))).then((status) => status && { status })
-        : stateAt(this.pathOf(name), freshInputStatus, (below) => !outputs.includes(below)));
+        : stateAt(this.pathOf(name), freshInputStatus, {
+            enters: (below) => !outputs.includes(below),
+            except,
+          }));
     remember(this.states, key, state);
     return state;
   }
@@ -253,7 +311,8 @@ export class PathComparison {
     const key = `${digest} ${belows.join('\0')}`;
     if (known.has(key)) return known.get(key) === true ? [] : [path];
     const rest = filesExcept(listing, belows);
-    if (digest === undefined) return rest.map(([below]) => ({ name: `${name}/${below}` }));
+    if (digest === undefined)
+      return withoutCheckpoints(rest).map(([below]) => ({ name: `${name}/${below}` }));
     const isSame = hasDigests(rest, directory);
     this.digests.set(listing, known.set(key, isSame));
     return isSame ? [] : [path];

@@ -13,6 +13,8 @@ const POLL_GROWTH = 1.25;
 
 export interface ScanContext {
   readonly step: Step;
+  /** The step's own coordination directory, which need not exist yet. */
+  readonly directory: string;
   /** Null in a dry run, which neither waits nor writes. */
   readonly place: ListPlace | null;
   readonly job: EnteredJob | null;

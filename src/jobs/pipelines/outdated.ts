@@ -83,7 +83,9 @@ const outdatedIn = async (earlier: NamedJob, checksInputs: boolean): Promise<Not
   const job = await endedJobIn(earlier.directory);
   if (job === null) return [];
   const states = await readItemStates(job, null, { workingDirectory: workingDirectoryOf(earlier) });
-  const reasons = states.changes().map(({ edited, finished }) => {
+  const reasons = states.changes().map(({ edited, finished, misfits }) => {
+    if (misfits !== undefined)
+      return `${plural(finished, 'item')} ran under other limits (${misfits.join('; ')})`;
     const reason = edited.length === 0 ? 'the command has changed' : editText(edited);
     return `${reason} since ${plural(finished, 'item')} ran`;
   });

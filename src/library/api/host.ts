@@ -57,6 +57,7 @@ import {
 } from '../../host/process/raw-bytes.ts';
 import type { HostOptions, StepHostOptions } from '../options/host-options.ts';
 import { realStore } from '../../jobs/reader/store/store-port.ts';
+import { declaredOutputsOf } from './declared-outputs.ts';
 import { fileWordsOf } from '../../base/template/file-words.ts';
 import { refusePurged } from '../../jobs/reader/store/purge.ts';
 import { ContentIndex } from '../../jobs/reader/store/content-index.ts';
@@ -236,6 +237,7 @@ export const fileCorpusOptions = async (
     itemBytesMax: host.maxItemBytes,
     needsDigest: usesId(options),
     declared: declarationsOf(options),
+    outputs: declaredOutputsOf(host, options, { directory, output }),
     rehash: host.rehash,
     progress: (text) => log.info({ isForPeople: true, isProgress: true }, text),
     results: host.results ?? 'files',

@@ -3,6 +3,7 @@
  * every input is selected in a copy of the ledger; otherwise only the first inputs are examined.
  * A large file that the job has never hashed is read only if its digest matters.
  */
+import { resolve } from 'node:path';
 import { itemsOf } from '../../protocol/explore/adoption.ts';
 import { entriesOf } from '../../protocol/explore/log.ts';
 import {
@@ -16,7 +17,7 @@ import {
 import { searchPathOf } from './host.ts';
 import { corpusOptions } from './master.ts';
 import type { HostOptions } from '../options/host-options.ts';
-import type { InputPort } from '../../base/ports/inputs.ts';
+import type { InputPort, StandingFacts } from '../../base/ports/inputs.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { catalogInMemory } from '../../base/ports/sources.ts';
 import type { CommandValues } from '../../base/template/expansion.ts';
@@ -25,7 +26,7 @@ import { contentOf, type NewItem } from '../../protocol/ledger/rules/requests.ts
 import { changesIn, doubtsIn, countsOf, type Change } from '../../protocol/ledger/rules/counts.ts';
 import type { ItemState, LedgerCounts } from '../../base/records/items/item.ts';
 import type { Job } from '../../base/records/record-kinds.ts';
-import { roundRequest, type JobRound } from '../../protocol/ledger/rules/rounds.ts';
+import { roundRequest } from '../../protocol/ledger/rules/rounds.ts';
 import { placeOf } from '../../base/records/items/values.ts';
 import { followed, isCoordination } from '../../jobs/reader/locate.ts';
 import { findJob } from '../../jobs/reader/open.ts';
@@ -44,7 +45,6 @@ import { readLogEnd, type LogEnd } from '../../protocol/steering/log.ts';
 import { CorrectedInputs } from '../../protocol/ledger/selection/corrected-inputs.ts';
 import type { MasterOptions } from '../../protocol/master/options.ts';
 import { previewRound } from '../../protocol/ledger/selection/rounds.ts';
-import { readVerdicts } from '../../protocol/ledger/selection/verdicts.ts';
 import { PathComparison } from '../../host/inputs/path-states.ts';
 import type { Doubts } from '../../base/records/items/doubts.ts';
 import {
@@ -57,13 +57,16 @@ import { checkCommand } from '../../host/workers/command/check.ts';
 import { programsOf, setupAsProgram } from '../../host/workers/command/programs.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { commandIdentity } from '../../base/template/template.ts';
-import { withLost, type FinishedFacts } from '../../protocol/ledger/rules/finished.ts';
-import { finishedItems, lostText } from '../../protocol/ledger/selection/lost-items.ts';
+import { rerunVerdicts } from '../../protocol/ledger/rules/finished.ts';
+import { lostText } from '../../protocol/ledger/selection/lost-items.ts';
 import { realStore } from '../../jobs/reader/store/store-port.ts';
 import { RunReasons } from './preview-reasons.ts';
-import { declaredByAttempts, declarationsOf } from '../../base/template/declared-paths.ts';
+import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { faultOfMade } from '../../host/inputs/made-paths.ts';
-import { withDeclaredLosses } from '../../protocol/master/declared-losses.ts';
+import { DeclaredOwners } from '../../protocol/master/declared-owners.ts';
+import { judgeResults, type Judgement } from '../../protocol/master/judgement.ts';
+import { lineLimitsOf } from '../../protocol/scheduler/attempt-limits.ts';
+import type { ItemValues } from '../../base/template/file-words.ts';
 
 export interface Names {
   count: number;
@@ -73,7 +76,10 @@ export interface Names {
 
 export interface RunPreview extends Preview {
   /** Each says why it would run, unless the job is new. */
-  readonly first: readonly (CommandValues & { readonly reason?: string })[];
+  readonly first: readonly (CommandValues & {
+    readonly reason?: string;
+    readonly refusal?: string;
+  })[];
   /** Why the earlier steps are incomplete. */
   readonly earlierProblems?: readonly string[];
   /** Left out where there is no job yet. */
@@ -85,8 +91,9 @@ export interface RunPreview extends Preview {
     readonly failed: Names;
     readonly changes: readonly Change[];
     readonly doubts: Doubts;
-    /** The first paths of the finished items. */
-    readonly compared: readonly string[];
+    /** The first inputs of the line, and what the attempts say about their paths. */
+    readonly listed: readonly ItemValues[];
+    readonly recorded: StandingFacts;
     /** Names the lost results that the run would not remake. */
     readonly lost: string | null;
     /** The run would select exactly the items that the last one has selected. */
@@ -117,7 +124,10 @@ const selectInputs = async (
   selector: Selector,
   namesMax: number,
   reasons: RunReasons,
-): Promise<Pick<Preview, 'refused'> & { done: Names; failed: Names; oldest: number }> => {
+): Promise<
+  Pick<Preview, 'refused'> & { done: Names; failed: Names; oldest: number; listed: ItemValues[] }
+> => {
+  const listed: ItemValues[] = [];
   const refused: { name: string; text: string }[] = [];
   const done: Names = { count: 0, first: [] };
   const failed: Names = { count: 0, first: [] };
@@ -140,11 +150,13 @@ const selectInputs = async (
   const known = knownTo(selector, selector.count);
   for await (const entry of corpus.scan({ rank: 0, size: 1, known })) {
     if (entry.kind === 'input') batch.push(newItemOf(entry.input));
+    if (entry.kind === 'input' && listed.length < namesMax && corpus.valuesOf !== undefined)
+      listed.push(corpus.valuesOf(entry.input));
     if (entry.kind === 'refused') refused.push(entry);
     if (batch.length === BATCH) await select(batch.splice(0));
   }
   await select(batch);
-  return { done, failed, refused, oldest };
+  return { done, failed, refused, oldest, listed };
 };
 
 type Pending = ItemState & { readonly item: string };
@@ -164,16 +176,18 @@ const firstPending = (states: readonly ShardState[], count: number): Pending[] =
 
 const firstCommandValues = async (
   states: readonly ShardState[],
-  { corpus, reasons }: { readonly corpus: InputPort; readonly reasons: RunReasons },
-  { inputs: { output, step }, options }: Omit<PreviewedRun, 'setup'>,
+  { corpus, reasons, owners }: { corpus: InputPort; reasons: RunReasons; owners: DeclaredOwners },
+  { inputs: { output, step, outputs }, options }: Omit<PreviewedRun, 'setup'>,
   count: number,
 ): Promise<RunPreview['first']> => {
   const first: RunPreview['first'][number][] = [];
   const { changed = [] } = (await step?.previewed()) ?? {};
   for (const item of firstPending(states, count)) {
     const values = await commandValuesOf(corpus, { ...item, id: contentOf(item) }, output);
-    if (values !== null)
-      first.push({ ...values, reason: reasons.of(item, changed, options.rerun === 'all') });
+    if (values === null) continue;
+    const refusal = await outputs?.refusalOf(values, owners.conflictsOf(item));
+    const reason = reasons.of(item, changed, options.rerun === 'all');
+    first.push({ ...values, reason, ...(refusal && { refusal }) });
   }
   return first;
 };
@@ -228,22 +242,32 @@ const findChanges = async (
   epoch: string,
   states: readonly ShardState[],
   { inputs, options, setup }: PreviewedRun,
-): Promise<Omit<FinishedFacts, 'changes'> & { round: JobRound; comparison: PathComparison }> => {
+): Promise<Judgement> => {
   const { command, rerun = null } = options;
   const programs = [...(await programsOf(command, options.workdir)), ...setupAsProgram(setup)];
   const request = roundRequest(commandIdentity(options), programs, rerun, declarationsOf(options));
-  const round = await previewRound(ports, epoch, request);
-  const comparison = new PathComparison();
-  const verdicts = await readVerdicts(ports, states, {
-    ...round,
-    ...comparison.port,
-    declared: declaredByAttempts(round.rounds),
+  return judgeResults(ports, states, {
+    epoch,
+    rounds: (await previewRound(ports, epoch, request)).rounds,
+    files: new PathComparison().port,
+    store: realStore(ports, inputs.output, { streamBytesMax: options.outputBytesMax }),
+    faultOfMade,
+    limits: lineLimitsOf(options),
   });
-  const store = realStore(ports, inputs.output, { streamBytesMax: options.outputBytesMax });
-  const stored = await store.findLosses(epoch, finishedItems(states));
-  const search = { ...round, faultOf: faultOfMade };
-  const losses = await withDeclaredLosses(stored, ports, states, search);
-  return { round, verdicts, losses, comparison };
+};
+
+const previewNew = async (
+  inputs: PreviewOptions,
+  count: number,
+  onOpen?: OnOpen,
+): Promise<RunPreview> => {
+  const found = await preview(inputs, count, onOpen);
+  const first: RunPreview['first'][number][] = [];
+  for (const values of found.first) {
+    const refusal = await inputs.outputs?.refusalOf(values);
+    first.push({ ...values, ...(refusal && { refusal }) });
+  }
+  return { ...found, first };
 };
 
 const previewInJob = async (
@@ -264,10 +288,10 @@ const previewInJob = async (
   if (last !== null) checkContinued(last);
   const selection = last?.selection ?? next;
   const { rerun = null, retryFailed = false, feedback } = options;
-  const { round, verdicts, losses, comparison } = await findChanges(ports, epoch, states, line);
+  const judgement = await findChanges(ports, epoch, states, line);
   const rule = {
-    outdated: round.outdated,
-    verdicts: rerun === 'changed' ? withLost(verdicts, losses) : undefined,
+    outdated: judgement.outdated,
+    verdicts: rerun === 'changed' ? rerunVerdicts(judgement) : undefined,
   };
   const end = await readLogEnd(ports, epoch);
   const held = await readHeldCancels(ports, end);
@@ -285,16 +309,37 @@ const previewInJob = async (
   corpus.enterJob(enteredJob(selector));
   const run = { epoch, selection, inputOptions: corpus.inputOptions() };
   await selectRequested({ ports, run, selector }, end, options);
-  const reasons = new RunReasons(selector, { changes: round.changes, verdicts, losses });
-  const { done, failed, refused, oldest } = await selectInputs(corpus, selector, count, reasons);
+  const reasons = new RunReasons(selector, judgement);
+  const { done, failed, refused, oldest, listed } = await selectInputs(
+    corpus,
+    selector,
+    count,
+    reasons,
+  );
   if (last !== null && retryFailed) await selector.retryFailed();
   if (onOpen !== undefined) reportOpen(states, onOpen);
   const items = selectedIn(states);
   const hasRefused = (await readRefusal(ports.directory, epoch)) !== null;
   const refusesAlike = last !== null || hasRefused === refused.length > 0;
+  const { rounds, isCreated, isRecorded } = judgement;
+  const owners = new DeclaredOwners({
+    ports,
+    rounds,
+    faultOfMade,
+    absolute: resolve,
+    readStates: async () => states,
+  });
+  const [changes, doubts] = [changesIn(states, judgement), doubtsIn(states, judgement.verdicts)];
+  // Only the results of today's command have been compared.
+  const keepsCompared = done.count > 0 && changes.length === 0;
   return {
     items,
-    first: await firstCommandValues(states, { corpus, reasons }, { inputs, options }, count),
+    first: await firstCommandValues(
+      states,
+      { corpus, reasons, owners },
+      { inputs, options },
+      count,
+    ),
     refused,
     job: {
       counts: countsOf(states),
@@ -305,10 +350,11 @@ const previewInJob = async (
         refusesAlike,
       done,
       failed,
-      changes: changesIn(states, round, verdicts),
-      doubts: doubtsIn(states, verdicts),
-      compared: [...comparison.names],
-      lost: lostText(ports, states, losses),
+      changes,
+      doubts,
+      listed,
+      recorded: { isCreated, doubted: doubts.doubted, ...(keepsCompared && { isRecorded }) },
+      lost: lostText(ports, states, judgement.losses),
       view,
       request: end.position,
     },
@@ -335,7 +381,7 @@ export const previewHost = async (
   checkCommand(options, searchPathOf(host));
   const stored = await storedJob(inputs.directory, host.log ?? silentLog);
   const found = await (stored === null
-    ? preview(inputs, count, onOpen)
+    ? previewNew(inputs, count, onOpen)
     : previewInJob(stored, { inputs, options, setup: host.equipment?.setup }, count, onOpen));
   const step = await inputs.step?.previewed();
   return step === undefined ? found : { ...found, earlierProblems: step.problems };

@@ -180,6 +180,10 @@ const PARAMETERS = {
       'attempt that does not make it fails, and the item is lost if it is removed or changed; may be repeated',
     { many: true, notForAgent, notFromEnvironment: true },
   ),
+  clean: toggle("remove an item's paths of --makes before each attempt", {
+    notForAgent,
+    notFromEnvironment: true,
+  }),
   'dry-run': toggle(
     'run nothing; print the first commands that would run, and which items have already ended ' +
       '(--verbose prints all; --json prints a flockstep-dry-run-v1 object)',
@@ -360,7 +364,8 @@ const FAILURES = {
   ),
   'accept-exit': flag(
     exitList(),
-    'exit statuses that count as success besides 0; "any" accepts every status, but no signal',
+    'exit statuses that count as success besides 0; "any" accepts every status, but no signal; ' +
+      'with "timeout" or "memory", an item that reaches that limit is done too',
     { option: 'acceptExit', fallback: String(MASTER_DEFAULTS.acceptExit) },
   ),
   'max-failures': flag(

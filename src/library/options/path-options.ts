@@ -32,6 +32,18 @@ const checkDeclaration = (text: string, placeholder: string | undefined, places:
   if (own !== undefined) refuse(`the job keeps its own files in ${own}`);
 };
 
+const checkCleaned = (makes: readonly string[], placeholder: string | undefined): void => {
+  if (makes.length === 0)
+    refuseUsage('--clean removes the paths of --makes, and the line has none');
+  const common = makes.find(
+    (text) => slotsIn(parseMakes({ placeholder, makes: [text] })).length === 0,
+  );
+  if (common !== undefined)
+    refuseUsage(
+      `--clean does not fit --makes ${common}, which has no placeholder and so is no item's own`,
+    );
+};
+
 /** The path relative to `here` if it lies below it, and otherwise absolute, as `{}` is in --makes. */
 const spelledFrom = (here: string, typed: string): string => {
   const path = resolve(here, typed);
@@ -42,7 +54,7 @@ const spelledFrom = (here: string, typed: string): string => {
 export const pathOptionsOf = (
   parsed: Parsed,
   places: Places,
-): Pick<MasterOptions, 'makes' | 'hasOneItem' | 'inputPrefixes' | 'items' | 'input'> => {
+): Pick<MasterOptions, 'makes' | 'clean' | 'hasOneItem' | 'inputPrefixes' | 'items' | 'input'> => {
   const { values, operands } = parsed;
   const makes = [...new Set([values.makes ?? []].flat())];
   if (makes.length > DECLARATIONS_MAX)
@@ -50,6 +62,7 @@ export const pathOptionsOf = (
   if (makes.length > 0 && (isExploring(parsed) || values.feedback === true))
     refuseUsage('--makes does not fit --feedback or an exploration, whose commands write to {out}');
   for (const text of makes) checkDeclaration(text, values.placeholder, places);
+  if (values.clean === true) checkCleaned(makes, values.placeholder);
   const usesRel = [...operands, ...makes, values.workdir ?? ''].some((it) => it.includes('{rel'));
   const { inputs, hasValues } = places;
   const prefixes = inputs.length === 0 ? undefined : inputPrefixesOf(inputs);
@@ -60,6 +73,7 @@ export const pathOptionsOf = (
   const [input] = prefixes?.length === 0 ? inputs : [];
   return {
     makes,
+    ...(values.clean === true && { clean: true }),
     ...(gathersAll && !hasValues && { hasOneItem: true }),
     ...(prefixes && { inputPrefixes: prefixes }),
     ...(items && { items }),

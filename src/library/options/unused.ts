@@ -4,6 +4,7 @@
  * they are meant for whichever command can use them.
  */
 import { statSync } from 'node:fs';
+import { accepts } from '../../base/records/items/accepted-ends.ts';
 import { beginOfSources } from '../../base/records/items/combinations.ts';
 import { unlessFailing } from '../../base/records/expected-failures.ts';
 import { EXPLORATION_FLAGS, type FlagName, type FlagValues } from './flags.ts';
@@ -70,6 +71,12 @@ const RULES: readonly Rule[] = [
     flags: ['max-out-bytes', 'max-out-files'],
     why: 'in an exploration, which does not store {out}',
     holds: (_, line) => isExploring(line),
+  },
+  {
+    flags: ['accept-exit'],
+    why: 'on memory without --enforce-memory',
+    holds: (values) =>
+      accepts(values['accept-exit'] ?? [], 'memory') && values['enforce-memory'] !== true,
   },
   { flags: ['fuzzer-options'], why: 'with --fuzzers 0', holds: ({ fuzzers }) => fuzzers === 0 },
   {

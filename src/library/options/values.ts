@@ -4,6 +4,7 @@
  * A value that parses is within range for all code below the command line; nothing is clamped.
  * Whether a path exists is checked when the master opens its directories.
  */
+import { ACCEPTED_WORDS, type AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
 import { FlockstepError } from '../../base/records/errors.ts';
 import type { MaxFailures } from '../../base/records/failure-limit.ts';
 import { isRunId, isToken } from '../../base/records/ids.ts';
@@ -207,16 +208,16 @@ export const epoch = (): ValueKind<string> => ({
   read: (value) => (isToken(value) ? value : undefined),
 });
 
-export type ExitList = readonly number[] | 'any';
-
-export const exitList = (): ValueKind<ExitList> => ({
+export const exitList = (): ValueKind<AcceptedEnds> => ({
   placeholder: 'LIST',
-  accepts: 'exit statuses from 0 to 255 separated by commas, or "any"',
+  accepts: 'exit statuses from 0 to 255, "any", "timeout" or "memory", separated by commas',
   read: (value) => {
     if (value === 'any') return 'any';
-    const statuses = value.split(',');
+    const ends = value.split(',');
+    const words = ACCEPTED_WORDS.filter((word) => ends.includes(word));
+    const statuses = ends.filter((end) => !words.some((word) => word === end));
     const ok = statuses.every((status) => /^(0|[1-9][0-9]{0,2})$/.test(status) && +status <= 255);
-    return ok ? [...new Set(statuses.map(Number))].sort((a, b) => a - b) : undefined;
+    return ok ? [...[...new Set(statuses.map(Number))].sort((a, b) => a - b), ...words] : undefined;
   },
 });
 

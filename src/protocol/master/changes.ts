@@ -14,13 +14,29 @@ import type { Program } from '../../base/records/record-kinds.ts';
 import { presentPrograms, type DependenciesContext } from '../scheduler/attempt-dependencies.ts';
 import type { Membership } from './membership.ts';
 import { withRetry } from '../../base/ports/retry-policy.ts';
-import type { LostAttempts } from '../../base/ports/store.ts';
-import { withLost } from '../ledger/rules/finished.ts';
-import { finishedItems, lostText, withLostRemedy } from '../ledger/selection/lost-items.ts';
+import { rerunVerdicts, type FinishedFacts } from '../ledger/rules/finished.ts';
+import { lostText, withLostRemedy } from '../ledger/selection/lost-items.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { isResident } from '../../base/template/resident.ts';
-import { withDeclaredLosses } from './declared-losses.ts';
+import type { ConflictOf } from '../../base/ports/inputs.ts';
+import type { Lease } from '../../base/records/items/item.ts';
+import { notComparedTexts, undeclaredTexts } from '../../base/records/items/standing.ts';
+import type { ItemValues } from '../../base/template/file-words.ts';
+import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
+import { DeclaredOwners } from './declared-owners.ts';
+import { judgeResults, type Judgement } from './judgement.ts';
 import { MissingOutputs, restoredText } from './undeclared-outputs.ts';
+
+const LISTING_POLL_MS = 250;
+/** A watched directory is never listed to its end. */
+const LISTING_PATIENCE_MS = 600_000;
+
+/** What root knows of a run once all inputs are listed. */
+export interface Listed {
+  /** The first items of the run. */
+  readonly first: readonly ItemValues[];
+  readonly hasNothingToDo: boolean;
+}
 
 export class Changes {
   /** With `--rerun changed`, filled before any input is selected. */
@@ -33,8 +49,9 @@ export class Changes {
   private ledger: Ledger | null = null;
   private afterSetup: readonly Program[] | undefined;
   private reloaded: Promise<void> | undefined;
-  /** The verdicts on the results of earlier runs, once they have been read. */
-  private earlier: ReadonlyMap<string, Verdict> | null = null;
+  /** That of the results of earlier runs, once they have been read. */
+  private earlier: Judgement | null = null;
+  private owners: DeclaredOwners | undefined;
   /** Null with `--makes`, and until the results of earlier runs have been read. */
   private missing: MissingOutputs | null = null;
   private readonly reported = new Set<string>();
@@ -53,9 +70,14 @@ export class Changes {
         port: ports.versions,
         programs: () => this.round().rounds.at(-1)?.programs ?? [],
         mark: (kind) => markDependencies(ports, view.epoch, kind),
+        conflictOf: (lease, isOver) => this.conflictOf(lease, isOver),
         ...(awaitsSetup && { beforeScan: (signal: AbortSignal) => this.reloadAfterSetup(signal) }),
       }
     );
+  }
+
+  private get isNewJob(): boolean {
+    return this.until.every((number) => number === 0);
   }
 
   /** Call this once the ledger is recovered. */
@@ -85,7 +107,8 @@ export class Changes {
   }
 
   private async fill(ledger: Ledger): Promise<void> {
-    const verdicts = withLost(await this.read(ledger), await this.findLosses(ledger));
+    const judgement = await this.judge(ledger);
+    const verdicts = judgement === null ? [] : rerunVerdicts(judgement);
     this.verdicts.clear();
     for (const [item, verdict] of verdicts) {
       // A master that joins must not repeat what the others have run since they began.
@@ -95,23 +118,21 @@ export class Changes {
   }
 
   /** Root only, once all inputs are listed: tells of the lost and outdated results that this run keeps. */
-  async report(ledger: Ledger): Promise<void> {
+  async report(ledger: Ledger, listed: Listed): Promise<void> {
     const { options, ports } = this.start;
     // A Python executor judges each call itself.
     if (isResident(options.command)) return;
     if (options.rerun === 'changed') await this.reportNeighbours(ledger);
-    if (options.rerun !== undefined) return this.reportUndeclared(ledger);
-    await this.reportLosses(ledger);
-    const verdicts = await this.read(ledger);
+    if (options.rerun === undefined) await this.reportLosses(ledger, await this.judge(ledger));
     await this.reportUndeclared(ledger);
-    if (this.round().changes.size + verdicts.size > 0) {
-      await ledger.catchUp(ledger.owners.knownPositions());
-      this.tell(ledger, verdicts);
-    }
+    if (options.rerun === undefined) await this.tellKept(ledger, this.earlier);
+    if (options.rerun === 'changed' || listed.hasNothingToDo)
+      await this.reportStandings(ledger, listed);
+    if (options.rerun !== undefined) return;
     if (ports.versions?.setUp === undefined) return;
     // Not awaited, because a run that has nothing to do ends without its setup.
     this.awaitSetup()
-      .then(async () => this.tell(ledger, await this.read(ledger)))
+      .then(async () => this.tellKept(ledger, await this.judge(ledger)))
       .catch((error: unknown) =>
         isProgrammingError(error) ? this.fatal(error) : ports.log.warn({}, messageOf(error)),
       );
@@ -121,7 +142,7 @@ export class Changes {
   async reportDoubts(ledger: Ledger): Promise<void> {
     const { ports, view } = this.start;
     if (ports.versions === undefined) return;
-    const all = [this.earlier ?? new Map<string, Verdict>()];
+    const all = [this.earlier?.verdicts ?? new Map<string, Verdict>()];
     if (await isMarked(ports, view.epoch, 'doubts')) {
       await ledger.catchUp(ledger.owners.knownPositions());
       // The files were compared when the run began, or when their commands ended.
@@ -133,10 +154,11 @@ export class Changes {
         ...ports.versions.compare(),
         differing: async () => [],
       };
-      const own = await readVerdicts(ports, ledger.states(), comparison);
+      const { verdicts: own } = await readVerdicts(ports, ledger.states(), comparison);
       const isNew = ([item, { token, doubted }]: [string, Verdict]): boolean =>
-        doubted !== undefined && this.earlier?.get(item)?.token !== token;
-      this.tell(ledger, new Map([...own].filter(isNew)), new Map());
+        doubted !== undefined && this.earlier?.verdicts.get(item)?.token !== token;
+      const verdicts = new Map([...own].filter(isNew));
+      this.tell(ledger, { verdicts, changes: new Map(), misfits: new Map() });
       all.push(own);
     }
     for (const text of doubtsTexts(doubtsIn(ledger.states(), ...all)))
@@ -145,7 +167,7 @@ export class Changes {
 
   private async reportUndeclared(ledger: Ledger): Promise<void> {
     const { options, ports } = this.start;
-    if (this.missing === null || this.until.every((number) => number === 0)) return;
+    if (this.missing === null || this.isNewJob) return;
     await ledger.catchUp(ledger.owners.knownPositions());
     const states = ledger.states();
     // With feedback, items that commands have left may share a name without being contents of one input.
@@ -156,7 +178,7 @@ export class Changes {
 
   private async reportNeighbours(ledger: Ledger): Promise<void> {
     const { ports } = this.start;
-    if (this.until.every((number) => number === 0)) return;
+    if (this.isNewJob) return;
     const files = (await ports.versions?.besideScripts?.()) ?? [];
     if (files.length === 0) return;
     await ledger.catchUp(ledger.owners.knownPositions());
@@ -164,53 +186,84 @@ export class Changes {
     if (text !== null) ports.log.warn({}, text);
   }
 
-  private async findLosses(ledger: Ledger): Promise<LostAttempts> {
-    const { ports, view } = this.start;
-    const { store } = ports;
-    if (store === undefined || this.until.every((number) => number === 0)) return new Map();
-    const stored = await withRetry(ports.directory, () =>
-      store.findLosses(view.epoch, finishedItems(ledger.states())),
-    );
-    if (ports.versions === undefined) return stored;
-    const search = { ...this.round(), faultOf: ports.versions.faultOfMade, until: this.until };
-    return withDeclaredLosses(stored, ports, ledger.states(), search);
-  }
-
-  private async reportLosses(ledger: Ledger): Promise<void> {
+  private async reportLosses(ledger: Ledger, judgement: Judgement | null): Promise<void> {
     const { ports } = this.start;
-    const losses = await this.findLosses(ledger);
-    if (losses.size === 0) return;
+    if (judgement === null || judgement.losses.size === 0) return;
     await ledger.catchUp(ledger.owners.knownPositions());
-    const text = await withRetry(ports.directory, () => lostText(ports, ledger.states(), losses));
+    const text = await withRetry(ports.directory, () =>
+      lostText(ports, ledger.states(), judgement.losses),
+    );
     if (text !== null) ports.log.warn({ overridesQuiet: true }, withLostRemedy(text));
   }
 
-  private tell(
-    ledger: Ledger,
-    verdicts: ReadonlyMap<string, Verdict>,
-    changes = this.round().changes,
-  ): void {
-    for (const change of changesIn(ledger.states(), { ...this.round(), changes }, verdicts)) {
-      const key = JSON.stringify(change.edited);
+  /** Names the paths for which the kept results do not vouch. `reportDoubts` names the large directories. */
+  private async reportStandings(ledger: Ledger, { first, hasNothingToDo }: Listed): Promise<void> {
+    const { ports, options } = this.start;
+    const { done, earlier = 0 } = ledger.counts();
+    if (this.earlier === null || this.isNewJob || done === earlier || options.feedback) return;
+    const { isCreated, isRecorded } = this.earlier;
+    // Only the results of today's command have been compared.
+    const facts = { isCreated, ...(this.reported.size === 0 && { isRecorded }) };
+    const all = (await ports.versions?.standingsOf?.(first, facts)) ?? [];
+    const texts = notComparedTexts(all.filter(({ reason }) => reason !== 'large-directory'));
+    for (const text of [...texts, ...(hasNothingToDo ? undeclaredTexts(all) : [])])
+      ports.log.info({ isForPeople: true }, text);
+  }
+
+  private async tellKept(ledger: Ledger, judgement: Judgement | null): Promise<void> {
+    if (judgement === null) return;
+    const { changes, verdicts, misfits } = judgement;
+    if (changes.size + verdicts.size + misfits.size === 0) return;
+    await ledger.catchUp(ledger.owners.knownPositions());
+    this.tell(ledger, judgement);
+  }
+
+  private tell(ledger: Ledger, facts: Omit<FinishedFacts, 'losses'>): void {
+    for (const change of changesIn(ledger.states(), { ...this.round(), ...facts })) {
+      const key = JSON.stringify([change.edited, change.misfits]);
       if (!this.reported.has(key))
         this.start.control.onEvent({ kind: 'command-changed', ...change });
       this.reported.add(key);
     }
   }
 
-  private async read(ledger: Ledger): Promise<ReadonlyMap<string, Verdict>> {
-    const { ports, options } = this.start;
-    if (ports.versions === undefined) return new Map();
-    const { rounds } = this.round();
-    if (options.makes === undefined) this.missing = new MissingOutputs(ports.versions.faultOfMade);
-    this.earlier = await readVerdicts(ports, ledger.states(), {
-      rounds,
-      declared: declaredByAttempts(rounds),
-      ...ports.versions.compare(),
+  /** Null if the ports cannot compare files, as those of an agent. */
+  private async judge(ledger: Ledger): Promise<Judgement | null> {
+    const { ports, options, view } = this.start;
+    const { versions, store } = ports;
+    if (versions === undefined) return null;
+    const { faultOfMade } = versions;
+    if (options.makes === undefined) this.missing = new MissingOutputs(faultOfMade);
+    this.earlier = await judgeResults(ports, ledger.states(), {
+      epoch: view.epoch,
+      rounds: this.round().rounds,
+      files: versions.compare(),
+      faultOfMade,
+      store,
+      limits: lineLimitsOf(options),
       programs: this.afterSetup,
       until: this.until,
       onAttempt: ledger.owners.rank === 0 ? this.missing?.note : undefined,
     });
     return this.earlier;
+  }
+
+  private conflictOf(lease: Lease, isOver: () => boolean): ConflictOf {
+    const { ledger, start } = this;
+    const { versions, clock } = start.ports;
+    // In a new job, the scan has compared the paths of all items.
+    if (ledger === null || versions === undefined || this.isNewJob) return async () => null;
+    this.owners ??= new DeclaredOwners({
+      ports: start.ports,
+      rounds: this.round().rounds,
+      faultOfMade: versions.faultOfMade,
+      absolute: versions.compare().absolute,
+      readStates: () => ledger.refresh().then(() => ledger.states()),
+    });
+    return this.owners.conflictsOf(lease, async () => {
+      const untilMs = clock.now() + (start.options.rerun === undefined ? 0 : LISTING_PATIENCE_MS);
+      while (ledger.owners.all?.imported !== true && clock.now() < untilMs && !isOver())
+        await clock.sleep(LISTING_POLL_MS);
+    });
   }
 }

@@ -2,13 +2,16 @@
  * Finds the done items whose declared paths (`--makes`) are missing or have changed.
  *
  * The last round says what is declared. An attempt that ran before a declaration has no record of its
- * path. It is lost only if the path is missing, or a later attempt has had the same path.
+ * path. It is lost if the path is missing, has been written since the round that declared it, or a later
+ * attempt has had the same path.
  */
 import {
   declaredByAttempts,
   presentDeclarations,
   type DeclaredPath,
 } from '../../base/template/declared-paths.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { FoundEnding } from '../ledger/ended-items.ts';
 import type { Ending } from '../ledger/endings.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { RoundRequest } from '../ledger/rules/rounds.ts';
@@ -30,6 +33,8 @@ interface Judged {
   readonly faultOf: FaultOfMade;
   /** False if no run has had both the declarations and input options. */
   readonly isExpandable: boolean;
+  /** The record of the first round after this one that declares the template, as a path of this host. */
+  readonly declarationAfter: (round: number, template: string) => string;
 }
 
 class Judge {
@@ -42,19 +47,32 @@ class Judge {
   }
 
   /** Why the attempt has lost the path of this template, or null. */
-  async reasonOf({ item, result }: Ending, template: string): Promise<string | null> {
+  async reasonOf(
+    { item, result }: Ending,
+    round: number,
+    template: string,
+  ): Promise<string | null> {
     const { declaredBy, faultOf, isExpandable } = this.job;
     const made = result.made?.find((each) => each.template === template);
     const fault = made && (await faultOf(made));
-    if (fault === null || (made === undefined && !isExpandable)) return null;
+    // A command that was ended at a limit need not have made its paths.
+    if (fault === null || (made === undefined && (!isExpandable || result.cause !== undefined)))
+      return null;
     const paths = declaredBy(result, item)
       .filter((each) => each.template === template && each.kind === 'own')
       .map(({ path }) => path);
     // A recorded path may be spelled otherwise from where the user stands now.
     for (const name of new Set(paths)) {
       if (name === made?.name || (await faultOf({ ...made, name })) !== null) continue;
-      const isOverwritten = made === undefined && (await this.isOverwritten(name, result));
-      return isOverwritten ? `${escapeRawBytes(name)} was written again since` : null;
+      if (made !== undefined) return null;
+      if (await this.isOverwritten(name, result))
+        return `${escapeRawBytes(name)} was written again since`;
+      const since = {
+        ms: (result.startedAt ?? 0) + result.durationMs,
+        path: this.job.declarationAfter(round, template),
+      };
+      const later = await faultOf({ name }, since);
+      return later && `${escapeRawBytes(name)} ${later}`;
     }
     const name = made?.name ?? paths[0];
     return name === undefined ? null : `${escapeRawBytes(name)} ${fault ?? 'is missing'}`;
@@ -75,6 +93,7 @@ class Judge {
 }
 
 export interface DeclaredSearch {
+  readonly epoch: string;
   /** All rounds of the job. The last one has the present declarations. */
   readonly rounds: readonly RoundRequest[];
   readonly faultOf: FaultOfMade;
@@ -87,7 +106,7 @@ export const withDeclaredLosses = async (
   stored: LostAttempts,
   ports: Ports,
   states: readonly ShardState[],
-  { rounds, faultOf, until = states.map(({ number }) => number) }: DeclaredSearch,
+  { epoch, rounds, faultOf, until = states.map(({ number }) => number) }: DeclaredSearch,
 ): Promise<LostAttempts> => {
   const [declared, declaredBy] = [presentDeclarations(rounds), declaredByAttempts(rounds)];
   if (declared === undefined || declaredBy === null) return stored;
@@ -97,21 +116,28 @@ export const withDeclaredLosses = async (
     declaredBy,
     faultOf,
     isExpandable: declared.items !== undefined,
+    declarationAfter: (round, template) => {
+      const index = rounds.findIndex(
+        (each, at) => at >= round && each.declared?.makes.includes(template),
+      );
+      return ports.directory.hostPath(layout.round(epoch, index + 1));
+    },
   });
   const losses = new Map(stored);
-  const check = async (ending: Ending): Promise<void> => {
+  const check = async ({ ending, state }: FoundEnding): Promise<void> => {
     const { item, token, result } = ending;
     for (const template of declared.makes) {
-      const reason = await judge.reasonOf(ending, template);
+      const reason = await judge.reasonOf(ending, state?.round ?? 0, template);
       if (reason === null) continue;
       losses.set(item, { token, name: result.name, loss: { state: 'lost', reason } });
       return;
     }
   };
-  const batch: Ending[] = [];
-  await visit(async ({ ending, state }) => {
+  const batch: FoundEnding[] = [];
+  await visit(async (found) => {
+    const { ending, state } = found;
     if (state?.phase !== 'done' || stored.get(ending.item)?.loss.state === 'lost') return;
-    if (batch.push(ending) === BATCH) await Promise.all(batch.splice(0).map(check));
+    if (batch.push(found) === BATCH) await Promise.all(batch.splice(0).map(check));
   });
   await Promise.all(batch.map(check));
   return losses;

@@ -7,6 +7,8 @@ import type { RootValues } from '../members/agreement.ts';
 import { ensureJobRecord, warnOfUnusedIdentity } from '../ledger/selection/job-record.ts';
 import type { Membership } from './membership.ts';
 import type { Steering } from './steering.ts';
+import { markLimits } from '../ledger/selection/limit-marks.ts';
+import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
 import { openRound } from '../ledger/selection/rounds.ts';
 import { beginSelection, checkContinued, lastSelection } from '../ledger/selection/selections.ts';
 import { commandIdentity } from '../../base/template/template.ts';
@@ -34,6 +36,8 @@ const beginRun = async (membership: Membership): Promise<Run> => {
   const { options, ports, view, incarnation } = membership;
   const selection = await openSelection(membership);
   const programs = (await ports.programs?.()) ?? [];
+  const limits = ports.versions && lineLimitsOf(options);
+  if (limits) await markLimits(ports, view.epoch, limits);
   const request = roundRequest(
     commandIdentity(options),
     programs,

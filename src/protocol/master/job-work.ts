@@ -471,7 +471,11 @@ export class JobWork {
     const { ledger, run } = this;
     if (ledger === null || run === null) return;
     if (this.namesInputs) await markListed(ports.directory, view.epoch, run.selection);
-    await this.changes.report(ledger);
+    const { pending, leased } = ledger.counts();
+    await this.changes.report(ledger, {
+      first: this.work?.imports.firstValues() ?? [],
+      hasNothingToDo: pending + leased === 0 && this.work?.counters.attempts === 0,
+    });
     await this.notices.reportWaits(ledger);
   }
 

@@ -70,6 +70,8 @@ export type MasterEvent =
       readonly edited?: readonly string[];
       /** Number of different commands that these items ran with; `before` is the latest. */
       readonly commands?: number;
+      /** If the limits or the accepted ends have changed: what that means for the first few items. */
+      readonly misfits?: readonly string[];
     }
   | {
       readonly kind: 'progress';

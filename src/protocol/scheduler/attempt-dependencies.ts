@@ -7,7 +7,7 @@
  */
 import type { Lease } from '../ledger/ledger.ts';
 import type { Clock } from '../../base/ports/clock.ts';
-import type { InputPort, DependenciesPort } from '../../base/ports/inputs.ts';
+import type { ConflictOf, InputPort, DependenciesPort } from '../../base/ports/inputs.ts';
 import {
   ABSENT_PROGRAM,
   SETUP_PROGRAM,
@@ -15,7 +15,7 @@ import {
   type AttemptDependencies,
 } from '../../base/records/items/item.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
-import type { Mark } from '../ledger/selection/verdicts.ts';
+import type { Need } from '../ledger/selection/verdicts.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
 import { contentOf } from '../ledger/rules/requests.ts';
 
@@ -24,7 +24,9 @@ export interface DependenciesContext {
   /** The programs of the current round. */
   readonly programs: () => readonly Program[];
   /** Durably tells later runs that attempts of this job have dependencies, or may be in doubt. */
-  readonly mark: (kind: Mark) => Promise<void>;
+  readonly mark: (kind: Need) => Promise<void>;
+  /** Says whether a declared path that exists holds the result of another item. */
+  readonly conflictOf?: (lease: Lease, isOver: () => boolean) => ConflictOf;
   /** Resolves when it is known which results are outdated, or when the signal is aborted. */
   readonly beforeScan?: (signal: AbortSignal) => Promise<void>;
 }
@@ -51,7 +53,7 @@ export class DependencyRecorder {
   /** The commands that have ended since the last look. */
   private waiting: ((looked: Promise<void>) => void)[] = [];
   private isLookDue = false;
-  private readonly marked: Partial<Record<Mark, Promise<void>>> = {};
+  private readonly marked: Partial<Record<Need, Promise<void>>> = {};
   private readonly reportedPrograms = new Set<string>();
   /** The digests with which the first command ran after `--setup`. */
   private afterSetup: readonly Program[] | undefined;
@@ -86,6 +88,8 @@ export class DependencyRecorder {
         paths.some(({ during, directory }) => during === 'changed' || directory?.unlisted === true)
       )
         await this.mark('doubts');
+      if (paths.some(({ directory }) => directory?.except !== undefined))
+        await this.mark('patterns');
       return {
         ...(programs.length === 0 ? {} : { programs }),
         ...(hasPaths ? { paths } : {}),
@@ -94,7 +98,7 @@ export class DependencyRecorder {
     };
   }
 
-  private mark(kind: Mark): Promise<void> {
+  private mark(kind: Need): Promise<void> {
     return (this.marked[kind] ??= this.dependencies.mark(kind));
   }
 

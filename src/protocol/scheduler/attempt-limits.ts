@@ -1,6 +1,9 @@
 /** The memory and the time that an attempt gets: from the options, the item's columns and its past. */
+import type { LimitName } from '../../base/records/items/accepted-ends.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { NO_RESOURCES, stepOf, type ItemNeeds } from '../../base/records/items/needs.ts';
+import { isResident } from '../../base/template/resident.ts';
+import type { LineLimits } from '../ledger/rules/line-limits.ts';
 import type { TaskOptions } from './options.ts';
 
 type Item = Pick<Lease, 'parameters' | 'exhausted'>;
@@ -17,6 +20,8 @@ export type Steps = Readonly<Record<'memory' | 'timeout', readonly number[]>>;
 export interface Limits {
   readonly memoryBytes: number;
   readonly timeoutMs: number;
+  /** The limits whose lists have a further value for the item. */
+  readonly raisable?: readonly LimitName[];
 }
 
 export const stepsOf = ({ parameters = [] }: Item, options: LimitOptions): Steps => {
@@ -32,8 +37,12 @@ export const stepsOf = ({ parameters = [] }: Item, options: LimitOptions): Steps
 };
 
 export const limitsOf = (item: Item, options: LimitOptions): Limits => {
-  const { memory, timeout } = stepsOf(item, options);
+  const steps = stepsOf(item, options);
+  const { memory, timeout } = steps;
+  const hasNext = (name: LimitName): boolean =>
+    (item.exhausted?.[name] ?? 0) + 1 < steps[name].length;
   return {
+    raisable: (['timeout', 'memory'] as const).filter(hasNext),
     memoryBytes: Math.ceil(stepOf(memory, item.exhausted?.memory)),
     timeoutMs: Math.ceil(stepOf(timeout, item.exhausted?.timeout)),
   };
@@ -45,6 +54,27 @@ export const enforcesMemory = ({
   explore,
 }: Pick<TaskOptions, 'enforceMemory' | 'explore'>): boolean =>
   enforceMemory === true && explore === undefined;
+
+/** Null if the job has its own rules for the ends of its commands. */
+export const lineLimitsOf = (options: TaskOptions): LineLimits | null => {
+  const {
+    acceptExit,
+    feedback,
+    command,
+    needs,
+    timeoutMs,
+    laterTimeoutsMs = [],
+    memoryPerItemBytes = [],
+  } = options;
+  if (feedback || isResident(command)) return null;
+  const memory = enforcesMemory(options) ? memoryPerItemBytes.at(-1) : 0;
+  return {
+    acceptExit,
+    timeout:
+      needs?.timeoutColumn === undefined ? Math.ceil(laterTimeoutsMs.at(-1) ?? timeoutMs) : null,
+    memory: memory === undefined ? null : Math.ceil(memory),
+  };
+};
 
 /** The needs by which items are admitted; null if the number of workers is limit enough. */
 export const admittedNeeds = ({

@@ -5,13 +5,11 @@
  */
 import { hasSpool, type Attempt, type CommitPath } from '../commit/commit.ts';
 import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/records/errors.ts';
-import type { FailureCause, Interruption, MadePath } from '../../base/records/items/item.ts';
+import type { FailureCause, Interruption } from '../../base/records/items/item.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
 import { REPLACED } from '../ledger/rules/lease.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import { isFaultInjected } from '../../base/records/fault-points.ts';
-import { DIRECTORY_NAMES_MAX } from '../../base/records/limits.ts';
-import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import type { FoundInput, MissingContent } from '../../base/ports/inputs.ts';
 import type { Inventory, OutputFile } from '../../base/ports/results.ts';
@@ -24,6 +22,7 @@ import {
   causeOf,
   failureOf,
   findingOf,
+  limitReached,
   noResult,
   lastOutputLine,
   type WorkCounters,
@@ -70,7 +69,7 @@ export class AttemptOutcome {
   private readonly parts: Parts;
   /** The items that have lost a stage on this master. */
   private readonly lostStages = new Set<string>();
-  private hasWarnedOfUnlisted = false;
+  private readonly warned = new Set<string>();
 
   constructor(context: WorkContext, parts: Parts) {
     this.context = context;
@@ -120,11 +119,11 @@ export class AttemptOutcome {
     const limits = limitsOf(lease, options);
     let reason = failureOf(result, options, this.parts.isDraining(), limits);
     if (reason === null && findMade !== undefined) {
-      const found = await findMade();
+      const found = await findMade(limitReached(result, options) !== null);
       if ('failure' in found) reason = found.failure;
       else if (found.made.length > 0) {
-        result = { ...result, versions: { ...result.versions, ...found } };
-        this.warnOfUnlisted(found.made);
+        result = { ...result, versions: { ...result.versions, made: found.made } };
+        this.warnOnce('leftover', found.notice);
       }
     }
     if (reason !== STOPPED && NO_SPACE_ERRNOS.has(result.spoolErrno ?? ''))
@@ -158,7 +157,7 @@ export class AttemptOutcome {
     }
     const needsRecord =
       files.length > 0 || result.stdout.bytes > 0 || findingOf(result, options) !== null;
-    const attempt = this.attemptOf(lease, result, needsRecord);
+    const attempt = this.attemptOf(lease, result, needsRecord, limitReached(result, options));
     if (isFaultInjected('report-before-commit')) {
       await this.reportSettlement(lease, 'published');
       // The client, another process, must read the report before the ledger commits.
@@ -173,14 +172,11 @@ export class AttemptOutcome {
     return this.fail(lease, outcome.changed, { final: false, result });
   }
 
-  private warnOfUnlisted(made: readonly MadePath[]): void {
-    const large = made.find(({ directory }) => directory?.unlisted === true);
-    if (large === undefined || this.hasWarnedOfUnlisted) return;
-    this.hasWarnedOfUnlisted = true;
-    this.context.warn?.(
-      `${escapeRawBytes(large.name)} (--makes) has more than ${DIRECTORY_NAMES_MAX} names, so only ` +
-        'its removal is noticed; declare the files in it that matter too',
-    );
+  /** One item stands for the others, which most likely have the same cause. */
+  warnOnce(subject: 'leftover' | 'replaced', text: string | undefined): void {
+    if (text === undefined || this.warned.has(subject)) return;
+    this.warned.add(subject);
+    this.context.warn?.(text);
   }
 
   private async isStageLost({ item, token }: Lease): Promise<boolean> {

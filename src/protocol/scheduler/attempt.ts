@@ -2,10 +2,15 @@
 import type { CommandResult, StreamDigest } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { lastLineOfTail } from '../../base/records/output-cut.ts';
-import { lastLine, timeText } from '../../base/strings/error-text.ts';
+import {
+  accepts,
+  memoryLimitText,
+  timeLimitText,
+  type LimitName,
+} from '../../base/records/items/accepted-ends.ts';
+import { lastLine } from '../../base/strings/error-text.ts';
 import type { AttemptResult, Lease } from '../ledger/ledger.ts';
 import type { FailureCause } from '../../base/records/items/item.ts';
-import { sizeText } from '../../base/strings/words.ts';
 import { enforcesMemory, type Limits } from './attempt-limits.ts';
 import type { TaskOptions } from './options.ts';
 
@@ -69,28 +74,43 @@ export const findingOf = (
   { feedback }: Pick<TaskOptions, 'feedback'>,
 ): 'crash' | null => (feedback && !timedOut && CRASHES.has(signal ?? '') ? 'crash' : null);
 
-/**
- * With --feedback, a search that is ended by its time limit has not failed, and its files count. An
- * agent's item has no process, and so neither a status nor a signal: its lease has run out.
- */
+/** An agent's item has no process, and so neither a status nor a signal: its lease has run out. */
+const hasProcessEnded = ({ exitStatus, signal }: CommandResult): boolean =>
+  (exitStatus ?? signal) !== null;
+
+/** With --feedback, a search that is ended by its time limit has not failed, and its files count. */
 const isEndedSearch = (
-  { timedOut, exitStatus, signal }: CommandResult,
+  result: CommandResult,
   { feedback }: Pick<TaskOptions, 'feedback'>,
-): boolean => feedback && timedOut && (exitStatus ?? signal) !== null;
+): boolean => feedback && result.timedOut && hasProcessEnded(result);
+
+/** The limit at which the command was ended, for a result that `failureOf` has accepted. */
+export const limitReached = (
+  result: CommandResult,
+  options: Pick<TaskOptions, 'feedback'>,
+): LimitName | null => {
+  if (result.timedOut && !isEndedSearch(result, options)) return 'timeout';
+  return result.exceededMemory === true ? 'memory' : null;
+};
 
 /** Returns why the attempt has failed, or null if it has succeeded. */
 export const failureOf = (
   result: CommandResult,
   options: Pick<TaskOptions, 'timeoutMs' | 'acceptExit' | 'feedback' | 'enforceMemory' | 'explore'>,
   draining: boolean,
-  { timeoutMs, memoryBytes }: Limits = { timeoutMs: options.timeoutMs, memoryBytes: 0 },
+  { timeoutMs, memoryBytes, raisable = [] }: Limits = {
+    timeoutMs: options.timeoutMs,
+    memoryBytes: 0,
+  },
 ): string | null => {
   const { acceptExit } = options;
   if (result.failed !== undefined) return result.failed;
   if (result.startError !== null) return `could not be started: ${result.startError}`;
+  const endsWell = (limit: LimitName): boolean =>
+    accepts(acceptExit, limit) && !raisable.includes(limit);
   const isOutOfTime = isEndedSearch(result, options);
   if (result.timedOut && !isOutOfTime)
-    return `exceeded its time of ${timeText(timeoutMs)} (--timeout)`;
+    return endsWell('timeout') && hasProcessEnded(result) ? null : timeLimitText(timeoutMs);
   const { signal, exitStatus, interruptedBy, isStopped = false, lackedMemory = false } = result;
   // Checked before the exit status, because a program may exit with any status on a signal, or
   // crash in its handler.
@@ -100,11 +120,9 @@ export const failureOf = (
   if (isOutOfTime || findingOf(result, options) !== null) return null;
   // The children of an executor count after its memory limit, as they do after its time limit.
   if (result.exceededMemory === true)
-    return enforcesMemory(options)
-      ? `exceeded its memory of ${sizeText(memoryBytes)} (--memory-per-item)`
-      : null;
+    return enforcesMemory(options) && !endsWell('memory') ? memoryLimitText(memoryBytes) : null;
   const status = exitStatus ?? -1;
-  const isAccepted = status === 0 || acceptExit === 'any' || acceptExit.includes(status);
+  const isAccepted = accepts(acceptExit, status);
   const endedWithJob = draining && (signal !== null || STATUSES_OF_STOPPED.has(status));
   if (signal === null && isAccepted && !endedWithJob) return null;
   if (lackedMemory) return OUT_OF_MEMORY;

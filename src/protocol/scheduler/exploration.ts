@@ -65,7 +65,8 @@ export class Exploration implements Workload {
   judge(loop: WorkLoop, running: Running, result: CommandResult): void {
     const hasCrashed = findingOf(result, this.context.options) !== null;
     const { acceptExit } = this.context.options;
-    const listedStatuses = acceptExit === 'any' ? [] : acceptExit;
+    const listedStatuses =
+      acceptExit === 'any' ? [] : acceptExit.filter((end) => typeof end === 'number');
     const judged = this.context.explorer.judge({ ...running, result, hasCrashed, listedStatuses });
     this.pending.set(running, { result, judged });
     loop.track(

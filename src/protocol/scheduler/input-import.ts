@@ -24,6 +24,7 @@ import {
   rankOfRefusal,
   type ListingReport,
 } from '../../base/records/items/input-share.ts';
+import type { ItemValues } from '../../base/template/file-words.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import type { WorkCounters } from './attempt.ts';
@@ -70,6 +71,8 @@ type Counts = Pick<ListingReport, 'found' | 'added'>;
  * transactions.
  */
 export const BATCH = 1024;
+/** The inputs whose paths a run looks at, to say what it does not compare. */
+const SAMPLED = 10;
 const FROZEN_POLL_MS = 50;
 /** After its second scan, a master waits this long to count the inputs that other masters add. */
 const COUNT_MS = 500;
@@ -101,6 +104,7 @@ export class InputImport {
   /** The number of masters among which the current scan is divided. */
   private sharers = 1;
   private batch: FoundInput[] = [];
+  private readonly first: FoundInput[] = [];
   private found = 0;
   /** True for a name that another master added and that the second scan here has not counted. */
   private isUncounted: (name: string) => boolean = () => false;
@@ -149,6 +153,11 @@ export class InputImport {
   get report(): { readonly sources?: string; readonly listing?: ListingReport } {
     const { sources, listing } = this;
     return { ...(sources && { sources }), ...(listing && { listing }) };
+  }
+
+  /** What the placeholders stand for in the first inputs that this master has found. */
+  firstValues(): ItemValues[] {
+    return this.first.flatMap((input) => this.context.corpus.valuesOf?.(input) ?? []);
   }
 
   /** True while more inputs may be added. */
@@ -351,6 +360,7 @@ export class InputImport {
       }
       this.found += 1;
       this.batch.push(entry.input);
+      if (this.first.length < SAMPLED) this.first.push(entry.input);
       if (this.batch.length >= BATCH) await this.flush();
       return;
     }

@@ -1,6 +1,7 @@
 /** The options that say how a master runs items and judges their attempts, with their defaults. */
 import type { ExploreOptions } from '../../base/records/exploration/options.ts';
 import type { MaxFailures } from '../../base/records/failure-limit.ts';
+import type { AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
 import type { FailureCause } from '../../base/records/items/item.ts';
 import type { ItemNeeds } from '../../base/records/items/needs.ts';
 import { STREAM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
@@ -17,6 +18,8 @@ export interface TaskOptions {
   readonly here?: string;
   /** The paths that each command writes, with placeholders. */
   readonly makes?: readonly string[];
+  /** Removes an item's own paths of `makes` before each attempt. Only the command line sets it. */
+  readonly clean?: boolean;
   /**
    * The job has one item, so a path of `makes` needs no placeholder to be its own. Only the command line
    * sets it.
@@ -54,8 +57,11 @@ export interface TaskOptions {
   readonly retryOn?: readonly (number | FailureCause)[];
   /** The waits before the second attempt, the third and so on. The last value repeats. */
   readonly retryDelaysMs?: readonly number[];
-  /** Exit statuses that count as success besides 0. 'any' accepts every status, not signals. */
-  readonly acceptExit: readonly number[] | 'any';
+  /**
+   * Exit statuses that count as success besides 0. 'any' accepts every status, not signals. With 'timeout'
+   * or 'memory', so does an end at the last value of that limit.
+   */
+  readonly acceptExit: AcceptedEnds;
   /** Stops the job once this many items have failed permanently. By default there is no limit. */
   readonly maxFailures?: MaxFailures;
   /**

@@ -10,7 +10,7 @@ import { lossesAlone } from '../ledger/rules/lease.ts';
 import type { CommandResult, StartTurns } from '../../base/ports/workers.ts';
 import { assignmentBuilder, type AssignmentBuilder } from './assignment.ts';
 import { failureOf, noCounters, type WorkCounters } from './attempt.ts';
-import { admittedNeeds } from './attempt-limits.ts';
+import { admittedNeeds, limitsOf } from './attempt-limits.ts';
 import { DependencyRecorder } from './attempt-dependencies.ts';
 import { Backlog } from './backlog.ts';
 import { FairShare } from './fair-share.ts';
@@ -555,7 +555,7 @@ export class Work {
     const found = { ...opened, ...laidOut, ...copied };
     const input = {
       ...found,
-      ...('refusal' in found ? {} : await this.prepareDeclared(lease, found, out)),
+      ...('refusal' in found ? {} : await this.prepareDeclared(lease, found, out, isOver)),
     };
     this.contents.prefetch(this.queue.leases.slice(0, pool.size));
     // A command must not start under a lease that may have expired. Any file call can hang for longer
@@ -596,10 +596,21 @@ export class Work {
     lease: Lease,
     { path, shared }: Pick<StartingAttempt, 'path' | 'shared'>,
     out: string | null,
+    isOver: () => boolean,
   ): Promise<PreparedPaths | undefined> {
-    const { corpus, options } = this.context;
+    const { corpus, options, dependencies } = this.context;
     if (options.makes === undefined) return undefined;
-    return corpus.prepareDeclared?.({ ...lease, id: contentOf(lease), path, shared, out });
+    // A master that has lost the lease must not remove what the next holder writes.
+    if (options.clean === true) await this.context.awaitMayStart();
+    if (isOver()) return undefined;
+    const attempt = { ...lease, id: contentOf(lease), path, shared, out };
+    const prepared = await corpus.prepareDeclared?.(
+      attempt,
+      dependencies?.conflictOf?.(lease, isOver),
+    );
+    if (prepared !== undefined && 'notice' in prepared)
+      this.outcome.warnOnce('replaced', prepared.notice);
+    return prepared;
   }
 
   private async awaitTurn(turns: StartTurns, isOver: () => boolean): Promise<void> {
@@ -658,7 +669,8 @@ export class Work {
       this.counters.attempts += 1;
       this.counters.busyMs += Math.round(result.durationMs);
       this.prefetch.noteResult(result.durationMs);
-      if (failureOf(result, this.context.options, this.draining) === null) {
+      const { options } = this.context;
+      if (failureOf(result, options, this.draining, limitsOf(lease, options)) === null) {
         this.backlog.noteSuccess();
         this.warnOfPipe(assignment, result);
       } else this.backlog.noteFailure(result.durationMs, this.outcome.isLastAttempt(lease, result));

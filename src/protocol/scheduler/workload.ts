@@ -10,7 +10,7 @@ import type { OutputFile } from '../../base/ports/results.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
 import type { DependenciesAtEnd } from './attempt-dependencies.ts';
 import type { Gate } from './rules/gate.ts';
-import type { Made } from '../../base/ports/inputs.ts';
+import type { FindMade } from '../../base/ports/inputs.ts';
 
 export interface Running {
   readonly worker: number;
@@ -20,7 +20,7 @@ export interface Running {
   /** See `LaidOut`. */
   readonly findDamage?: (() => Promise<string | null>) | undefined;
   /** See `PreparedPaths`. */
-  readonly findMade?: (() => Promise<Made>) | undefined;
+  readonly findMade?: FindMade | undefined;
 }
 
 /** What a workload may ask of the work loop. */

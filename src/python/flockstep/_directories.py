@@ -22,7 +22,8 @@ DIRECTORY_ENDING = "/."
 TIME_UNITS_NS = (10**3, 10**9)
 OF_JOB = frozenset({".flockstep", ".flockstep-dir", ".flockstep-stage", "flockstep.json"})
 IGNORED = re.compile(
-    r"__pycache__|\.(git|snapshots?|DS_Store|.+\.swp|(nfs|fuse_hidden)[0-9a-f]+|flockstep.*)"
+    r"__pycache__|\.(git|snapshots?|DS_Store|ipynb_checkpoints|.+\.swp"
+    r"|(nfs|fuse_hidden)[0-9a-f]+|flockstep.*)"
 )
 
 # The size and time of each file, by its path below the directory.

@@ -9,6 +9,9 @@ import { EXPANDED, type Word } from './syntax.ts';
 export const INTERPRETER =
   /^(?:(?:ba|da|z|k)?sh|python[\d.]*|perl|ruby|node|Rscript|julia|lua|tclsh|php)$/;
 
+/** A shell looks for such a program in PATH. */
+export const PROGRAM_NAME = /^\w[\w.+-]*$/;
+
 export interface ScriptCommand {
   readonly words: readonly string[];
   /** The targets of its redirections. */

@@ -203,6 +203,7 @@ const show = (place: HTMLElement, data: ReportData): void => {
   const timeline = timelineSection(data, spans, totals.wallMs, (item) => items.show(item));
   const coverage = isBegun ? coverageSection(data, totals) : null;
   const sections = [
+    document.getElementById('outdated'),
     document.getElementById('bugs'),
     coverage?.element ?? null,
     causesSection(data, items),

@@ -11,6 +11,8 @@ import { packedReport, type JobFacts } from '../../../display/html/columns.ts';
 import { eventsOf, machinesOf } from '../../../display/html/events.ts';
 import { statusCounts } from '../../../display/html/figures.ts';
 import { History } from '../../../display/html/history.ts';
+import { outdatedSection } from '../../../display/html/markup.ts';
+import { readOutdatedTexts } from '../../../library/api/status/outdated.ts';
 import { isReportPage, pageOf } from '../../../display/html/page.ts';
 import { bugsOf } from '../../../jobs/reader/exploration/bugs.ts';
 import { coverageHistory } from '../../../jobs/reader/exploration/campaign.ts';
@@ -38,6 +40,7 @@ const STATES: Readonly<Record<JobState['phase'], JobFacts['state']>> = {
 };
 
 type Facts = Omit<JobFacts, 'madeAt' | 'place'> & {
+  readonly outdated?: readonly string[];
   readonly found?: Pick<BugFacts, 'bugs' | 'campaign'>;
 };
 
@@ -84,6 +87,7 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
     commands,
     machines: machinesOf(records.views, records.evidence),
     proof: lockText(state.proof),
+    outdated: state.phase === 'running' ? [] : await readOutdatedTexts(job, options.output),
     ...(found && {
       found,
       bugs: found.bugs.filter(isOpenBug).length,
@@ -128,11 +132,12 @@ export const report = async (parsed: Parsed): Promise<number> => {
   // Check the target first, because reading a large job takes long.
   const target = isPrinted ? null : targetOf(typed, values.yes ?? false);
   const { output, dir } = placeOfResults(parsed.operands[0], namedPlace(parsed));
-  const { found, ...facts } = await readFacts({ output, dir, unfinished: true });
+  const { found, outdated = [], ...facts } = await readFacts({ output, dir, unfinished: true });
   const data = packedReport({ ...facts, madeAt: Date.now(), place: output });
   const read: BugFacts['readHead'] = (path, bytesMax) => headOrNull(join(output, path), bytesMax);
   const bugs = found && bugsSection({ ...found, place: output, readHead: read });
-  const text = await pageOf(readFileSync(packageFile('reportPage'), 'utf8'), data, bugs);
+  const sections = outdatedSection(outdated) + (bugs ?? '');
+  const text = await pageOf(readFileSync(packageFile('reportPage'), 'utf8'), data, sections);
   if (target === null) {
     await printData(text);
     return 0;

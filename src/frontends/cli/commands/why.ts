@@ -31,7 +31,7 @@ import type { Parsed } from '../../../library/options/parse.ts';
 import { namedPlace, placesOf, typedPlace } from '../place.ts';
 import { printRecord } from '../../terminal/output.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
-import { readOutdated, whyWithOutdated } from './why-outdated.ts';
+import { readOutdated } from '../../../library/api/status/outdated.ts';
 import { readRanks, whyWithRanks } from './why-ranks.ts';
 import type { MpiRanks } from '../../../base/records/generated/mpi-ranks.ts';
 import { gatherFacts, type Diagnosis } from '../../../jobs/reader/why/facts.ts';
@@ -135,7 +135,8 @@ const recordOf = (
   }: Extract<Answer, { kind: 'seen' }>,
   parsed: Parsed,
 ): Why => {
-  const ofJob = whyWithOutdated(whyWithRanks(whyRecord(seen, typedPlace(parsed)), ranks), outdated);
+  const ofRun = whyWithRanks(whyRecord(seen, typedPlace(parsed)), ranks);
+  const ofJob = { ...ofRun, causes: [...ofRun.causes, ...outdated] };
   const withNodes = whyWithAllocations(
     whyWithEarlyEnd(ofJob, earlyEnd),
     allocations,

@@ -384,6 +384,11 @@ export class Inputs {
   }
 
   /** The paths at which the input with this name may be on this host. */
+  likelyPathOf(name: string, origin: string | undefined): string {
+    const paths = this.pathsOf(name);
+    return paths.find((path) => this.roots.originOf(path) === origin) ?? paths[0] ?? name;
+  }
+
   private pathsOf(name: string): string[] {
     if (name.startsWith('/') && !this.lists.isEmpty) return [name];
     const source = this.directories.find(({ prefix = '' }) => name.startsWith(prefix));

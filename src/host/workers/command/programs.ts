@@ -17,7 +17,11 @@ import type { Program } from '../../../base/records/record-kinds.ts';
 import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { exactEnvironment } from '../../process/raw-bytes.ts';
-import { INTERPRETER, scriptCommands } from '../../../base/template/shell/script-commands.ts';
+import {
+  INTERPRETER,
+  PROGRAM_NAME,
+  scriptCommands,
+} from '../../../base/template/shell/script-commands.ts';
 import { freshInputStatus } from '../../fs/file-stamp.ts';
 import { renewName } from '../../fs/name-cache.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
@@ -26,7 +30,6 @@ const PROGRAMS_MAX = 64;
 const WORDS_MAX = 1024;
 const WORD_BYTES_MAX = 4095;
 const SEPARATORS = /[\s;&|()<>'"`=]+/;
-const PROGRAM_NAME = /^\w[\w.+-]*$/;
 const OF_SHELL: ReadonlySet<string> = new Set([
   ...'cd exit export set unset shift read eval exec for case esac trap wait source'.split(' '),
   ...'return local break continue command umask ulimit pushd popd module'.split(' '),

@@ -13,7 +13,7 @@ import {
 import { statInput } from '../../../host/fs/input-calls.ts';
 import { listEntries, yieldIfDue } from '../../../host/fs/listing.ts';
 import { overlapping } from '../../../host/inputs/files/overlapping-reads.ts';
-import { IGNORED } from '../../../host/inputs/path-states.ts';
+import { IGNORED, isCheckpoint } from '../../../host/inputs/path-states.ts';
 import { errnoOf, storeError } from '../../../base/records/errors.ts';
 import { ignoreFailure } from '../../../base/records/expected-failures.ts';
 import { isOfFileSystem } from '../../../base/records/file-failure.ts';
@@ -79,7 +79,8 @@ export const listFiles = async (root: string): Promise<SharedFile[]> => {
       throwIfOutage(path, error),
     );
     for (const entry of (entries ?? []).map(({ bytes }) => textOfBytes(bytes)).toSorted())
-      if (!IGNORED.test(entry)) await visit(join(name, entry), [...above, identityKey(status)]);
+      if (!IGNORED.test(entry) && !isCheckpoint(entry))
+        await visit(join(name, entry), [...above, identityKey(status)]);
   };
   await visit('.', []);
   return files;
@@ -105,11 +106,18 @@ export const readShared = async (
     if (sha256 === null) restamp(await freshStatusAt(path));
     else file.sha256 = sha256;
   }
-  const lines = files.map(({ name, stamp, sha256 }) => [
-    name,
-    sha256 ?? `${stamp.bytes} ${BigInt(stamp.modifiedNs) / 1_000_000_000n}`,
-  ]);
-  return { files, digest: hash('sha256', JSON.stringify([basename(root), lines])) };
+  return { files, digest: digestOfShared(root, files) };
+};
+
+/** The lists of earlier releases may have checkpoints of JupyterLab, which do not count. */
+export const digestOfShared = (root: string, files: readonly SharedFile[]): string => {
+  const lines = files
+    .filter(({ name }) => !isCheckpoint(name))
+    .map(({ name, stamp, sha256 }) => [
+      name,
+      sha256 ?? `${stamp.bytes} ${BigInt(stamp.modifiedNs) / 1_000_000_000n}`,
+    ]);
+  return hash('sha256', JSON.stringify([basename(root), lines]));
 };
 
 /**
@@ -140,7 +148,9 @@ export const firstChanged = async (
 ): Promise<string | null> => {
   const read = async (file: SharedFile): Promise<string | null> => {
     await yieldIfDue();
-    return (await hasChanged(join(root, file.name), file)) ? file.name : null;
+    return !isCheckpoint(file.name) && (await hasChanged(join(root, file.name), file))
+      ? file.name
+      : null;
   };
   for await (const name of overlapping(files, { read })) return name;
   return null;

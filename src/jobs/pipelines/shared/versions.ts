@@ -5,7 +5,10 @@
  * never has the same input twice, even if a file changes before another master joins.
  */
 import { hash } from 'node:crypto';
+import { openCoordinationForReading } from '../../../host/fs/open.ts';
+import { followed, isCoordination } from '../../reader/locate.ts';
 import {
+  mayBeStep,
   readStepIn,
   storeFirstStep,
   type SharedLink,
@@ -14,14 +17,16 @@ import {
 import type { EnteredJob, FoundInput } from '../../../base/ports/inputs.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
+import { RealClock } from '../../../host/process/clock.ts';
+import { latestView } from '../../../protocol/members/stored-view.ts';
 import { goesOn } from '../activity.ts';
 import { EarlierResults, type Conclusion } from '../earlier-results.ts';
 import { follow, type ScanContext } from '../following.ts';
 import { itemOfGroup, referencesOf, type Match } from '../items.ts';
-import { storeList, type ListPlace } from '../lists.ts';
+import { readList, storeList, type ListPlace } from '../lists.ts';
 import { distinct, isUnfinished, problem } from '../problems.ts';
 import { recordOf, type Shared } from '../step.ts';
-import { readShared } from './files.ts';
+import { digestOfShared, readShared, type SharedFile } from './files.ts';
 
 type Version = NonNullable<SharedLink['version']>;
 
@@ -83,9 +88,39 @@ export const jobWithTag = (job: EnteredJob, tagNow: () => string | null): Entere
   },
 });
 
-const versionOfPath = async ({ path }: Shared, place: ListPlace | null): Promise<Version> => {
-  const { files, digest } = await readShared(path);
-  return { digest, list: await storeList(place, files) };
+/** The last version that a run has stored under this name, with its files. */
+const earlierVersion = async (
+  { name }: Shared,
+  { directory: root }: ScanContext,
+): Promise<{ digest: string; files: () => Promise<SharedFile[]> } | null> => {
+  if (!isCoordination(root)) return null;
+  const directory = openCoordinationForReading(followed(root));
+  const view = mayBeStep(directory)
+    ? await latestView({ directory, clock: new RealClock() })
+    : null;
+  if (view === null) return null;
+  const { epoch } = view;
+  const selections = (directory.listFresh(layout.steps(epoch)) ?? []).map(Number);
+  for (const selection of selections.toSorted((a, b) => b - a)) {
+    const step = await readStepIn(directory, layout.step(epoch, selection));
+    const { digest, list } = step?.with?.find((each) => each.name === name)?.version ?? {};
+    if (digest === undefined || list === undefined) continue;
+    return {
+      digest,
+      files: async () => [...((await readList<SharedFile>({ directory, epoch }, list)) ?? [])],
+    };
+  }
+  return null;
+};
+
+/** A version keeps its digest while its files stay, because that of an earlier release may cover checkpoints. */
+const versionOfPath = async (shared: Shared, context: ScanContext): Promise<Version> => {
+  const { files, digest } = await readShared(shared.path);
+  const list = await storeList(context.place, files);
+  const earlier = files[0]?.name === '.' ? null : await earlierVersion(shared, context);
+  if (earlier === null || earlier.digest === digest) return { digest, list };
+  const isSame = digestOfShared(shared.path, await earlier.files()) === digest;
+  return { digest: isSame ? earlier.digest : digest, list };
 };
 
 const versionOfJob = async (
@@ -126,7 +161,7 @@ const findVersions = async (context: ScanContext): Promise<Required<SharedVersio
     const version = await persist(() =>
       results && conclusion
         ? versionOfJob(results, conclusion, place)
-        : versionOfPath(shared, place),
+        : versionOfPath(shared, context),
     );
     if (conclusion !== null) conclusions.push(conclusion);
     versions.push({ name: shared.name, ...(version && { version }) });

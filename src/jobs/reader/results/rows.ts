@@ -8,6 +8,7 @@ import type { Ending } from '../../../protocol/ledger/endings.ts';
 import { lossesAlone } from '../../../protocol/ledger/rules/lease.ts';
 import { isSelected } from '../../../protocol/ledger/rules/selection.ts';
 import type { EndedItem } from '../../../protocol/ledger/shard/follower.ts';
+import { memoryLimitText, timeLimitText } from '../../../base/records/items/accepted-ends.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import { summaryStreamOf, type Result } from '../../../base/records/result.ts';
@@ -34,13 +35,22 @@ const hasOutgrownHosts = (state: ItemState | undefined): boolean =>
   state.exhausted?.memory !== undefined &&
   (state.cancelled ?? state.losses ?? state.unseenBy) === undefined;
 
+/** Why the command of a done item was ended, or ''. Only an exploration has no `--memory-per-item`. */
+const limitTextOf = ({ cause, resources = {} }: Ending['result']): string => {
+  const { timeoutMs = 0, memoryBytes } = resources;
+  if (cause === 'timeout') return timeLimitText(timeoutMs);
+  if (cause !== 'memory') return '';
+  return memoryBytes === undefined
+    ? 'exceeded its memory (--memory-limit)'
+    : memoryLimitText(memoryBytes);
+};
+
 export const resultOf = (
   item: string,
   { status, path, state, ending, host, selection = 0, fields = [] }: ItemFacts,
 ): ItemResult => {
   const attempt = ending?.result;
-  const why =
-    status === 'done' && attempt?.cause === 'memory' ? 'exceeded its memory (--memory-limit)' : '';
+  const why = status === 'done' && attempt !== undefined ? limitTextOf(attempt) : '';
   return {
     item,
     content: state?.content ?? attempt?.content ?? item,

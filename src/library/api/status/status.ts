@@ -8,6 +8,8 @@ import { FuzzerReader } from '../../../jobs/reader/exploration/fuzzers.ts';
 import type { JobPlace } from '../../../jobs/reader/locate.ts';
 import { findJob, requireJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { readState } from '../../../jobs/reader/state.ts';
+import { mayBeStep } from '../../../jobs/reader/step-record.ts';
+import { mayBeOutdated } from '../../../jobs/reader/store/present-line.ts';
 import { statusOf } from '../../../jobs/reader/status-record.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
 import { statusBeforeJob, statusWithAllocations } from '../../../display/text/allocations.ts';
@@ -24,6 +26,22 @@ export const openUnlessQueued = async (directory: RealDirectory): Promise<JobRea
   return isQueued ? null : requireJob(job, directory.root, 'status');
 };
 
+/** `status` must stay quick, and a comparison reads the whole ledger and looks at every item's files. */
+const COMPARED_ITEMS_MAX = 10_000;
+
+const outdatedIn = async (
+  job: JobReader,
+  { state, items }: Status,
+  output: string | null,
+): Promise<string[]> => {
+  if (state === 'running' || items.done + items.failed === 0) return [];
+  if (!mayBeStep(job.directory) && !(await mayBeOutdated(job))) return [];
+  if (items.items > COMPARED_ITEMS_MAX)
+    return ['not compared: The job is large. `flockstep why` says whether results are outdated.'];
+  const { readOutdatedTexts } = await import('./outdated.ts');
+  return readOutdatedTexts(job, output);
+};
+
 export const readStatus = async ({ dir, output }: JobPlace): Promise<Status> => {
   const directory = openCoordinationForReading(dir);
   const job = await openUnlessQueued(directory);
@@ -36,5 +54,9 @@ export const readStatus = async ({ dir, output }: JobPlace): Promise<Status> => 
   const allocations = submission === 0 ? null : await readAllocations(directory);
   const status = statusWithAllocations(withFuzzers, allocations);
   const command = await readCommand(directory, status.epoch, submission);
-  return statusWithSteps({ ...status, ...command }, await readEarlierSteps(directory));
+  const outdated = job === null ? [] : await outdatedIn(job, status, output);
+  return statusWithSteps(
+    { ...status, ...command, ...(outdated.length > 0 && { outdated }) },
+    await readEarlierSteps(directory),
+  );
 };

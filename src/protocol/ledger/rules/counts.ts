@@ -3,7 +3,8 @@ import { createHash } from 'node:crypto';
 import { shardOf, type ShardState } from './ledger.ts';
 import type { CommandChange, JobRound } from './rounds.ts';
 import { hasResult, isSelected } from './selection.ts';
-import { editedFor, type Verdicts } from './dependencies.ts';
+import type { Verdicts } from './dependencies.ts';
+import { whyOutdated, type FinishedFacts } from './finished.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import type { LedgerCounts, CommittingItem } from '../../../base/records/items/item.ts';
 import type { Doubts } from '../../../base/records/items/doubts.ts';
@@ -46,39 +47,55 @@ export const countsOf = (states: readonly ShardState[]): LedgerCounts => {
   return delayed === 0 ? counts : { ...counts, delayed };
 };
 
-export type Change = CommandChange & { readonly finished: number; readonly commands: number };
+export interface Change extends CommandChange {
+  readonly finished: number;
+  readonly commands: number;
+  /** Present if today's limits are the change: what they mean for the first few items. */
+  readonly misfits?: readonly string[];
+}
+
+const MISFITS_SHOWN = 3;
 
 /**
  * Counts the finished items of the selection that `--rerun changed` would run again: those of other
- * command lines, with the latest such command, and those whose programs or files were edited.
+ * command lines, with the latest such command, those whose programs or files were edited, and those of
+ * other limits.
  */
 export const changesIn = (
   states: readonly ShardState[],
-  { changes, rounds }: JobRound,
-  verdicts: Verdicts,
+  facts: Omit<FinishedFacts, 'losses'> & Pick<JobRound, 'rounds'>,
 ): Change[] => {
-  if (changes.size + verdicts.size === 0) return [];
+  const { changes, verdicts, misfits, rounds } = facts;
+  if (changes.size + verdicts.size + misfits.size === 0) return [];
   const ofCommands = { finished: 0, latest: 0, commands: new Set<string>() };
   const ofEdits = { finished: 0, edited: new Set<string>() };
+  const ofLimits = { finished: 0, reasons: new Set<string>() };
   for (const { items, selection } of states)
     for (const [item, state] of items.started()) {
       const { phase, round = 0 } = state;
       const isFinished = phase === 'done' || phase === 'committing' || phase === 'failed';
-      if (!isFinished || !isSelected(state, selection)) continue;
-      const change = changes.get(round);
-      const edited = editedFor(verdicts, item, state) ?? change?.edited ?? [];
-      for (const name of edited) ofEdits.edited.add(name);
-      if (edited.length > 0) ofEdits.finished += 1;
-      if (change?.edited.length !== 0) continue;
-      ofCommands.finished += 1;
-      ofCommands.commands.add(change.before);
-      ofCommands.latest = Math.max(ofCommands.latest, round);
+      const why =
+        isFinished && isSelected(state, selection) ? whyOutdated(item, state, facts) : null;
+      if (why === null) continue;
+      if ('change' in why) {
+        ofCommands.finished += 1;
+        ofCommands.commands.add(why.change.before);
+        ofCommands.latest = Math.max(ofCommands.latest, round);
+      } else if ('edited' in why) {
+        ofEdits.finished += 1;
+        for (const name of why.edited) ofEdits.edited.add(name);
+      } else {
+        ofLimits.finished += 1;
+        ofLimits.reasons.add(why.misfit);
+      }
     }
   const { finished, latest, commands } = ofCommands;
-  const edited = [...ofEdits.edited].toSorted(compareNames);
+  const present = { before: rounds.at(-1)?.command ?? '', commands: 1 };
+  const reasons = [...ofLimits.reasons].toSorted(compareNames).slice(0, MISFITS_SHOWN);
   return [
     { before: changes.get(latest)?.before ?? '', edited: [], finished, commands: commands.size },
-    { before: rounds.at(-1)?.command ?? '', edited, finished: ofEdits.finished, commands: 1 },
+    { ...present, edited: [...ofEdits.edited].toSorted(compareNames), finished: ofEdits.finished },
+    { ...present, edited: [], finished: ofLimits.finished, misfits: reasons },
   ].filter((change) => change.finished > 0);
 };
 

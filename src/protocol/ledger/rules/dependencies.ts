@@ -18,6 +18,7 @@ import {
   type ItemState,
 } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
+import { matcherOf } from '../../../base/template/output-patterns.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
 
 /** It replaces what the round says about the attempt with this token. */
@@ -40,10 +41,14 @@ export const withDeclared = (
   absolute: (name: string) => string,
 ): readonly ComparedPath[] =>
   paths.map((path) => {
-    const { name, place } = path;
+    const { name, place, directory } = path;
+    // The digest of a directory that all items name cannot be made anew without a later declaration.
+    const isInDigest = (each: string): boolean =>
+      place === undefined &&
+      isAtOrBelow(each, absolute(name)) &&
+      !matcherOf(directory?.except)(each.slice(absolute(name).length + 1));
     const isOutput = (each: string): boolean =>
-      isAtOrBelow(absolute(name), each) ||
-      (place === undefined && isAtOrBelow(each, absolute(name)));
+      isAtOrBelow(absolute(name), each) || isInDigest(each);
     if (!declared.some(isOutput)) return path;
     return { name, ...(place !== undefined && { place }), during: 'created' };
   });
@@ -191,7 +196,7 @@ export class PathRule {
     return names.filter((name) => !names.some((other) => name.startsWith(`${other}/`)));
   }
 
-  private isCreated(name: string): boolean {
+  isCreated(name: string): boolean {
     return isWithin(this.created, name);
   }
 }

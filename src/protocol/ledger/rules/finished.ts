@@ -1,15 +1,19 @@
 /** The state of a finished item. Runs and all readers take it from `finishedState`. */
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { Loss, LostAttempts } from '../../../base/ports/store.ts';
-import type { JobRound } from './rounds.ts';
+import type { CommandChange, JobRound } from './rounds.ts';
 import { editedFor, type Verdicts } from './dependencies.ts';
 
 export type FinishedState =
   { readonly state: 'up-to-date' } | { readonly state: 'outdated'; readonly reason: string } | Loss;
 
+/** For each item whose attempt with this token today's limits would have ended otherwise: why. */
+export type Misfits = ReadonlyMap<string, { readonly token: number; readonly reason: string }>;
+
 export interface FinishedFacts extends Pick<JobRound, 'changes'> {
   readonly verdicts: Verdicts;
   readonly losses: LostAttempts;
+  readonly misfits: Misfits;
 }
 
 const NAMES_SHOWN = 3;
@@ -19,25 +23,49 @@ export const editText = (edited: readonly string[]): string => {
   return `${edited.slice(0, NAMES_SHOWN).join(', ')}${more} ${edited.length === 1 ? 'has' : 'have'} changed`;
 };
 
+/** Why a finished item is outdated. `change` is that of its command. */
+export type Outdated =
+  | { readonly change: CommandChange }
+  | { readonly edited: readonly string[] }
+  | { readonly misfit: string };
+
+export const whyOutdated = (
+  item: string,
+  state: ItemState,
+  { changes, verdicts, misfits }: Omit<FinishedFacts, 'losses'>,
+): Outdated | null => {
+  const change = changes.get(state.round ?? 0);
+  if (change?.edited.length === 0) return { change };
+  const edited = editedFor(verdicts, item, state) ?? change?.edited ?? [];
+  if (edited.length > 0) return { edited };
+  const misfit = misfits.get(item);
+  return misfit?.token === state.grants ? { misfit: misfit.reason } : null;
+};
+
+const textOf = (why: Outdated): string => {
+  if ('change' in why) return 'the command has changed';
+  return 'edited' in why ? editText(why.edited) : why.misfit;
+};
+
 /** A freed result that is also outdated counts as outdated, so that `--rerun changed` runs it. */
 export const finishedState = (
   item: string,
   state: ItemState,
-  { changes, verdicts, losses }: FinishedFacts,
+  facts: FinishedFacts,
 ): FinishedState => {
-  const found = losses.get(item);
+  const found = facts.losses.get(item);
   const loss = found?.token === state.grants ? found.loss : undefined;
   if (loss?.state === 'lost') return loss;
-  const change = changes.get(state.round ?? 0);
-  if (change?.edited.length === 0) return { state: 'outdated', reason: 'the command has changed' };
-  const edited = editedFor(verdicts, item, state) ?? change?.edited ?? [];
-  if (edited.length > 0) return { state: 'outdated', reason: editText(edited) };
-  return loss ?? { state: 'up-to-date' };
+  const why = whyOutdated(item, state, facts);
+  return why === null
+    ? (loss ?? { state: 'up-to-date' })
+    : { state: 'outdated', reason: textOf(why) };
 };
 
-/** The verdicts by which `--rerun changed` runs the lost items as well as the outdated ones. */
-export const withLost = (verdicts: Verdicts, losses: LostAttempts): Verdicts => {
+/** The verdicts by which `--rerun changed` runs every item that is outdated or lost. */
+export const rerunVerdicts = ({ verdicts, losses, misfits }: FinishedFacts): Verdicts => {
   const all = new Map(verdicts);
+  for (const [item, { token, reason }] of misfits) all.set(item, { token, edited: [reason] });
   for (const [item, { token, loss }] of losses)
     if (loss.state === 'lost') all.set(item, { token, edited: [loss.reason] });
   return all;

@@ -6,7 +6,7 @@
  */
 import { pacer } from '../../../base/ports/pacer.ts';
 import { withRetry } from '../../../base/ports/retry-policy.ts';
-import type { PathsNow } from '../../../base/ports/inputs.ts';
+import type { PathsNow, RecordedPaths } from '../../../base/ports/inputs.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { pathsOf } from '../../../base/records/legacy/named-files.ts';
@@ -46,6 +46,8 @@ export interface Comparison extends PathsNow {
 
 /** `doubts` says that a path has changed while a command ran, or was too large. */
 export type Mark = 'dependencies' | 'doubts';
+/** `patterns` says that the record of a directory leaves out the output of all items. */
+export type Need = Mark | 'patterns';
 
 /** The results whose files are compared at the same time. */
 const BATCH = 32;
@@ -53,9 +55,10 @@ const BATCH = 32;
 export const markDependencies = async (
   { directory }: Pick<Ports, 'directory'>,
   epoch: string,
-  kind: Mark,
+  kind: Need,
 ): Promise<void> =>
   withRetry(directory, async () => {
+    if (kind === 'patterns') return directory.makeDirectory(capabilityMark('output-patterns'));
     if (kind === 'dependencies') await directory.makeDirectory(capabilityMark('compared-paths'));
     await directory.makeDirectory(layout[`${kind}Mark`](epoch));
   });
@@ -141,23 +144,33 @@ const hasUnfinished = ({ items }: ShardState): boolean => {
   return false;
 };
 
-/** Has only the items for which the round alone would decide wrongly, or say too little. */
+export interface ComparedResults extends RecordedPaths {
+  /** Has only the items for which the round alone would decide wrongly, or say too little. */
+  readonly verdicts: Map<string, Verdict>;
+}
+
 export const readVerdicts = async (
   ports: Ports,
   states: readonly ShardState[],
   { until = states.map(({ number }) => number), ...now }: Comparison,
-): Promise<Map<string, Verdict>> => {
+): Promise<ComparedResults> => {
   const verdicts = new Map<string, Verdict>();
+  const common = new Set<string>();
+  let isUnfinished: boolean | undefined;
+  const rule = new PathRule(() => (isUnfinished ??= states.some(hasUnfinished)));
+  const compared: ComparedResults = {
+    verdicts,
+    isCreated: (name) => rule.isCreated(name),
+    isRecorded: (name) => common.has(name),
+  };
   const rounds = upgradeRounds(now.rounds);
   const [first] = states;
   const last = rounds.at(-1);
   if (first === undefined || last === undefined || until.every((number) => number === 0))
-    return verdicts;
+    return compared;
   const { programs = last.programs } = now;
   const isRebuilt = editedPrograms(last.programs, programs).length > 0;
-  if (!isRebuilt && !(await isMarked(ports, first.epoch))) return verdicts;
-  let isUnfinished: boolean | undefined;
-  const rule = new PathRule(() => (isUnfinished ??= states.some(hasUnfinished)));
+  if (!isRebuilt && !(await isMarked(ports, first.epoch))) return compared;
   const open = new Map<string, Open>();
   const roundOf = ({ state }: FoundEnding): typeof last | null => {
     const round = rounds[(state?.round ?? 0) - 1];
@@ -175,6 +188,8 @@ export const readVerdicts = async (
     );
     const { round: number = 0, phase } = found.state ?? {};
     rule.noteWrites(paths, differing, number);
+    for (const { name, place, during } of paths)
+      if (place === undefined && during !== 'created') common.add(name);
     const edited = editedPrograms([...round.programs, ...(result.programs ?? [])], programs)
       .concat(result.inputChanged === true ? [result.name ?? 'an input'] : [])
       .map((name) => escapeRawBytes(name));
@@ -205,5 +220,5 @@ export const readVerdicts = async (
     const { edited, doubted = [], unlisted = [], gone = [] } = verdict;
     if ([edited, doubted, unlisted, gone].flat().length > 0) verdicts.set(item, verdict);
   }
-  return verdicts;
+  return compared;
 };

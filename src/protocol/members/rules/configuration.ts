@@ -9,6 +9,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { ExploreOptions } from '../../../base/records/exploration/options.ts';
+import type { AcceptedEnds } from '../../../base/records/items/accepted-ends.ts';
 import { commandIdentity, type CommandSource } from '../../../base/template/template.ts';
 
 export interface SharedConfiguration extends CommandSource {
@@ -22,7 +23,8 @@ export interface SharedConfiguration extends CommandSource {
   readonly maxAttempts: number;
   readonly retryOn?: readonly (number | string)[];
   readonly retryDelaysMs?: readonly number[];
-  readonly acceptExit: readonly number[] | 'any';
+  readonly acceptExit: AcceptedEnds;
+  readonly clean?: boolean;
   readonly shards: number | null;
   readonly memberTtlMs: number;
   readonly clusterTimeoutMs: number;
@@ -85,6 +87,7 @@ export const configurationDigest = (configuration: SharedConfiguration): string 
     ...explorationWords(configuration),
     ...shared,
     ...(configuration.makes ?? []).flatMap((path) => ['--makes', path]),
+    ...(configuration.clean === true ? ['--clean'] : []),
   ];
   const { feedback, timeoutMs, maxAttempts, acceptExit, shards } = configuration;
   const { memberTtlMs, clusterTimeoutMs, laterTimeoutsMs = [] } = configuration;

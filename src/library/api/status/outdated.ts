@@ -1,4 +1,4 @@
-/** The part of `why` that tells of results that are outdated or lost. */
+/** What `why`, `status` and the report say of results that are outdated or lost. */
 import type { JobReader } from '../../../jobs/reader/open.ts';
 import { readItemStates } from '../../../jobs/reader/store/item-states.ts';
 import type { Why } from '../../../base/records/generated/why.ts';
@@ -36,7 +36,9 @@ export const readOutdated = async (
   ];
 };
 
-export const whyWithOutdated = (why: Why, added: Why['causes']): Why => ({
-  ...why,
-  causes: [...why.causes, ...added],
-});
+/** The same as whole sentences, each with its remedy. */
+export const readOutdatedTexts = async (job: JobReader, output: string | null): Promise<string[]> =>
+  (await readOutdated(job, output)).map(
+    ({ cause, text, remedy }) =>
+      `${cause === 'lost-results' ? 'lost' : 'outdated'}: ${text} ${remedy}`,
+  );

@@ -1,0 +1,76 @@
+/** What flockstep does with a path that a line names (docs/reference/identity.md), and its words for that. */
+import { fewNames } from './doubts.ts';
+
+const NOT_COMPARED = {
+  'working-directory':
+    'the line runs in or below it; name the files that the command reads, or give them to --with',
+  'job-directory': 'it belongs to a job; give it to --with or --from',
+  'public-directory': 'anybody may write to it; name the files that the command reads',
+  'large-directory': 'it has too many names; give it to --with',
+  'special-file': 'it is a pipe, a device or a file of the kernel',
+  prefix:
+    'the line names only the beginning of the name; give such files, or their directory, to --with',
+  wildcard: 'it has a wildcard; give its directory to --with',
+  expanded: 'the script computes the name; give the file to --with',
+  searched: 'the program comes from PATH and differs from item to item; give its path as the value',
+  'like-output':
+    'it has a name that an item could write; move it or the output to another directory',
+  unrecorded: 'the results have no record of it; --rerun all makes one',
+} as const;
+
+const COMPARED = {
+  input: "it is the item's input",
+  program: 'it is a program',
+  shared: '--with names it',
+  file: 'it is a file',
+  directory: 'it is a directory',
+  absent: 'it is absent, and has changed if it appears',
+} as const;
+
+const OUTPUT = {
+  declared: '--makes declares it',
+  written: 'the script writes it',
+  created: 'a command has made or filled it',
+} as const;
+
+const REASONS = {
+  ...COMPARED,
+  ...OUTPUT,
+  doubted: 'it has changed while a command ran',
+  ...NOT_COMPARED,
+};
+
+export type Reason = keyof typeof REASONS;
+
+export interface Standing {
+  /** That of a directory ends with a slash. */
+  readonly name: string;
+  readonly reason: Reason;
+}
+
+export const reasonText = (reason: Reason): string => REASONS[reason];
+
+export const kindOf = (reason: Reason): 'compared' | 'output' | 'in-doubt' | 'not-compared' => {
+  if (reason in COMPARED) return 'compared';
+  if (reason in OUTPUT) return 'output';
+  return reason === 'doubted' ? 'in-doubt' : 'not-compared';
+};
+
+export const namesWith = (
+  all: readonly Standing[],
+  isWanted: (reason: Reason) => boolean,
+): string[] => all.filter(({ reason }) => isWanted(reason)).map(({ name }) => name);
+
+/** One line for each reason. `shown` chooses among the names. */
+export const notComparedTexts = (all: readonly Standing[], shown = fewNames): string[] =>
+  Object.entries(NOT_COMPARED).flatMap(([reason, text]) => {
+    const names = namesWith(all, (each) => each === reason);
+    return names.length === 0 ? [] : [`not compared: ${shown(names)}: ${text}`];
+  });
+
+/** The line for output that is not declared, whose edit or loss is not noticed. */
+export const undeclaredTexts = (all: readonly Standing[]): string[] => {
+  const names = namesWith(all, (reason) => reason === 'written' || reason === 'created');
+  const remedy = 'it is output; keep inputs elsewhere, and declare results with --makes';
+  return names.length === 0 ? [] : [`not compared: ${fewNames(names)}: ${remedy}`];
+};

@@ -1,0 +1,26 @@
+/** Builds markup in which all text is escaped. */
+import { printable } from '../../base/strings/words.ts';
+
+export type Markup = { readonly html: string };
+export type Child = Markup | string;
+
+const escaped = (text: string): string =>
+  text
+    .replaceAll(/[^\n\t]+/g, printable)
+    .replaceAll(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+
+/** `opening` is the name, with any fixed attributes. */
+export const tag = (opening: string, ...children: readonly Child[]): Markup => {
+  const inner = children.map((child) => (typeof child === 'string' ? escaped(child) : child.html));
+  return { html: `<${opening}>${inner.join('')}</${opening.split(' ')[0]}>` };
+};
+
+/** Returns '' if no result is outdated or lost. */
+export const outdatedSection = (texts: readonly string[]): string =>
+  texts.length === 0
+    ? ''
+    : tag(
+        'section id="outdated" aria-labelledby="outdated-title"',
+        tag('h2 id="outdated-title"', 'Results that are not up to date'),
+        ...texts.map((text) => tag('p', text)),
+      ).html;

@@ -1,0 +1,51 @@
+/**
+ * A job's last line as it is today, for a reader outside the job. It looks for files from the directory
+ * in which the job ran. Programs in PATH count as unchanged, because this host or shell may have other
+ * ones than the job.
+ */
+import { ABSENT_PROGRAM } from '../../../base/records/items/item.ts';
+import { isWorkerCommand } from '../../../base/records/items/python-call.ts';
+import type { Program } from '../../../base/records/record-kinds.ts';
+import { hashFile } from '../../../host/fs/content.ts';
+import { forgetRenewedNames } from '../../../host/fs/name-cache.ts';
+import { jobRoundOf, type RoundRequest } from '../../../protocol/ledger/rules/rounds.ts';
+import { changedLimits } from '../../../protocol/ledger/selection/limit-marks.ts';
+import { readAllRounds } from '../../../protocol/ledger/selection/rounds.ts';
+import { isMarked } from '../../../protocol/ledger/selection/verdicts.ts';
+import type { JobReader } from '../open.ts';
+import { workingDirectoryOfJob } from '../stored-line.ts';
+
+export type PathOf = (name: string) => string;
+
+const programNow = async (program: Program, path: string): Promise<Program> => {
+  if (program.sha256 === ABSENT_PROGRAM) return program;
+  const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });
+  return found.kind === 'content' ? { ...program, sha256: found.sha256 } : program;
+};
+
+export const pathsOf = (job: JobReader, workingDirectory = '.'): PathOf => {
+  forgetRenewedNames();
+  const base = workingDirectoryOfJob(job) ?? workingDirectory;
+  return (name) => (name.startsWith('/') ? name : `${base}/${name}`);
+};
+
+/** The rounds of the job, and a last one with the programs as they are now. */
+export const roundsNow = async (job: JobReader, pathOf: PathOf): Promise<RoundRequest[]> => {
+  const recorded = await readAllRounds(job.ports, job.view.epoch);
+  // A call does not depend on its worker's command, which changes with a move or an upgrade.
+  const stored = isWorkerCommand(recorded.at(-1)?.command ?? '') ? [] : recorded;
+  const last = stored.at(-1);
+  const programs = await Promise.all(
+    (last?.programs ?? []).map((each) => programNow(each, pathOf(each.name))),
+  );
+  return last === undefined ? [] : [...stored, { ...last, programs, rerun: null }];
+};
+
+/** False if no result can be outdated, and no declared path lost. It does not read the ledger. */
+export const mayBeOutdated = async (job: JobReader): Promise<boolean> => {
+  const { ports, view } = job;
+  if (await isMarked(ports, view.epoch)) return true;
+  const rounds = await roundsNow(job, pathsOf(job));
+  if (jobRoundOf(rounds).changes.size > 0 || rounds.at(-1)?.declared !== undefined) return true;
+  return (await changedLimits(ports, view.epoch)) !== null;
+};

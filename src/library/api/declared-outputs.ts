@@ -1,0 +1,41 @@
+/** Tells `--makes` and `--clean` what else the command line names. */
+import { outputLayout } from '../../base/records/output-layout.ts';
+import type { Kept } from '../../host/inputs/clean-paths.ts';
+import { DeclaredOutputs } from '../../host/inputs/declared-outputs.ts';
+import { filesOf } from '../../host/inputs/values/load.ts';
+import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { StepHostOptions } from '../options/host-options.ts';
+
+interface Directories {
+  readonly directory: string;
+  readonly output: string;
+}
+
+const keptOf = (
+  { input, values, step }: StepHostOptions,
+  { shared = {} }: MasterOptions,
+  { directory, output }: Directories,
+): Kept[] => {
+  const inputs = [...[input ?? []].flat(), ...(values ? filesOf(values) : [])];
+  const stores = [
+    directory,
+    `${output}/${outputLayout.results}`,
+    `${output}/${outputLayout.files}`,
+  ];
+  return [
+    { path: '.', what: 'the directory from which the line runs' },
+    ...inputs.map((path) => ({ path, what: 'which is an input' })),
+    ...Object.values(shared).map((path) => ({ path, what: 'which --with names', isWhole: true })),
+    ...[output, ...(step?.from ?? [])].map((path) => ({ path, what: 'the directory of a job' })),
+    ...stores.map((path) => ({ path, what: 'where the job keeps its own files', isWhole: true })),
+  ];
+};
+
+/** Undefined without `--makes`. */
+export const declaredOutputsOf = (
+  host: StepHostOptions,
+  options: MasterOptions,
+  directories: Directories,
+): DeclaredOutputs | undefined =>
+  options.makes &&
+  new DeclaredOutputs(options, options.clean === true ? keptOf(host, options, directories) : null);

@@ -1,0 +1,77 @@
+/** The rule that a result is judged by today's `--accept-exit`, `--timeout` and memory limit. */
+import {
+  accepts,
+  type AcceptedEnds,
+  type LimitName,
+} from '../../../base/records/items/accepted-ends.ts';
+import type { AttemptResult } from '../../../base/records/items/item.ts';
+import { timeText } from '../../../base/strings/error-text.ts';
+import { sizeText } from '../../../base/strings/words.ts';
+
+/** A limit is the last value of its list. It is 0 without one, and null if each item has its own. */
+export interface LineLimits {
+  readonly acceptExit: AcceptedEnds;
+  readonly timeout: number | null;
+  /** 0 unless the limit is enforced. */
+  readonly memory: number | null;
+}
+
+/** The last attempt of a finished item. `reason` is present if the item has failed. */
+interface Ended {
+  readonly result: AttemptResult;
+  readonly reason?: string | undefined;
+}
+
+const TEXT_OF = { timeout: timeText, memory: sizeText };
+const NOUN_OF = { timeout: 'limit', memory: 'memory limit' };
+
+const limitOf = ({ resources = {} }: AttemptResult, name: LimitName): number | undefined =>
+  name === 'timeout' ? resources.timeoutMs : resources.memoryBytes;
+
+/** The kernel's kill for a lack of memory has the same cause, but is no end at the item's own limit. */
+const limitReachedBy = ({ result, reason }: Ended): LimitName | null => {
+  if (result.timedOut === true) return 'timeout';
+  const isOwn = reason === undefined || reason.startsWith('exceeded its memory');
+  return result.cause === 'memory' && isOwn ? 'memory' : null;
+};
+
+const misfitAtLimit = (
+  { result, reason }: Ended,
+  name: LimitName,
+  today: LineLimits,
+): string | null => {
+  const isDone = reason === undefined;
+  // Early releases did not record the limit, which was at most the command's time.
+  const before = limitOf(result, name) ?? result.durationMs;
+  const now = today[name] ?? before;
+  if (now === 0 || now > before || (isDone && now < before))
+    return `its ${NOUN_OF[name]} was ${TEXT_OF[name](before)}`;
+  if (accepts(today.acceptExit, name) === isDone) return null;
+  return `--accept-exit ${isDone ? 'no longer' : 'now'} takes ${name}`;
+};
+
+const misfitOfDone = (result: AttemptResult, today: LineLimits, sinceMs: number): string | null => {
+  const { exitStatus, durationMs, usage, startedAt = 0 } = result;
+  if (exitStatus !== null && !accepts(today.acceptExit, exitStatus))
+    return `--accept-exit no longer takes its exit status ${exitStatus}`;
+  const { timeout, memory } = today;
+  // A command may outlast its own limit by a moment, and may exceed its memory between two looks.
+  if (timeout && durationMs > timeout && timeout < (limitOf(result, 'timeout') ?? Infinity))
+    return `it took more than the limit of ${timeText(timeout)}`;
+  if (memory && (usage?.peakMemoryBytes ?? 0) > memory && startedAt < sinceMs)
+    return `it took more than the memory limit of ${sizeText(memory)}`;
+  return null;
+};
+
+/** Why today's line would have ended the item otherwise, or null. The job has had it since `sinceMs`. */
+export const misfitOf = (ended: Ended, today: LineLimits, sinceMs: number): string | null => {
+  const { result, reason } = ended;
+  const name = limitReachedBy(ended);
+  if (name !== null) return misfitAtLimit(ended, name, today);
+  if (reason === undefined) return misfitOfDone(result, today, sinceMs);
+  const { exitStatus } = result;
+  const isAccepted = exitStatus !== null && accepts(today.acceptExit, exitStatus);
+  return isAccepted && reason.startsWith('exit status')
+    ? `--accept-exit now takes its exit status ${exitStatus}`
+    : null;
+};

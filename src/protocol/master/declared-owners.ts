@@ -1,0 +1,143 @@
+/**
+ * Keeps an item from overwriting the declared path of a done item. host/inputs/path-owners.ts compares the
+ * items of one run before any of them starts, but it knows neither earlier runs nor the final `{#}`.
+ */
+import type { ConflictOf, FaultOfMade } from '../../base/ports/inputs.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import type { AttemptResult, ItemState, MadePath } from '../../base/records/items/item.ts';
+import { inputFileOf, valuesOf } from '../../base/records/items/values.ts';
+import { printable } from '../../base/strings/words.ts';
+import { declaredByAttempts } from '../../base/template/declared-paths.ts';
+import { pacer } from '../../base/ports/pacer.ts';
+import { searchEnded, type FoundEnding } from '../ledger/ended-items.ts';
+import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
+import type { RoundRequest } from '../ledger/rules/rounds.ts';
+import { hasResult, isSelected } from '../ledger/rules/selection.ts';
+import type { LedgerPorts } from '../ledger/types.ts';
+
+interface Identity {
+  readonly item: string;
+  readonly name?: string | null | undefined;
+  readonly origin?: string | undefined;
+  readonly parameters?: ItemState['parameters'];
+}
+
+interface Owner extends Identity {
+  readonly token: number;
+  readonly startedAt: number;
+  readonly made: Omit<MadePath, 'template'>;
+}
+
+export interface OwnersContext {
+  readonly ports: Pick<LedgerPorts, 'directory' | 'clock'>;
+  readonly rounds: readonly RoundRequest[];
+  readonly faultOfMade: FaultOfMade;
+  readonly absolute: (name: string) => string;
+  /** Resolves to the shards, read as far as this master knows them to go. */
+  readonly readStates: () => Promise<readonly ShardState[]>;
+}
+
+/** Another content of a file, or the same values with another `--with`. */
+const isSameInput = (one: Identity, other: Identity): boolean =>
+  one.origin !== undefined && other.origin !== undefined
+    ? one.origin === other.origin
+    : one.name === other.name;
+
+/** A corrected row of a table is a new item, and cannot be told from the row of another table. */
+const mayBeSameRow = (one: Identity, other: Identity): boolean => {
+  const hasColumns = valuesOf(one.parameters).some(
+    (value) => !('origin' in value) && !/^\d+$/.test(value.name),
+  );
+  return (
+    hasColumns && inputFileOf(one.parameters)?.origin === inputFileOf(other.parameters)?.origin
+  );
+};
+
+export class DeclaredOwners {
+  private readonly context: OwnersContext;
+  private readonly declaredBy: ReturnType<typeof declaredByAttempts>;
+  /** By absolute path: the done attempt that has had it last. */
+  private readonly owners = new Map<string, Owner>();
+  private states: readonly ShardState[] = [];
+  /** For each shard, the last transaction that was read. */
+  private readonly positions: number[] = [];
+  private reading: Promise<void> | undefined;
+
+  constructor(context: OwnersContext) {
+    this.context = context;
+    this.declaredBy = declaredByAttempts(context.rounds);
+  }
+
+  /** `awaitListing` resolves once the run has reopened all items that it repeats. */
+  conflictsOf(item: Identity, awaitListing: () => Promise<void> = async () => {}): ConflictOf {
+    return async ({ template, path }) => {
+      // The scan has compared all other paths of this run, so only these need its latest results.
+      const isNumbered = template.includes('{#}');
+      await (isNumbered || this.reading === undefined ? this.read() : this.reading);
+      const owner = this.owners.get(this.context.absolute(path));
+      if (owner === undefined || owner.item === item.item || isSameInput(owner, item)) return null;
+      if (isNumbered) await awaitListing().then(() => this.read());
+      const shard = this.states[shardOf(owner.item, this.states.length)];
+      const state = shard?.items.get(owner.item);
+      if (state === undefined || !hasResult(state) || state.grants !== owner.token) return null;
+      if ((await this.context.faultOfMade({ ...owner.made, name: path })) !== null) return null;
+      const name = printable((owner.name === item.name ? owner.origin : owner.name) ?? owner.item);
+      if (!isNumbered && !isSelected(state, shard?.selection ?? 0) && mayBeSameRow(item, owner))
+        return {
+          notice: printable(
+            `${path} (--makes) is overwritten; it was made for ${name}, which the inputs no longer name`,
+          ),
+        };
+      return {
+        refusal: `--makes ${template}: ${path} is the output of ${name}; give each item a path of its own, or remove that one`,
+      };
+    };
+  }
+
+  private read(): Promise<void> {
+    const earlier = this.reading;
+    this.reading = (async () => {
+      await earlier;
+      const { ports, readStates } = this.context;
+      const pace = pacer(ports.clock);
+      this.states = await readStates();
+      for (const shard of this.states) {
+        const range = { after: this.positions[shard.shard] ?? 0, until: shard.number };
+        await withRetry(ports.directory, async () => {
+          for (const found of searchEnded(ports.directory, shard, {
+            ...range,
+            onDamage: () => undefined,
+          })) {
+            this.note(found);
+            await pace();
+          }
+        });
+        this.positions[shard.shard] = range.until;
+      }
+    })();
+    return this.reading;
+  }
+
+  private note({ ending: { item, token, result }, state }: FoundEnding): void {
+    if (state === null || !hasResult(state)) return;
+    const { name, origin, parameters, startedAt = 0 } = result;
+    for (const made of result.made ?? this.undeclared(item, result, state)) {
+      const path = this.context.absolute(made.name);
+      if ((this.owners.get(path)?.startedAt ?? 0) > startedAt) continue;
+      this.owners.set(path, { item, token, name, origin, parameters, startedAt, made });
+    }
+  }
+
+  /** The paths that today's line declares for an attempt that ran the same command without `--makes`. */
+  private undeclared(
+    item: string,
+    result: AttemptResult,
+    { round = 0 }: ItemState,
+  ): Owner['made'][] {
+    const { rounds } = this.context;
+    if (rounds[round - 1]?.sha256 !== rounds.at(-1)?.sha256 || result.cause !== undefined)
+      return [];
+    const own = this.declaredBy?.(result, item).filter(({ kind }) => kind === 'own') ?? [];
+    return own.map(({ path }) => ({ name: path }));
+  }
+}

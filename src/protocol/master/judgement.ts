@@ -1,0 +1,100 @@
+/** Decides which results of a job are outdated or lost. Runs, dry runs and all readers ask `judgeResults`. */
+import type { FaultOfMade, PathsNow, RecordedPaths } from '../../base/ports/inputs.ts';
+import { withRetry } from '../../base/ports/retry-policy.ts';
+import type { LostAttempts, StorePort } from '../../base/ports/store.ts';
+import { declaredByAttempts } from '../../base/template/declared-paths.ts';
+import type { Verdict } from '../ledger/rules/dependencies.ts';
+import type { FinishedFacts, Misfits } from '../ledger/rules/finished.ts';
+import type { ShardState } from '../ledger/rules/ledger.ts';
+import { misfitOf, type LineLimits } from '../ledger/rules/line-limits.ts';
+import { jobRoundOf, type JobRound, type RoundRequest } from '../ledger/rules/rounds.ts';
+import { changedLimits } from '../ledger/selection/limit-marks.ts';
+import { finishedItems } from '../ledger/selection/lost-items.ts';
+import { readVerdicts, visitEndings, type Comparison } from '../ledger/selection/verdicts.ts';
+import { withDeclaredLosses } from './declared-losses.ts';
+
+type Ports = Parameters<typeof visitEndings>[0];
+
+/** Where results may be lost. */
+export interface LossSearch extends Pick<Comparison, 'until'> {
+  readonly epoch: string;
+  /** All rounds of the job. The last one is today's line. */
+  readonly rounds: readonly RoundRequest[];
+  /** Without it, no stored result is lost. */
+  readonly store: Pick<StorePort, 'findLosses'> | undefined;
+  /** Without it, no declared path is lost. */
+  readonly faultOfMade: FaultOfMade | undefined;
+}
+
+export interface Today extends LossSearch, Pick<Comparison, 'programs' | 'onAttempt'> {
+  readonly files: PathsNow;
+  /** Null for a job with rules of its own. Default: the limits of the last run. */
+  readonly limits?: LineLimits | null;
+}
+
+export interface Judgement extends FinishedFacts, JobRound, RecordedPaths {
+  readonly verdicts: Map<string, Verdict>;
+}
+
+const untilOf = (states: readonly ShardState[], { until }: LossSearch): readonly number[] =>
+  until ?? states.map(({ number }) => number);
+
+const isNew = (states: readonly ShardState[], search: LossSearch): boolean =>
+  untilOf(states, search).every((number) => number === 0);
+
+export const findLosses = async (
+  ports: Ports,
+  states: readonly ShardState[],
+  search: LossSearch,
+): Promise<LostAttempts> => {
+  const { epoch, store, faultOfMade } = search;
+  if (isNew(states, search)) return new Map();
+  const stored = await withRetry(ports.directory, async () =>
+    store?.findLosses(epoch, finishedItems(states)),
+  );
+  if (faultOfMade === undefined) return stored ?? new Map();
+  return withDeclaredLosses(stored ?? new Map(), ports, states, {
+    ...search,
+    faultOf: faultOfMade,
+  });
+};
+
+const findMisfits = async (
+  ports: Ports,
+  states: readonly ShardState[],
+  today: Today,
+): Promise<Misfits> => {
+  const misfits = new Map<string, { token: number; reason: string }>();
+  if (today.limits === null || isNew(states, today)) return misfits;
+  const limits = await changedLimits(ports, today.epoch, today.limits);
+  if (limits === null) return misfits;
+  await visitEndings(ports, states, untilOf(states, today), ({ ending, state }) => {
+    if (state === null || state.cancelled === true) return;
+    const reason = misfitOf(ending, limits.today, limits.sinceMs);
+    if (reason !== null) misfits.set(ending.item, { token: ending.token, reason });
+  });
+  return misfits;
+};
+
+export const judgeResults = async (
+  ports: Ports,
+  states: readonly ShardState[],
+  today: Today,
+): Promise<Judgement> => {
+  const { rounds, files, programs, onAttempt } = today;
+  const declared = declaredByAttempts(rounds);
+  const until = untilOf(states, today);
+  return {
+    ...jobRoundOf(rounds),
+    losses: await findLosses(ports, states, today),
+    ...(await readVerdicts(ports, states, {
+      rounds,
+      declared,
+      ...files,
+      programs,
+      until,
+      onAttempt,
+    })),
+    misfits: await findMisfits(ports, states, today),
+  };
+};
