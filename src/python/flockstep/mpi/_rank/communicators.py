@@ -21,7 +21,6 @@ from .rounds import Round, run
 from .world import world
 
 
-
 class Comm(Messages, ObjectCollectives, BufferCollectives):
     def __new__(cls, comm: Comm | None = None, *_: Any, **__: Any) -> Comm:
         """As in mpi4py, a subclass gets its communicator without calling `__init__`."""
