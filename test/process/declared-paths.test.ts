@@ -66,7 +66,7 @@ test('an attempt fails unless it has made each declared path itself', async (con
     .map((row) => (JSON.parse(row) as { reason: string }).reason);
   assert.deepEqual(reasons, [
     'did not make made/absent (--makes)',
-    'did not make made/stale (--makes); if the command skips what exists, remove the old one',
+    'did not make made/stale (--makes); if the command skips what exists, remove the old one or give --clean',
     'did not make {out}/sub/f (--makes)',
   ]);
 });
@@ -103,12 +103,72 @@ test('a declared directory is lost with a file below it, and a later step runs a
   assert.deepEqual(shell.lines('all.txt'), ['a', 'b']);
 });
 
-test('a declared directory that is too large to compare is named', async (context) => {
+test('a path stays with its item in later runs, and only a corrected row takes it over', async (context) => {
   const shell = new Shell(context);
-  shell.write('sheet.csv', 'sample\na\n');
-  const line = 'run --table sheet.csv --makes runs/{sample}';
-  const script = 'mkdir runs/{sample}; cd runs/{sample}; seq 1001 | xargs touch';
-  assert.match((await shell.expect(0, line, script)).stderr, /runs\/a \(--makes\) has more than/);
+  for (const day of ['monday', 'tuesday']) shell.write(`${day}/s1`, day);
+  const batch = (day: string): string => `run --input ${day} --makes out/{/}`;
+  const owned = /out\/s1 is the output of monday\/s1/;
+  await shell.expect(0, batch('monday'), 'cp {} out/{/}');
+  assert.match(
+    (await shell.expect(1, `${batch('tuesday')} --dry-run`, 'cp {} out/{/}')).stderr,
+    owned,
+  );
+  assert.match(
+    (await shell.expect(1, `${batch('tuesday')} --clean`, 'cp {} out/{/}')).stderr,
+    owned,
+  );
+  assert.deepEqual(treeOf(shell, 'out'), { s1: 'monday' });
+  shell.remove('out/s1');
+  await shell.expect(0, `${batch('tuesday')} --retry-failed`, 'cp {} out/{/}');
+
+  const rows = 'run --output rows --table sheet.csv --makes fits/{sample}';
+  const fit = (rate: number) => {
+    shell.write('sheet.csv', `sample,rate\nann,${rate}\n`);
+    return shell.expect(0, rows, 'echo {rate} >fits/{sample}');
+  };
+  await fit(1);
+  assert.match((await fit(2)).stderr, /fits\/ann \(--makes\) is overwritten; it was made for /);
+});
+
+test('a repeated item may take the number of another repeated one, but not that of a kept one', async (context) => {
+  const shell = new Shell(context);
+  const run = (status: number, ...values: string[]) =>
+    shell.expect(status, 'run --rerun all --makes out/{#}', 'echo {1} >out/{#}', ':::', ...values);
+  await run(0, 'a', 'b');
+  await run(0, 'b', 'a');
+  assert.match((await run(1, 'a')).stderr, /out\/1 is the output of b/);
+  assert.deepEqual(treeOf(shell, 'out'), { 1: 'b\n', 2: 'a\n' });
+});
+
+test('a retry that appends to its half file is named, and --clean removes that file first', async (context) => {
+  const shell = new Shell(context);
+  const script = 'echo part >>out/{}; [ "$FLOCKSTEP_ATTEMPT" = 2 ]';
+  const { stderr } = await shell.expect(0, 'run --makes out/{}', script, ':::', 'a');
+  assert.match(stderr, /out\/a \(--makes\) has grown from the file that was there before/);
+  await shell.expect(0, 'run --makes out/{} --clean', script, ':::', 'b');
+  assert.deepEqual(treeOf(shell, 'out'), { a: 'part\npart\n', b: 'part\n' });
+  assert.match(
+    (await shell.expect(2, 'run --makes log --clean', script, ':::', 'c')).stderr,
+    /no placeholder/,
+  );
+});
+
+test('an output that is declared afterwards is lost once it is edited; --workdir and * make none', async (context) => {
+  const shell = new Shell(context);
+  const work = ['echo {} >>ran; seq 9 >{}.txt', ':::', 'a', 'b'] as const;
+  const declared = 'run --rerun changed --makes {}.txt';
+  await shell.expect(0, 'run', ...work);
+  assert.deepEqual(await ranBy(shell, declared, ...work), []);
+  shell.write('b.txt', 'cut');
+  assert.deepEqual(await ranBy(shell, declared, ...work), ['b']);
+  const failure = async (options: string): Promise<string> =>
+    (await shell.expect(1, `run --output other --retry-failed ${options}`, 'true', ':::', 'a'))
+      .stderr;
+  assert.match(
+    await failure('--workdir runs/{}/w --makes runs/{}'),
+    /written nothing into its --workdir/,
+  );
+  assert.match(await failure('--makes x{}.*'), /\* and \? are no wildcards/);
 });
 
 test('two items cannot declare one path, whichever masters would read them', async (context) => {

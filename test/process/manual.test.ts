@@ -18,18 +18,10 @@ import { temporaryDirectory } from '../support/fs.ts';
 import { CLI } from '../support/processes.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../support/python.ts';
 
-/** Answers as a SAT solver does for the two instances of solvers.md. */
-const SOLVER = `#!/bin/sh
-if grep -q '^-1 0' "$1"; then echo UNSATISFIABLE; exit 20; fi
-echo SATISFIABLE; exit 10
-`;
-
 /** A directory with what the pages tell the reader to install or copy. */
 const fixtures = (context: TestContext): string => {
   const place = temporaryDirectory(context);
   mkdirSync(join(place, 'bin'));
-  for (const name of ['minisat', 'cadical'])
-    writeFileSync(join(place, 'bin', name), SOLVER, { mode: 0o755 });
   copyFileSync(join(repository, 'docs/examples/python/flockstep.py'), join(place, 'flockstep.py'));
   return place;
 };
@@ -58,6 +50,8 @@ for (const page of pages) {
   const skip =
     (needsPackage && missingCloudpickle) ||
     (page.endsWith('python-master.md') && missingPrograms({ python3: 'python3' })) ||
+    (page.endsWith('solvers.md') &&
+      missingPrograms({ minisat: 'minisat', cadical: 'cadical', gnuplot: 'gnuplot-nox' })) ||
     (page.endsWith('findings.md') && sanitizersMissing);
   test(`${page} shows what its commands print`, { skip }, async (context) => {
     await runConsolePage(context, page, {

@@ -1,5 +1,6 @@
 /** Which paths a command names, and which changes of them make an item outdated or put it in doubt. */
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import fs from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -8,7 +9,7 @@ import type { CommandSource } from '../../src/base/template/template.ts';
 import { realDependencies } from '../../src/host/inputs/dependencies.ts';
 import { FileFinder } from '../../src/host/inputs/file-finder.ts';
 import { PathRecorder } from '../../src/host/inputs/path-recorder.ts';
-import { PathComparison } from '../../src/host/inputs/path-states.ts';
+import { hasDigests, digestsOf, PathComparison } from '../../src/host/inputs/path-states.ts';
 import { PathRule, withDeclared } from '../../src/protocol/ledger/rules/dependencies.ts';
 import type { AttemptResult, ComparedPath } from '../../src/base/records/items/item.ts';
 import { pathsOf } from '../../src/base/records/legacy/named-files.ts';
@@ -317,5 +318,23 @@ test('the named files of earlier releases keep their meaning', async (t) => {
   assert.equal(
     await verdicts(),
     'a edited value, a edited absent, a edited read, a edited rewritten',
+  );
+});
+
+test('a digest of an earlier release that covers a checkpoint of JupyterLab still fits', (t) => {
+  jobOf(t, 'x');
+  fs.writeFileSync('x', '');
+  fs.utimesSync('x', 1, 1);
+  const status = fs.statSync('x', { bigint: true });
+  const files = ['.ipynb_checkpoints/x', 'x'].map((name): [string, typeof status] => [
+    name,
+    status,
+  ]);
+  const lines = files.map(([name]) => `${name}\u00000 1000000`);
+  const stored = { digest: hash('sha256', lines.join('\0')).slice(0, 32) };
+  assert.notEqual(digestsOf(files).digest, stored.digest);
+  assert.deepEqual(
+    [hasDigests(files, stored), hasDigests(files.slice(0, 1), stored)],
+    [true, false],
   );
 });

@@ -103,7 +103,7 @@ export const changeText = ({
 }: Omit<Extract<MasterEvent, { kind: 'command-changed' }>, 'kind'>): string => {
   const keep = `${plural(finished, 'finished item')} ${finished === 1 ? 'keeps its result' : 'keep their results'}`;
   if (misfits !== undefined)
-    return `the line judges results otherwise than before (${misfits.join('; ')}): ${keep}`;
+    return `a limit or --accept-exit has changed (${misfits.join('; ')}): ${keep}`;
   const several = commands > 1 ? `${commands} commands, the latest ` : '';
   const more = edited.length > EDITED_SHOWN ? ` and ${edited.length - EDITED_SHOWN} more` : '';
   const names = edited.slice(0, EDITED_SHOWN).map((name) => name.slice(-COMMAND_SHOWN));

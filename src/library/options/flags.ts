@@ -185,7 +185,8 @@ const PARAMETERS = {
     notFromEnvironment: true,
   }),
   'dry-run': toggle(
-    'run nothing; print the first commands that would run, and which items have already ended ' +
+    'run nothing; print the first commands that would run and why, which paths are compared, and ' +
+      'which items have already ended ' +
       '(--verbose prints all; --json prints a flockstep-dry-run-v1 object)',
     { notForAgent, notForwarded },
   ),
