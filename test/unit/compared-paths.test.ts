@@ -331,7 +331,7 @@ test('a digest of an earlier release that covers a checkpoint of JupyterLab stil
     status,
   ]);
   const lines = files.map(([name]) => `${name}\u00000 1000000`);
-  const stored = { digest: hash('sha256', lines.join('\0')).slice(0, 32) };
+  const stored = { digest: hash('sha256', lines.join('\0')).slice(0, 32), coarse: '' };
   assert.notEqual(digestsOf(files).digest, stored.digest);
   assert.deepEqual(
     [hasDigests(files, stored), hasDigests(files.slice(0, 1), stored)],
