@@ -109,6 +109,7 @@ test('a path stays with its item in later runs, and only a corrected row takes i
   const batch = (day: string): string => `run --input ${day} --makes out/{/}`;
   const owned = /out\/s1 is the output of monday\/s1/;
   await shell.expect(0, batch('monday'), 'cp {} out/{/}');
+  shell.write('out/s1', 'with a note');
   assert.match(
     (await shell.expect(1, `${batch('tuesday')} --dry-run`, 'cp {} out/{/}')).stderr,
     owned,
@@ -117,7 +118,7 @@ test('a path stays with its item in later runs, and only a corrected row takes i
     (await shell.expect(1, `${batch('tuesday')} --clean`, 'cp {} out/{/}')).stderr,
     owned,
   );
-  assert.deepEqual(treeOf(shell, 'out'), { s1: 'monday' });
+  assert.deepEqual(treeOf(shell, 'out'), { s1: 'with a note' });
   shell.remove('out/s1');
   await shell.expect(0, `${batch('tuesday')} --retry-failed`, 'cp {} out/{/}');
 
@@ -128,6 +129,20 @@ test('a path stays with its item in later runs, and only a corrected row takes i
   };
   await fit(1);
   assert.match((await fit(2)).stderr, /fits\/ann \(--makes\) is overwritten; it was made for /);
+});
+
+test('--clean removes neither the input nor the output of another item', async (context) => {
+  const shell = new Shell(context);
+  const run = async (status: number, ...values: string[]): Promise<string> =>
+    (await shell.expect(status, 'run --clean --makes out/{}', 'mkdir -p out/{}', ':::', ...values))
+      .stderr;
+  await run(0, 'a/b');
+  assert.match(await run(1, 'a'), /out\/a\/b is the output of a\/b/);
+  for (const values of [
+    ['c', 'out/c/x'],
+    ['out/c/x', 'c'],
+  ])
+    assert.match(await run(2, ...values), /path of c is or contains an input of out\/c\/x/);
 });
 
 test('a repeated item may take the number of another repeated one, but not that of a kept one', async (context) => {

@@ -56,6 +56,7 @@ const PATHS: readonly Path[] = [
   { word: 'many/{}', files: ownFiles('many', OWN_FILES_MAX + 1) },
   { word: 'data', files: ['data/table'], script: 'echo >data/fit-{}.txt' },
   { word: 'logged', files: ['logged/table'], script: 'echo | tee -a logged/log' },
+  { word: 'bare', files: ['bare/table'], script: 'echo >bare/{}', namedAs: 'bare/table' },
   { word: 'mixed', files: ['mixed/table'], makes: 'mixed/{}/r', script: 'touch mixed/{}/r' },
   { word: 'cases/{}', files: ownFiles('cases', 1), script: 'echo >cases/{}/log' },
   {
@@ -80,7 +81,7 @@ const PATHS: readonly Path[] = [
   declaredDirectory('movies', DIRECTORY_NAMES_MAX + 1),
 ];
 const PATHS_OF_A_LINE = 5;
-const LINES_OF_A_ROUND = PATHS.length / PATHS_OF_A_LINE;
+const LINES_OF_A_ROUND = Math.ceil(PATHS.length / PATHS_OF_A_LINE);
 
 /** Each round of seeds has every path once. */
 const pathsOf = (seed: number): Path[] => {

@@ -37,11 +37,8 @@ test('it removes the paths of one item, and a link instead of its target', async
   fs.symlinkSync('../cases', 'out/d');
   assert.equal(await clean('out/{}', 'a', 'x -o out/{} >out/{}/old'), '');
   assert.equal(await clean('out/{}/', 'c'), '');
-  assert.equal(
-    await clean('out/{}/.', 'd'),
-    "not run: --clean: a value turns out/{}/. into out/d, which is not the item's own",
-  );
-  assert.deepEqual(fs.readdirSync('out'), ['b', 'd']);
+  assert.equal(await clean('out/{}/.', 'd'), '');
+  assert.deepEqual(fs.readdirSync('out'), ['b']);
   assert.deepEqual(left(), FILES.slice(1));
 });
 
@@ -51,6 +48,10 @@ test('it refuses a path that has more than the output of the item, and then remo
   fs.symlinkSync('../cases', 'out/via');
   for (const [makes, value, script, why] of [
     ['out/{}', '', ':', /turns out\/\{\} into out,/],
+    ['out/{}/a', '', ':', /is not the item's own/],
+    ['out/{}/a', '.', ':', /is not the item's own/],
+    ['{}/absent', '..', ':', /is not the item's own/],
+    ['cases/{}', 'a', 'cat cases/{}/IN*', /cases\/a, which the command names/],
     ['out/{}', '../cases', ':', /is not the item's own/],
     ['out/b{} d{}', 'ata', ':', /data\/in, an input/],
     ['{}', 'cases/a', ':', /cases\/a, which the item reads/],

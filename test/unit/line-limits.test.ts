@@ -58,6 +58,12 @@ const ROWS: Readonly<Record<string, Row>> = {
     { timeout: 1000, acceptExit: ['timeout'] },
     /now takes/,
   ],
+  'an accepted timeout without its output': [
+    TIMED_OUT,
+    'did not make x',
+    { timeout: 1000, acceptExit: ['timeout'] },
+    null,
+  ],
   'an accepted timeout': [TIMED_OUT, undefined, { timeout: 1000, acceptExit: ['timeout'] }, null],
   'an accepted timeout at a lowered limit': [
     TIMED_OUT,

@@ -19,7 +19,7 @@ export interface DeclaredPath {
   readonly kind: 'own' | 'out' | 'common';
   /** Why the item must not run. */
   readonly refusal?: string;
-  /** A value has made the path end above the place that the template has for it. */
+  /** A value has led the path away from the place that the template has for it. */
   readonly isAstray?: true;
 }
 
@@ -56,15 +56,20 @@ const whyUnfit = (
 const countOfParents = (path: string): number => path.split('/').filter((it) => it === '..').length;
 
 /** With an empty value, `out/{}` is all of `out`, and with `../data` it is not in `out` at all. */
-const isAstray = (parts: Argument, text: string, template: string): boolean => {
-  const slashes = /\/*$/.exec(template)?.[0].length ?? 0;
-  const last =
-    text
-      .slice(0, text.length - slashes)
-      .split('/')
-      .at(-1) ?? '';
+const isAstray = (parts: Argument, values: CommandValues, template: string): boolean => {
+  // A NUL marks the components in which a value ends. A directory within the path may be `.`.
+  const marked = parts.map((part, at) => {
+    if (typeof part === 'string') return part;
+    const text = tidy(textOf([part], values));
+    const isInner = part.word.endsWith('//') && /[^/]/.test(textOf(parts.slice(at + 1), values));
+    return text === '.' && isInner ? text : `${text}\0`;
+  });
+  const text = marked.join('');
   const beginsFixed = typeof parts.find((part) => part !== '') === 'string';
-  return /^\.{0,2}$/.test(last) || (beginsFixed && countOfParents(text) > countOfParents(template));
+  return (
+    text.split('/').some((it) => it.includes('\0') && /^\.{0,2}$/.test(it.replaceAll('\0', ''))) ||
+    (beginsFixed && countOfParents(text) > countOfParents(template))
+  );
 };
 
 /**
@@ -81,8 +86,7 @@ export const declaredPathsOf = (
     return parsed.map((parts, at): DeclaredPath => {
       const template = source.makes?.[at] ?? '';
       const words = slotsIn([parts]).map(({ word }) => word);
-      const text = textOf(parts, values);
-      const path = spelled(text, template, here);
+      const path = spelled(textOf(parts, values), template, here);
       const isOwn = words.length > 0 || source.hasOneItem === true;
       const kind = words.includes('out') ? 'out' : isOwn ? 'own' : 'common';
       const why = kind === 'out' && path === '' ? null : whyUnfit(parts, path, values, here);
@@ -90,7 +94,7 @@ export const declaredPathsOf = (
         template,
         path,
         kind,
-        ...(isAstray(parts, text, template) && { isAstray: true }),
+        ...(isAstray(parts, values, template) && { isAstray: true }),
         ...(why !== null && { refusal: `--makes ${template}: ${why}` }),
       };
     });

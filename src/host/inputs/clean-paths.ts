@@ -4,9 +4,10 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { errnoOf } from '../../base/records/errors.ts';
 import { onFailure } from '../../base/records/expected-failures.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
-import { isAtOrBelow } from '../../base/strings/paths.ts';
+import { isAtOrBelow, pathsUpFrom } from '../../base/strings/paths.ts';
 import type { DeclaredPath } from '../../base/template/declared-paths.ts';
 import type { NamedPath } from '../../base/template/file-words.ts';
+import { EXPANDED } from '../../base/template/shell/syntax.ts';
 import { lstatInput } from '../fs/input-calls.ts';
 import { marksJob } from './path-states.ts';
 
@@ -34,8 +35,7 @@ const removes = async (place: string, path: string): Promise<boolean> => {
   const target = await realOf(path);
   if (target !== null && isAtOrBelow(target, place)) return true;
   if ((await placeOf(path)) === null) return false;
-  for (let at = resolve(path); at !== '/'; at = dirname(at))
-    if ((await placeOf(at)) === place) return true;
+  for (const at of pathsUpFrom(resolve(path))) if ((await placeOf(at)) === place) return true;
   return false;
 };
 
@@ -50,6 +50,12 @@ const holdsJob = async (directory: string): Promise<boolean> => {
   return false;
 };
 
+/** For a name with a wildcard or a computed part: the directory in which its files lie. */
+const fixedPartOf = (name: string): string => {
+  const open = Array.from(name).findIndex((character) => `*?[${EXPANDED}`.includes(character));
+  return open < 0 ? name : dirname(`${Array.from(name).slice(0, open).join('')}x`);
+};
+
 /**
  * A word that equals a declared path is the command's output. A word below it may be an input, unless the
  * script writes it or it is declared too.
@@ -60,8 +66,11 @@ const keptOf = (named: readonly NamedPath[], paths: readonly DeclaredPath[]): Ke
       const isDeclared = paths.some(({ path }) => resolve(path) === resolve(name));
       return isRead || !(isDeclared || isWritten || place === 'workdir');
     })
-    .map(({ name, isRead }) => ({
-      path: name,
+    .flatMap(({ name, isRead }) =>
+      [...new Set([name, fixedPartOf(name)])].map((path) => ({ path, isRead })),
+    )
+    .map(({ path, isRead }) => ({
+      path,
       what:
         isRead === true
           ? 'which the item reads'

@@ -45,7 +45,7 @@ import type { Lease } from '../../base/records/items/item.ts';
 import { sourceOf } from '../../base/template/declared-paths.ts';
 import type { ItemValues } from '../../base/template/file-words.ts';
 import { inputFileOf, textOfValues } from '../../base/records/items/values.ts';
-import type { DeclaredOutputs } from './declared-outputs.ts';
+import { inputsOf, type DeclaredOutputs } from './declared-outputs.ts';
 import { prepareDeclared } from './made-paths.ts';
 import { PathOwners } from './path-owners.ts';
 import { parseMakes, slotsIn } from '../../base/template/template.ts';
@@ -139,7 +139,11 @@ export class RealCorpus extends ResultStore implements CorpusPort {
       this.values?.multipliesFiles === true ? new MultipliedFiles(this.inputs, this.values) : null;
     const { declared } = options;
     const mayCollide = declared !== undefined && slotsIn(parseMakes(sourceOf(declared))).length > 0;
-    this.owners = mayCollide ? new PathOwners(declared, options.watch === true) : null;
+    const read =
+      options.outputs?.cleans === true
+        ? (found: ListedItem) => inputsOf(this.valuesOf(found))
+        : undefined;
+    this.owners = mayCollide ? new PathOwners(declared, options.watch === true, read) : null;
     this.outputs = options.outputs;
     this.kept = new KeptContents(output, bytesMax);
   }

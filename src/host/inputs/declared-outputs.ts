@@ -7,15 +7,20 @@ import {
   type DeclaredPaths,
 } from '../../base/template/declared-paths.ts';
 import { commandExpander, type CommandValues } from '../../base/template/expansion.ts';
-import { fileWordsOf, type FileWords } from '../../base/template/file-words.ts';
+import { fileWordsOf, type FileWords, type ItemValues } from '../../base/template/file-words.ts';
 import type { CommandSource } from '../../base/template/template.ts';
+import { valuesOf } from '../../base/records/items/values.ts';
 import { exactEnvironment } from '../process/raw-bytes.ts';
 import { removeDeclared, whyNotCleaned, type Kept } from './clean-paths.ts';
 import { prepareDeclared } from './made-paths.ts';
 import { PathValues } from './named-files.ts';
 
+/** The item's input and its values, any of which may be a path. */
+export const inputsOf = ({ path, parameters }: ItemValues): string[] =>
+  [path, ...valuesOf(parameters).map(({ value }) => value)].filter((text) => text !== '');
+
 export class DeclaredOutputs {
-  readonly pathsOf: DeclaredPaths;
+  private readonly pathsOf: DeclaredPaths;
   private readonly values = new PathValues();
   private readonly wordsOf: FileWords;
   private readonly expand: ReturnType<typeof commandExpander> | null;
@@ -29,6 +34,10 @@ export class DeclaredOutputs {
     this.wordsOf = fileWordsOf(line, { environment: { ...exactEnvironment() }, here }, namesFile);
     this.expand = line.workdir === undefined ? null : commandExpander(line, namesFile);
     this.kept = kept;
+  }
+
+  get cleans(): boolean {
+    return this.kept !== null;
   }
 
   /** Why the item would not run. It changes nothing. */
@@ -47,9 +56,7 @@ export class DeclaredOutputs {
     const expansion = await this.values.lookUp(() => this.expand?.(item));
     return prepareDeclared(paths, {
       workdir: expansion && 'directory' in expansion ? expansion.directory : undefined,
-      read: [item.path, ...(item.parameters ?? []).map(({ value }) => value)].map((it) =>
-        resolve(it),
-      ),
+      read: inputsOf(item).map((text) => resolve(text)),
       conflictOf,
       clean: async () =>
         this.kept === null

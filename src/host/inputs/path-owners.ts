@@ -4,6 +4,7 @@ import { declaredOfItems } from '../../base/template/declared-paths.ts';
 import type { FoundInput, ScanEntry, ScanShare } from '../../base/ports/inputs.ts';
 import { refuseUsage } from '../../base/records/errors.ts';
 import type { Declarations } from '../../base/records/items/item.ts';
+import { pathsUpFrom } from '../../base/strings/paths.ts';
 import { printable } from '../../base/strings/words.ts';
 import { refusedInput, unreadable } from './files/entry.ts';
 
@@ -19,7 +20,16 @@ export class PathOwners {
   /** For each directory above a declared path, the first item that writes below it. */
   private readonly above = new Map<string, Owner>();
 
-  constructor(declared: Declarations, isWatched: boolean) {
+  /** Only with `--clean`: the paths that an item may read, and the first item that reads at or below each. */
+  private readonly inputsOf: ((input: FoundInput) => string[]) | undefined;
+  private readonly readers = new Map<string, Owner>();
+
+  constructor(
+    declared: Declarations,
+    isWatched: boolean,
+    inputsOf?: (input: FoundInput) => string[],
+  ) {
+    this.inputsOf = inputsOf;
     this.expand = declaredOfItems(declared);
     this.isWatched = isWatched;
   }
@@ -49,12 +59,23 @@ export class PathOwners {
   private take(input: FoundInput): string | null {
     const name = input.name ?? input.id;
     const item = { identity: input.origin ?? name, name };
+    const removal = (owner: Owner, reader: Owner): string =>
+      printable(
+        `--clean: a declared path of ${owner.name} is or contains an input of ${reader.name}`,
+      );
+    for (const at of (this.inputsOf?.(input) ?? []).flatMap((path) => pathsUpFrom(resolve(path)))) {
+      const owner = this.owners.get(at);
+      if (owner !== undefined && owner.identity !== item.identity) return removal(owner, item);
+      if (!this.readers.has(at)) this.readers.set(at, item);
+    }
     const templates = new Set<string>();
     for (const { template, path, kind, refusal } of this.expand(input)) {
       // A template with {#} cannot be expanded here: an item that the job knows keeps its old number.
       if (kind !== 'own' || refusal !== undefined || template.includes('{#}')) continue;
       if (templates.has(template)) continue;
       templates.add(template);
+      const reader = this.readers.get(resolve(path));
+      if (reader !== undefined && reader.identity !== item.identity) return removal(item, reader);
       const other = this.claim(resolve(path), item);
       if (other !== undefined)
         return printable(
@@ -66,8 +87,7 @@ export class PathOwners {
 
   /** Returns another item that has the path, or one above or below it. */
   private claim(path: string, item: Owner): Owner | undefined {
-    const directories: string[] = [];
-    for (let at = dirname(path); at !== '/'; at = dirname(at)) directories.push(at);
+    const directories = pathsUpFrom(dirname(path));
     const other = [
       this.above.get(path),
       ...[path, ...directories].map((at) => this.owners.get(at)),

@@ -192,8 +192,9 @@ export class PathRecorder {
   /** The entry of a directory that all items name, and in which each writes its output. */
   private entryBesideOutputs(name: string, before: PathState, after: PathState): ComparedPath {
     const old = before.listing ? this.digestsOf(before.listing) : {};
-    // A directory that has nothing but output is output.
-    if (old.digest === undefined) return { name, during: 'created' };
+    // A directory that has been empty is output.
+    if (old.digest === undefined && before.excepted?.length === 0)
+      return { name, during: 'created' };
     const except = before.except?.map((texts) => [...texts]) ?? [];
     const isSame = after.listing && this.digestsOf(after.listing).digest === old.digest;
     return isSame

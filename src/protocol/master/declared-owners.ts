@@ -6,6 +6,7 @@ import type { ConflictOf, FaultOfMade } from '../../base/ports/inputs.ts';
 import { withRetry } from '../../base/ports/retry-policy.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../base/records/items/item.ts';
 import { inputFileOf, valuesOf } from '../../base/records/items/values.ts';
+import { pathsUpFrom } from '../../base/strings/paths.ts';
 import { printable } from '../../base/strings/words.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { pacer } from '../../base/ports/pacer.ts';
@@ -22,8 +23,12 @@ interface Identity {
   readonly parameters?: ItemState['parameters'];
 }
 
+type Claimant = Identity & Partial<Pick<ItemState, 'attempts' | 'interruptions' | 'losses'>>;
+
 interface Owner extends Identity {
   readonly token: number;
+  /** Absolute. */
+  readonly path: string;
   readonly startedAt: number;
   readonly made: Omit<MadePath, 'template'>;
 }
@@ -58,6 +63,8 @@ export class DeclaredOwners {
   private readonly declaredBy: ReturnType<typeof declaredByAttempts>;
   /** By absolute path: the done attempt that has had it last. */
   private readonly owners = new Map<string, Owner>();
+  /** For each directory above such a path, one attempt that has written below it. */
+  private readonly above = new Map<string, Owner>();
   private states: readonly ShardState[] = [];
   /** For each shard, the last transaction that was read. */
   private readonly positions: number[] = [];
@@ -69,29 +76,53 @@ export class DeclaredOwners {
   }
 
   /** `awaitListing` resolves once the run has reopened all items that it repeats. */
-  conflictsOf(item: Identity, awaitListing: () => Promise<void> = async () => {}): ConflictOf {
+  conflictsOf(item: Claimant, awaitListing: () => Promise<void> = async () => {}): ConflictOf {
     return async ({ template, path }) => {
       // The scan has compared all other paths of this run, so only these need its latest results.
       const isNumbered = template.includes('{#}');
       await (isNumbered || this.reading === undefined ? this.read() : this.reading);
-      const owner = this.owners.get(this.context.absolute(path));
-      if (owner === undefined || owner.item === item.item || isSameInput(owner, item)) return null;
-      if (isNumbered) await awaitListing().then(() => this.read());
-      const shard = this.states[shardOf(owner.item, this.states.length)];
-      const state = shard?.items.get(owner.item);
-      if (state === undefined || !hasResult(state) || state.grants !== owner.token) return null;
-      if ((await this.context.faultOfMade({ ...owner.made, name: path })) !== null) return null;
-      const name = printable((owner.name === item.name ? owner.origin : owner.name) ?? owner.item);
-      if (!isNumbered && !isSelected(state, shard?.selection ?? 0) && mayBeSameRow(item, owner))
+      const absolute = this.context.absolute(path);
+      const others = [
+        ...pathsUpFrom(absolute).map((at) => this.owners.get(at)),
+        this.above.get(absolute),
+      ]
+        .filter((owner) => owner !== undefined)
+        .filter((owner) => owner.item !== item.item && !isSameInput(owner, item));
+      if (others.length > 0 && isNumbered) await awaitListing().then(() => this.read());
+      for (const owner of others) {
+        const holding = await this.holdingOf(owner, item);
+        if (holding === null) continue;
+        const name = (owner.name === item.name ? owner.origin : owner.name) ?? owner.item;
+        const made = owner.path === absolute ? path : owner.made.name;
+        if (!isNumbered && holding === 'set-aside' && mayBeSameRow(item, owner))
+          return {
+            notice: printable(
+              `${made} (--makes) is overwritten; it was made for ${name}, which the inputs no longer name`,
+            ),
+          };
         return {
-          notice: printable(
-            `${path} (--makes) is overwritten; it was made for ${name}, which the inputs no longer name`,
+          refusal: printable(
+            `--makes ${template}: ${made} is the output of ${name}; give each item a path of its own, or remove that one`,
           ),
         };
-      return {
-        refusal: `--makes ${template}: ${path} is the output of ${name}; give each item a path of its own, or remove that one`,
-      };
+      }
+      return null;
     };
+  }
+
+  /** Null if the attempt's result is no longer at its path. */
+  private async holdingOf(
+    { item, token, path, made }: Owner,
+    { attempts = 0, interruptions = 0, losses = 0 }: Claimant,
+  ): Promise<'selected' | 'set-aside' | null> {
+    const shard = this.states[shardOf(item, this.states.length)];
+    const state = shard?.items.get(item);
+    if (state === undefined || !hasResult(state) || state.grants !== token) return null;
+    const fault = await this.context.faultOfMade({ ...made, name: path });
+    // An earlier attempt has found the path free, so what is there now is that attempt's.
+    const isRetry = attempts > 1 || interruptions + losses > 0;
+    if (fault === 'is missing' || (fault !== null && isRetry)) return null;
+    return isSelected(state, shard?.selection ?? 0) ? 'selected' : 'set-aside';
   }
 
   private read(): Promise<void> {
@@ -124,7 +155,9 @@ export class DeclaredOwners {
     for (const made of result.made ?? this.undeclared(item, result, state)) {
       const path = this.context.absolute(made.name);
       if ((this.owners.get(path)?.startedAt ?? 0) > startedAt) continue;
-      this.owners.set(path, { item, token, name, origin, parameters, startedAt, made });
+      const owner = { item, token, path, name, origin, parameters, startedAt, made };
+      this.owners.set(path, owner);
+      for (const at of pathsUpFrom(path).slice(1)) this.above.set(at, owner);
     }
   }
 

@@ -46,7 +46,9 @@ const misfitAtLimit = (
   const now = today[name] ?? before;
   if (now === 0 || now > before || (isDone && now < before))
     return `its ${NOUN_OF[name]} was ${TEXT_OF[name](before)}`;
-  if (accepts(today.acceptExit, name) === isDone) return null;
+  // At an accepted limit, an item can still fail for its declared paths.
+  if (accepts(today.acceptExit, name) === isDone || reason?.startsWith('exceeded') === false)
+    return null;
   return `--accept-exit ${isDone ? 'no longer' : 'now'} takes ${name}`;
 };
 
