@@ -163,7 +163,8 @@ export class IterationClient {
         const { payload: json, packed } = instruction.state ?? {};
         state = instruction.state ? await this.transfer.read({ json, packed }) : unpack(first);
         isReading = false;
-        report = { isLast: Boolean(await until(state as State)) };
+        const answer: unknown = await until(state as State);
+        report = { isLast: Boolean(answer) };
       } catch (thrown) {
         own = { rank: instruction.rank, thrown };
         report = { error: fieldsOf(thrown), isUnreadable: isReading };
