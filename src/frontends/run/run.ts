@@ -57,7 +57,7 @@ import {
 } from '../terminal/output.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { undoDefaultBinding } from '../../jobs/site/binding.ts';
-import { processorsHere } from '../../jobs/site/processors.ts';
+import { processorsHere, withTasksOfBlaunch } from '../../jobs/site/processors.ts';
 import { checkResources } from '../../jobs/site/process-limits.ts';
 import { settingsOf, type Settings } from '../../library/options/settings.ts';
 import { guardEventLoop, silenceMsOf } from './guard.ts';
@@ -400,7 +400,7 @@ const keepLine = (parsed: Parsed, settings: Settings, epoch: string): void => {
 };
 
 export const runOrMaster = async (parsed: Parsed, hooks: MasterHooks = {}): Promise<number> => {
-  const launched = placementOf(process.env);
+  const launched = withTasksOfBlaunch(process.env, placementOf(process.env), parsed.values);
   const binding = undoDefaultBinding(process.env, launched);
   const { fuzzers = 0 } = parsed.values;
   const processors = processorsBesideFuzzers(

@@ -14,6 +14,8 @@
  * With a given --shutdown-grace, every TERM but an early warning of the time limit counts as both
  * requests. Whoever evicts a master sends KILL soon after, and the commands need that time for a checkpoint.
  *
+ * ALRM counts as both requests too. Flux sends it at the time limit, and kills the job soon after.
+ *
  * USR1 is ignored, unless a BatchSystem says that it is a warning.
  */
 import type { EnclosingJob, Term } from '../../jobs/batch/batch-system.ts';
@@ -66,6 +68,7 @@ export const onStopSignals = (
     if (signal === 'SIGUSR1' && !ENCLOSING_JOBS.some((system) => system.warnsByUsr1?.(process.env)))
       return;
     if (!isFirst && WARNINGS.has(signal)) return;
+    if (isFirst && signal === 'SIGALRM') onSignal(signal);
     const isFirstTerm = isFirst && signal === 'SIGTERM';
     isFirst = false;
     onSignal(signal);
@@ -84,12 +87,18 @@ export const onStopSignals = (
   };
 };
 
+/** The batch system whose time limit is the cause of a first request, if any. */
+const systemAtTimeLimit = (why: string): string | undefined =>
+  why === 'SIGALRM' && 'FLUX_JOB_ID' in process.env
+    ? 'Flux'
+    : ENCLOSING_JOBS.find((system) => system.isTimeUp?.(process.env))?.name;
+
 export const stopRequests = (parent: number | null, hasGrace = false): StopRequests => {
   const drain = new AbortController();
   const now = new AbortController();
   const request = (why: string): void => {
     if (drain.signal.aborted) return now.abort(`${why}, the second request`);
-    const name = ENCLOSING_JOBS.find((system) => system.isTimeUp?.(process.env))?.name;
+    const name = systemAtTimeLimit(why);
     drain.abort(
       name === undefined ? why : new TimeUp(`the ${name} job has reached its time limit`),
     );

@@ -4,7 +4,15 @@
  */
 import { readFileSync } from 'node:fs';
 
-const SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGXCPU'] as const;
+const SIGNALS = [
+  'SIGTERM',
+  'SIGINT',
+  'SIGHUP',
+  'SIGUSR1',
+  'SIGUSR2',
+  'SIGXCPU',
+  'SIGALRM',
+] as const;
 export type StopSignal = (typeof SIGNALS)[number];
 
 /** Node opens its debugger from another thread, which may run a little after the signal. */

@@ -240,7 +240,7 @@ const examine = async (task: DoctorTask, examiner: Examiner): Promise<void> => {
 const main = async (text: string): Promise<void> => {
   const examiner = new Examiner();
   process.stdin.on('end', () => (examiner.isStopped = true)).resume();
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGUSR2', 'SIGXCPU'] as const)
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGUSR2', 'SIGXCPU', 'SIGALRM'] as const)
     process.on(signal, () => (examiner.isStopped = true));
   // The parent decides whether HUP stops the examination, because it may run under nohup.
   for (const signal of ['SIGHUP', 'SIGUSR1'] as const) process.on(signal, () => {});

@@ -26,6 +26,7 @@ const SIGNALS_LEFT_TO_MASTER: readonly NodeJS.Signals[] = [
   'SIGUSR1',
   'SIGUSR2',
   'SIGXCPU',
+  'SIGALRM',
 ];
 
 /**

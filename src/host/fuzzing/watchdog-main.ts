@@ -22,7 +22,7 @@ const endAll = (): void => {
 };
 
 // A batch system signals every process of the job, and this one must outlive the master.
-for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGXCPU'])
+for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2', 'SIGXCPU', 'SIGALRM'])
   process.on(signal, () => undefined);
 
 const timer = patienceMs === Infinity ? undefined : setTimeout(endAll, patienceMs);

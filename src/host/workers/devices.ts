@@ -28,7 +28,7 @@ const LISTING_MS_MAX = 30_000;
 export interface Devices {
   /** Identifiers that are the same for all masters on this host. */
   readonly ids: readonly string[];
-  /** True if the other tasks of this Slurm step were given other devices. */
+  /** True if the other tasks of this Slurm step were given other devices. Flux does not say, so they may. */
   readonly isOfTask: boolean;
   /** The variables for a command that may use the devices at these indexes of `ids`. */
   readonly environment: (indexes: readonly number[]) => Record<string, string>;
@@ -70,13 +70,20 @@ const isBoundToTask = (environment: Environment, visible: number): boolean =>
 const allocatedIn = (environment: Environment): string[] =>
   JOB_VARIABLES.map((name) => namesIn(environment[name] ?? '')).find((ids) => ids.length > 0) ?? [];
 
+/** The elements of an LSF array have one id, but devices of their own. Outside arrays the index is 0. */
+const jobIn = (environment: Environment): string => {
+  const variable = JOB_ID_VARIABLES.find((name) => environment[name] !== undefined);
+  if (variable === undefined) return '';
+  const index = variable === 'LSB_JOBID' ? Number(environment['LSB_JOBINDEX']) : 0;
+  return `${environment[variable]}${index > 0 ? `.${index}` : ''}`;
+};
+
 /**
  * A device number is valid only within one job, step or task, unless Slurm says which device of the
  * node it stands for.
  */
 const identifiersOf = (names: readonly string[], environment: Environment): string[] => {
-  const job =
-    JOB_ID_VARIABLES.map((name) => environment[name]).find((id) => id !== undefined) ?? '';
+  const job = jobIn(environment);
   const allocated = allocatedIn(environment);
   const isWholeAllocation =
     allocated.length === names.length &&
@@ -118,7 +125,7 @@ export const devicesIn = (environment: Environment, facts: DeviceFacts): Devices
   const variables = [...new Set(['CUDA_VISIBLE_DEVICES', ...set])];
   return {
     ids: identifiersOf(names, environment),
-    isOfTask: isBoundToTask(environment, names.length),
+    isOfTask: isBoundToTask(environment, names.length) || 'FLUX_TASK_RANK' in environment,
     environment: (indexes) =>
       Object.fromEntries(
         variables.map((variable) => {

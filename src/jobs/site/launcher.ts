@@ -24,6 +24,8 @@ interface Launcher {
   readonly when?: readonly string[];
   /** Variables for the number of tasks on this host. The first that is set counts. */
   readonly local?: readonly string[];
+  /** Without `local`: the variable for the number of hosts, over which the tasks count as evenly spread. */
+  readonly hosts?: string;
   /**
    * MPI launchers use the batch system to start one daemon on each node, so a batch system's task
    * need not be the MPI task. All other launchers describe the task itself and must agree.
@@ -70,6 +72,7 @@ export const LAUNCHERS: readonly Launcher[] = [
     name: 'Flux',
     rank: 'FLUX_TASK_RANK',
     size: ['FLUX_JOB_SIZE'],
+    hosts: 'FLUX_JOB_NNODES',
     run: [['FLUX_JOB_ID']],
   },
   {
@@ -157,7 +160,7 @@ export interface Placement {
   readonly rank: number;
   readonly size: number;
   readonly run: string | null;
-  /** Masters of this host, or null when the launcher does not say. */
+  /** The masters that divide this host's processors. Null if unknown, or if srun has divided them. */
   readonly localSize: number | null;
 }
 
@@ -218,6 +221,13 @@ const refuse = (launcher: Launcher, what: string): Answer => ({
 const firstSet = (environment: Environment, names: readonly string[]): string | undefined =>
   names.find((name) => (environment[name] ?? '') !== '');
 
+const localSizeOf = (launcher: Launcher, environment: Environment, size: number): number | null => {
+  const localName = firstSet(environment, launcher.local ?? []);
+  if (localName !== undefined) return count(environment[localName]) || null;
+  const hosts = launcher.hosts === undefined ? null : count(environment[launcher.hosts]);
+  return hosts === null || hosts === 0 ? null : Math.ceil(size / hosts);
+};
+
 const readLauncher = (launcher: Launcher, environment: Environment): Answer | null => {
   const { name, firstRank = 0 } = launcher;
   const sizeName = firstSet(environment, launcher.size);
@@ -239,14 +249,12 @@ const readLauncher = (launcher: Launcher, environment: Environment): Answer | nu
     );
   if (rank < firstRank || rank - firstRank >= size)
     return refuse(launcher, `${launcher.rank}=${rank} does not fit ${sizeName}=${size}`);
-  const localName = firstSet(environment, launcher.local ?? []);
-  const localSize = localName === undefined ? null : count(environment[localName]) || null;
   return {
     launcher: name,
     rank: rank - firstRank,
     size,
     run: runOf(environment, launcher.run),
-    localSize,
+    localSize: localSizeOf(launcher, environment, size),
   };
 };
 
@@ -272,10 +280,33 @@ export const isSlurmStep = (environment: Environment): boolean => {
   return /^[0-9]+$/.test(id) && Number(id) < SLURM_STEP_IDS;
 };
 
+/** Parses Slurm's "2(x3),1": the tasks on each node of the step, in the order of SLURM_NODEID. */
+export const tasksOnNode = (environment: Environment): number => {
+  const groups = (environment['SLURM_STEP_TASKS_PER_NODE'] ?? '').split(',');
+  let before = 0;
+  for (const group of groups) {
+    const [, tasks, nodes = '1'] = /^([0-9]+)(?:\(x([0-9]+)\))?$/.exec(group) ?? [];
+    before += Number(nodes);
+    if (Number(environment['SLURM_NODEID'] ?? 0) < before) return Math.max(1, Number(tasks ?? 1));
+  }
+  return 1;
+};
+
+/**
+ * Whether srun has started the task and set the variables of PMI too, as on an HPE Cray. The step of an
+ * MPI launcher has only one task on each node.
+ */
+const isStartedBySrun = (chosen: Placement, other: Placement, environment: Environment): boolean =>
+  other.launcher === 'Slurm' &&
+  !contradicts(chosen, other, false) &&
+  chosen.localSize !== 1 &&
+  chosen.localSize === tasksOnNode(environment);
+
 export const placementOf = (given: Environment): Launched => {
   const environment = isSlurmStep(given) ? given : { ...given, SLURM_STEP_ID: undefined };
   const job = batchRun(environment);
   let chosen: Placement | null = null;
+  let hasOwnShare = false;
   for (const launcher of LAUNCHERS) {
     const answer = readLauncher(launcher, environment);
     if (answer === null) continue;
@@ -288,9 +319,10 @@ export const placementOf = (given: Environment): Launched => {
     else if (contradicts(chosen, answer, launcher.isBatchSystem === true)) {
       const what = `${describe(chosen)}, but ${describe(answer)}: one was inherited from around`;
       return { kind: 'refused', reason: (flag) => `${what}; unset it, or give ${flag}`, run: job };
-    }
+    } else hasOwnShare ||= isStartedBySrun(chosen, answer, environment);
   }
-  return chosen === null ? { kind: 'none', run: job } : { kind: 'task', placement: chosen, job };
+  if (chosen === null) return { kind: 'none', run: job };
+  return { kind: 'task', placement: hasOwnShare ? { ...chosen, localSize: null } : chosen, job };
 };
 
 /**

@@ -8,7 +8,7 @@ import { boundProcessors } from './binding.ts';
 import { condorSlot } from './condor-slot.ts';
 import { processorQuota, type ReadFile } from '../../host/process/control-group.ts';
 import { textOrEmpty } from '../../host/process/small-file.ts';
-import { isSlurmStep, type Launched } from './launcher.ts';
+import { isSlurmStep, tasksOnNode, type Launched } from './launcher.ts';
 
 interface Node {
   readonly host: string;
@@ -17,18 +17,6 @@ interface Node {
 
 const count = (value: string | undefined): number | null =>
   value !== undefined && /^[1-9][0-9]{0,5}$/.test(value) ? Number(value) : null;
-
-/** Parses Slurm's "2(x3),1": the tasks on each node of the step, in the order of SLURM_NODEID. */
-const tasksOnNode = (environment: Environment): number => {
-  const groups = (environment['SLURM_STEP_TASKS_PER_NODE'] ?? '').split(',');
-  let before = 0;
-  for (const group of groups) {
-    const [, tasks, nodes = '1'] = /^([0-9]+)(?:\(x([0-9]+)\))?$/.exec(group) ?? [];
-    before += Number(nodes);
-    if (Number(environment['SLURM_NODEID'] ?? 0) < before) return Math.max(1, Number(tasks ?? 1));
-  }
-  return 1;
-};
 
 /** Under mpirun the step variables describe mpirun's helper step, and not this task. */
 const isTaskOfStep = (environment: Environment, launched: Launched): boolean => {
@@ -94,6 +82,22 @@ const ofLsf = (environment: Environment, host: string): number | null => {
     host,
     [...pairs].map((pair) => pair.slice(1)),
   );
+};
+
+/**
+ * blaunch starts a task for each slot, unless it is given hosts, and no variable tells which it has done.
+ * A run that expects a master for each slot of the job must have one for each slot of this host.
+ */
+export const withTasksOfBlaunch = (
+  environment: Environment,
+  launched: Launched,
+  { join = false, size }: { readonly join?: boolean; readonly size?: number },
+  host: string = hostname(),
+): Launched => {
+  if (launched.kind !== 'task' || launched.placement.launcher !== 'LSF') return launched;
+  const { placement } = launched;
+  if (join || (size ?? placement.size) !== placement.size) return launched;
+  return { ...launched, placement: { ...placement, localSize: ofLsf(environment, host) } };
 };
 
 /**
