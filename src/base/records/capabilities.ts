@@ -13,6 +13,7 @@ const CAPABILITIES = [
   'freed-results',
   'kept-items',
   'long-values',
+  'lsf',
   'packed-items',
   'pipelines',
   'sources',

@@ -30,7 +30,7 @@ import {
 import { waitingForCalls } from '../run/hold.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import type { Parsed } from '../../library/options/parse.ts';
-import { holdStopSignals } from '../terminal/stop-signals.ts';
+import { holdStopSignals, receivedSignals } from '../terminal/stop-signals.ts';
 import { printMessage, reportFailure } from '../terminal/output.ts';
 import { failedOutcome, runOrMaster } from '../run/run.ts';
 import { eitherSignal, type MasterRunner } from '../run/idle.ts';
@@ -286,7 +286,7 @@ class Allocation {
     const { submission, start } = this;
     const { system, record } = submission;
     setTimeout(() => void this.markDueIfValid(), SLOW_ANSWER_MS).unref();
-    const isCancelled = await system.isCancelled(record).catch(onFailure(false));
+    const isCancelled = await system.isCancelled(record, receivedSignals()).catch(onFailure(false));
     // A file system that has failed on this node must not prevent the replacement.
     const why = isCancelled
       ? 'the batch job was cancelled'

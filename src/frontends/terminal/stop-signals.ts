@@ -47,10 +47,18 @@ let continuedAtMs = Number.NEGATIVE_INFINITY;
 /** The time since the last CONT that came while `listen` was in effect. */
 export const sinceContinuedMs = (): number => performance.now() - continuedAtMs;
 
+const received = new Set<StopSignal>();
+
+/** The signals that have come while `listen` was in effect. */
+export const receivedSignals = (): ReadonlySet<StopSignal> => received;
+
 export const listen = (onSignal: (signal: StopSignal) => void): (() => void) => {
   const signals = SIGNALS.filter((signal) => signal !== 'SIGHUP' || !isHangupIgnored);
   const handlers = signals.map((signal) => {
-    const handler = (): void => onSignal(signal);
+    const handler = (): void => {
+      received.add(signal);
+      onSignal(signal);
+    };
     process.on(signal, handler);
     return { signal, handler };
   });

@@ -136,6 +136,8 @@ export interface EnclosingJob<Name extends SystemName = SystemName> {
 
 export interface BatchSystem<Name extends SystemName = SystemName> extends EnclosingJob<Name> {
   readonly script: ScriptSyntax;
+  /** What its submissions require, if an earlier release of their format does not know the system. */
+  readonly capability?: NonNullable<Submission['requires']>[number];
   /** The option of `submit` that keeps batch jobs off the host HOST, if the system has one. */
   readonly excludeHostAdvice?: string;
   /** Variables with credentials that end with a login, and are therefore not stored with a submission. */
@@ -171,8 +173,11 @@ export interface BatchSystem<Name extends SystemName = SystemName> extends Enclo
   cancel(jobs: BatchJobs, ids: readonly string[]): Promise<void>;
   /** The id of the enclosing batch job, as `submit` and `queue` give it. */
   ownId(jobs: BatchJobs): string | undefined;
-  /** Whether a person has cancelled the enclosing batch job, as opposed to a limit or a preemption. */
-  isCancelled(jobs: BatchJobs): Promise<boolean>;
+  /**
+   * Whether a person has cancelled the enclosing batch job, as opposed to a limit or a preemption.
+   * `signals` are the stop signals that this process has got.
+   */
+  isCancelled(jobs: BatchJobs, signals?: ReadonlySet<NodeJS.Signals>): Promise<boolean>;
   /** Puts the enclosing batch job back into the queue. One attempt: the caller repeats it. */
   requeue(jobs: BatchJobs): Promise<Requeue>;
 }

@@ -25,3 +25,22 @@ export const shortageIn = (room: Partial<Resources>, needs: Resources): string |
 /** Splits a text at the spaces outside quotes, and removes the quotes. */
 export const wordsIn = (text: string): string[] =>
   splitWords(text) ?? refuseOption(`a quote is not closed in ${text}`);
+
+/** The name of an option, and its values. */
+export type Option = readonly [string, ...string[]];
+
+/** For programs that take each value as a word of its own. */
+export const grouped = (words: readonly string[]): Option[] => {
+  const options: [string, ...string[]][] = [];
+  for (const word of words) {
+    const last = options.at(-1);
+    if (/^-[A-Za-z@]/.test(word)) options.push([word]);
+    else if (last !== undefined) last.push(word);
+    else refuseOption(`${JSON.stringify(word)} is neither an option nor its value`);
+  }
+  return options;
+};
+
+/** The values of the last option of this name. */
+export const valuesOf = (options: readonly Option[], name: string): string[] | undefined =>
+  options.findLast(([each]) => each === name)?.slice(1);

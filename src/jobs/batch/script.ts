@@ -22,6 +22,15 @@ const quoted = (word: string): string => {
 
 const line = (words: readonly string[]): string => words.map(quoted).join(' ');
 
+/** Counts the restarts of one batch job, so its successor must not inherit it. */
+export const RESTARTS_VARIABLE = 'flockstep_restarts';
+
+/** A `requeueLine` that needs no batch system: the script starts again in the time that is left. */
+export const restartLine = (max: number): string => {
+  const count = `\${${RESTARTS_VARIABLE}:-0}`;
+  return `[ "${count}" -ge ${max} ] || ${RESTARTS_VARIABLE}=$((${count} + 1)) exec "$BASH" "$0" "$@"`;
+};
+
 export interface ScriptParts {
   readonly system: BatchSystem;
   /** The command that submits the script; it is only shown. */

@@ -28,6 +28,7 @@ import { RealClock } from '../../host/process/clock.ts';
 import { latestView } from '../../protocol/members/stored-view.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { readRecord, readRecordOnce } from '../../base/ports/record-reader.ts';
+import { capabilityMark } from '../../base/records/capabilities.ts';
 import { sealRecord, type RecordKind } from '../../base/records/envelope.ts';
 import { boundedText, ERRORS, FlockstepError } from '../../base/records/errors.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -160,10 +161,13 @@ export class StoredSubmission implements Reconcilable {
   ): Promise<StoredSubmission | null> {
     const folder = layout.submission(fields.number);
     const view = (await latestView({ directory, clock: new RealClock() }))?.view ?? 0;
+    const { capability } = systemNamed(fields.system);
+    if (capability !== undefined) await directory.makeDirectory(capabilityMark(capability));
     for (const name of ['starts', 'views', 'tickets', 'wants'] as const)
       await directory.makeDirectory(`${folder}/${SUBMISSION_FILES[name]}`);
     const present = { view, request: await listedPosition(directory), ...placeOf(directory) };
-    const bytes = sealRecord({ schema: SUBMISSION.schema, ...fields, ...present });
+    const required = capability && { requires: [capability] };
+    const bytes = sealRecord({ schema: SUBMISSION.schema, ...required, ...fields, ...present });
     const { outcome } = await directory.createOnce(`${folder}/${SUBMISSION_FILES.record}`, bytes);
     return outcome === 'created' ? StoredSubmission.open(directory, fields.number) : null;
   }

@@ -91,7 +91,10 @@ const ofLsf = (environment: Environment, host: string): number | null => {
 export const withTasksOfBlaunch = (
   environment: Environment,
   launched: Launched,
-  { join = false, size }: { readonly join?: boolean; readonly size?: number },
+  {
+    join = false,
+    size,
+  }: { readonly join?: boolean | undefined; readonly size?: number | undefined },
   host: string = hostname(),
 ): Launched => {
   if (launched.kind !== 'task' || launched.placement.launcher !== 'LSF') return launched;

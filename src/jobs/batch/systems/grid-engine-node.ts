@@ -5,7 +5,7 @@
 import { FlockstepError } from '../../../base/records/errors.ts';
 import { plural, sizeText } from '../../../base/strings/words.ts';
 import type { AllocationRequest } from '../batch-system.ts';
-import { refuseOption } from '../native-options.ts';
+import { refuseOption, valuesOf, type Option } from '../native-options.ts';
 import {
   ask,
   bytesOf,
@@ -17,7 +17,7 @@ import {
   userNamed,
   type Complex,
 } from './grid-engine-commands.ts';
-import { defaultRequests, resourcesIn, valuesOf, type Option } from './grid-engine-options.ts';
+import { defaultRequests, resourcesIn } from './grid-engine-options.ts';
 
 const USUAL_ENVIRONMENT = /^(smp|shm|shared|sharedmem|threads?|threaded|openmp|omp)$/i;
 const GPU = /^(n|num_?|nvidia_)?(gpus?|cuda)(_cards?)?$/i;

@@ -1,9 +1,6 @@
 /** The options of qsub(1), as the user has typed them and as a submission stores them. */
-import { refuseOption, wordsIn } from '../native-options.ts';
+import { grouped, refuseOption, valuesOf, wordsIn, type Option } from '../native-options.ts';
 import { defaultFiles, defaultOption } from './grid-engine-commands.ts';
-
-/** The name of an option, and its values. */
-export type Option = readonly [string, ...string[]];
 
 const WITHOUT_VALUE = /^-(clear|cwd|h|hard|help|notify|soft|terse|V|verify)$/;
 /** All but -binding are from Altair's Grid Engine. */
@@ -12,17 +9,6 @@ const WITH_SEVERAL_VALUES = /^-(binding|adds|mods|clears)$/;
 const UNFIT = /-(t|tc|verify|help|@|C|S|(sync|now|b)\s+[yYtT1]\w*|w\s+[vp])/;
 /** The command line cannot undo these, except by -clear. */
 const UNFIT_DEFAULT = /-(t|verify|sync\s+[yYtT1]\w*)/;
-
-export const grouped = (words: readonly string[]): Option[] => {
-  const options: [string, ...string[]][] = [];
-  for (const word of words) {
-    const last = options.at(-1);
-    if (/^-[A-Za-z@]/.test(word)) options.push([word]);
-    else if (last !== undefined) last.push(word);
-    else refuseOption(`${JSON.stringify(word)} is neither an option nor its value`);
-  }
-  return options;
-};
 
 /** With one value too many or too few, qsub would take another word for the script. */
 const checkValues = ([name, ...values]: Option): void => {
@@ -56,10 +42,6 @@ export const typedOptions = (texts: readonly string[]): Option[] => {
     );
   return options;
 };
-
-/** The values of the last option of this name. */
-export const valuesOf = (options: readonly Option[], name: string): string[] | undefined =>
-  options.findLast(([each]) => each === name)?.slice(1);
 
 /** Without -soft and the wishes that follow it. */
 export const hardOptions = (options: readonly Option[]): Option[] => {

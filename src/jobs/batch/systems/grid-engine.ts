@@ -29,14 +29,8 @@ import {
   secondsOf,
 } from './grid-engine-commands.ts';
 import { namesOf, nodeRequest } from './grid-engine-node.ts';
-import {
-  grouped,
-  hardOptions,
-  resourcesIn,
-  typedOptions,
-  valuesOf,
-  type Option,
-} from './grid-engine-options.ts';
+import { grouped, valuesOf, type Option } from '../native-options.ts';
+import { hardOptions, resourcesIn, typedOptions } from './grid-engine-options.ts';
 import { isKillAnnounced, isTimeUp, jobSetting, gridEngineJob } from './grid-engine-own-job.ts';
 import {
   fitsNoQueue,

@@ -2,6 +2,7 @@
 import type { BatchSystem, SystemName } from '../batch-system.ts';
 import { ENCLOSING_JOBS } from './enclosing.ts';
 import { gridEngine } from './grid-engine.ts';
+import { lsf } from './lsf.ts';
 import { pbs } from './pbs.ts';
 import { slurm } from './slurm.ts';
 
@@ -9,6 +10,7 @@ const BY_NAME: { readonly [Name in SystemName]: BatchSystem<Name> } = {
   Slurm: slurm,
   'Grid Engine': gridEngine,
   PBS: pbs,
+  LSF: lsf,
 };
 
 /** In the order in which they are tried. */

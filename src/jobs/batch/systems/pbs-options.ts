@@ -21,7 +21,6 @@ export const VARIABLES = {
   wholeNode: 'flockstep_whole_node',
   walltime: 'flockstep_walltime',
   threads: 'flockstep_threads',
-  restarts: 'flockstep_restarts',
 } as const;
 
 /** From GETOPT_ARGS in qsub_sup.c. */

@@ -10,6 +10,7 @@ import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import type { BatchJobs, BatchSystem } from '../batch-system.ts';
 import { asRefusal, runProgram } from '../program.ts';
+import { RESTARTS_VARIABLE, restartLine } from '../script.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import { environmentFor, liveJobs, REQUEST_TIMEOUT_MS } from './pbs-commands.ts';
 import { plan, roomOf, submitCommand, VARIABLES, variablesSetBy } from './pbs-options.ts';
@@ -21,7 +22,11 @@ const NOT_EXPORTED = /^PBS_(DPREFIX|JOB\w+|ARRAY_\w+|NODEFILE|ACCOUNT|WALLTIME)$
 
 /** What -V exports. It would override -v (set_job_env in qsub.c), so it lacks what -v sets. */
 const exportedFor = (jobs: BatchJobs, environment: Environment): NodeJS.ProcessEnv => {
-  const set = new Set([...Object.values(VARIABLES), ...variablesSetBy(jobs.options)]);
+  const set = new Set([
+    ...Object.values(VARIABLES),
+    RESTARTS_VARIABLE,
+    ...variablesSetBy(jobs.options),
+  ]);
   const kept = Object.entries(environmentFor(jobs.cluster, environment)).filter(
     ([name]) => !NOT_EXPORTED.test(name) && !set.has(name),
   );
@@ -88,11 +93,7 @@ export const pbs: BatchSystem<'PBS'> = {
     idVariable: 'PBS_JOBID',
     ticket: `$${VARIABLES.ticket}`,
     preamble: PREAMBLE,
-    // The batch job cannot return to the queue, so the script starts again in the time that is left.
-    requeueLine: (max) => {
-      const count = `\${${VARIABLES.restarts}:-0}`;
-      return `[ "${count}" -ge ${max} ] || ${VARIABLES.restarts}=$((${count} + 1)) exec "$BASH" "$0"`;
-    },
+    requeueLine: restartLine,
   },
   // The dependents of a queued job stay held, and those of a held job are deleted (job_abt in job_func.c).
   losesDependents: true,

@@ -1,0 +1,95 @@
+/**
+ * How to ask LSF for a whole node. Only some queues accept -x, and a master uses only the slots that
+ * its job has got. So the request names the slots of the queue's hosts, from the fewest to the most.
+ */
+import { onFailure } from '../../../base/records/expected-failures.ts';
+import { plural } from '../../../base/strings/words.ts';
+import { valuesOf, type Option } from '../native-options.ts';
+import { ask, limitIn } from './lsf-commands.ts';
+
+export interface NodeRequest {
+  readonly options: readonly Option[];
+  readonly notice?: string;
+}
+
+interface Queue {
+  readonly allowsExclusive: boolean;
+  /** The most slots that one job can have on a host. */
+  readonly slotsMax: number;
+  /** Names of hosts and their groups. Empty for all hosts. */
+  readonly hosts: readonly string[];
+}
+
+const answerTo = (command: string[]): Promise<string[]> => ask(command).catch(onFailure([]));
+
+const wordsOf = (text: string | undefined): string[] => text?.match(/\S+/g) ?? [];
+
+/** Drops the marks of groups and of preferences. A list with exceptions counts as all hosts. */
+const hostsIn = (list: string | undefined): string[] => {
+  const names = wordsOf(list).map((name) => name.replace(/[/+!].*/, ''));
+  return names.some((name) => /^(all|others)$|^~/.test(name)) ? [] : names;
+};
+
+/** The values of a table's row, by the headings above it. */
+const rowOf = (headings: string | undefined, row: string | undefined): Map<string, string> => {
+  const values = wordsOf(row);
+  return new Map(wordsOf(headings).map((heading, index) => [heading, values[index] ?? '']));
+};
+
+const queueIn = (text: string): Queue => {
+  const lines = text.split('\n');
+  const at = lines.findIndex((line) => line.startsWith('PRIO'));
+  const row = rowOf(lines[at], lines[at + 1]);
+  // The last of the least, the default and the most tasks of a job.
+  const tasks = /^[0-9 ]+/.exec(limitIn(lines, /(PROC|TASK)LIMIT/))?.[0];
+  const limits = [row.get('MAX'), row.get('JL/U'), row.get('JL/H'), wordsOf(tasks).at(-1)];
+  return {
+    allowsExclusive: /^SCHEDULING POLICIES:.* EXCLUSIVE/m.test(text),
+    slotsMax: Math.min(...limits.map((limit) => Number(limit) || Infinity)),
+    hosts: hostsIn(/^HOSTS:(.*)/m.exec(text)?.[1]),
+  };
+};
+
+const defaultQueues = async (): Promise<string | undefined> =>
+  process.env['LSB_DEFAULTQUEUE'] ||
+  /^Default Queues:(.*)/m.exec((await answerTo(['bparams'])).join('\n'))?.[1];
+
+/** Of several queues, LSF takes the first that accepts the job. Null without an answer. */
+const firstQueue = async (named: string | undefined): Promise<Queue | null> => {
+  const [name] = wordsOf(named ?? (await defaultQueues()));
+  const lines = name === undefined ? [] : await answerTo(['bqueues', '-l', name]);
+  return lines.length === 0 ? null : queueIn(lines.join('\n'));
+};
+
+/** The slots that one user can have on each host. Hosts without a limit are left out. */
+const slotsOf = async (hosts: readonly string[]): Promise<number[]> => {
+  const lines = await answerTo(['bhosts', '-w', ...hosts]);
+  const at = lines.findIndex((line) => line.startsWith('HOST_NAME'));
+  return lines
+    .slice(at + 1)
+    .map((line) => rowOf(lines[at], line))
+    .filter((host) => host.get('STATUS') !== 'closed_Adm' && Number(host.get('MAX')) > 0)
+    .map((host) => Math.min(Number(host.get('MAX')), Number(host.get('JL/U')) || Infinity));
+};
+
+/** `options` may name the queue and the hosts. A host must have at least `least` slots. */
+export const wholeNode = async (
+  options: readonly Option[],
+  least: number,
+): Promise<NodeRequest> => {
+  const queue = await firstQueue(valuesOf(options, '-q')?.[0]);
+  const chosen = hostsIn(valuesOf(options, '-m')?.[0]);
+  const slots = (await slotsOf(chosen.length > 0 ? chosen : (queue?.hosts ?? [])))
+    .map((count) => Math.min(count, queue?.slotsMax ?? Infinity))
+    .filter((count) => count >= least)
+    .toSorted((a, b) => a - b);
+  const exclusive: Option[] = queue?.allowsExclusive === true ? [['-x']] : [];
+  if (slots.length === 0)
+    return {
+      options: [['-n', `${least}`]],
+      notice:
+        `warning: LSF names no host with at least ${plural(least, 'slot')}, so each batch job ` +
+        'asks for that many instead of a whole node; --cpus sets the number',
+    };
+  return { options: [['-n', [...new Set([slots[0], slots.at(-1)])].join()], ...exclusive] };
+};

@@ -1,0 +1,146 @@
+/** The arguments of bsub. They go on its command line, and a submission stores them as they are. */
+import type { Resources } from '../../../base/records/items/needs.ts';
+import { plural, shellWords, sizeText } from '../../../base/strings/words.ts';
+import type {
+  AllocationPlan,
+  AllocationRequest,
+  BatchJobs,
+  SubmitOptions,
+} from '../batch-system.ts';
+import {
+  grouped,
+  refuseOption,
+  shortageIn,
+  valuesOf,
+  wordsIn,
+  type Option,
+} from '../native-options.ts';
+import { wholeNode, type NodeRequest } from './lsf-node.ts';
+
+const WITHOUT_VALUE = /^-(ar|B|H|hl|N|Ne|r|rn|ti|ul|x)$/;
+/** These make bsub wait or queue nothing, replace the script, or make a job of several hosts. */
+const UNFIT = /^-(I\w*|K|h|V|XF|tty|Zs|pack|json|yaml|jsdl\w*|nnodes|hostfile)$/;
+const ONE_HOST = 'span[hosts=1]';
+/** These delay the first start only. */
+const FIRST_START = /^-(b|H|w|ti)$/;
+
+/** With one value too many or too few, bsub would take another word for the command. */
+const checkOption = ([name, ...values]: Option): void => {
+  const [value = ''] = values;
+  const isArray = name === '-J' && value.includes('[');
+  const maySpread = name === '-R' && /span *\[(?! *hosts *= *1 *\])/.test(value);
+  if (UNFIT.test(name) || isArray || maySpread)
+    refuseOption(
+      `${[name, ...values].join(' ')} does not fit: ` +
+        'submit makes one batch job on one host for each of --nodes, and returns',
+    );
+  const wanted = WITHOUT_VALUE.test(name) ? 0 : 1;
+  if (values.length < wanted) refuseOption(`${name} needs a value, as a word of its own`);
+  if (values.length > wanted)
+    refuseOption(`${JSON.stringify(values[wanted])} is neither an option nor its value`);
+};
+
+/** Throws E_USAGE. */
+const typedOptions = (texts: readonly string[]): Option[] => {
+  const words = texts.flatMap(wordsIn);
+  const foreign = words.find((word) => word.startsWith('--'));
+  if (foreign !== undefined) refuseOption(`${foreign} is no option of bsub`);
+  const options = grouped(words);
+  for (const option of options) checkOption(option);
+  return options;
+};
+
+/** Some versions of bsub take only one -R, so the span joins that of the user. */
+const onOneHost = (options: readonly Option[]): Option[] => {
+  const requirements = options.filter(([name]) => name === '-R');
+  if (requirements.some(([, text = '']) => /span *\[/.test(text))) return [...options];
+  const last = requirements.at(-1);
+  const joined = [...(last?.slice(1) ?? []), ONE_HOST].join(' ');
+  return [...options.filter((option) => option !== last), ['-R', joined]];
+};
+
+/** Memory is left out, because only the site knows its unit, and whether it counts for each slot. */
+export const roomOf = (words: readonly string[]): Partial<Resources> => {
+  const options = grouped(words);
+  const cpus = /([0-9]+)$/.exec(valuesOf(options, '-n')?.[0] ?? '')?.[1];
+  const gpus = /\bnum=([0-9]+)\/host/.exec(valuesOf(options, '-gpu')?.[0] ?? '')?.[1];
+  return { ...(cpus && { cpus: Number(cpus) }), ...(gpus && { gpus: Number(gpus) }) };
+};
+
+const memoryNotice = (bytes: number | undefined, typed: readonly Option[]): string | undefined =>
+  bytes === undefined ||
+  typed.some(([name, text = '']) => name === '-M' || (name === '-R' && /\bmem\b/.test(text)))
+    ? undefined
+    : `warning: a batch job needs ${sizeText(bytes)} of memory, but LSF is not told, because sites ` +
+      'count it differently; give -M or -R rusage[mem=…] in --batch-option';
+
+const optional = (name: string, value: string | number | undefined): Option[] =>
+  value === undefined ? [] : [[name, `${value}`]];
+
+export const plan = async (request: AllocationRequest): Promise<AllocationPlan> => {
+  const { timeMs, partition, account, least, cpus = request.gpus } = request;
+  const { gpus = least.gpus } = request;
+  const typed = typedOptions(request.more);
+  const shortage = shortageIn(roomOf(typed.flat()), least);
+  if (shortage !== null) refuseOption(shortage);
+  const has = (...names: string[]): boolean => typed.some(([name]) => names.includes(name));
+  const withDefaults = (given: readonly Option[], defaults: readonly Option[]): Option[] => [
+    ...defaults.filter(([name]) => !has(name)),
+    ...given,
+  ];
+  const scriptOpensLog = !has('-o', '-oo');
+  const options = withDefaults(typed, [
+    ...(has('-rn') ? [] : [['-r'] as const]),
+    // LSF keeps the output until the batch job ends, and mails it if no file is named.
+    ...optional('-o', scriptOpensLog ? '/dev/null' : undefined),
+    ...optional('-q', partition),
+    ...optional('-P', account),
+    ...optional('-W', timeMs && Math.ceil(timeMs / 60_000)),
+    // By default, jobs share their GPUs, and the site decides whether the number counts for each slot.
+    ...optional('-gpu', gpus > 0 ? `num=${gpus}/host:j_exclusive=yes` : undefined),
+  ]);
+  const slots = Math.max(1, least.cpus, cpus ?? 0);
+  const isWholeNode = cpus === undefined && !has('-n');
+  const node: NodeRequest = isWholeNode
+    ? await wholeNode(options, slots)
+    : { options: optional('-n', slots) };
+  const gpuNotice =
+    isWholeNode && gpus > 0 && !has('-gpu')
+      ? `warning: each node is asked for ${plural(gpus, 'GPU')} only; --gpus sets the number`
+      : undefined;
+  const notices = [node.notice, gpuNotice, memoryNotice(request.wantedMemoryBytes, typed)];
+  const notice = notices.filter((each) => each !== undefined).join('; ');
+  return {
+    options: onOneHost(withDefaults(options, node.options))
+      .filter(([name]) => name !== '-J')
+      .flat(),
+    name: valuesOf(typed, '-J')?.[0] ?? null,
+    scriptOpensLog,
+    ...(notice === '' ? {} : { notice }),
+  };
+};
+
+/** bsub joins the words of its command for a shell, and quotes only some. It copies the first as it is. */
+const commandOf = (words: readonly string[]): string[] => {
+  const line = shellWords(words);
+  return line === words.join(' ') ? [...words] : [line];
+};
+
+export const submitCommand = (
+  { name, options }: BatchJobs,
+  script: string,
+  { ticket, isReplacement = false, after = [] }: SubmitOptions,
+): string[] => {
+  const kept = grouped(options).filter(([each]) => !(isReplacement && FIRST_START.test(each)));
+  const conditions = [
+    ...kept.flatMap(([each, text]) => (each === '-w' ? [`(${text})`] : [])),
+    ...after.map((id) => `ended(${id})`),
+  ];
+  return [
+    'bsub',
+    ...['-J', name],
+    ...(conditions.length === 0 ? [] : ['-w', conditions.join(' && ')]),
+    ...kept.filter(([each]) => each !== '-w').flat(),
+    ...commandOf(['/bin/bash', script, ticket]),
+  ];
+};

@@ -1,0 +1,92 @@
+/** The queue of LSF. */
+import { FlockstepError } from '../../../base/records/errors.ts';
+import { onFailure } from '../../../base/records/expected-failures.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { SUSPENDED, type BatchJob, type BatchJobs, type BatchSystem } from '../batch-system.ts';
+import { ask, REQUEST_TIMEOUT_MS } from './lsf-commands.ts';
+
+const REASON_CHARACTERS_MAX = 256;
+/** ZOMBI is a job that was cancelled while its host did not answer. */
+const ENDED = /^(DONE|EXIT|ZOMBI)$/;
+const WAITING = /^(PEND|PSUSP|WAIT|PROV)$/;
+
+/** Runs a command whose exit status also tells of jobs that are absent, which is no failure here. */
+const askAbout = (command: string[], absent: RegExp, timeoutMs?: number): Promise<string[]> =>
+  ask(command, timeoutMs).catch((error: FlockstepError) => {
+    const { status = null, lines = [], stderr = '' } = error.details;
+    const causes = stderr.split('\n').filter((line) => line.trim() !== '');
+    const isAbsence = causes.length > 0 && causes.every((line) => absent.test(line));
+    if (status === null || !isAbsence) throw error;
+    return [...lines];
+  });
+
+const bjobs = (words: readonly string[]): Promise<string[]> =>
+  askAbout(['bjobs', ...words], /^(Job <.*> is not found|No .*job found)/);
+
+const ofUser = async ({ user }: BatchJobs): Promise<string[]> =>
+  user === process.getuid?.() ? [] : ['-u', ...(await ask(['id', '-nu', String(user)]))];
+
+interface Listed {
+  readonly id: string;
+  readonly status: string;
+  readonly name: string;
+}
+
+const listed = async (filter: readonly string[]): Promise<Listed[]> =>
+  (await bjobs(['-o', 'jobid stat job_name', ...filter])).flatMap((line) => {
+    const [, id, status = '', name = ''] = /^([0-9]+) +([A-Z]+) +(.*?) *$/.exec(line) ?? [];
+    return id === undefined || ENDED.test(status) ? [] : [{ id, status, name }];
+  });
+
+/** The reasons of the waiting jobs, by their ids. Each reason has a line, and an empty line ends them. */
+const reasonsOf = async (filter: readonly string[]): Promise<Map<string, string>> => {
+  const text = (await bjobs(['-UF', '-p', ...filter])).join('\n');
+  const reasons = text.split(/^(?=Job <)/m).map((job): [string, string] => {
+    const [, lines = ''] = /^ *PENDING REASONS:\n((?:.*;[ ]*(?:\n|$))*)/m.exec(job) ?? [];
+    const each = lines.split(';').map((reason) => reason.trim());
+    return [/^Job <([0-9]+)/.exec(job)?.[1] ?? '', each.filter(Boolean).join('; ')];
+  });
+  return new Map(reasons);
+};
+
+const waitOf = (reasons: string): Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'> => {
+  const reason = printable(reasons).slice(0, REASON_CHARACTERS_MAX);
+  return /invalid or never satisfied/.test(reasons)
+    ? { reason, isStuck: true, remedy: 'Submit the line again, without that dependency.' }
+    : { reason, isStuck: false };
+};
+
+/** With SECURE_JOB_INFO_LEVEL, LSF may leave out the jobs of others, and reports no error. */
+const requireVisible = async ({ user }: BatchJobs): Promise<void> => {
+  if (user === process.getuid?.()) return;
+  const lines = await ask(['bparams', '-a']).catch(onFailure([]));
+  if (!lines.some((line) => /SECURE_JOB_INFO_LEVEL *= *[1-9]/.test(line))) return;
+  throw new FlockstepError(
+    'E_BATCH',
+    'LSF may show batch jobs only to their owner (SECURE_JOB_INFO_LEVEL)',
+  );
+};
+
+export const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
+  const filter = [...(await ofUser(jobs)), '-J', jobs.name];
+  const live = await listed(filter);
+  if (live.length === 0) await requireVisible(jobs);
+  const isAnyWaiting = live.some(({ status }) => WAITING.test(status));
+  const reasons = isAnyWaiting ? await reasonsOf(filter).catch(onFailure(null)) : null;
+  return live.map(({ id, status }) => {
+    if (WAITING.test(status))
+      return { id, state: 'waiting', ...waitOf(reasons?.get(id) ?? ''), startsAt: '' };
+    const reason = /^[SU]SUSP$/.test(status) ? SUSPENDED : '';
+    return { id, state: 'running', reason, isStuck: false, startsAt: '' };
+  });
+};
+
+export const queueOfUser: BatchSystem['queueOfUser'] = async (jobs) =>
+  (await listed(await ofUser(jobs))).map(({ id, name }) => ({ id, name }));
+
+const IS_CANCELLED = /already finished|No matching job found|Operation is in progress/;
+
+export const cancel: BatchSystem['cancel'] = async (_jobs, ids) => {
+  // Without an id, bkill would choose a job by itself.
+  if (ids.length > 0) await askAbout(['bkill', ...ids], IS_CANCELLED, REQUEST_TIMEOUT_MS);
+};

@@ -1,0 +1,83 @@
+/**
+ * IBM's LSF and its descendant volclava as a BatchSystem, through bsub, bjobs, bkill, bhist, bqueues,
+ * bhosts and bparams.
+ *
+ * With `-r`, LSF itself restarts a batch job whose host fails. In all other cases a master submits its
+ * successor, because volclava cannot requeue a job by its exit status, and brequeue kills its caller.
+ */
+import type { Environment } from '../../../base/records/environment.ts';
+import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
+import { printable } from '../../../base/strings/words.ts';
+import { locateHere } from '../../../host/process/locate-program.ts';
+import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
+import type { BatchSystem } from '../batch-system.ts';
+import { asRefusal, runProgram } from '../program.ts';
+import { RESTARTS_VARIABLE, restartLine } from '../script.ts';
+import { environmentFor, REQUEST_TIMEOUT_MS } from './lsf-commands.ts';
+import { plan, roomOf, submitCommand } from './lsf-options.ts';
+import { isCancelled, lsfJob, ownId } from './lsf-own-job.ts';
+import { cancel, queue, queueOfUser } from './lsf-queue.ts';
+
+/** bsub exports its environment. These describe a running job, and LSF does not set them anew. */
+const NOT_EXPORTED: ReadonlySet<string> = new Set([RESTARTS_VARIABLE, 'LSF_PM_TASKID']);
+
+const exportedOf = (environment: Environment): NodeJS.ProcessEnv =>
+  Object.fromEntries(
+    Object.entries(environmentFor(environment)).filter(([name]) => !NOT_EXPORTED.has(name)),
+  );
+
+/** bsub says "Job not submitted" also after these errors, when the server may have queued the job. */
+const UNANSWERED =
+  /time-?out|timed out|XDR|protocol error|internal error|library call|system call|I\/O|end of file/i;
+
+const refusalIfCertain = (error: FlockstepError): FlockstepError => {
+  const { status = null, stderr = '' } = error.details;
+  return status === null || UNANSWERED.test(stderr) ? error : asRefusal(error);
+};
+
+const submit: BatchSystem['submit'] = async (jobs, script, options) => {
+  const lines = await runProgram(submitCommand(jobs, script, options), {
+    environment: exportedOf(options.environment ?? exactEnvironment()),
+    directory: options.environment?.['PWD'],
+    timeoutMs: REQUEST_TIMEOUT_MS,
+  }).catch((error: FlockstepError) => {
+    throw refusalIfCertain(error);
+  });
+  // Sites print notices around the id.
+  const [, id] = /^Job <([0-9]+)> is submitted/m.exec(lines.join('\n')) ?? [];
+  if (id !== undefined) return id;
+  const text = `bsub printed no job id: ${lines.join('; ')}`;
+  throw new FlockstepError('E_BATCH', boundedText(printable(text)));
+};
+
+const refusalKind: BatchSystem['refusalKind'] = (message) => {
+  if (/Pending job (slots )?threshold reached|reached its job limit/.test(message))
+    return 'job-limit';
+  return /Request from non-LSF host rejected/.test(message) ? 'host-denied' : null;
+};
+
+const PREAMBLE = `# LSF sends INT and XCPU to every process, and the batch job would end with this script.
+trap 'warned=yes' INT XCPU
+# This was meant for the bsub that has submitted the batch job.
+unset LSB_NTRIES
+`;
+
+export const lsf: BatchSystem<'LSF'> = {
+  ...lsfJob,
+  script: { idVariable: 'LSB_JOBID', ticket: '$1', preamble: PREAMBLE, requeueLine: restartLine },
+  capability: 'lsf',
+  excludeHostAdvice: `--batch-option='-R select[hname!=HOST]'`,
+  // The wrappers that come with Slurm have no bqueues.
+  isInstalled: () => ['bsub', 'bjobs', 'bqueues'].every((name) => locateHere(name).file !== null),
+  plan,
+  roomOf,
+  submitCommand,
+  submit,
+  refusalKind,
+  queue,
+  queueOfUser,
+  cancel,
+  ownId,
+  isCancelled,
+  requeue: () => Promise.resolve('forbidden'),
+};
