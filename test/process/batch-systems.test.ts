@@ -104,6 +104,17 @@ describe('signals', { concurrency: 4 }, () => {
     assert.equal(await published, 1);
   });
 
+  it("the ALRM of Flux's time limit ends the commands, which get none", async (t) => {
+    const ground = makeGround(t, 2);
+    const environment = { FLUX_JOB_ID: 'f1' };
+    const running = flockstep(t, runOf(ground, 1, [ground.patient]), { environment });
+    await begun(ground, 1);
+    running.child.kill('SIGALRM');
+    assert.deepEqual(await outcomeOf(running), [75, 0, 0]);
+    const { stdout, stderr } = await running.ended;
+    assert.match(stdout + stderr, /the Flux job has reached its time limit/);
+  });
+
   it("Slurm's early warning lets a long command finish", async (t) => {
     const { ground, running } = await signalledBySlurm(t, 'RUNNING');
     await untilDraining(ground.output);

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryLimit, processorQuota } from '../../src/host/process/control-group.ts';
 import { workersThatFit } from '../../src/frontends/run/equipment.ts';
-import { placementOf } from '../../src/jobs/site/launcher.ts';
-import { processorsGiven } from '../../src/jobs/site/processors.ts';
+import { placementOf, type Launched } from '../../src/jobs/site/launcher.ts';
+import { processorsGiven, tasksHere, withTasksOfBlaunch } from '../../src/jobs/site/processors.ts';
 import { devicesIn } from '../../src/host/workers/devices.ts';
 
 type Table = Record<string, string>;
@@ -38,6 +38,44 @@ for (const [name, environment, expected] of GIVEN)
     const launched = placementOf(environment);
     assert.equal(processorsGiven(environment, launched, 'beta', HOST_FILES), expected);
   });
+
+/** The number of masters that divide the processors which this task sees. */
+const dividedAmong = (launched: Launched): number => {
+  assert.equal(launched.kind, 'task');
+  return launched.placement.localSize ?? 1;
+};
+
+test("a task of Cray's srun keeps its own processors, and shares the memory of its node", () => {
+  const step = { SLURM_JOB_ID: '7', SLURM_STEP_ID: '0', SLURM_CPUS_ON_NODE: '8' };
+  const pmi = { PMI_RANK: '1', PMI_SIZE: '2', PMI_LOCAL_SIZE: '2' };
+  const tasks = { SLURM_PROCID: '1', SLURM_STEP_NUM_TASKS: '2', SLURM_STEP_TASKS_PER_NODE: '2' };
+  const ofSrun = { ...step, ...pmi, ...tasks, SLURM_CPUS_PER_TASK: '4' };
+  const daemon = { SLURM_PROCID: '0', SLURM_STEP_NUM_TASKS: '1', SLURM_STEP_TASKS_PER_NODE: '1' };
+  for (const environment of [ofSrun, { ...step, ...pmi, ...daemon }]) {
+    const launched = placementOf(environment);
+    const given = processorsGiven(environment, launched, 'beta') ?? 0;
+    assert.deepEqual([given / dividedAmong(launched), tasksHere(environment, launched)], [4, 2]);
+  }
+});
+
+test('the tasks of Flux count as evenly spread over the nodes', () => {
+  const among = (FLUX_JOB_SIZE: string, FLUX_JOB_NNODES: string): number =>
+    dividedAmong(
+      placementOf({ FLUX_JOB_ID: 'f1', FLUX_TASK_RANK: '0', FLUX_JOB_SIZE, FLUX_JOB_NNODES }),
+    );
+  assert.deepEqual(
+    [among('2', '1'), among('4', '4'), among('5', '2'), among('5', '0')],
+    [2, 1, 3, 1],
+  );
+});
+
+test('the tasks of blaunch divide the slots of their host, if the run has a master for each slot', () => {
+  const task = { LSB_JOBID: '8', LSF_PM_TASKID: '3', LSB_DJOB_NUMPROC: '6' };
+  const environment = { ...task, LSB_MCPU_HOSTS: 'alpha 2 beta 4 ' };
+  const among = (flags: { join?: boolean; size?: number }): number =>
+    dividedAmong(withTasksOfBlaunch(environment, placementOf(environment), flags, 'beta'));
+  assert.deepEqual([{}, { size: 6 }, { size: 2 }, { join: true }].map(among), [4, 4, 1, 1]);
+});
 
 test('the smallest quota of a control group and its ancestors counts, in both versions', () => {
   const quota = (path: string, microseconds: number): Table => ({

@@ -69,3 +69,10 @@ test('the same number is another device in another job, and in a task that has i
   const own = { SLURM_GPUS_PER_TASK: '1' };
   assert.notEqual(task('0', own), task('1', own));
 });
+
+test('the elements of an LSF array have devices of their own', () => {
+  const idOf = (index: Record<string, string>) =>
+    find({ CUDA_VISIBLE_DEVICES: '0', LSB_JOBID: '8', ...index })?.ids[0];
+  assert.notEqual(idOf({ LSB_JOBINDEX: '1' }), idOf({ LSB_JOBINDEX: '2' }));
+  assert.equal(idOf({ LSB_JOBINDEX: '0' }), idOf({}), 'the index is 0 outside arrays');
+});
