@@ -103,5 +103,6 @@ test('another release: a submission to an unknown batch system is refused', asyn
   };
   assert.equal((await withRecord('status', {})).status, 0);
   assert.equal((await withRecord('status', { system: 'PBS', cluster: 'far' })).status, 0);
-  assertRefused(await withRecord('status', { system: 'LSF' }), 'E_RECORD', 'submission.json');
+  assert.equal((await withRecord('status', { system: 'LSF', requires: ['lsf'] })).status, 0);
+  assertRefused(await withRecord('status', { system: 'OAR' }), 'E_RECORD', 'submission.json');
 });

@@ -32,7 +32,8 @@ const assertLacks = (bundle: string, own: string, unwanted: readonly RegExp[]): 
 
 const EXPLORATION = /^(protocol\/(explore\/|scheduler\/exploration)|host\/fuzzing\/)/;
 /** The part of a batch system that gives signals their meaning is needed (systems/enclosing.ts). */
-const BATCH_SYSTEMS = /^jobs\/batch\/(submission|queue|systems\/(known|slurm|pbs|grid-engine))\.ts/;
+const BATCH_SYSTEMS =
+  /^jobs\/batch\/(submission|queue|systems\/(known|slurm|pbs|lsf|grid-engine))\.ts/;
 /** A master reads its own results, to find those that are lost. */
 const READERS = /^(jobs\/reader\/(open|locate|logs|exploration)|library\/api\/(status|job)\/)/;
 const MASTER = /^protocol\/(master\/main-loop|rpc\/service|proof\/prover)\.ts/;

@@ -175,7 +175,7 @@ export interface BatchSystem<Name extends SystemName = SystemName> extends Enclo
   ownId(jobs: BatchJobs): string | undefined;
   /**
    * Whether a person has cancelled the enclosing batch job, as opposed to a limit or a preemption.
-   * `signals` are the stop signals that this process has got.
+   * `signals` are the stop signals that this process has got, in the order of their first arrival.
    */
   isCancelled(jobs: BatchJobs, signals?: ReadonlySet<NodeJS.Signals>): Promise<boolean>;
   /** Puts the enclosing batch job back into the queue. One attempt: the caller repeats it. */

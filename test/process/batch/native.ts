@@ -62,6 +62,18 @@ export const NATIVE = {
     release: 'qrls',
     cancel: 'qdel',
   },
+  lsf: {
+    list: `bjobs -o 'jobid stat queue' || true`,
+    parse: (listed) =>
+      [...listed.matchAll(/^(\d+) +(\S+) +(\S+)/gm)].map(([, id = '', status, queue = '']) => ({
+        id,
+        queue,
+        isHeld: status === 'PSUSP',
+      })),
+    hold: '-H',
+    release: 'bresume',
+    cancel: 'bkill',
+  },
 } satisfies Record<string, Native>;
 
 export type SystemName = keyof typeof NATIVE;

@@ -18,14 +18,15 @@ export const ownId = (): string | undefined => process.env['LSB_JOBID'];
 
 /**
  * bkill, brequeue, a preemption and a limit on memory all send the same signals, and bjobs shows no
- * difference until the job has ended. The job's history does. Without it, INT counts as bkill.
+ * difference until the job has ended. The job's history does. Without it, INT counts as bkill, unless
+ * it has followed the warning of a limit.
  */
 export const isCancelled: BatchSystem['isCancelled'] = async (_jobs, signals = new Set()) => {
   if (!signals.has('SIGINT') && !signals.has('SIGTERM')) return false;
   const lines = await ask(['bhist', '-l', ownId() ?? ''], ENDING_TIMEOUT_MS).catch(onFailure([]));
   // bhist breaks its lines anywhere, and indents the rest.
   const history = lines.join('').replaceAll(/\s/g, '');
-  if (!history.includes(`Job<${ownId()}>`)) return signals.has('SIGINT');
+  if (!history.includes(`Job<${ownId()}>`)) return [...signals][0] === 'SIGINT';
   const requests = [...history.matchAll(/Signal<(KILL|REQUEUE)\w*>requestedby/g)];
   return requests.at(-1)?.[1] === 'KILL';
 };
