@@ -13,7 +13,7 @@ import { NATIVE, type Queued } from './native.ts';
  */
 const SOLVE = `#!/bin/sh
 node=\${SLURMD_NODENAME:-$(hostname)}
-witness="$node $(basename "$1") $SLURM_JOB_PARTITION$QUEUE$PBS_QUEUE $2"
+witness="$node $(basename "$1") $SLURM_JOB_PARTITION$QUEUE$PBS_QUEUE$LSB_QUEUE $2"
 master=$PPID
 until grep -qa -e --allocation= /proc/$master/cmdline; do
   master=$(sed -n 's/^PPid:\\s*//p' /proc/$master/status) || exit

@@ -35,13 +35,20 @@ const refusalIfCertain = (error: FlockstepError): FlockstepError => {
   return status === null || UNANSWERED.test(stderr) ? error : asRefusal(error);
 };
 
+/** bsub follows the message about an unknown option with a page of usage. */
+const withoutUsage = (error: FlockstepError): FlockstepError => {
+  const [cause = '', usage] = error.message.split(/; Usage:/);
+  if (usage === undefined) return error;
+  return new FlockstepError('E_BATCH', cause, { details: { ...error.details, stderr: cause } });
+};
+
 const submit: BatchSystem['submit'] = async (jobs, script, options) => {
   const lines = await runProgram(submitCommand(jobs, script, options), {
     environment: exportedOf(options.environment ?? exactEnvironment()),
     directory: options.environment?.['PWD'],
     timeoutMs: REQUEST_TIMEOUT_MS,
   }).catch((error: FlockstepError) => {
-    throw refusalIfCertain(error);
+    throw refusalIfCertain(withoutUsage(error));
   });
   // Sites print notices around the id.
   const [, id] = /^Job <([0-9]+)> is submitted/m.exec(lines.join('\n')) ?? [];
