@@ -77,6 +77,13 @@ test('the run says what becomes of values and placeholders that do not meet', as
   }
 });
 
+test("the placeholders that a Python executor's calls fill in cause no notice", async (t) => {
+  const worker = 'echo x/_worker.py out --flockstep-resident {python-function} {python-arguments}';
+  const { status, stderr } = await ground(t)(`--each-line lines -- ${worker}`);
+  assert.equal(status, 0, stderr);
+  assert.doesNotMatch(stderr, /stays as it is/);
+});
+
 test('groups that cannot be named or combined are refused', async (t) => {
   const dryRun = ground(t);
   const expected = {

@@ -1,4 +1,5 @@
 /** Opens the values of a job, and checks them and the columns of a step before anything is stored. */
+import { isResident } from '../../base/template/resident.ts';
 import { resolve } from 'node:path';
 import { shellSyntaxWarner } from '../../base/template/expansion.ts';
 import { textsWithColumns } from '../../base/template/template.ts';
@@ -30,6 +31,7 @@ export const checkedValues = async (
     shared: Object.keys(options.shared ?? {}),
     remark: (text: string) => log.info({ isForPeople: true }, text),
     copies,
+    hasOtherColumns: isResident(options.command),
   };
   const hasFiles = spec?.kind === 'combinations' && spec.multiplies === 'files';
   const hasResults = step !== null && step.from.length > 0;

@@ -46,7 +46,7 @@ export interface Placeholders {
   readonly command: readonly string[];
   /** The names of `--with`. */
   readonly shared?: readonly string[];
-  /** The items get further columns from an earlier job. */
+  /** The items get further columns from an earlier job, or from the calls of a Python executor. */
   readonly hasOtherColumns?: boolean;
 }
 
