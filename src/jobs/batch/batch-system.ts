@@ -50,7 +50,7 @@ export interface AllocationPlan {
 
 /** The batch jobs of one submission are those of its user that have its name. */
 export type BatchJobs = Pick<Submission, 'name' | 'user' | 'options' | 'cluster'> &
-  Partial<Pick<Submission, 'schema'>>;
+  Partial<Pick<Submission, 'schema' | 'identity'>>;
 
 export interface SubmitOptions {
   /** The script must find this word in `ScriptSyntax.ticket`. It has letters, digits and hyphens. */
@@ -69,6 +69,11 @@ export interface ScriptSyntax {
   readonly idVariable: string;
   /** Expands to the ticket of the batch job, within double quotes. */
   readonly ticket: string;
+  /**
+   * Expands to the identity of the submission that has queued the batch job. A system that keeps no copy
+   * of the script needs it, because a later submission may have put its own script at the same path.
+   */
+  readonly identity?: string;
   /** Whole lines that put the environment in order before the master starts. */
   readonly preamble?: string;
   /** A command that puts the running batch job back into the queue, at most `max` times. */

@@ -49,8 +49,9 @@ export interface ScriptParts {
 export const batchScript = (parts: ScriptParts): string => {
   const { system, program, logs } = parts;
   const id = `$${system.script.idVariable}`;
+  const { identity = parts.identity, ticket } = system.script;
   const master = [
-    `"\${program[@]}" master --join --allocation="${parts.identity}.${system.script.ticket}"`,
+    `"\${program[@]}" master --join --allocation="${identity}.${ticket}"`,
     ...parts.options.map(quoted),
     `-- ${line(parts.command)}`,
   ];

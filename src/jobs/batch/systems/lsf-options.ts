@@ -127,7 +127,7 @@ const commandOf = (words: readonly string[]): string[] => {
 };
 
 export const submitCommand = (
-  { name, options }: BatchJobs,
+  { name, options, identity = 'IDENTITY' }: BatchJobs,
   script: string,
   { ticket, isReplacement = false, after = [] }: SubmitOptions,
 ): string[] => {
@@ -141,6 +141,6 @@ export const submitCommand = (
     ...['-J', name],
     ...(conditions.length === 0 ? [] : ['-w', conditions.join(' && ')]),
     ...kept.filter(([each]) => each !== '-w').flat(),
-    ...commandOf(['/bin/bash', script, ticket]),
+    ...commandOf(['/bin/bash', script, identity, ticket]),
   ];
 };

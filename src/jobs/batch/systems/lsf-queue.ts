@@ -56,11 +56,11 @@ const waitOf = (reasons: string): Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'
     : { reason, isStuck: false };
 };
 
-/** With SECURE_JOB_INFO_LEVEL, LSF may leave out the jobs of others, and reports no error. */
+/** At these values of SECURE_JOB_INFO_LEVEL, LSF may leave out the jobs of others, and reports no error. */
 const requireVisible = async ({ user }: BatchJobs): Promise<void> => {
   if (user === process.getuid?.()) return;
   const lines = await ask(['bparams', '-a']).catch(onFailure([]));
-  if (!lines.some((line) => /SECURE_JOB_INFO_LEVEL *= *[1-9]/.test(line))) return;
+  if (!lines.some((line) => /SECURE_JOB_INFO_LEVEL *= *[2-4]/.test(line))) return;
   throw new FlockstepError(
     'E_BATCH',
     'LSF may show batch jobs only to their owner (SECURE_JOB_INFO_LEVEL)',

@@ -71,7 +71,13 @@ unset LSB_NTRIES
 
 export const lsf: BatchSystem<'LSF'> = {
   ...lsfJob,
-  script: { idVariable: 'LSB_JOBID', ticket: '$1', preamble: PREAMBLE, requeueLine: restartLine },
+  script: {
+    idVariable: 'LSB_JOBID',
+    identity: '$1',
+    ticket: '$2',
+    preamble: PREAMBLE,
+    requeueLine: restartLine,
+  },
   capability: 'lsf',
   excludeHostAdvice: `--batch-option='-R select[hname!=HOST]'`,
   // The wrappers that come with Slurm have no bqueues.
