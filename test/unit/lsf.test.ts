@@ -114,7 +114,7 @@ test('memory is left to the native options, with a warning if they lack it', asy
   const planWith = (text: string) => plan({ cpus: 1, wantedMemoryBytes: 2 ** 30, more: [text] });
   const { options, notice = '' } = await planWith('');
   assert.doesNotMatch(options.join(' '), /-M|mem/);
-  assert.match(notice, /needs 1.* of memory/);
+  assert.match(notice, /needs at least 1.* of memory/);
   for (const text of ['-M 1024', '-R rusage[mem=1024]'])
     assert.equal((await planWith(text)).notice, undefined, text);
 });

@@ -71,7 +71,7 @@ const memoryNotice = (bytes: number | undefined, typed: readonly Option[]): stri
   bytes === undefined ||
   typed.some(([name, text = '']) => name === '-M' || (name === '-R' && /\bmem\b/.test(text)))
     ? undefined
-    : `warning: a batch job needs ${sizeText(bytes)} of memory, but LSF is not told, because sites ` +
+    : `warning: a batch job needs at least ${sizeText(bytes)} of memory, but LSF is not told, because sites ` +
       'count it differently; give -M or -R rusage[mem=…] in --batch-option';
 
 const optional = (name: string, value: string | number | undefined): Option[] =>
