@@ -21,7 +21,8 @@ const DROPPED_VARIABLES =
 const AS_FIRST_PROCESS = [
   // Standard input takes a detour, because that of a background command would be /dev/null.
   '{ flockstep_start "$@" <&9 9<&- & } 9<&0',
-  'for name in HUP INT QUIT TERM USR1 USR2 XCPU ALRM CONT; do trap "signalled=1; kill -s $name $! 2>/dev/null" $name; done',
+  'for name in HUP INT QUIT TERM USR1 USR2 XCPU ALRM CONT; do ' +
+    'trap "signalled=1; kill -s $name $! 2>/dev/null" $name; done',
   `[ ! -t 0 ] || trap signalled=1 INT QUIT`,
   'while signalled=; wait $!; status=$?; [ "$signalled" ] && [ $status -gt 128 ]; do :; done',
   'exit $status',
