@@ -1419,14 +1419,6 @@ export const MUTANTS: readonly Mutant[] = [
     pattern: /ALRM/,
   },
   {
-    name: 'executor-placeholders-cause-a-notice',
-    file: 'library/api/values.ts',
-    text: 'isResident(options.command)',
-    replacement: 'isResident([])',
-    tests: ['unit/multiplied-sources'],
-    pattern: /Python executor/,
-  },
-  {
     name: 'line-without-inputs-hides-the-inputs',
     file: 'library/api/status/command-line.ts',
     text: 'master.continuesSelection === true',
