@@ -50,7 +50,7 @@ export interface AllocationPlan {
 
 /** The batch jobs of one submission are those of its user that have its name. */
 export type BatchJobs = Pick<Submission, 'name' | 'user' | 'options' | 'cluster'> &
-  Partial<Pick<Submission, 'schema'>>;
+  Partial<Pick<Submission, 'schema' | 'identity'>>;
 
 export interface SubmitOptions {
   /** The script must find this word in `ScriptSyntax.ticket`. It has letters, digits and hyphens. */
@@ -69,6 +69,11 @@ export interface ScriptSyntax {
   readonly idVariable: string;
   /** Expands to the ticket of the batch job, within double quotes. */
   readonly ticket: string;
+  /**
+   * Expands to the identity of the submission that has queued the batch job. A system that keeps no copy
+   * of the script needs it, because a later submission may have put its own script at the same path.
+   */
+  readonly identity?: string;
   /** Whole lines that put the environment in order before the master starts. */
   readonly preamble?: string;
   /** A command that puts the running batch job back into the queue, at most `max` times. */
@@ -136,6 +141,8 @@ export interface EnclosingJob<Name extends SystemName = SystemName> {
 
 export interface BatchSystem<Name extends SystemName = SystemName> extends EnclosingJob<Name> {
   readonly script: ScriptSyntax;
+  /** What its submissions require, if an earlier release of their format does not know the system. */
+  readonly capability?: NonNullable<Submission['requires']>[number];
   /** The option of `submit` that keeps batch jobs off the host HOST, if the system has one. */
   readonly excludeHostAdvice?: string;
   /** Variables with credentials that end with a login, and are therefore not stored with a submission. */
@@ -171,8 +178,11 @@ export interface BatchSystem<Name extends SystemName = SystemName> extends Enclo
   cancel(jobs: BatchJobs, ids: readonly string[]): Promise<void>;
   /** The id of the enclosing batch job, as `submit` and `queue` give it. */
   ownId(jobs: BatchJobs): string | undefined;
-  /** Whether a person has cancelled the enclosing batch job, as opposed to a limit or a preemption. */
-  isCancelled(jobs: BatchJobs): Promise<boolean>;
+  /**
+   * Whether a person has cancelled the enclosing batch job, as opposed to a limit or a preemption.
+   * `signals` are the stop signals that this process has got, in the order of their first arrival.
+   */
+  isCancelled(jobs: BatchJobs, signals?: ReadonlySet<NodeJS.Signals>): Promise<boolean>;
   /** Puts the enclosing batch job back into the queue. One attempt: the caller repeats it. */
   requeue(jobs: BatchJobs): Promise<Requeue>;
 }
