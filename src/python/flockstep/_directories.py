@@ -99,6 +99,15 @@ class Directories:
             except TooLarge:
                 self._too_large[path] = name
 
+    def add_seen(self, path: str, name: str, before: Entries | None, is_too_large: bool) -> None:
+        """Takes a declared path that another process has looked at."""
+        if path in self._watched or path in self._too_large:
+            self.add(path, name, is_declared=True)
+        elif is_too_large:
+            self._too_large[path] = name
+        else:
+            self._watched[path] = Watched(name, True, before)
+
     def _is_own(self, path: str) -> bool:
         """Whether the directory changes for other reasons, so that it must not cause reruns.
 

@@ -8,6 +8,8 @@ import stat
 from typing import Any, Literal, NamedTuple
 
 ABSENT = "absent"
+# The most files that are observed for one call.
+FILES_MAX = 500
 
 Role = Literal[
     "read", "module", "named", "written", "appended", "listed", "link", "directory", "filled"

@@ -17,15 +17,17 @@ from collections.abc import Iterable
 from typing import Any, ClassVar
 
 from ._caches import Caches
+from ._child_reads import ChildRead, ChildReads
 from ._directories import DIRECTORY_ENDING, Directories
 from ._file_events import EVENTS, add_missing_events, files_in_event, links_in, may_be_path
-from ._file_stamp import ABSENT, OwnPath, Role, UsedFile, fresh_status, is_safe_to_open, stamp_of
+from ._file_stamp import (
+    ABSENT, FILES_MAX, OwnPath, Role, UsedFile, fresh_status, is_safe_to_open, stamp_of,
+)
 from ._reads import READS_EVENT
 from ._sources import remove_if_stale
 from ._store import Store, name_of
 from ._user_code import calling_frames, imports_library, is_library
 
-FILES_MAX = 500
 PATH_CHARACTERS_MAX = 4096
 SYSTEM_FOLDERS = ("/bin/", "/dev/", "/etc/", "/lib/", "/lib64/", "/proc/", "/sys/", "/usr/")
 # These search for packages or write logs.
@@ -90,7 +92,9 @@ class FileWatch:
     """Observes while it is entered."""
 
     active: ClassVar[FileWatch | None] = None
-    # Whether any code of this process has called `flockstep.reads`.
+    # None outside a worker.
+    child_reads: ClassVar[ChildReads | None] = None
+    # Whether any code of this process or of a child has called `flockstep.reads`.
     has_declarations: ClassVar[bool] = False
     # Set while a thread is in the hook, whose own operations raise events too.
     _thread = threading.local()
@@ -116,6 +120,9 @@ class FileWatch:
 
     def __exit__(self, *_: object) -> None:
         FileWatch.active = None
+        for read in self.child_reads.take() if self.child_reads else ():
+            with contextlib.suppress(OSError, ValueError):
+                self._declare_for_child(read)
 
     def note_arguments(self, values: Iterable[object]) -> None:
         for value in values:
@@ -140,6 +147,20 @@ class FileWatch:
         self.directories.add(path, name, is_declared=True)
         for key in (path, path + DIRECTORY_ENDING):
             self.caches.note_read(key, calling_frames())
+
+    def _declare_for_child(self, read: ChildRead) -> None:
+        FileWatch.has_declarations = True
+        path = absolute_path(os.path.join(read.directory, read.name))
+        known = self._files.get(path)
+        if known is not None:
+            if known.role == "named" and known.stamp == read.stamp:
+                self._files[path] = known._replace(role="read")
+        elif len(self._files) >= FILES_MAX:
+            self.is_incomplete = True
+            return
+        elif read.stamp is not None:
+            self._files[path] = UsedFile("read", read.stamp, not os.path.isabs(read.name))
+        self.directories.add_seen(path, read.name, read.entries, read.is_too_large)
 
     def note_event(self, event: str, args: tuple[Any, ...]) -> None:
         if getattr(self._thread, "is_busy", False) or isinstance(args[0], (int, OwnPath)):

@@ -3,8 +3,10 @@ from __future__ import annotations
 
 import os
 import sys
+import warnings
 from typing import TypeVar
 
+from ._child_reads import report_to_worker
 from ._user_code import file_of, is_library
 
 Path = TypeVar("Path", bound="str | bytes | os.PathLike[str] | os.PathLike[bytes]")
@@ -22,10 +24,16 @@ ARROW_READERS = ("csv", "dataset", "feather", "json", "orc", "parquet")
 def reads(path: Path) -> Path:
     """Says that the running call depends on this file or directory, and returns the path.
 
-    Call it before the file is opened, as in `h5py.File(flockstep.reads(name))`. It has no effect
-    outside the workers of an `Executor`.
+    Call it before the file is opened, as in `h5py.File(flockstep.reads(name))`. It also counts
+    in a process that the call has started, and has no effect outside the calls of an `Executor`.
     """
-    sys.audit(READS_EVENT, os.fsdecode(path))
+    name = os.fsdecode(path)
+    sys.audit(READS_EVENT, name)
+    try:
+        report_to_worker(name)
+    except OSError as error:
+        text = f"flockstep.reads has no effect in this process, which cannot reach the call: {error}"
+        warnings.warn(text, RuntimeWarning, stacklevel=2)
     return path
 
 

@@ -8,8 +8,8 @@ import os
 from typing import NamedTuple
 
 from ._directories import DIRECTORY_ENDING
-from ._file_stamp import ABSENT, UsedFile, fresh_status, is_safe_to_open, stamp_of
-from ._file_watch import FILES_MAX, FileWatch
+from ._file_stamp import ABSENT, FILES_MAX, UsedFile, fresh_status, is_safe_to_open, stamp_of
+from ._file_watch import FileWatch
 from ._reads import unobserved_libraries
 from ._store import name_of
 from ._user_code import IMPORTING

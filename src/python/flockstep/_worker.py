@@ -31,6 +31,7 @@ if __name__ in ("__main__", "__mp_main__"):
 
 from flockstep import _outcome
 from flockstep._assignments import FRESH_IMPORT, answer_fresh_import
+from flockstep._child_reads import ChildReads
 from flockstep._connection import AUTHKEY
 from flockstep._file_watch import FileWatch, bound_arguments
 from flockstep._fingerprint import sharing_in
@@ -61,6 +62,7 @@ def processor_seconds() -> float:
 class Worker:
     def __init__(self, output: str, is_resident: bool) -> None:
         pass_on_definitions(output)
+        FileWatch.child_reads = ChildReads()
         self.store = Store(output)
         self.starts = Starts(self.store)
         self.loader = Loader(self.store, self.untimed)
