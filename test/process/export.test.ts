@@ -7,6 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { digestOf, ExportGuard } from '../../src/jobs/reader/export/guard.ts';
 import { ExportTree } from '../../src/jobs/reader/export/tree.ts';
 import { command } from '../support/command.ts';
+import { bindfsMissing, MountGround } from '../support/mounts.ts';
 import { makeGround } from './cli-helpers.ts';
 import { Shell } from './pipeline-helpers.ts';
 
@@ -260,3 +261,33 @@ test('a file that grows while it is compared belongs to the user', async (t) => 
   read.mock.restore();
   assert.equal(fs.readFileSync(join(root, 'f.yours'), 'utf8'), 'result\nnote\n');
 });
+
+test(
+  'an export writes again what another client has removed',
+  { skip: bindfsMissing },
+  async (t) => {
+    const ground = new MountGround(t);
+    const server = join(ground.root, 'server');
+    fs.mkdirSync(server);
+    const client = ground.bindfs('server', 'client', [
+      '-o',
+      'attr_timeout=3600,entry_timeout=3600',
+    ]);
+    const script = 'echo {} >{out}/f; ln -s f {out}/link';
+    const line = ['run', '--output', 'out', '--export', 'final', '--', 'sh', '-c', script];
+    assert.equal((await command([...line, ':::', 'w', 'x', 'y', 'z'], { cwd: server })).status, 0);
+    const paths = ['final/x/f', 'final/y/link', 'final/z/f'];
+    for (const path of paths) fs.lstatSync(join(client, path));
+    for (const path of ['x/f', 'y/link', 'z'])
+      fs.rmSync(join(server, 'final', path), { recursive: true });
+    const { stderr } = await command([
+      'results',
+      join(server, 'out'),
+      '--export',
+      join(client, 'final'),
+    ]);
+    assert.equal(stderr, `flockstep: 3 results written to ${client}/final, 1 there already\n`);
+    const texts = paths.map((path) => fs.readFileSync(join(server, path), 'utf8'));
+    assert.deepEqual(texts, ['x\n', 'y\n', 'z\n']);
+  },
+);

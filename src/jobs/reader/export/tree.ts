@@ -44,6 +44,7 @@ import {
   TEMPORARY_NAME_BYTES,
 } from '../../../host/fs/user-files.ts';
 import { freshStatus, modifiedUsOf } from '../../../host/fs/file-stamp.ts';
+import { RemovedPaths } from './removed-paths.ts';
 import { renewName } from '../../../host/fs/name-cache.ts';
 
 export type Content =
@@ -102,6 +103,7 @@ export class ExportTree {
   readonly root: string;
   /** Known to be real directories. A rename cannot replace a directory by a link. */
   private readonly made = new Set<string>();
+  private readonly removed = new RemovedPaths((path) => this.hostPath(path));
   /** The group that a setgid root gives to new files. */
   private readonly group: bigint | null;
   private takesLinks: boolean | undefined;
@@ -159,7 +161,8 @@ export class ExportTree {
   /** Undefined if the name is absent, or lies below a link. */
   statusOf(path: string): Stats | undefined {
     if (!isPlain(path) || !this.isDirectory(dirname(path))) return undefined;
-    return lstatSync(this.hostPath(path), { throwIfNoEntry: false });
+    const status = lstatSync(this.hostPath(path), { throwIfNoEntry: false });
+    return status === undefined || this.removed.has(path, status) ? undefined : status;
   }
 
   /** Makes `statusOf` show what another client has done to the path. */
@@ -270,7 +273,7 @@ export class ExportTree {
     if (path === '.' || this.made.has(path)) return;
     this.makeDirectory(dirname(path));
     const target = this.hostPath(path);
-    const found = lstatSync(target, { throwIfNoEntry: false });
+    const found = this.statusOf(path);
     if (found?.isDirectory() !== true) {
       try {
         // An earlier export may have left a file or link where the directory belongs.
