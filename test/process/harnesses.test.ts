@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import { openCoverageBuild } from '../../src/host/fuzzing/coverage/coverage-build.ts';
+import { warningsOfHiddenBuilds } from '../../src/host/fuzzing/coverage/hidden-builds.ts';
 import { Workspace } from '../../src/host/fuzzing/coverage/workspace.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { processesWith, signalEach } from '../support/processes.ts';
@@ -205,6 +206,28 @@ const prepare = (t: TestContext, script: string, variables: Record<string, strin
       .map((name) => fs.readFileSync(path(`out/crashes/${name}`), 'utf8'));
   return { path, start, call, explore, crashes };
 };
+
+test(
+  'a build behind a script is named as not compared, and one behind env is compared',
+  { skip },
+  async (t) => {
+    const job = prepare(t, 'true');
+    fs.copyFileSync(built('file'), job.path('build'));
+    fs.writeFileSync(job.path('cover'), `#!/bin/sh\nexec ${job.path('build')} "$@"\n`, {
+      mode: 0o755,
+    });
+    const [warning, ...others] = await job.explore('./cover {}', '-- ./executor {}');
+    assert.match(warning ?? '', /--coverage: the build that cover starts is not compared.*'env /);
+    assert.deepEqual(others, []);
+    const openBehindEnv = () => openCoverageBuild(['env', 'A=b', job.path('build'), '@@'], 60_000);
+    const before = await openBehindEnv();
+    assert.deepEqual(await warningsOfHiddenBuilds(before), []);
+    const interpreted = { ...before, sanitizerArgv: ['/bin/sh', job.path('cover')] };
+    assert.match((await warningsOfHiddenBuilds(interpreted)).join(), /^--sanitizer-build: /);
+    fs.appendFileSync(job.path('build'), 'rebuilt');
+    assert.notEqual((await openBehindEnv()).digest, before.digest);
+  },
+);
 
 test('a target finds its relative paths, and leaves no file among them', { skip }, async (t) => {
   const symcc = `[ -r ../needed ] && [ "$1" = "$SYMCC_INPUT_FILE" ] &&

@@ -34,6 +34,7 @@ import { dryRun } from './dry-run.ts';
 import { withResources } from './equipment.ts';
 import { noticeOfMemoryFlag } from '../../library/options/item-needs.ts';
 import { withExploration } from './explore.ts';
+import { warningsOfHiddenBuilds } from '../../host/fuzzing/coverage/hidden-builds.ts';
 import { removeEmptyStages } from './empty-stages.ts';
 import { checkExport, exportAtEnd, hasJobEnded, type ExportFailure } from './final-export.ts';
 import { FiguresPublisher } from './figures.ts';
@@ -424,6 +425,8 @@ export const runOrMaster = async (parsed: Parsed, hooks: MasterHooks = {}): Prom
   const isFirst = settings.parent === null && (settings.master.rank ?? 0) === 0;
   const bareMemory = isFirst && !settings.quiet ? noticeOfMemoryFlag(parsed) : null;
   if (binding !== '' && isFirst) printWarning(binding);
+  for (const text of isFirst ? await warningsOfHiddenBuilds(settings.master.explore?.coverage) : [])
+    printWarning(text);
   if (bareMemory !== null) await printMessage(`flockstep: ${bareMemory}\n`);
   // `submit` has made this check, and a batch job that starts late may meet a running export.
   if (settings.exportTo !== null && parsed.values.allocation === undefined)

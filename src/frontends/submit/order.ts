@@ -13,6 +13,7 @@ import { FlockstepError } from '../../base/records/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { checkExport } from '../run/final-export.ts';
+import { warningsOfHiddenBuilds } from '../../host/fuzzing/coverage/hidden-builds.ts';
 import { withExploration } from '../run/explore.ts';
 import { itemNeedsOf, noticeOfMemoryFlag } from '../../library/options/item-needs.ts';
 import { requestedOutput } from '../run/outputs.ts';
@@ -91,6 +92,7 @@ export const orderOf = async (
   const environment = { ...(variables ?? exactEnvironment()), PWD: directory };
   const explored = await settingsOfNode(parsed, directory);
   if (explored.exportTo !== null) checkExport(explored.exportTo, explored);
+  for (const text of await warningsOfHiddenBuilds(explored.master.explore?.coverage)) warn(text);
   const say = explored.quiet ? () => undefined : warn;
   const bareMemory = noticeOfMemoryFlag(parsed);
   if (bareMemory !== null) say(bareMemory);
