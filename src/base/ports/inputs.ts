@@ -225,6 +225,15 @@ export type FaultOfMade = (
   made: Omit<MadePath, 'template'>,
 ) => Promise<'is missing' | 'has changed' | null>;
 
+/** The files that have appeared in the input directories during a run. */
+export interface AppearedFiles {
+  /** The name that one of them would have as an item. */
+  readonly first: string;
+  readonly count: number;
+  /** The value of `--makes` for that file, if it is named after an input. */
+  readonly declaration: string | null;
+}
+
 export interface InputPort {
   /**
    * False if this master has no input option and continues the job's last selection. Default: true.
@@ -249,6 +258,8 @@ export interface InputPort {
    * watched inputs, and if there is no way to compare, as with a pipe.
    */
   sources?(): string | null;
+  /** Lists the input directories again. Null if they have no further input, or are watched. */
+  findAppeared?(): Promise<AppearedFiles | null>;
   /**
    * Finds an item's content on this host and checks that it is still the one with this `id`. `unseen`
    * means that a content stored by a master is not visible here yet.

@@ -229,6 +229,8 @@ const CORPUS_METHODS: Retryable<CorpusPort> = {
   // A scan retries its own steps, through ScanShare.persist.
   scan: false,
   sources: true,
+  // A warning is not worth waiting for a server.
+  findAppeared: false,
   open: true,
   layOut: true,
   prepareDeclared: true,

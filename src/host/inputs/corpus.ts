@@ -16,6 +16,7 @@ import { ResultStore, type ResultStoreOptions } from '../../protocol/commit/resu
 import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type {
+  AppearedFiles,
   EnteredJob,
   EnteredStep,
   OpenedContent,
@@ -180,6 +181,10 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   sources(): string | null {
     if (this.isStep() && this.values === null) return this.optionsDigest ?? null;
     return (this.product ?? this.values ?? this.inputs).sources();
+  }
+
+  findAppeared(): Promise<AppearedFiles | null> {
+    return this.inputs.findAppeared();
   }
 
   async open(item: OpenedItem): Promise<OpenedContent> {

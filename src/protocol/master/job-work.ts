@@ -17,6 +17,7 @@ import type { View } from '../../base/records/record-kinds.ts';
 import type { JobRound } from '../ledger/rules/rounds.ts';
 import { LatestFailures } from './latest-failures.ts';
 import { Ledger } from '../ledger/ledger.ts';
+import { warnOfAppeared } from './appeared-inputs.ts';
 import { Changes } from './changes.ts';
 import { StartNotices } from './start-notices.ts';
 import { isTimeUp } from './deadline.ts';
@@ -105,6 +106,7 @@ export class JobWork {
   private hasSelectedAdditions = false;
   private readonly changes: Changes;
   private readonly notices: StartNotices;
+  private corpus: CorpusPort | null = null;
 
   constructor(context: JobWorkContext) {
     this.context = context;
@@ -184,6 +186,7 @@ export class JobWork {
     const { directory, clock, random, log } = ports;
     const locks = locksOfKind(ports.locks, () => membership.lock.kind);
     const corpus = ports.corpus(view.epoch);
+    this.corpus = corpus;
     this.namesInputs = corpus.namesInputs?.() !== false;
     const ledger = new Ledger(
       {
@@ -479,11 +482,13 @@ export class JobWork {
    * Root only, when no item is left: completes the round, so that the same `--rerun` starts a new
    * one [P-160].
    */
-  async endRun({ ports, view }: Membership): Promise<void> {
+  async endRun({ ports, view, options }: Membership): Promise<void> {
     if (!this.isListed) await this.endListing();
     this.isListed = true;
     const { ledger, run } = this;
     if (ledger !== null && run !== null) await this.changes.reportDoubts(ledger);
+    const mayHaveRun = view.members.length > 1 || (this.work?.counters.attempts ?? 0) > 0;
+    if (mayHaveRun && this.corpus !== null) await warnOfAppeared(this.corpus, options, ports.log);
     if (run !== null && run.outdated.size > 0) await endRound(ports, view.epoch, run.round);
   }
 

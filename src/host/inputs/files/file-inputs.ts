@@ -16,6 +16,7 @@
 import type { BigIntStats } from 'node:fs';
 import { resolve } from 'node:path';
 import type {
+  AppearedFiles,
   FoundInput,
   OpenedContent,
   OpenedItem,
@@ -48,6 +49,7 @@ import type { InputStore } from './store.ts';
 import { WatchedDirectories } from './watch.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
 import type { Declarations, Parameters } from '../../../base/records/items/item.ts';
+import { FirstListing } from './appeared-files.ts';
 import { MadeFiles } from './made-files.ts';
 
 export interface InputsOptions extends ReaderOptions {
@@ -76,6 +78,14 @@ interface Remarks extends Omit<DirectoryListing, 'entries'> {
   readonly made?: number;
 }
 
+interface Listed {
+  readonly inputs: readonly ListedInput[];
+  /** The number of files that `--makes` declares. */
+  readonly made: number;
+  readonly listings: readonly DirectoryListing[];
+  readonly selection: InputSelection;
+}
+
 interface PlacedInput {
   readonly input: ListedInput;
   readonly place: Place;
@@ -101,6 +111,7 @@ export class Inputs {
    */
   private share = { rank: 0, size: 1 };
   private readonly refused = new Set<string>();
+  private firstListing: FirstListing | undefined;
   private hasRemarked = false;
   private hasRemarkedUnfinished = false;
 
@@ -253,11 +264,12 @@ export class Inputs {
       yield* this.lists.scan({ share, seen, order, isDivided });
   }
 
-  private async *scanDirectories(
-    share: ScanShare,
-    { seen, order }: { readonly seen: Set<string>; readonly order: InputOrder },
-  ): AsyncIterable<ScanEntry> {
-    const { directory, output, sources } = this.options;
+  async findAppeared(): Promise<AppearedFiles | null> {
+    return this.firstListing?.appearedIn((await this.listDirectories()).inputs) ?? null;
+  }
+
+  private async listDirectories(): Promise<Listed> {
+    const { directory, output } = this.options;
     const mayEnter = outsideOwnDirectories(directory, output);
     const selection = await InputSelection.of(this.options.patterns);
     const listings: DirectoryListing[] = [];
@@ -273,6 +285,16 @@ export class Inputs {
       );
     const listed = listings.flatMap(({ entries }) => entries);
     const inputs = (await this.madeFiles()?.leaveOut(listed)) ?? listed;
+    return { inputs, made: listed.length - inputs.length, listings, selection };
+  }
+
+  private async *scanDirectories(
+    share: ScanShare,
+    { seen, order }: { readonly seen: Set<string>; readonly order: InputOrder },
+  ): AsyncIterable<ScanEntry> {
+    const { sources } = this.options;
+    const { inputs, made, listings, selection } = await this.listDirectories();
+    this.firstListing ??= new FirstListing(inputs);
     if (share.rank === 0 && share.only === undefined) {
       if (selection.leavesNone && sources.length === this.directories.length && !share.known?.count)
         throw new FlockstepError('E_USAGE', selection.whyNone);
@@ -280,7 +302,7 @@ export class Inputs {
         hidden: listings.reduce((sum, { hidden }) => sum + hidden, 0),
         jobDirectories: listings.flatMap(({ jobDirectories }) => jobDirectories),
         unmatched: selection.unmatched,
-        made: listed.length - inputs.length,
+        made,
       });
     }
     yield* this.readFiles(inputs, share, { seen, order });

@@ -1,0 +1,56 @@
+/**
+ * Finds the files that have appeared in the input directories since a run has listed them. A program
+ * that writes beside its input makes such files, and the next run would take them as items.
+ */
+import { basename, dirname, extname } from 'node:path';
+import type { AppearedFiles } from '../../../base/ports/inputs.ts';
+import type { ListedInput } from './directories.ts';
+
+type Named = Pick<ListedInput, 'name'>;
+
+/** FNV-1a. A collision only hides one name from a warning. */
+const hashOf = ({ name }: Named): number => {
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < name.length; at++) hash = Math.imul(hash ^ name.charCodeAt(at), 0x01000193);
+  return hash >>> 0;
+};
+
+/** The value of `--makes` that gives the file for this input, if the file is named after the input. */
+const declarationOf = (file: string, input: string): string | null => {
+  if (dirname(file) !== dirname(input)) return null;
+  const leaf = basename(file);
+  const forms = [
+    { part: basename(input), atStart: '{}', within: '{/}' },
+    { part: basename(input, extname(input)), atStart: '{.}', within: '{/.}' },
+  ];
+  for (const { part, atStart, within } of forms)
+    for (let at = leaf.indexOf(part); at >= 0; at = leaf.indexOf(part, at + 1)) {
+      const [before, after] = [leaf.slice(0, at), leaf.slice(at + part.length)];
+      if (/[\p{L}\p{N}]$/u.test(before) || /^[\p{L}\p{N}]/u.test(after)) continue;
+      return before === '' ? atStart + after : `{//}/${before}${within}${after}`;
+    }
+  return null;
+};
+
+export class FirstListing {
+  /** The names themselves would take much memory for the whole of a large job. */
+  private readonly hashes: Uint32Array;
+
+  constructor(inputs: readonly Named[]) {
+    this.hashes = Uint32Array.from(inputs, hashOf);
+  }
+
+  /** Null if the later listing has no further file. */
+  appearedIn(later: readonly Named[]): AppearedFiles | null {
+    const known = new Set(this.hashes);
+    const appeared = later.filter((input) => !known.has(hashOf(input)));
+    const [first] = appeared;
+    if (first === undefined) return null;
+    // Of the inputs `a` and `a_2`, the latter explains more of the name `a_2_out`.
+    const [declaration = null] = later
+      .filter((input) => known.has(hashOf(input)))
+      .flatMap(({ name }) => declarationOf(first.name, name) ?? [])
+      .toSorted((a, b) => a.length - b.length);
+    return { first: first.name, count: appeared.length, declaration };
+  }
+}

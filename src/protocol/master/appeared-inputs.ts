@@ -1,0 +1,33 @@
+/** Tells of the files that have appeared among the inputs while the commands of a run were at work. */
+import type { AppearedFiles, InputPort } from '../../base/ports/inputs.ts';
+import type { Log } from '../../base/ports/log.ts';
+import { onFailure } from '../../base/records/expected-failures.ts';
+import { escapeRawBytes } from '../../base/strings/bytes.ts';
+import { printable, shellWords } from '../../base/strings/words.ts';
+import type { CommandSource } from '../../base/template/template.ts';
+
+export const appearedText = (
+  { first, count, declaration }: AppearedFiles,
+  { placeholder }: Pick<CommandSource, 'placeholder'>,
+): string => {
+  const [files, them] =
+    count === 1 ? [`${first} has`, 'it'] : [`${first} and ${count - 1} more have`, 'them'];
+  // With -I, braces have no meaning.
+  const value = declaration === null || placeholder !== undefined ? [] : [declaration];
+  return printable(
+    escapeRawBytes(
+      `${files} appeared among the inputs during this run, and the next run takes ${them} as input; ` +
+        `if the command writes ${them}, add ${shellWords(['--makes', ...value])} to the line`,
+    ),
+  );
+};
+
+export const warnOfAppeared = async (
+  inputs: Pick<InputPort, 'findAppeared'>,
+  options: Pick<CommandSource, 'placeholder'>,
+  log: Log,
+): Promise<void> => {
+  // The items are done, so an input directory that is gone by now is no fault.
+  const appeared = (await inputs.findAppeared?.().catch(onFailure(null))) ?? null;
+  if (appeared !== null) log.warn({ overridesQuiet: true }, appearedText(appeared, options));
+};
