@@ -103,6 +103,40 @@ test('a declared directory is lost with a file below it, and a later step runs a
   assert.deepEqual(shell.lines('all.txt'), ['a', 'b']);
 });
 
+test('an item of a later step fails if a declared path of its earlier item is missing', async (context) => {
+  const shell = new Shell(context);
+  const script = 'echo {} >made/{}; [ {} = silent ] || echo done';
+  const names = [':::', 'kept', 'loud', 'silent'] as const;
+  const first = ['run --output a --rerun changed --makes made/{}', script, ...names] as const;
+  const second = ['run --output b --from a', 'echo {1} >>ran'] as const;
+  await shell.expect(0, ...first);
+  for (const name of ['loud', 'silent']) shell.remove(`made/${name}`);
+  const { stderr } = await shell.expect(1, ...second);
+  assert.match(stderr, /silent in a is lost: made\/silent is missing/);
+  assert.deepEqual(shell.lines('ran'), ['kept']);
+  await shell.expect(1, 'run --output all --from a --gather', 'true');
+  await shell.expect(0, ...first);
+  assert.deepEqual(await ranBy(shell, ...second), ['loud', 'silent']);
+  // An item that is done no longer needs the path.
+  shell.remove('made');
+  assert.deepEqual(await ranBy(shell, ...second), []);
+});
+
+test('a run names the files that its commands write among the inputs, and a declaration that leaves them out', async (context) => {
+  const shell = new Shell(context);
+  for (const name of ['a', 'deep/b']) shell.write(`ligands/${name}.pdbqt`, name);
+  shell.write('dock.sh', 'echo "$1" >>ran; cp "$1" "${1%.pdbqt}_out.pdbqt"');
+  const line = 'run --input ligands --include *.pdbqt --rerun changed --quiet';
+  const { stderr } = await shell.expect(0, line, 'sh dock.sh {}');
+  const [, remedy] =
+    /a_out.pdbqt and 1 more have appeared .* add --makes '(.*)' to/.exec(stderr) ?? [];
+  assert.equal(remedy, '{.}_out.pdbqt', stderr);
+  assert.deepEqual(await ranBy(shell, `${line} --makes ${remedy}`, 'sh dock.sh {}'), []);
+  shell.write('ligands/c.pdbqt', 'c');
+  assert.equal((await shell.expect(0, `${line} --makes ${remedy}`, 'sh dock.sh {}')).stderr, '');
+  assert.equal(shell.lines('ran').length, 1);
+});
+
 test('a declared directory that is too large to compare is named', async (context) => {
   const shell = new Shell(context);
   shell.write('sheet.csv', 'sample\na\n');

@@ -89,6 +89,9 @@ export const layout = {
   step: (epoch: string, selection: number): SharedPath => `epochs/${epoch}/steps/${selection}`,
   sharedVersions: (epoch: string, selection: number): SharedPath =>
     `epochs/${epoch}/steps/${selection}/with`,
+  /** See jobs/reader/corrected-values.ts. */
+  correctedValues: (epoch: string, selection: number): SharedPath =>
+    `epochs/${epoch}/steps/${selection}/corrected`,
   sources: (epoch: string): SharedPath => `epochs/${epoch}/sources`,
   sourcesRecord: (epoch: string, number: number): SharedPath =>
     `epochs/${epoch}/sources/${number}.json`,

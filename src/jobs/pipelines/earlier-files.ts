@@ -33,14 +33,19 @@ export const withRemakeAdvice = async (
 ): Promise<string> =>
   `${text}${TO_REMAKE}${remakeAdvice(await findJob(job.directory), job.name, state)}`;
 
+/** Whether a file that this attempt has written may become visible on this host later. */
+export const mayStillAppear = (
+  job: EarlierJob,
+  { startedAt = 0, durationMs }: Pick<Result, 'startedAt' | 'durationMs'>,
+): boolean => Date.now() < startedAt + durationMs + SETTLED_MS && !job.directory.keepsOwnTime();
+
 /**
  * Says why a file of the record is not visible. With `mayWait`, returns null if the result is so
  * recent that the file may still appear on this host.
  */
 export const lossOf = (job: EarlierJob, record: Result, mayWait: boolean): Loss | null => {
   const loss = new Losses(job.output).ofRecord(record);
-  const isRecent = Date.now() < (record.startedAt ?? 0) + record.durationMs + SETTLED_MS;
-  const mayAppear = loss?.state === 'lost' && isRecent && !job.directory.keepsOwnTime();
+  const mayAppear = loss?.state === 'lost' && mayStillAppear(job, record);
   return mayWait && mayAppear ? null : loss;
 };
 

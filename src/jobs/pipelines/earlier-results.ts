@@ -2,6 +2,7 @@
 import { MISSING_MS } from '../batch/rules/queue-plan.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
 import { overlapping } from '../../host/inputs/files/overlapping-reads.ts';
+import { readCorrectedValues, type CorrectedValues } from '../reader/corrected-values.ts';
 import { isCoordination } from '../reader/locate.ts';
 import { portsOf } from '../reader/open.ts';
 import { ResultRecords } from '../reader/results/records.ts';
@@ -99,6 +100,9 @@ export class EarlierResults {
   private readonly rows = new Map<string, Row>();
   private readonly byKey = new Map<string, Row[]>();
   private readonly unread = new Set<Row>();
+  private corrected: CorrectedValues = new Map();
+  /** The position of the job when `corrected` was read. */
+  private correctedAt = '';
   private isCurrent = false;
   private hasWarnedOfCut = false;
   private idleSinceMs: number | null = null;
@@ -123,7 +127,10 @@ export class EarlierResults {
       const { watchedNs } = latest.get(row.origin) ?? row;
       if (row.isCurrent && BigInt(row.watchedNs) >= BigInt(watchedNs)) latest.set(row.origin, row);
     }
-    return [...latest.values()];
+    return Array.from(latest.values(), (row) => {
+      const parameters = this.corrected.get(row.item);
+      return parameters === undefined ? row : { ...row, parameters };
+    });
   }
 
   /** Throws E_EARLIER_GONE. */
@@ -146,6 +153,7 @@ export class EarlierResults {
     for await (const change of this.follower.changes()) this.apply(change);
     const { epoch } = this.follower;
     const selection = epoch === null ? 0 : (await lastSelection(directory, epoch)).selection;
+    if (epoch !== null) await this.readCorrected(epoch);
     const wasCurrent = this.isCurrent;
     this.isCurrent =
       activity.isCurrent && this.follower.states().every((shard) => shard.selection >= selection);
@@ -161,6 +169,19 @@ export class EarlierResults {
       this.idleSinceMs !== null &&
       this.isEndCertain(activity, performance.now() - this.idleSinceMs);
     if (this.hasEnded && after.kind === 'missing') throw goneError(name, 'holds no job');
+  }
+
+  /** A job stores the values before it selects their items, so this follows the reading of its ledger. */
+  private async readCorrected(epoch: string): Promise<void> {
+    const position = JSON.stringify(this.follower.position);
+    if (position === this.correctedAt) return;
+    const before = this.corrected;
+    this.corrected = await readCorrectedValues({ directory: this.job.directory, epoch });
+    this.correctedAt = position;
+    for (const item of [...before.keys(), ...this.corrected.keys()]) {
+      const row = this.rows.get(item);
+      if (row !== undefined) this.news.add(row[this.keyedBy]);
+    }
   }
 
   private isEndCertain({ kind, job, state, submission }: Activity, idleMs: number): boolean {

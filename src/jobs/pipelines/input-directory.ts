@@ -16,9 +16,10 @@ import type { LaidOut } from '../../base/ports/inputs.ts';
 import { storeError } from '../../base/records/errors.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { isCut, type Result } from '../../base/records/result.ts';
-import { bytesOfText } from '../../base/strings/bytes.ts';
+import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';
 import { CutStreams, isPlaceholder } from './cut-streams.ts';
 import { DamageCheck, FileHistories } from './damage.ts';
+import { DeclaredOutputs } from './declared-outputs.ts';
 import { InputTree } from './input-tree.ts';
 import { labelsOf, type Member, type References } from './items.ts';
 import { clone, linkReadOnly } from './large-files.ts';
@@ -144,6 +145,7 @@ export class InputDirectories {
   private readonly place: ListPlace;
   private readonly labels: readonly string[];
   private readonly records = new Map<EarlierJob, ResultRecords>();
+  private readonly declared = new Map<EarlierJob, DeclaredOutputs | null>();
   private readonly histories = new FileHistories();
 
   constructor(step: Pick<Step, 'from'>, place: ListPlace) {
@@ -234,6 +236,22 @@ export class InputDirectories {
     });
   }
 
+  private async checkDeclared(job: EarlierJob, { item }: References[number]): Promise<void> {
+    if (item === undefined) return;
+    if (!this.declared.has(job)) {
+      const opened = await DeclaredOutputs.open(job);
+      // Attempts that start together must share one reading of the earlier job.
+      if (!this.declared.has(job)) this.declared.set(job, opened);
+    }
+    await awaitVisible(`the output of ${job.name}`, async (isLast) => {
+      const missing = (await this.declared.get(job)?.firstMissingOf(item)) ?? null;
+      if (missing === null) return true;
+      if (missing.mayAppear && !isLast) return null;
+      const reason = `${escapeRawBytes(missing.path)} is missing`;
+      throw new LostInput(missing.name, job, { state: 'lost', reason });
+    });
+  }
+
   private async put(
     target: Destination,
     folder: string,
@@ -244,6 +262,7 @@ export class InputDirectories {
       throw new Refusal('this master has fewer --from than the one that added the item');
     const { tree } = target;
     const { record = null, targets } = (await this.recordOf(job, reference)) ?? {};
+    await this.checkDeclared(job, reference);
     const { files, directories } = layoutOf(record, job.output, folder, targets);
     if (![...files.keys(), ...directories.keys()].every((path) => fitsBelow(tree.root, path)))
       throw new Refusal(`a path in its result of ${job.name} is too long`);

@@ -30,7 +30,12 @@ export interface Group<M = Match> extends Named {
   readonly matches: M[];
 }
 
-export type StepItem = FoundInput & Named & { readonly origin: string };
+export type StepItem = FoundInput &
+  Named & {
+    readonly origin: string;
+    /** The content that the item would have with these values. Absent if it inherits no columns. */
+    readonly idWith?: (values: Parameters) => string;
+  };
 
 /** The limits of the schema. */
 export const PARAMETERS_MAX = 256;
@@ -57,7 +62,7 @@ export const parametersOf = (match: NamedMatch): Parameters => {
 };
 
 export const referencesOf = (match: Match): References =>
-  match.map(({ epoch, item, token }) => (token === 0 ? { epoch } : { epoch, item, token }));
+  match.map(({ epoch, item, token }) => (token === 0 ? { epoch, item } : { epoch, item, token }));
 
 /**
  * The digest that identifies an item. It covers all that the command gets, except `{#}`. The order of
@@ -78,9 +83,11 @@ export const itemOfMatch = (match: Match, labels: readonly string[]): StepItem =
   const [{ name, origin }] = match;
   // The file of an earlier item is only a column here.
   const parameters = parametersOf(match).map(({ origin: _, ...column }) => column);
-  const named = { name, parameters };
-  const id = contentOf(named, origin, outputsOf(match, labels));
-  return { ...named, origin, id, bytes: 0, from: referencesOf(match) };
+  const outputs = outputsOf(match, labels);
+  const idWith = (values: Parameters): string =>
+    contentOf({ name, parameters: values }, origin, outputs);
+  const item = { name, parameters, origin, id: idWith(parameters), bytes: 0 };
+  return { ...item, from: referencesOf(match), ...(valuesOf(parameters).length > 0 && { idWith }) };
 };
 
 export const valueIn = (parameters: Parameters, column: string | undefined): string | undefined =>

@@ -5,6 +5,7 @@
 import { hash } from 'node:crypto';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
+import { digestOfCorrected } from '../reader/corrected-values.ts';
 import { followLink, readStep, type Problem, type StepEnd } from '../reader/step-record.ts';
 import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
 import { isSelected } from '../../protocol/ledger/rules/selection.ts';
@@ -72,7 +73,9 @@ export const endingsDigest = async (
     }
   const problems = job === null ? [] : (await readStep(job.directory))?.end?.problems;
   const refused = (await refusalIn(activity)) === null ? [] : ['refused'];
+  const corrected = job && (await digestOfCorrected({ ...job.view, directory: job.directory }));
   const facts = [job?.view.epoch, state?.phase, `${sum}`, problems, ...refused];
+  if (typeof corrected === 'string') facts.push(corrected);
   return hash('sha256', JSON.stringify(facts));
 };
 

@@ -89,9 +89,15 @@ export class Product {
     const isAll = this.step.gathers && this.step.groupBy === undefined;
     const joined = (text: string): string => (isAll ? `${row.name}` : `${text} ${row.name}`);
     const place = (placeOf(base.parameters) - 1) * this.factor + at + 1;
+    const idOf = (baseId: string): string =>
+      hash('sha256', `flockstep-product-v1\0${baseId}\0${row.id}\0${row.name}`);
+    const { idWith } = base;
+    const inherited = (values: Parameters): Parameters =>
+      values.slice(0, values.length - valuesOf(row.parameters).length);
     return {
       ...base,
-      id: hash('sha256', `flockstep-product-v1\0${base.id}\0${row.id}\0${row.name}`),
+      id: idOf(base.id),
+      ...(idWith && { idWith: (values: Parameters) => idOf(idWith(inherited(values))) }),
       name: shortened(joined(base.name), NAME_CHARACTERS_MAX, 'beginning'),
       // Items with one origin count as versions of one input. The quotes keep the combination of "a b"
       // and "c" apart from that of "a" and "b c".

@@ -35,6 +35,7 @@ import {
   type SharedVersions,
 } from './shared/versions.ts';
 import type { Step } from './step.ts';
+import { findUsedColumns, type StepCommand } from './used-columns.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
 import { invariant } from '../../base/records/assert.ts';
 import { followed, isCoordination } from '../reader/locate.ts';
@@ -80,6 +81,7 @@ type Scan = (share: ScanShare) => AsyncIterable<ScanEntry>;
 interface Host extends Pick<ScanContext, 'step' | 'log' | 'warn'> {
   readonly directory: string;
   readonly output: string;
+  readonly source: StepCommand;
   readonly onValues: (parameters: Parameters) => void;
   /** The shared inputs that are prepared, by epoch and selection. */
   readonly prepared: Map<string, PreparedShared>;
@@ -149,6 +151,9 @@ class StepInJob implements EnteredStep {
       rows: () => this.rows(context, own),
       own: () => own(share),
       onValues: host.onValues,
+      directory: host.directory,
+      withKey: (input) => this.withKey(input),
+      findUsedColumns: () => findUsedColumns(host.source),
       onProblems: (problems) => (host.problems = problems),
     });
     for await (const entry of entries)
@@ -230,7 +235,7 @@ class StepInJob implements EnteredStep {
 export const stepSource = (
   step: Step,
   own: Pick<Host, 'directory' | 'output'>,
-  source: CommandSource,
+  source: StepCommand,
   log: Log,
   namesFile: NamesFile,
 ): StepSource => {
@@ -240,7 +245,7 @@ export const stepSource = (
     said.add(text);
   };
   const onValues = valuesChecker(source, log, namesFile);
-  const host: Host = { ...own, step, log, warn, onValues, prepared: new Map() };
+  const host: Host = { ...own, step, source, log, warn, onValues, prepared: new Map() };
   return {
     hasResults: step.from.length > 0,
     enter: (job, epoch) => new StepInJob(host, job, epoch),

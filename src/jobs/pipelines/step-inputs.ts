@@ -10,6 +10,7 @@ import type { Problem, StepEnd } from '../reader/step-record.ts';
 import type { FoundInput, ScanEntry } from '../../base/ports/inputs.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { plural } from '../../base/strings/words.ts';
+import { Corrections, type CorrectionSources } from './corrections.ts';
 import { EarlierResults, type Conclusion, type Named } from './earlier-results.ts';
 import {
   groupsOf,
@@ -28,7 +29,7 @@ import { placeOf } from '../../base/records/items/values.ts';
 import { follow, type ScanContext } from './following.ts';
 import { Product } from './product.ts';
 
-export interface ItemSources {
+export interface ItemSources extends CorrectionSources {
   /** The entries of the step's own values; null without any. */
   readonly rows: () => Promise<readonly ScanEntry[] | null>;
   /** Sees the parameters of each item. */
@@ -47,6 +48,7 @@ export class StepScan {
   private readonly sources: ItemSources;
   private readonly earlier: readonly EarlierResults[];
   private readonly labels: readonly string[];
+  private readonly corrections: Corrections;
   private readonly offered = new Set<string>();
   private readonly problems: Problem[] = [];
   private missing: Named[] = [];
@@ -56,6 +58,7 @@ export class StepScan {
     this.context = context;
     this.sources = sources;
     this.labels = labelsOf(step);
+    this.corrections = new Corrections(context, sources);
     const keyedBy = step.from.length === 1 ? 'origin' : 'name';
     this.earlier = step.from.map((job) => new EarlierResults(job, keyedBy, warn));
   }
@@ -71,6 +74,7 @@ export class StepScan {
       await share.flush?.('all');
     }
     if (share.signal?.aborted === true) return null;
+    for (const input of await this.corrections.conclude()) yield* this.ifWanted(input);
     const read = await this.conclude();
     const matches = await this.allMatches();
     const groups = step.gathers ? this.completeGroups(matches) : null;
@@ -109,14 +113,18 @@ export class StepScan {
       yield* this.offer(itemOfMatch(match, this.labels), product);
   }
 
-  private *offer(base: StepItem, product: Product): Generator<ScanEntry> {
+  private async *offer(base: StepItem, product: Product): AsyncGenerator<ScanEntry> {
     if (this.offered.has(base.id)) return;
     this.offered.add(base.id);
     for (const input of product.itemsOf(base)) {
       this.sources.onValues(input.parameters);
-      if (this.context.share.only?.(input.name, input.origin) !== false)
-        yield { kind: 'input', input };
+      if (!(await this.corrections.take(input))) yield* this.ifWanted(input);
     }
+  }
+
+  private *ifWanted(input: StepItem): Generator<ScanEntry> {
+    if (this.context.share.only?.(input.name, input.origin) !== false)
+      yield { kind: 'input', input };
   }
 
   /** Null unless each job has exactly one result with this key. */

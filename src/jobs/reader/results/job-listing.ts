@@ -18,6 +18,7 @@ import { noteItem } from '../../../base/ports/reading-progress.ts';
 import type { StoredListing } from '../../../base/records/generated/stored-listing.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { Transaction } from '../../../base/records/record-kinds.ts';
+import { readCorrectedValues, type CorrectedValues } from '../corrected-values.ts';
 import type { ResultsPlace } from '../locate.ts';
 import type { JobReader } from '../open.ts';
 import type { ItemResult, ResultsOptions } from './item-result.ts';
@@ -73,6 +74,10 @@ const fileNamesOf = (rows: Iterable<ItemResult>): Set<string> => {
   return names;
 };
 
+interface ReadingOptions extends ListOptions {
+  readonly corrected: CorrectedValues;
+}
+
 /** One pass over the ledger. */
 class Reading {
   readonly builder = new ListingBuilder();
@@ -86,9 +91,9 @@ class Reading {
   isCommitting = false;
   #total: number | undefined;
   readonly #job: JobReader;
-  readonly #options: ListOptions;
+  readonly #options: ReadingOptions;
 
-  constructor(job: JobReader, options: ListOptions) {
+  constructor(job: JobReader, options: ReadingOptions) {
     this.#job = job;
     this.#options = options;
     this.rows = new ResultRows(options);
@@ -120,7 +125,9 @@ class Reading {
 
   #addEnding(shard: ShardState, ended: EndedItem, isOneOfAll: boolean): void {
     const isBare = this.#options.mentioning !== undefined;
-    const row = isBare ? endedResult(ended) : this.rows.ofIndexed(ended);
+    const recorded = isBare ? endedResult(ended) : this.rows.ofIndexed(ended);
+    const parameters = this.#options.corrected.get(ended.item);
+    const row = parameters === undefined ? recorded : { ...recorded, parameters };
     this.#add(shard, row, ended.state, ended.ending?.result.watchedNs);
     // Keys are digests, so the shards are about equally full.
     if (isOneOfAll) this.#total ??= shard.shards * (shard.items.done.items + shard.failed.size);
@@ -170,7 +177,7 @@ class Reading {
 }
 
 /** The failed items, and the done items that may be their namesakes. */
-const readFailed = async (job: JobReader, options: ListOptions): Promise<Reading> => {
+const readFailed = async (job: JobReader, options: ReadingOptions): Promise<Reading> => {
   const failed = await new Reading(job, options).addEnded([]);
   if (!failed.builder.mayHaveNamesakes) return failed;
   failed.states = [];
@@ -189,7 +196,9 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
     fields,
     unfinished: unfinished || options.alsoOpen !== undefined,
   };
-  const usesStored = options.ignoresStored !== true;
+  const corrected = await readCorrectedValues({ directory: job.directory, epoch: job.view.epoch });
+  // Values are corrected without a new ending, which a stored listing would not notice.
+  const usesStored = options.ignoresStored !== true && corrected.size === 0;
   // A name can be published again without a transaction, which a stored listing would not notice.
   const republished = await readRepublished(job.directory, job.view.epoch);
   const stored = usesStored && republished.size === 0 ? await readStoredListing(job, needed) : null;
@@ -202,8 +211,8 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
   // The columns of fields come from all items.
   const skipsDone = options.failedOnly === true && !fields && !needed.unfinished;
   const reading = skipsDone
-    ? await readFailed(job, options)
-    : await new Reading(job, options).addEnded(mentioning);
+    ? await readFailed(job, { ...options, corrected })
+    : await new Reading(job, { ...options, corrected }).addEnded(mentioning);
   await reading.addOpen();
   const { builder, rows, states } = reading;
   const digests = reading.digests.length === 0 ? null : ledgerDigests(reading.digests);
@@ -212,7 +221,7 @@ export const listingOfJob = async (job: JobReader, options: ListOptions): Promis
   const isWhole = !skipsDone && digests !== null && !rows.omitted.has('lastLines');
   // Without a new transaction, a record can still be published, and a running item can lose its master.
   const isFinal =
-    republished.size === 0 &&
+    republished.size + corrected.size === 0 &&
     !rows.omitted.has('record') &&
     !reading.isCommitting &&
     !(unfinished && states.some(({ leased }) => leased.size > 0));

@@ -2,6 +2,10 @@
 import { readFile } from 'node:fs/promises';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
+import {
+  readCorrectedValues,
+  type CorrectedValues,
+} from '../../../jobs/reader/corrected-values.ts';
 import { portsOf } from '../../../jobs/reader/open.ts';
 import { endedResult, ResultRows } from '../../../jobs/reader/results/rows.ts';
 import { LedgerFollower } from '../../../protocol/ledger/follower.ts';
@@ -23,6 +27,7 @@ const UNSEEN_MS_MAX = 10_000;
 class Endings {
   /** Selected items whose record or files this host does not see yet. */
   readonly unseen = new Map<string, EndedItem>();
+  corrected: CorrectedValues = new Map();
   readonly #unselected = new Map<string, EndedItem>();
   /** The token of each item's last ending that was yielded. */
   readonly #yielded = new Map<string, number>();
@@ -78,8 +83,10 @@ class Endings {
         throw storeError('read', `the output of ${record?.name ?? ended.item}`, error);
       });
     };
+    const row = this.#rows.of(ended);
     return {
-      ...this.#rows.of(ended),
+      ...row,
+      parameters: this.corrected.get(ended.item) ?? row.parameters,
       status: ended.status,
       files: (record?.files ?? []).map((file) => ({
         name: file.name,
@@ -127,7 +134,16 @@ const resultsReader = ({ dir, output }: Place, { fields = false, signal }: Follo
       await clock.sleep(QUEUED_POLL_MS, over);
     for (let isLast = false; !isLast; await clock.sleep(POLL_MS, over)) {
       isLast = over.aborted;
-      for await (const change of follower.changes()) yield* endings.apply(change);
+      let readAt: number | undefined;
+      for await (const change of follower.changes()) {
+        // A step stores corrected values before it selects their items, so each shard that has been
+        // read further may need newer ones.
+        const position = follower.states().reduce((sum, { number }) => sum + number, 0);
+        if (position !== readAt)
+          endings.corrected = await readCorrectedValues({ directory, epoch: follower.epoch ?? '' });
+        readAt = position;
+        yield* endings.apply(change);
+      }
       yield* endings.retry(false);
     }
     yield* lateResults(endings, clock, signal);

@@ -1,0 +1,118 @@
+/**
+ * Lets a step keep a done item whose earlier item has got other values only in columns that the
+ * step's command does not use.
+ *
+ * An item's content covers all its values, so the corrected item has a new one. The done item is the
+ * same in all else if its values, with the present outputs, give its content again. The scan then
+ * names the done item, and stores the present values for the readers of the job.
+ */
+import type { FoundInput } from '../../base/ports/inputs.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
+import { PLACE, valuesOf } from '../../base/records/items/values.ts';
+import { printable } from '../../base/strings/words.ts';
+import { openCoordinationForReading } from '../../host/fs/open.ts';
+import { LedgerFollower } from '../../protocol/ledger/follower.ts';
+import { storeCorrectedValues } from '../reader/corrected-values.ts';
+import { portsOf } from '../reader/open.ts';
+import { endedResult } from '../reader/results/rows.ts';
+import type { ScanContext } from './following.ts';
+import { valueIn, type StepItem } from './items.ts';
+import { namesText } from './problems.ts';
+import type { UsesColumn } from './used-columns.ts';
+
+export interface CorrectionSources {
+  /** The step's own coordination directory. */
+  readonly directory: string;
+  readonly withKey: (input: FoundInput) => Promise<FoundInput>;
+  readonly findUsedColumns: () => Promise<UsesColumn>;
+}
+
+interface DoneItem {
+  readonly content: string;
+  readonly parameters: Parameters;
+}
+
+/** The item of a step has no file. */
+const NO_FILE = { bytes: 0, modifiedNs: '0' };
+
+const differingColumns = (one: Parameters, other: Parameters): string[] =>
+  [...new Set(valuesOf([...one, ...other]).map(({ name }) => name))].filter(
+    (column) => valueIn(one, column) !== valueIn(other, column),
+  );
+
+const readDoneItems = async (directory: string): Promise<Map<string, DoneItem>> => {
+  const done = new Map<string, DoneItem>();
+  const follower = new LedgerFollower(portsOf(openCoordinationForReading(directory)));
+  for await (const change of follower.changes()) {
+    if (change.kind !== 'ended' || change.status !== 'done') continue;
+    const { content, parameters } = endedResult(change);
+    done.set(change.item, { content, parameters });
+  }
+  return done;
+};
+
+export class Corrections {
+  private readonly context: ScanContext;
+  private readonly sources: CorrectionSources;
+  /** By key: the done items, with their present values. */
+  private readonly kept = new Map<string, StepItem>();
+  private readonly columns = new Set<string>();
+  private done: ReadonlyMap<string, DoneItem> | undefined;
+  private usesColumn: UsesColumn | undefined;
+
+  constructor(context: ScanContext, sources: CorrectionSources) {
+    this.context = context;
+    this.sources = sources;
+  }
+
+  /** Whether a done item takes the place of this one. `conclude` then gives that item. */
+  async take(item: StepItem): Promise<boolean> {
+    const { job, persist } = this.context;
+    if (item.idWith === undefined) return false;
+    const versions = job?.files?.versionsOf(item.origin, NO_FILE) ?? [];
+    const finished = versions.filter(({ isFinished }) => isFinished);
+    if (finished.length === 0) return false;
+    const { key = item.id } = await this.sources.withKey(item);
+    this.kept.delete(key);
+    if (versions.some(({ id }) => id === key || id === item.id)) return false;
+    this.done ??= await persist(() => readDoneItems(this.sources.directory));
+    for (const { id } of finished.toSorted((a, b) => b.selection - a.selection)) {
+      const done = this.done.get(id);
+      if (done === undefined || item.idWith(valuesOf(done.parameters)) !== done.content) continue;
+      const columns = differingColumns(done.parameters, item.parameters);
+      this.usesColumn ??= await this.sources.findUsedColumns();
+      if (columns.some(this.usesColumn)) continue;
+      for (const column of columns) this.columns.add(column);
+      // A known item keeps its {#}.
+      const place = done.parameters.filter(({ name }) => name === PLACE);
+      const parameters = [...place, ...valuesOf(item.parameters)];
+      this.kept.set(id, { ...item, id: done.content, parameters });
+      return true;
+    }
+    return false;
+  }
+
+  /**
+   * Resolves to the kept items. Their values are stored before they enter the selection, so that a
+   * step that follows this one never gets the earlier values.
+   */
+  async conclude(): Promise<StepItem[]> {
+    const { place, job, persist, warn } = this.context;
+    const values = new Map(Array.from(this.kept, ([key, { parameters }]) => [key, parameters]));
+    const isNew =
+      place === null ||
+      (await persist(() => storeCorrectedValues(place, job?.selection ?? 0, values)));
+    const items = [...this.kept.values()];
+    if (isNew && items.length > 0) {
+      const [names, columns] = [items.map(({ name }) => name), [...this.columns]];
+      warn(
+        printable(
+          `this step keeps its results for ${namesText(names)}, where only columns have changed that ` +
+            `its command does not name: ${namesText(columns)}; ` +
+            'if a program reads one as a variable, give --rerun all',
+        ),
+      );
+    }
+    return items;
+  }
+}

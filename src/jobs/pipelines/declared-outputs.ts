@@ -1,0 +1,102 @@
+/**
+ * Finds the paths of an earlier step's `--makes` that are missing when an item of this step is to run.
+ * They lie outside the earlier job, so its stored files do not show that.
+ */
+import { resolve } from 'node:path';
+import { Batcher } from '../../base/ports/queues.ts';
+import { capabilityMark } from '../../base/records/capabilities.ts';
+import type { AttemptResult } from '../../base/records/items/item.ts';
+import { declaredByAttempts, presentDeclarations } from '../../base/template/declared-paths.ts';
+import { listNames } from '../../host/fs/read.ts';
+import { faultOfMade } from '../../host/inputs/made-paths.ts';
+import { LedgerFollower } from '../../protocol/ledger/follower.ts';
+import { readAllRounds } from '../../protocol/ledger/selection/rounds.ts';
+import { findJob, portsOf } from '../reader/open.ts';
+import { workingDirectoryOfJob } from '../reader/stored-line.ts';
+import { mayStillAppear } from './earlier-files.ts';
+import type { EarlierJob } from './step.ts';
+
+/** For each declaration, the places at which its path may be. */
+type PlacesOf = (result: AttemptResult, item: string) => string[][];
+
+interface Declared extends Pick<AttemptResult, 'name' | 'startedAt' | 'durationMs'> {
+  readonly places: readonly (readonly string[])[];
+}
+
+export interface MissingOutput {
+  /** The name of the earlier item. */
+  readonly name: string;
+  readonly path: string;
+  /** The item has ended so recently that this host may not see the path yet. */
+  readonly mayAppear: boolean;
+}
+
+export class DeclaredOutputs {
+  private readonly job: EarlierJob;
+  private readonly workingDirectory: string;
+  private readonly placesOf: PlacesOf;
+  private readonly follower: LedgerFollower;
+  private readonly polls = new Batcher(() => this.poll());
+  private readonly byItem = new Map<string, Declared>();
+
+  private constructor(job: EarlierJob, workingDirectory: string, placesOf: PlacesOf) {
+    this.job = job;
+    this.workingDirectory = workingDirectory;
+    this.placesOf = placesOf;
+    this.follower = new LedgerFollower(portsOf(job.directory));
+  }
+
+  /** Null if the job declares nothing, or this host does not know where its commands have run. */
+  static async open(job: EarlierJob): Promise<DeclaredOutputs | null> {
+    const hasDeclared = listNames(job.directory.root)?.includes(capabilityMark('declared-paths'));
+    const reader = hasDeclared === true ? await findJob(job.directory) : null;
+    const workingDirectory = reader && workingDirectoryOfJob(reader);
+    if (reader === null || workingDirectory === null) return null;
+    const rounds = await readAllRounds(reader.ports, reader.view.epoch);
+    const [declared, declaredBy] = [presentDeclarations(rounds), declaredByAttempts(rounds)];
+    if (declared === undefined || declaredBy === null) return null;
+    return new DeclaredOutputs(job, workingDirectory, (result, item) => {
+      const recorded = (result.made ?? []).map(({ template, name }) => ({ template, path: name }));
+      // The attempt may have run before the declaration, or from another directory.
+      const expanded = declared.items === undefined ? [] : declaredBy(result, item);
+      const all = [...recorded, ...expanded.filter(({ kind }) => kind === 'own')];
+      return declared.makes.map((template) => [
+        ...new Set(all.filter((each) => each.template === template).map(({ path }) => path)),
+      ]);
+    });
+  }
+
+  async firstMissingOf(item: string): Promise<MissingOutput | null> {
+    if (!this.byItem.has(item)) await this.polls.add('');
+    const declared = this.byItem.get(item);
+    if (declared === undefined) return null;
+    for (const places of declared.places) {
+      const [path] = places;
+      if (path !== undefined && !(await this.existsAtAny(places)))
+        return { name: declared.name ?? item, path, mayAppear: mayStillAppear(this.job, declared) };
+    }
+    return null;
+  }
+
+  private async existsAtAny(places: readonly string[]): Promise<boolean> {
+    for (const place of places)
+      if ((await faultOfMade({ name: resolve(this.workingDirectory, place) })) === null)
+        return true;
+    return false;
+  }
+
+  private async poll(): Promise<void> {
+    for await (const change of this.follower.changes()) {
+      if (change.kind !== 'ended' || change.status !== 'done' || change.ending === undefined)
+        continue;
+      const { result } = change.ending;
+      const { name, startedAt, durationMs } = result;
+      this.byItem.set(change.item, {
+        ...(name !== undefined && { name }),
+        ...(startedAt !== undefined && { startedAt }),
+        durationMs,
+        places: this.placesOf(result, change.item),
+      });
+    }
+  }
+}

@@ -1,0 +1,43 @@
+/**
+ * Tells whether the command of a step may use a column. Each column is also a variable, so any
+ * occurrence of its name counts, in the line or in a script that the line names.
+ */
+import { onFailure } from '../../base/records/expected-failures.ts';
+import type { ItemNeeds } from '../../base/records/items/needs.ts';
+import type { CommandSource } from '../../base/template/template.ts';
+import { readWholeFile } from '../../host/fs/read.ts';
+import { ELF_MAGIC } from '../../host/process/locate-program.ts';
+import { programFiles } from '../../host/workers/command/programs.ts';
+import { realpath } from 'node:fs/promises';
+
+export interface StepCommand extends CommandSource {
+  readonly needs?: ItemNeeds | undefined;
+}
+
+export type UsesColumn = (column: string) => boolean;
+
+/** A larger program is taken for a binary. */
+const SCRIPT_BYTES_MAX = 2 ** 20;
+
+const scriptAt = async (file: string): Promise<string | null> => {
+  const bytes = await realpath(file)
+    .then((path) => readWholeFile(path, SCRIPT_BYTES_MAX))
+    .catch(onFailure(null));
+  const text = bytes && Buffer.from(bytes).toString();
+  return text === null || text.startsWith(ELF_MAGIC) ? null : text;
+};
+
+export const findUsedColumns = async (source: StepCommand): Promise<UsesColumn> => {
+  const { command, workdir = [], makes = [], needs } = source;
+  const files = [...(await programFiles(command)).values()].filter((file) => file !== '');
+  const scripts = (await Promise.all(files.map(scriptAt))).filter((text) => text !== null);
+  const ofNeeds = (needs?.columns ?? []).map(({ column }) => column);
+  const text = command.concat(workdir, makes, ofNeeds, scripts).join('\n');
+  const known = new Map<string, boolean>();
+  return (column) => {
+    const escaped = column.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
+    const isUsed = known.get(column) ?? new RegExp(`(?<!\\w)${escaped}(?!\\w)`).test(text);
+    known.set(column, isUsed);
+    return isUsed;
+  };
+};

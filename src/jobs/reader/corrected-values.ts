@@ -1,0 +1,91 @@
+/**
+ * The present values of the done items that a step has kept although a column was corrected
+ * (jobs/pipelines/corrections.ts). Their endings have the values with which their commands ran.
+ *
+ * A file is named `<number>.<SHA-256 of its content>`, and the highest number of a selection counts.
+ */
+import { contentDigest } from '../../base/records/content.ts';
+import { FlockstepError } from '../../base/records/errors.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
+import { layout } from '../../base/records/layout.ts';
+import type { RealDirectory } from '../../host/fs/directory.ts';
+import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { mayBeStep } from './step-record.ts';
+
+/** By the item's key. */
+export type CorrectedValues = ReadonlyMap<string, Parameters>;
+
+interface Place {
+  readonly directory: RealDirectory;
+  readonly epoch: string;
+}
+
+interface StoredFile {
+  readonly path: string;
+  readonly number: number;
+  readonly digest: string;
+}
+
+const BYTES_MAX = 2 ** 29;
+const FILE_NAME = /^([1-9][0-9]{0,14})\.([0-9a-f]{64})$/;
+
+const lastFileOf = ({ directory, epoch }: Place, selection: number): StoredFile | undefined => {
+  const folder = layout.correctedValues(epoch, selection);
+  const folders = [layout.state(epoch), layout.steps(epoch), layout.step(epoch, selection), folder];
+  // A look at an absent name would make a client cache its absence.
+  let names: readonly string[] = [];
+  for (const [at, each] of folders.entries()) {
+    if (at > 0 && !names.some((name) => each.endsWith(`/${name}`))) return undefined;
+    names = directory.listFresh(each) ?? [];
+  }
+  return names
+    .toSorted()
+    .flatMap((name) => {
+      const [, number, digest] = FILE_NAME.exec(name) ?? [];
+      return digest === undefined
+        ? []
+        : [{ path: `${folder}/${name}`, number: Number(number), digest }];
+    })
+    .toSorted((a, b) => a.number - b.number)
+    .at(-1);
+};
+
+const presentFile = async (place: Place): Promise<StoredFile | undefined> =>
+  mayBeStep(place.directory)
+    ? lastFileOf(place, (await lastSelection(place.directory, place.epoch)).selection)
+    : undefined;
+
+/** Changes with the values. Undefined if the last selection has none. */
+export const digestOfCorrected = async (place: Place): Promise<string | undefined> =>
+  (await presentFile(place))?.digest;
+
+/** Those of the job's last selection. Throws E_RECORD. */
+export const readCorrectedValues = async (place: Place): Promise<CorrectedValues> => {
+  const file = await presentFile(place);
+  if (file === undefined) return new Map();
+  const bytes = place.directory.readFresh(file.path, BYTES_MAX);
+  if (bytes === null || contentDigest(bytes) !== file.digest)
+    throw new FlockstepError(
+      'E_RECORD',
+      `${place.directory.hostPath(file.path)} is missing or damaged: run that step again`,
+    );
+  return new Map(JSON.parse(Buffer.from(bytes).toString()) as [string, Parameters][]);
+};
+
+/** Resolves to false if the values are those that this selection, or the one before, had already. */
+export const storeCorrectedValues = async (
+  place: Place,
+  selection: number,
+  values: CorrectedValues,
+): Promise<boolean> => {
+  const last = lastFileOf(place, selection);
+  if (last === undefined && values.size === 0) return false;
+  const bytes = Buffer.from(JSON.stringify([...values].toSorted(([a], [b]) => (a < b ? -1 : 1))));
+  const digest = contentDigest(bytes);
+  if (last?.digest === digest) return false;
+  const folder = layout.correctedValues(place.epoch, selection);
+  await place.directory.makeDirectory(folder);
+  const path = `${folder}/${(last?.number ?? 0) + 1}.${digest}`;
+  await place.directory.createOnce(path, bytes, { maxBytes: BYTES_MAX });
+  return lastFileOf(place, selection - 1)?.digest !== digest;
+};
