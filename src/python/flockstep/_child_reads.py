@@ -14,9 +14,9 @@ import tempfile
 from typing import NamedTuple
 
 from ._directories import Entries, TooLarge, entries_below
-from ._file_stamp import FILES_MAX, OwnPath, stamp_of
+from ._file_stamp import FILES_MAX, OwnPath, identity_of, stamp_of
 
-# The worker's process id, and the descriptor and inode number of its file.
+# The worker's process id, and the descriptor and identity of its file.
 VARIABLE = "FLOCKSTEP_PYTHON_READS"
 
 
@@ -55,9 +55,9 @@ def report_to_worker(name: str) -> None:
     if (directory, name) in reported or len(reported) > FILES_MAX:
         return
     reported.add((directory, name))
-    pid, number, inode = worker
+    pid, number, identity = worker
     path = OwnPath(f"/proc/{pid}/fd/{number}")
-    if str(os.stat(path).st_ino) != inode:
+    if identity_of(os.stat(path)) != identity:
         raise ProcessLookupError("its worker has ended")
     # The first line break ends a line that a killed process has left incomplete.
     line = f"\n{json.dumps(observe(directory, name))}\n".encode()
@@ -87,11 +87,11 @@ class ChildReads:
     def __init__(self) -> None:
         self._descriptor = nameless_file()
         self._of_living: list[ChildRead] = []
-        inode = os.fstat(self._descriptor).st_ino
-        os.environ[VARIABLE] = f"{os.getpid()} {self._descriptor} {inode}"
+        identity = identity_of(os.fstat(self._descriptor))
+        os.environ[VARIABLE] = f"{os.getpid()} {self._descriptor} {identity}"
 
     def take(self) -> list[ChildRead]:
-        """A child that outlives a call may keep what it has read, so that counts for later calls."""
+        """A child that outlives a call may keep what it has read, so later calls get it too."""
         reads = self._of_living + self._take_new()
         living = {pid for pid in {read.pid for read in reads} if os.path.exists(f"/proc/{pid}")}
         self._of_living = [read for read in reads if read.pid in living]

@@ -22,7 +22,7 @@ from ._calls import Calls
 from ._connection import Connection
 from ._directories import ENTRIES_MAX
 from ._errors import BrokenExecutor, CallFailed, RemoteTraceback, ResumeWarning
-from ._file_watch import FILES_MAX
+from ._file_stamp import FILES_MAX
 from ._functions import Functions
 from ._master import FlockstepError
 from ._notices import Notices

@@ -106,6 +106,11 @@ def size_and_time(path: str) -> tuple[int, int] | None:
     return (status.st_size, status.st_mtime_ns) if stat.S_ISREG(status.st_mode) else None
 
 
+def identity_of(status: os.stat_result) -> str:
+    """Equal for all names of a file on one host."""
+    return f"{status.st_dev}:{status.st_ino}"
+
+
 def version_key(status: os.stat_result) -> tuple[int, ...]:
     """The live rule, for a cache of what was read from a file."""
     return (status.st_ino, status.st_size, status.st_mtime_ns, status.st_ctime_ns)

@@ -32,7 +32,7 @@ def reads(path: Path) -> Path:
     try:
         report_to_worker(name)
     except OSError as error:
-        text = f"flockstep.reads has no effect in this process, which cannot reach the call: {error}"
+        text = f"flockstep.reads has no effect in a process that cannot reach its call: {error}"
         warnings.warn(text, RuntimeWarning, stacklevel=2)
     return path
 

@@ -12,7 +12,7 @@ import unittest
 
 import flockstep
 from flockstep._directories import ENTRIES_MAX
-from flockstep._file_watch import FILES_MAX
+from flockstep._file_stamp import FILES_MAX
 from support import lines, note, python, run, write
 
 ARRAYS = """
