@@ -23,11 +23,11 @@ export const appearedText = (
 };
 
 export const warnOfAppeared = async (
-  inputs: Pick<InputPort, 'findAppeared'>,
+  inputs: Required<Pick<InputPort, 'findAppeared'>>,
   options: Pick<CommandSource, 'placeholder'>,
   log: Log,
 ): Promise<void> => {
   // The items are done, so an input directory that is gone by now is no fault.
-  const appeared = (await inputs.findAppeared?.().catch(onFailure(null))) ?? null;
+  const appeared = await inputs.findAppeared().catch(onFailure(null));
   if (appeared !== null) log.warn({ overridesQuiet: true }, appearedText(appeared, options));
 };

@@ -106,7 +106,6 @@ export class JobWork {
   private hasSelectedAdditions = false;
   private readonly changes: Changes;
   private readonly notices: StartNotices;
-  private corpus: CorpusPort | null = null;
 
   constructor(context: JobWorkContext) {
     this.context = context;
@@ -186,7 +185,6 @@ export class JobWork {
     const { directory, clock, random, log } = ports;
     const locks = locksOfKind(ports.locks, () => membership.lock.kind);
     const corpus = ports.corpus(view.epoch);
-    this.corpus = corpus;
     this.namesInputs = corpus.namesInputs?.() !== false;
     const ledger = new Ledger(
       {
@@ -485,10 +483,11 @@ export class JobWork {
   async endRun({ ports, view, options }: Membership): Promise<void> {
     if (!this.isListed) await this.endListing();
     this.isListed = true;
-    const { ledger, run } = this;
+    const { ledger, run, work } = this;
     if (ledger !== null && run !== null) await this.changes.reportDoubts(ledger);
-    const mayHaveRun = view.members.length > 1 || (this.work?.counters.attempts ?? 0) > 0;
-    if (mayHaveRun && this.corpus !== null) await warnOfAppeared(this.corpus, options, ports.log);
+    // Root does not know how many commands the other masters have run.
+    if (work !== null && (view.members.length > 1 || work.counters.attempts > 0))
+      await warnOfAppeared(work.imports, options, ports.log);
     if (run !== null && run.outdated.size > 0) await endRound(ports, view.epoch, run.round);
   }
 

@@ -17,7 +17,13 @@ import type { Clock } from '../../base/ports/clock.ts';
 import { MASTERS_INLINE_MAX, REFUSED_INPUTS_LISTED } from '../../base/records/limits.ts';
 import { isFaultInjected } from '../../base/records/fault-points.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
-import type { EnteredJob, FoundInput, ScanEntry, ScanShare } from '../../base/ports/inputs.ts';
+import type {
+  AppearedFiles,
+  EnteredJob,
+  FoundInput,
+  ScanEntry,
+  ScanShare,
+} from '../../base/ports/inputs.ts';
 import {
   TextsDigest,
   listingDigest,
@@ -143,6 +149,11 @@ export class InputImport {
       if (ledger.owners.masters > 1) await ledger.refresh();
     };
     corpus.enterJob?.(enteredJob(ledger.inputs, refresh));
+  }
+
+  /** See `InputPort.findAppeared`. */
+  async findAppeared(): Promise<AppearedFiles | null> {
+    return (await this.context.corpus.findAppeared?.()) ?? null;
   }
 
   /** The fields that this master publishes in its register. */
