@@ -59,7 +59,8 @@ const FAULTS: Readonly<Record<string, Fault>> = {
 /** Resolves to the paths that the round changes, up to the point of the fault. */
 const strikeAt = async ({ masters, strike }: Fault, bytes: number, point: number) => {
   const changed: string[] = [];
-  await withTrial({ masters, bytes, seed: 1 }, async (trial) => {
+  // The seed decides which unsynced changes a power loss drops, so each point has its own.
+  await withTrial({ masters, bytes, seed: point + 2 }, async (trial) => {
     const { cluster, world } = trial;
     let round = 0;
     let victims: readonly TestMember[] = [];

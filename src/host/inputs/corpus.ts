@@ -18,6 +18,7 @@ import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type {
   ConflictOf,
   ListedItem,
+  AppearedFiles,
   EnteredJob,
   EnteredStep,
   OpenedContent,
@@ -187,6 +188,10 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   sources(): string | null {
     if (this.isStep() && this.values === null) return this.optionsDigest ?? null;
     return (this.product ?? this.values ?? this.inputs).sources();
+  }
+
+  findAppeared(): Promise<AppearedFiles | null> {
+    return this.inputs.findAppeared();
   }
 
   async open(item: OpenedItem): Promise<OpenedContent> {

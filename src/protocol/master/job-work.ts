@@ -17,6 +17,7 @@ import type { View } from '../../base/records/record-kinds.ts';
 import type { JobRound } from '../ledger/rules/rounds.ts';
 import { LatestFailures } from './latest-failures.ts';
 import { Ledger } from '../ledger/ledger.ts';
+import { warnOfAppeared } from './appeared-inputs.ts';
 import { Changes } from './changes.ts';
 import { StartNotices } from './start-notices.ts';
 import { isTimeUp } from './deadline.ts';
@@ -483,11 +484,14 @@ export class JobWork {
    * Root only, when no item is left: completes the round, so that the same `--rerun` starts a new
    * one [P-160].
    */
-  async endRun({ ports, view }: Membership): Promise<void> {
+  async endRun({ ports, view, options }: Membership): Promise<void> {
     if (!this.isListed) await this.endListing();
     this.isListed = true;
-    const { ledger, run } = this;
+    const { ledger, run, work } = this;
     if (ledger !== null && run !== null) await this.changes.reportDoubts(ledger);
+    // Root does not know how many commands the other masters have run.
+    if (work !== null && (view.members.length > 1 || work.counters.attempts > 0))
+      await warnOfAppeared(work.imports, options, ports.log);
     if (run !== null && run.outdated.size > 0) await endRound(ports, view.epoch, run.round);
   }
 

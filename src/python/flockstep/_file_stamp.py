@@ -8,6 +8,8 @@ import stat
 from typing import Any, Literal, NamedTuple
 
 ABSENT = "absent"
+# The most files that are observed for one call.
+FILES_MAX = 500
 
 Role = Literal[
     "read", "module", "named", "written", "appended", "listed", "link", "directory", "filled"
@@ -102,6 +104,11 @@ def size_and_time(path: str) -> tuple[int, int] | None:
     except OSError:
         return None
     return (status.st_size, status.st_mtime_ns) if stat.S_ISREG(status.st_mode) else None
+
+
+def identity_of(status: os.stat_result) -> str:
+    """Equal for all names of a file on one host."""
+    return f"{status.st_dev}:{status.st_ino}"
 
 
 def version_key(status: os.stat_result) -> tuple[int, ...]:
