@@ -49,6 +49,12 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     isDense: true,
     strike: (it) => cutPower(it, [...it.cluster.members]),
   },
+  // The simulation never loses what another host has read, so only this can lose the file of a state.
+  'the only host loses power': {
+    masters: 1,
+    isDense: true,
+    strike: (it) => cutPower(it, [...it.cluster.members]),
+  },
   'rank 0 is stopped and dropped': ofRank(3, 0, (member) => member.pause(8 * TTL_MS)),
   'the only member is stopped and replaced': {
     ...ofRank(1, 0, (member) => member.pause(8 * TTL_MS)),

@@ -2251,7 +2251,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'file !== undefined) await this.context.directory.makeDurable',
     replacement: 'file === "") await this.context.directory.makeDurable',
     tests: ['model/iterate-sweep'],
-    pattern: /all hosts lose power/,
+    pattern: /only host loses power/,
   },
   {
     name: 'iterate-does-not-sync-a-record',

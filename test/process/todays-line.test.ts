@@ -33,6 +33,7 @@ test('an item that is done at its limit need not make its path, and is not lost 
   const line = 'run --timeout 0.2 --accept-exit timeout --makes out/{} --rerun changed';
   await shell.expect(0, line, 'sleep 600', ':::', 'a');
   assert.match((await shell.expect(0, line, 'sleep 600', ':::', 'a')).stderr, /done already/);
+  await shell.expect(0, 'run --output later --from flockstep-out --gather', 'test -d {}/a');
 });
 
 test('a checkpoint of JupyterLab is no change of a directory', async (context) => {

@@ -50,12 +50,14 @@ normal) ${queueWith('-', 'USERS:  all', 'HOSTS:  all')}
 )}
 esac`;
 
-const HOSTS = `${printing(
+const HOSTS = `[ "$2" != -X ] || exit 255
+${printing(
   'HOST_NAME          STATUS          JL/U    MAX  NJOBS    RUN  SSUSP  USUSP    RSV ',
   'n1                 ok                 -      8      0      0      0      0      0',
 )}
 [ "$2" = n1 ] || ${printing(
   'n2                 closed_Full        -     32     32     32      0      0      0',
+  'n3                 unavail            -      1      0      0      0      0      0',
   'login              closed_Adm         -      2      0      0      0      0      0',
 )}`;
 

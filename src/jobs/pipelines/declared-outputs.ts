@@ -57,8 +57,10 @@ export class DeclaredOutputs {
     if (declared === undefined || declaredBy === null) return null;
     return new DeclaredOutputs(job, workingDirectory, (result, item) => {
       const recorded = (result.made ?? []).map(({ template, name }) => ({ template, path: name }));
-      // The attempt may have run before the declaration, or from another directory.
-      const expanded = declared.items === undefined ? [] : declaredBy(result, item);
+      // The attempt may have run before the declaration, or from another directory. One that was ended
+      // at a limit need not have made its paths.
+      const isExpanded = declared.items !== undefined && result.cause === undefined;
+      const expanded = isExpanded ? declaredBy(result, item) : [];
       const all = [...recorded, ...expanded.filter(({ kind }) => kind === 'own')];
       return declared.makes.map((template) => [
         ...new Set(all.filter((each) => each.template === template).map(({ path }) => path)),

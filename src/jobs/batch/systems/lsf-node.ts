@@ -20,6 +20,9 @@ interface Queue {
   readonly hosts: readonly string[];
 }
 
+/** LSF does not know the processors of a host that is down, and shows one slot. */
+const OUT_OF_USE = /^(closed_Adm|closed_LIM|unavail|unreach)$/;
+
 const answerTo = (command: string[]): Promise<string[]> => ask(command).catch(onFailure([]));
 
 const wordsOf = (text: string | undefined): string[] => text?.match(/\S+/g) ?? [];
@@ -63,12 +66,17 @@ const firstQueue = async (named: string | undefined): Promise<Queue | null> => {
 
 /** The slots that one user can have on each host. Hosts without a limit are left out. */
 const slotsOf = async (hosts: readonly string[]): Promise<number[]> => {
-  const lines = await answerTo(['bhosts', '-w', ...hosts]);
+  // Without -X, which volclava lacks, LSF may show a group of hosts as one.
+  const lines = await ask(['bhosts', '-w', '-X', ...hosts]).catch(onFailure(null));
+  return slotsIn(lines ?? (await answerTo(['bhosts', '-w', ...hosts])));
+};
+
+const slotsIn = (lines: readonly string[]): number[] => {
   const at = lines.findIndex((line) => line.startsWith('HOST_NAME'));
   return lines
     .slice(at + 1)
     .map((line) => rowOf(lines[at], line))
-    .filter((host) => host.get('STATUS') !== 'closed_Adm' && Number(host.get('MAX')) > 0)
+    .filter((host) => !OUT_OF_USE.test(host.get('STATUS') ?? '') && Number(host.get('MAX')) > 0)
     .map((host) => Math.min(Number(host.get('MAX')), Number(host.get('JL/U')) || Infinity));
 };
 

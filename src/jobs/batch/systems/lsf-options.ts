@@ -29,6 +29,10 @@ const checkOption = ([name, ...values]: Option): void => {
   const [value = ''] = values;
   const isArray = name === '-J' && value.includes('[');
   const maySpread = name === '-R' && /span *\[(?! *hosts *= *1 *\])/.test(value);
+  if (name === '-t')
+    refuseOption(
+      '-t does not fit: a batch job that it ends would be replaced; `flockstep stop` ends the job',
+    );
   if (UNFIT.test(name) || isArray || maySpread)
     refuseOption(
       `${[name, ...values].join(' ')} does not fit: ` +

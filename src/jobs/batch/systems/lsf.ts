@@ -79,7 +79,7 @@ export const lsf: BatchSystem<'LSF'> = {
     requeueLine: restartLine,
   },
   capability: 'lsf',
-  excludeHostAdvice: `--batch-option='-R select[hname!=HOST]'`,
+  excludeHostAdvice: String.raw`--batch-option="-R \"select[hname!='HOST']\""`,
   // The wrappers that come with Slurm have no bqueues.
   isInstalled: () => ['bsub', 'bjobs', 'bqueues'].every((name) => locateHere(name).file !== null),
   plan,
