@@ -25,6 +25,7 @@ const SUITES = [
   'conformance.Flockstep',
   'identity.Identity',
   'stored.Stored',
+  'log_lines.LogLines',
   'interrupted.Interrupted',
 ];
 const TABLE = 'plain_loop.PlainLoop.test_scripts_give_the_results_of_a_plain_loop';

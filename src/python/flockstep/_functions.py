@@ -103,6 +103,7 @@ class Functions:
             "initializer": self._initializer,
             "argv": (list(sys.argv), options_digest()),
             "environment": state.environment,
+            "logging": state.logging,
             "premises": state.premises,
             "modules": state.modules,
             "names": sorted(state.names),

@@ -21,6 +21,7 @@ from ._fingerprint import Fingerprint
 from ._inputs import load_input
 from ._module_variables import UNSET, Place, exchange, value_at
 from ._pickling import DEFINITIONS
+from ._script_logging import Description, apply_logging
 from ._settings import apply_settings
 from ._sources import find, source_digests
 from ._store import Store
@@ -48,6 +49,7 @@ class Loaded:
         self.calls_per_worker: int | None = record.get("calls_per_worker")
         self.argv: tuple[list[str], str] | None = record.get("argv")
         self._environment: dict[str, str | None] = record.get("environment", {})
+        self._logging: Description | None = record.get("logging")
         self._undo = contextlib.ExitStack()
         self.directory: str = record["directory"]
         self.main = sys.modules["__main__"] = types.ModuleType("__main__")
@@ -95,6 +97,8 @@ class Loaded:
             value = UNSET if text is None else text
             self._undo.callback(exchange, os.environ, name, exchange(os.environ, name, value))
         apply_settings(self._settings, self._undo)
+        if self._logging is not None:
+            apply_logging(self._logging, "basicConfig" in self.reach.names, self._undo)
 
 
 def digest_of_data(value: object) -> bytes | None:

@@ -15,6 +15,7 @@ from ._module_variables import UNSET, ModuleVariables, PartFingerprint, Place, l
 from ._notices import Notices
 from ._pickling import is_own_generator
 from ._runtime_command import given_environment
+from ._script_logging import Description, describe_logging
 from ._settings import SETTINGS, changed_settings
 from ._sources import source_digests
 from ._user_code import IMPORTING, is_own_module
@@ -33,6 +34,8 @@ class ScriptState:
     # The functions and classes of the script that the assigned values use.
     definitions: list[Any] = dataclasses.field(default_factory=list)
     settings: dict[str, object] = dataclasses.field(default_factory=dict)
+    # None if the initializer has got the same. It never enters the version.
+    logging: Description | None = None
     # None stands for a variable that the script has removed.
     environment: dict[str, str | None] = dataclasses.field(default_factory=dict)
     # By id: the objects that a worker takes from its own modules.
@@ -89,6 +92,8 @@ class StateReader:
             self.initial.names = now.names
         self._add_assignments(state, now, compared)
         self._add_settings(state)
+        if (logging := describe_logging()) != self.initial.logging:
+            state.logging = logging
         self._add_environment(state, compared)
         if compared.reads_argv:
             state.digests["the command line"] = options_digest().encode()

@@ -1,0 +1,73 @@
+"""Calls log with the levels and formats of their script."""
+import subprocess
+import unittest
+
+from flockstep._runtime_command import find_command
+from support import lines, python, write
+
+SCRIPT = """
+    import logging, sys, flockstep
+    from support import note
+    logging.addLevelName(25, "NOTE")
+    layout = {"format": "{levelname} {message}", "style": "{"}
+    logging.basicConfig(filename="run.log", level=sys.argv[1], **layout)
+    logging.getLogger("noisy").setLevel(logging.ERROR)
+    log = logging.getLogger("sweep")
+    log.addHandler(logging.StreamHandler())
+    log.handlers[0].setFormatter(logging.Formatter("sweep says %(message)s"))
+
+    def work(n):
+        note("ran", n)
+        logging.debug("detail %d", n)
+        logging.log(25, "root %d", n)
+        logging.getLogger("noisy.part").warning("noise")
+        log.info("epoch %d", n)
+
+    with flockstep.Executor("job", 1, rerun="changed") as pool:
+        pool.submit(work, 1).result()
+        logging.disable(logging.INFO)
+        pool.submit(work, 2).result()
+"""
+
+OWN_SETUP = """
+    import logging, flockstep, helper
+    logging.basicConfig(level="INFO", format="%(request)s %(message)s")
+    with flockstep.Executor("job", 1) as pool:
+        pool.submit(helper.work, 1).result()
+    with flockstep.Executor("other", 1, initializer=helper.start) as pool:
+        pool.submit(helper.work, 2).result()
+"""
+
+HELPER = """
+    import logging
+    log = logging.getLogger("helper")
+    log.addHandler(logging.StreamHandler())
+    log.propagate = False
+    def start(): logging.basicConfig(filename="worker.log", format="%(message)s")
+    def work(n):
+        log.info("helper %d", n)
+        logging.info("root %d", n)
+"""
+
+
+def logged(job: str, call: str) -> list[str]:
+    words = [find_command(), "logs", job, call]
+    ran = subprocess.run(words, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    return [line for line in ran.stdout.splitlines() if line and line[0] not in "-{"]
+
+
+class LogLines(unittest.TestCase):
+    def test_lines_have_the_levels_and_formats_of_the_script_and_outdate_nothing(self) -> None:
+        python(SCRIPT, "INFO")
+        self.assertEqual(logged("job", "work(1)"), ["NOTE root 1", "sweep says epoch 1"])
+        self.assertEqual(logged("job", "work(2)"), ["NOTE root 2"])
+        self.assertEqual(lines("run.log"), [])
+        self.assertEqual(python(SCRIPT, "DEBUG").stderr, "")
+        self.assertEqual(lines("ran"), ["1", "2"])
+
+    def test_what_a_module_or_the_initializer_sets_up_stays_and_no_line_is_doubled(self) -> None:
+        write("helper.py", HELPER)
+        python(OWN_SETUP)
+        self.assertEqual(logged("job", "work(1)"), ["helper 1", "INFO:root:root 1"])
+        self.assertEqual(logged("other", "work(2)"), ["helper 2"])
+        self.assertEqual(lines("worker.log"), ["root 2"])
