@@ -29,6 +29,29 @@ test('the row names of R and pandas are the first value, however they are writte
   assert.deepEqual((await table('"x"\n"1" "say \\"a\\""\n')).rows, ['1|say "a"']);
 });
 
+test('an empty last column shifts no column of R, or the run says that it may', async (t) => {
+  const { table } = ground(t);
+  const quoted = '"sample"|"note"\n"1"|"ann"|\n"2"|"bob"|\n';
+  for (const separator of ['\t', ',', ' ']) {
+    const { rows } = await table(quoted.replaceAll('|', separator), ['{sample}']);
+    assert.deepEqual(rows, ['1|ann|', '2|bob|'], separator);
+  }
+  const plain = 'sample\tnote\n1\tann\t\n2\tbob\t\n';
+  assert.match((await table(plain)).remarks.join(), /row names.*shifted/);
+  const mended = await table(`\t${plain}`);
+  assert.deepEqual(mended.rows, ['1|ann|', '2|bob|']);
+  assert.doesNotMatch(mended.remarks.join(), /shifted/);
+});
+
+test('a row that begins with # gets a notice, unless all rows do', async (t) => {
+  const { table } = ground(t);
+  assert.match(
+    (await table('s,n\nann,1\n#bob,2\n', ['{s}'])).remarks.join(),
+    /line 3 begins with #/,
+  );
+  assert.doesNotMatch((await table('c,n\n#f00,1\n#0f0,2\n', ['{c}'])).remarks.join(), /#/);
+});
+
 test('a surplus value is no row name if R would not have written the table so', async (t) => {
   const { table } = ground(t);
   const unclear = ['a,b\nx,1,5\ny,2,5\n', 'a\tb\nx\t1\t2\nx\t3\t4\n', 'a\tb\nx\t1\tnote\ny\t2\n'];

@@ -25,6 +25,9 @@ const CUT_QUOTE = /[\t;,|] *"[^"]*$/;
 /** Quoted names with a space between them, or one name above a quoted row name and a value. */
 const R_DEFAULT = /^"[^"\r\n]*"(?:(?: "[^"\r\n]*")+(?:[\r\n]|$)|\r?\n"[^"\r\n]*" [^\s,;|])/;
 
+/** The header and the first row both begin with a quote. */
+const R_QUOTES = /^".*\r?\n"/;
+
 interface QuotedCell {
   readonly text: string;
   /** The offset of the separator or line end that follows. */
@@ -161,18 +164,20 @@ const startOf = (text: string, line: number): number => {
  * R writes no name above its row names, so each row has one value more than the header. Adds the
  * empty name that `write.csv` would have written. Without quotes, a surplus comma may be a decimal one.
  */
-const withRowNames = (rows: Row[], isLikeR: boolean, isSpaced: boolean): Row[] => {
+const withRowNames = (rows: Row[], separator: string, isQuoted: boolean): Row[] => {
   const at = rows.findIndex((row) => !isComment(row));
   const header = rows[at];
+  const isLikeR = isQuoted || separator === '\t';
   if (!isLikeR || header === undefined || header.cells.some(isEmpty)) return rows;
   const width = header.cells.length + 1;
   if (!rows.every(({ cells }, index) => index <= at || cells.length === width)) return rows;
   const below = rows.slice(at + 1).map(({ cells }) => cells);
   const names = new Set(below.map(([name]) => name));
-  // Rows may end with a separator, and a single cell may be a title.
+  // Rows without R's quotes may just end with a separator, and a single cell may be a title.
   const isFull = 2 * below.filter((cells) => !isEmpty(cells.at(-1) ?? '')).length > below.length;
-  const isTitle = !isSpaced && width === 2 && below.some(([name = '']) => !/^\d+$/.test(name));
-  if (!isFull || isTitle || names.size < below.length || names.has('')) return rows;
+  const isTitle =
+    separator !== ' ' && width === 2 && below.some(([name = '']) => !/^\d+$/.test(name));
+  if (!(isFull || isQuoted) || isTitle || names.size < below.length || names.has('')) return rows;
   return rows.with(at, { line: header.line, cells: ['', ...header.cells] });
 };
 
@@ -203,5 +208,5 @@ export const splitRows = (
   const rows = Array.from(splitter.rows(), ({ row, wrong }) =>
     wrong === null ? row : refuseLine(row.line, wrong),
   );
-  return withRowNames(rows, hasHeader && (separator === '\t' || /^".*\r?\n"/.test(body)), isSpaced);
+  return hasHeader ? withRowNames(rows, separator, R_QUOTES.test(body)) : rows;
 };

@@ -113,9 +113,23 @@ const checkNames = (names: readonly string[], line: number): void => {
   }
 };
 
+const SURPLUS_SEPARATOR =
+  'the rows end with a separator, and the header does not; if they begin with row names, ' +
+  'as from R, the columns are shifted: put a separator before the header';
+
+/** Without quotes, R's row names and an empty last column look like rows that end with a separator. */
+const mayHaveRowNames = (header: Row, rows: readonly Row[]): boolean =>
+  rows.length > 0 &&
+  !header.cells.some(isEmpty) &&
+  rows.every(({ cells }) => cells.length === header.cells.length + 1 && cells.at(-1) === '') &&
+  new Set(rows.map(({ cells }) => cells[0])).size === rows.length;
+
 /** Notices about rows that run, but may not be meant as rows. */
 const oddRowsOf = (header: Row | undefined, rows: readonly Row[]): string[] => {
-  const comment = rows.find((row) => isComment(row) && /^\s*#+\s/.test(row.cells[0] ?? ''));
+  // If every row begins with #, the values are colours or numbers, as in #ff0000.
+  const comment = rows.every(isComment)
+    ? rows.find(({ cells: [first = ''] }) => /^\s*#+\s/.test(first))
+    : rows.find(isComment);
   const names = header?.cells.join();
   const repeated = rows.find(
     ({ cells }) => cells[0] === header?.cells[0] && cells.join() === names,
@@ -126,6 +140,7 @@ const oddRowsOf = (header: Row | undefined, rows: readonly Row[]): string[] => {
     ...(comment ? [`line ${comment.line} begins with #, and runs like any other row`] : []),
     ...(repeated ? [`line ${repeated.line} repeats the header, and runs like any other row`] : []),
     ...(title ? [`line ${title.line} may begin a section, and runs like any other row`] : []),
+    ...(header && mayHaveRowNames(header, rows) ? [SURPLUS_SEPARATOR] : []),
     ...(broken ? [`line ${broken.line} has a value with a line break`] : []),
   ];
 };
