@@ -24,6 +24,8 @@ import {
   integer,
   memoryLimit,
   limit,
+  path,
+  PATH_NAME,
   runId,
   seconds,
   text,
@@ -93,7 +95,7 @@ const notForwarded = true;
 
 const INPUTS = {
   input: flag(
-    text('DIR|FILE|-'),
+    path('DIR|FILE|-'),
     'a directory (every file below it), a file with one path a line, or - for such a list on ' +
       'standard input; may be repeated',
     { many: true, notForwarded },
@@ -135,9 +137,9 @@ const INPUTS = {
 };
 
 const PARAMETERS = {
-  'each-line': flag(text('FILE|-'), 'each line is an item, and {} is its text', { notForAgent }),
+  'each-line': flag(path('FILE|-'), 'each line is an item, and {} is its text', { notForAgent }),
   table: flag(
-    text('FILE|-'),
+    path('FILE|-'),
     'each row of a table (CSV, TSV, JSON Lines or .xlsx) is an item, and {column} is its value',
     { notForAgent },
   ),
@@ -169,13 +171,13 @@ const PARAMETERS = {
     { option: 'placeholder', short: 'I', notForAgent },
   ),
   workdir: flag(
-    text('DIR'),
+    path('DIR'),
     'start each command in DIR, which is made if absent and may have placeholders, as {}, {out} or ' +
       '{scratch}; the program and the paths of placeholders are still found from here',
     { option: 'workdir', notForAgent, notFromEnvironment: true },
   ),
   makes: flag(
-    text('PATH'),
+    path('PATH'),
     'the command writes this file or directory, as in thumbs/{rel.}.jpg; its parent is made, an ' +
       'attempt that does not make it fails, and the item is lost if it is removed or changed; may be repeated',
     { many: true, notForAgent, notFromEnvironment: true },
@@ -189,14 +191,14 @@ const PARAMETERS = {
 
 const PIPELINES = {
   from: flag(
-    text('JOB'),
+    path('JOB'),
     'each done item of the job with this output directory is an item, and {} is a directory with ' +
       'its stdout and its files; follows a job that is running or queued; if repeated, items are ' +
       'paired by name; with :::, --table or --each-line, each item runs once for each row',
     { many: true, notForAgent },
   ),
   with: flag(
-    text('[NAME=]PATH'),
+    path('[NAME=]PATH', PATH_NAME),
     'every item reads this file, this directory or the results of this job, as {NAME} if it has one; ' +
       'when it changes, the items run again; may be repeated',
     { many: true, notForAgent, notFromEnvironment: true },
@@ -226,13 +228,13 @@ const EXPLORATION = {
     { notForAgent },
   ),
   coverage: flag(
-    text('BINARY'),
+    path('BINARY'),
     'the target built with AFL++, which measures the coverage of children; the value may include ' +
       'arguments, as "./app-afl -x {}" (default: the arguments of a SymCC target)',
     { notForAgent },
   ),
   'sanitizer-build': flag(
-    text('BINARY'),
+    path('BINARY'),
     'the target built with a sanitizer, which runs each kept input and each crash; the value ' +
       'may include arguments (default: those of --coverage)',
     { notForAgent },
@@ -282,7 +284,7 @@ const EXPLORATION = {
   ),
   'stop-on-finding': toggle('stop with exit status 77 at a new crash or hang', { notForAgent }),
   'afl-sync': flag(
-    text('DIR'),
+    path('DIR'),
     'exchange inputs with the AFL++ instances in DIR until stopped (default with --fuzzers: afl/ in the output)',
     { notForAgent },
   ),
@@ -302,12 +304,12 @@ const EXPLORATION = {
 export const EXPLORATION_FLAGS = Object.keys(EXPLORATION) as FlagName[];
 
 const RESULTS = {
-  output: flag(text('DIR'), 'output directory; `run` and --create make it if absent', {
+  output: flag(path('DIR'), 'output directory; `run` and --create make it if absent', {
     fallback: 'flockstep-out',
     notForwarded,
   }),
   export: flag(
-    text('DIR'),
+    path('DIR'),
     'when the job ends, write the stdout, stderr and {out} files of each done item to DIR/NAME',
     { notForAgent, notForwarded, notFromEnvironment: true },
   ),
@@ -336,7 +338,7 @@ const RESULTS = {
     'an item that leaves more files in {out} fails without another attempt, and its files are kept',
     { fallback: String(OUTPUT_FILES_MAX_DEFAULT) },
   ),
-  joblog: flag(text('FILE'), 'append a line for each ended item, in the columns of GNU parallel', {
+  joblog: flag(path('FILE'), 'append a line for each ended item, in the columns of GNU parallel', {
     notForAgent,
   }),
 };
@@ -495,7 +497,7 @@ const MASTERS = {
 
 const FILE_SYSTEM = {
   dir: flag(
-    text('DIR'),
+    path('DIR'),
     'coordination directory that every master sees (default: .flockstep in the output directory)',
     { notForwarded },
   ),
@@ -550,12 +552,12 @@ const FILE_SYSTEM = {
     { option: 'snapshotEvery', fallback: String(MASTER_DEFAULTS.snapshotEvery) },
   ),
   'cluster-key': flag(
-    text('FILE'),
+    path('FILE'),
     'file with a secret that authenticates requests to masters and their replies: 32 to 4096 bytes, ' +
       'mode 0600, equal on all masters',
   ),
   'call-journal': flag(
-    text('state|DIR'),
+    path('state|DIR'),
     'where a master records the calls from programs that it has answered: state keeps them with the ' +
       'job, so that another host can take over; DIR is a directory on this host',
     { fallback: 'state' },
@@ -570,7 +572,7 @@ const OUTPUT = {
     notForwarded,
   }),
   metrics: flag(
-    text('FILE'),
+    path('FILE'),
     'keep the job’s metrics in FILE, for the textfile collector of Prometheus’ node_exporter',
   ),
   notify: flag(
@@ -670,7 +672,7 @@ const OTHERS = {
   current: toggle('only items that the last run with input options named'),
   findings: toggle('the crashes and hangs of an exploration'),
   minimize: toggle('shrink the smallest input of the bug ID, or of each open bug'),
-  'report-file': flag(text('FILE'), 'write the report to FILE; - is standard output', {
+  'report-file': flag(path('FILE'), 'write the report to FILE; - is standard output', {
     fallback: 'report.html',
     short: 'o',
   }),
@@ -678,7 +680,7 @@ const OTHERS = {
     fallback: '0',
   }),
   'peer-dir': flag(
-    text('DIR2'),
+    path('DIR2'),
     'the same directory through a second mount; measures locks and visibility between the two',
   ),
   'probe-timeout': flag(seconds(1, 600), 'time limit of one probe', { fallback: '20' }),

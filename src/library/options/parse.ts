@@ -7,6 +7,7 @@ import { readSwitch, refuseValue } from './values.ts';
 import { requireUtf8 } from '../../host/process/raw-bytes.ts';
 import { invariant } from '../../base/records/assert.ts';
 import { splitLine, type HelpOrVersion } from './arguments.ts';
+import { withHome } from './home-paths.ts';
 import { namesOf, textsOf, type JobFlags, type JobSpec } from './job-spec.ts';
 
 /** Its `flags` include those of the environment, and have only the values that count. */
@@ -59,6 +60,19 @@ const readValue = (name: FlagName, source: string, raw: string): unknown => {
   return value;
 };
 
+/** The flags keep the expanded text, so that other masters and stored lines have the same path. */
+const expanded = (
+  name: FlagName,
+  source: string,
+  raw: string,
+  environment: Environment,
+): string => {
+  const { value }: FlagSpec = FLAGS[name];
+  if (value?.beforePath === undefined) return raw;
+  const [before = ''] = value.beforePath.exec(raw) ?? [];
+  return before + withHome(raw.slice(before.length), source, environment);
+};
+
 /** A script may end its options with `--rerun changed`, which must not undo its caller's `--rerun all`. */
 const withWidestRerun = (line: JobFlags): JobFlags => {
   const asked = new Set(textsOf(line, 'rerun'));
@@ -84,15 +98,16 @@ const readFlags = (
       values[name] = true;
       flags.set(name, true);
     } else if (typed.has(name)) {
-      const all = textsOf(line, name);
+      const all = textsOf(line, name).map((text) => expanded(name, `--${name}`, text, environment));
       const texts = spec.many === true ? all : all.slice(-1);
       const read = texts.map((text) => readValue(name, `--${name}`, text));
       values[name] = read.length === 1 ? read[0] : read;
       flags.set(name, texts);
       if (spec.many !== true && new Set(all).size > 1) repeated.add(name);
     } else if (variable !== undefined) {
-      values[name] = readValue(name, environmentName(name), variable);
-      flags.set(name, spec.value === null ? values[name] === true : [variable]);
+      const text = expanded(name, environmentName(name), variable, environment);
+      values[name] = readValue(name, environmentName(name), text);
+      flags.set(name, spec.value === null ? values[name] === true : [text]);
     } else if (spec.fallback !== undefined) values[name] = spec.value?.read(spec.fallback);
     else if (spec.value === null) values[name] = false;
   }

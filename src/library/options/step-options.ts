@@ -8,16 +8,18 @@ import { NAME_CHARACTERS_MAX } from '../../base/template/item-names.ts';
 
 /** The limits of the schema. */
 const JOBS_MAX = 64;
+import { PATH_NAME } from './values.ts';
+
 const PATH_CHARACTERS_MAX = 4096;
 const COLUMN_CHARACTERS_MAX = 256;
 
-const SHARED = /^([A-Za-z_]\w{0,127})=(.*)$/s;
 const PLACEHOLDERS: ReadonlySet<string> = new Set(['id', 'out', 'scratch']);
 
 const sharedOf = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
   const shared = new Map<string, string>();
   for (const text of [parsed.values.with ?? []].flat()) {
-    const [, name = nameOfPath(text), given = text] = SHARED.exec(text) ?? [];
+    const [start = '', name = nameOfPath(text)] = PATH_NAME.exec(text) ?? [];
+    const given = text.slice(start.length);
     if (given === '' || given.length > PATH_CHARACTERS_MAX)
       refuseUsage('--with takes PATH or NAME=PATH, such as ref=genome.fa');
     if (isUnnamed(name) && shared.has(name)) continue;

@@ -16,6 +16,8 @@ export interface ValueKind<T> {
   readonly range?: string;
   /** Undefined when the text is not acceptable. */
   readonly read: (text: string) => T | undefined;
+  /** Present if the value is a path. It matches what stands before the path. */
+  readonly beforePath?: RegExp;
   /** The closed set of values, for shell completion. */
   readonly words?: readonly string[];
   /** If the value may name a column: the kind of that column's cells. */
@@ -33,6 +35,14 @@ export const text = (placeholder: string): ValueKind<string> => ({
   accepts: 'a non-empty text without NUL',
   read: (value) => (value === '' || value.includes('\0') ? undefined : value),
 });
+
+export const path = (placeholder: string, beforePath = /^/): ValueKind<string> => ({
+  ...text(placeholder),
+  beforePath,
+});
+
+/** The `NAME=` of `--with`. */
+export const PATH_NAME = /^([A-Za-z_]\w{0,127})=/;
 
 export const integer = (placeholder: string, min: number, max: number): ValueKind<number> => ({
   placeholder,

@@ -24,6 +24,7 @@ from ._directories import ENTRIES_MAX
 from ._errors import BrokenExecutor, CallFailed, RemoteTraceback, ResumeWarning
 from ._file_watch import FILES_MAX
 from ._functions import Functions
+from ._job import job_path
 from ._master import FlockstepError
 from ._notices import Notices
 from ._starts import Starts
@@ -113,7 +114,7 @@ class Executor(concurrent.futures.Executor):
         check_count("max_tasks_per_child", max_tasks_per_child)
         if initializer is not None and not callable(initializer):
             raise TypeError("initializer must be a callable")
-        self._output = os.path.abspath(output)
+        self._output = job_path(output)
         self._store = Store(self._output)
         self._starts = Starts(self._store)
         self._has_nodes = nodes is not None

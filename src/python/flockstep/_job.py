@@ -22,11 +22,18 @@ INTERNAL = (
 )
 
 
+def job_path(given: str | os.PathLike[str]) -> str:
+    """As on the command line, `~` is the home directory, unless a directory has that name."""
+    path = os.fspath(given)
+    is_literal = os.path.exists(path.partition("/")[0])
+    return os.path.abspath(path if is_literal else os.path.expanduser(path))
+
+
 class Job:
     """A job that is queued, running or over. Each method reads its present state."""
 
     def __init__(self, directory: str | os.PathLike[str]) -> None:
-        self.directory = os.path.abspath(directory)
+        self.directory = job_path(directory)
 
     def __repr__(self) -> str:
         return f"flockstep.open({self.directory!r})"
