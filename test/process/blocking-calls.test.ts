@@ -72,6 +72,17 @@ test('a run waits for the recall of a file that every command names', async (con
   assert.equal((await run.ended).status, 0);
 });
 
+test('no read of an input blocks the master, even if the mount has a local type', async (context) => {
+  const shell = distantShell(context);
+  shell.before = `export LOCAL_MOUNTS=1; ${shell.before}`;
+  shell.write('in/offline-block', 'small');
+  for (const name of ['in/offline-blocks', 'offline.ref']) shell.write(name, name.repeat(1000));
+  const run = shell.start('run --input in --output out', 'cat offline.ref {}');
+  await shell.untilLines('awaited', 1);
+  shell.write('recalled');
+  assert.equal((await run.ended).status, 0);
+});
+
 test('later inputs, small and large, pass one that is being recalled', async (context) => {
   const shell = distantShell(context);
   for (const name of ['offline', 'the-large']) shell.write(`in/${name}`, name.repeat(200_000));

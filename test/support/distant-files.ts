@@ -2,6 +2,8 @@
  * `node --import=file://…/distant-files.js` imitates a file server: no mount has a local type. At the
  * exit, the file `blocking` in the working directory lists each blocking call below that directory.
  *
+ * With LOCAL_MOUNTS set, the mounts keep their types, as with tiered storage behind a local disk.
+ *
  * A file whose name begins with "offline" is on tape. A read of it makes `awaited`, and returns
  * only once `recalled` exists.
  */
@@ -41,7 +43,10 @@ for (const name of Object.keys(fs).filter((each) => each.endsWith('Sync')))
     try {
       const result = real(...words);
       const isMountTable = name === 'readFileSync' && words[0] === '/proc/self/mountinfo';
-      return isMountTable ? String(result).replaceAll(/ - \S+/g, ' - distant') : result;
+      const isDistant = process.env['LOCAL_MOUNTS'] === undefined;
+      return isMountTable && isDistant
+        ? String(result).replaceAll(/ - \S+/g, ' - distant')
+        : result;
     } finally {
       depth -= 1;
     }

@@ -28,6 +28,16 @@ export const pooledInputCalls: FileCalls = {
   readlink: (path) => withThread(() => pooledCalls.readlink(path)),
 };
 
+/**
+ * For a file on a local disk. Tiered storage may lie behind such a mount too, and may report blocks for
+ * data that is on tape. So the data is read in the pool, and only the other calls are made on this thread.
+ */
+const localInputCalls: FileCalls = {
+  ...blockingCalls,
+  isQuick: false,
+  read: pooledInputCalls.read,
+};
+
 /** Copies a user's file to a new name, which occupies a thread until the copy is whole. */
 export const copyInput = (source: Path, target: Path): Promise<void> =>
   withThread(() => copyFile(source, target, constants.COPYFILE_EXCL));
@@ -68,14 +78,14 @@ const localStatus = async (path: Path): Promise<BigIntStats | null | undefined> 
 };
 
 /**
- * Returns the blocking calls only for a file whose data is on a local disk. Tiered storage may have moved
- * ("released") the data to tape, which leaves a file with a size but no blocks.
+ * No read of these calls blocks. A file with a size but no blocks is also opened in the pool: tiered
+ * storage may have moved ("released") its data to tape, and may recall it when the file is opened.
  */
 export const callsForInput = async (path: Path): Promise<FileCalls> => {
   const status = await localStatus(path);
   if (status === undefined) return pooledInputCalls;
   const mayBeReleased = status?.isFile() === true && status.size > 0n && status.blocks === 0n;
-  return mayBeReleased ? pooledInputCalls : blockingCalls;
+  return mayBeReleased ? pooledInputCalls : localInputCalls;
 };
 
 /** stat(2) of a user's file. Null for ENOENT. */
