@@ -82,6 +82,14 @@ test(
     assert.deepEqual(causes.length, 1, 'both failures have one cause');
     assert.match(causes[0] ?? '', /^2exit status 3: line N: cannot open …/);
 
+    await page.setViewportSize({ width: 1200, height: 900 });
+    const cut = await page.evaluate(
+      `[...document.querySelectorAll('.items td:is(.name, .line)')]
+        .filter((cell) => cell.scrollWidth > cell.clientWidth || cell.getBoundingClientRect().right > 1200)
+        .map((cell) => cell.textContent)`,
+    );
+    assert.deepEqual(cut, [], 'names and last lines are whole');
+
     await page.fill('#search', 'case result');
     assert.equal(await page.locator('.tools output').textContent(), '12 of 20 items');
     await page.click('.items th button:text-is("item")');

@@ -136,9 +136,10 @@ test('the end of a run and the error of each exit status fit a terminal', () => 
     reason: 'exit status 3',
   }));
   const refusedInputs = failedItems.map(({ name }) => ({ name, reason: 'does not exist' }));
-  const lastLines = new Map(failedItems.map(({ item }) => [item, 'something is wrong '.repeat(9)]));
+  const said = { message: 'something is wrong '.repeat(9), values: [] };
+  const messages = new Map(failedItems.map(({ item }) => [item, said]));
   const failed: Report = { ...REPORT, exitCode: 1, published: 999_000, failed: 1000, failedItems };
-  const context = { ...CONTEXT, lastLines, columns: COLUMNS };
+  const context = { ...CONTEXT, messages, columns: COLUMNS };
   fits(textReport(REPORT, context), 'the report of a job that is done');
   fits(textReport({ ...failed, refusedInputs }, context), 'the report of failed items');
   const codes = Object.keys(ERRORS) as ErrorCode[];

@@ -1,7 +1,6 @@
 /** What the page of `report` is told: pure, from results and records to columns, figures and words. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { causeOf, folded } from '../../src/display/html/causes.ts';
 import type { JobFacts } from '../../src/display/html/columns.ts';
 import { reportData } from '../support/report-data.ts';
 import { eventsOf, machinesOf } from '../../src/display/html/events.ts';
@@ -66,26 +65,14 @@ const facts = (results: readonly ItemResult[], more: Partial<JobFacts> = {}): Jo
 const failure = (name: string, lastLine: string, reason = 'exit status 3'): ItemResult =>
   result(name, { status: 'failed', exitStatus: 3, reason, lastLine });
 
-test('failures of one cause meet, whatever numbers, paths and names they tell', () => {
-  for (const [name, text, expected] of [
-    [
-      'a.txt',
-      'line 12: cannot open /tmp/x 3/a.dat: No such file',
-      'line N: cannot open … …: No such file',
-    ],
-    ['case-7.smt2', 'case-7.smt2:12:3: syntax error', '…:N: syntax error'],
-    ['x', 'Segmentation fault at 0x7ffe12ab (core 0f3a9c1d2e)', 'Segmentation fault at N (core N)'],
-    ['x', 'took 3.5 s of 1,000', 'took N s of N'],
-    ['x', "KeyError: 'run 17'", 'KeyError: …'],
-    ['in', 'in the beginning', 'in the beginning'],
-    ['x', 'unknown option', 'unknown option'],
-  ] as const)
-    assert.equal(folded(text, name), expected);
-  const about = { name: 'x', finding: null, last: 'No space' };
-  assert.notEqual(
-    causeOf({ ...about, reason: 'exit status 1' }),
-    causeOf({ ...about, reason: 'exit status 2' }),
-    'exit statuses stay',
+test('a failure shows its message in place of the end of a backtrace', () => {
+  const results = [failure('a', 'Execution halted'), failure('b', 'Execution halted')];
+  const messageOf = ({ name }: ItemResult): string => (name === 'a' ? 'no rows' : 'no licence');
+  const { causes, lines } = reportData(facts(results, { messageOf }));
+  assert.deepEqual(lines, ['no rows', 'no licence']);
+  assert.deepEqual(
+    causes.map(({ said }) => said),
+    lines,
   );
 });
 

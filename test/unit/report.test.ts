@@ -140,15 +140,40 @@ test('verbose text says what was proved and what was not; the ordinary one is si
 });
 
 test('text names the first failed items, with nothing in them that moves a terminal', (t) => {
-  const lastLines = new Map([['f'.repeat(64), 'no \u001b[31mlicence']]);
-  const text = textReport(reportOf(outcome({}), CONTEXT), { ...TEXT, lastLines });
+  const messages = new Map([['f'.repeat(64), { message: 'no \u001b[31mlicence', values: [] }]]);
+  const text = textReport(reportOf(outcome({}), CONTEXT), { ...TEXT, messages });
   golden(t, text);
   assert.ok(!text.includes('\u001b'));
-  const one = { item: 'f'.repeat(64), name: null, reason: 'exit 3' };
-  const many = { failed: 9000, failedItems: Array.from({ length: 100 }, () => one) };
+  const failure = (_: unknown, at: number) => ({
+    item: 'f'.repeat(64),
+    name: null,
+    reason: `exit ${at}`,
+  });
+  const many = { failed: 9000, failedItems: Array.from({ length: 100 }, failure) };
   const long = textReport(reportOf(outcome({}, many), CONTEXT), TEXT);
-  assert.equal(long.match(/^ {2}f{12}: exit 3$/gm)?.length, 5);
+  assert.equal(long.match(/^ {2}f{12}: exit \d$/gm)?.length, 5);
   assert.match(long, /^ {2}and 8995 more$/m);
+});
+
+test('failures with one cause share a row, and the most frequent cause comes first', () => {
+  const said = {
+    e: 'no memory',
+    a: 'no licence',
+    b: 'no licence',
+    f1: 'bad f1',
+    f2: 'bad f2',
+    f3: 'bad f3',
+  };
+  const failedItems = Object.keys(said).map((name) => ({ item: name, name, reason: 'exit 3' }));
+  const messages = new Map(
+    Object.entries(said).map(([item, message]) => [item, { message, values: [] }]),
+  );
+  const report = { ...reportOf(outcome({}), CONTEXT), failed: 6, failedItems };
+  assert.deepEqual(textReport(report, { ...TEXT, messages }).match(/(?<=^ {2}).*/gm), [
+    'f1 and 2 like it: exit 3: bad f1',
+    'a, b: exit 3: no licence',
+    'e: exit 3: no memory',
+  ]);
 });
 
 test('text of an interrupted run says how far it is and how to go on', (t) => {
@@ -232,11 +257,11 @@ test('live: one line, rewritten, never wider than the terminal', () => {
   assert.equal(written.at(-1), '\r\u001b[K');
 });
 
-test('lines: a line every few seconds, none in a short run', () => {
+test('lines: a line every few seconds while the counts change, none in a short run', () => {
   const { progress, written, clock } = watch('lines');
   progress.onEvent({ ...JOINED, rank: 0 });
-  for (let second = 0; second < 12; second += 1) {
-    progress.onEvent(COUNTERS);
+  for (let second = 0; second < 600; second += 1) {
+    progress.onEvent(second < 7 ? COUNTERS : { ...COUNTERS, done: 20 });
     clock.ms += 1000;
   }
   assert.equal(written.length, 3, written.join(''));

@@ -16,9 +16,11 @@ const LINE_CHARACTERS_MAX = 200;
 // eslint-disable-next-line no-control-regex
 const COLOUR = /\u001b(?:\[[\d;:]*[mK]|\(B)/g;
 
+export const withoutColours = (text: string): string => text.replaceAll(COLOUR, '');
+
 /** The last non-blank line without its colours, cut to 200 characters; '' if there is none. */
 export const lastLine = (text: string, charactersMax = LINE_CHARACTERS_MAX): string => {
-  const whole = text.replaceAll(COLOUR, '').trimEnd();
+  const whole = withoutColours(text).trimEnd();
   const start = Math.max(whole.lastIndexOf('\n'), whole.lastIndexOf('\r')) + 1;
   const cut = whole.slice(start, start + charactersMax).replaceAll('\0', '?');
   return /[\uD800-\uDBFF]$/.test(cut) ? cut.slice(0, -1) : cut;

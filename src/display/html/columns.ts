@@ -3,7 +3,8 @@ import { callOf } from '../../base/records/items/python-call.ts';
 import { beginningOf } from '../../base/strings/numbers.ts';
 import { itemWord } from '../../base/strings/words.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
-import { causeOf } from './causes.ts';
+import { valuesOf } from '../../base/records/items/values.ts';
+import { FailureCauses, type FailureCause } from '../text/causes.ts';
 import { headingsOf } from '../text/headings.ts';
 import {
   ITEM_HEADINGS,
@@ -34,6 +35,8 @@ export interface JobFacts extends Pick<
   /** They are read twice, and none is kept. */
   readonly results: Iterable<ItemResult>;
   readonly attempts: readonly EarlierAttempt[];
+  /** What a failed item has said, if that may be more than its last line. */
+  readonly messageOf?: (result: ItemResult) => string;
   /** Takes the end of the last command. */
   readonly events: (endedAt: number) => ReportData['events'];
 }
@@ -95,9 +98,12 @@ const shortLine = (line: string): string =>
   line.length > LINE_CHARACTERS ? `${beginningOf(line, LINE_CHARACTERS)}…` : line;
 
 /**
+ * A failure shows its message in place of the end of a backtrace.
  * A Python call's values, and all of its last line but the result or error, are only for its executor.
  */
-const forPeople = (result: ItemResult): ItemResult => {
+const forPeople = (stored: ItemResult, { messageOf }: JobFacts): ItemResult => {
+  const hasMessage = stored.status === 'failed' && messageOf !== undefined;
+  const result = hasMessage ? { ...stored, lastLine: messageOf(stored) } : stored;
   if (callOf(result) === null) return result;
   const fields = (result.fields ?? []).filter(({ name }) => /^result(?:$|\.)/.test(name));
   const error = result.fields?.find(({ name }) => name === 'error')?.text;
@@ -107,37 +113,34 @@ const forPeople = (result: ItemResult): ItemResult => {
 
 const OTHERS = 'other causes';
 
-/** The failures by their text. `number` counts them in the order of their first items. */
-type Failures = Map<string, { readonly first: Cause; readonly number: number; count: number }>;
+class Failures {
+  private readonly causes = new FailureCauses();
+  /** The first item of each cause, by the number of the cause. */
+  private readonly examples: (Omit<Cause, 'text'> & { readonly cause: FailureCause })[] = [];
 
-/** Returns the number of the cause. */
-const noteFailure = (failures: Failures, result: ItemResult, item: number): number => {
-  const { reason, finding, lastLine: said } = result;
-  const text = causeOf({ name: nameOf(result), reason, finding, last: said });
-  const failure = failures.get(text) ?? {
-    first: { text, item, said },
-    number: failures.size,
-    count: 0,
-  };
-  failures.set(text, failure);
-  failure.count += 1;
-  return failure.number;
-};
+  /** Returns the number of the cause. */
+  add(result: ItemResult, item: number): number {
+    const { reason, finding, lastLine: message } = result;
+    const values = valuesOf(result.parameters).map(({ value }) => value);
+    const cause = this.causes.add({ name: nameOf(result), values, reason, finding, message });
+    this.examples[cause.number] ??= { cause, item, said: message };
+    return cause.number;
+  }
 
-/** The causes with the most frequent first, and the column of their `numbers` as places in that list. */
-const causesOf = (
-  failures: Failures,
-  numbers: PackedList<number>,
-): { causes: Cause[]; cause: PackedList<number> } => {
-  const sorted = [...failures.values()].toSorted((a, b) => b.count - a.count);
-  const places = new Map(sorted.map(({ number }, place) => [number, Math.min(place, CAUSES_MAX)]));
-  return {
-    causes: sorted
-      .slice(0, CAUSES_MAX + 1)
-      .map(({ first }, place) => (place < CAUSES_MAX ? first : { ...first, text: OTHERS })),
-    cause: numbers.map((number) => places.get(number) ?? -1),
-  };
-};
+  /** The causes with the most frequent first, and the column of their `numbers` as places in that list. */
+  sorted(numbers: PackedList<number>): { causes: Cause[]; cause: PackedList<number> } {
+    const sorted = this.examples.toSorted((a, b) => b.cause.count - a.cause.count);
+    const places = new Map(sorted.map(({ cause }, at) => [cause.number, Math.min(at, CAUSES_MAX)]));
+    return {
+      causes: sorted.slice(0, CAUSES_MAX + 1).map(({ cause, item, said }, at) => ({
+        text: at < CAUSES_MAX ? cause.text : OTHERS,
+        item,
+        said,
+      })),
+      cause: numbers.map((number) => places.get(number) ?? -1),
+    };
+  }
+}
 
 interface TextColumn {
   readonly words: StringTable;
@@ -240,12 +243,12 @@ const retriedOf = ({ earlier, from }: Survey, hosts: StringTable): AttemptColumn
 type NumberColumn = Exclude<keyof ItemColumns, 'names' | 'status'>;
 
 export const packedReport = (facts: JobFacts): Packed<ReportData> => {
-  const { results, attempts: _, events, ...rest } = facts;
+  const { results, attempts: _, messageOf: __, events, ...rest } = facts;
   const survey = surveyOf(facts);
   const { count, from, endedAt } = survey;
   const [hosts, outcomes, lines] = [new StringTable(), new StringTable(), new StringTable()];
   const storeLine = budgeted('');
-  const failures: Failures = new Map();
+  const failures = new Failures();
   const numberOf: Record<NumberColumn, (result: ItemResult, index: number) => number> = {
     start: ({ startedAt, current }) => (startedAt === null || !current ? -1 : startedAt - from),
     took: ({ durationMs }) => durationMs ?? -1,
@@ -257,8 +260,7 @@ export const packedReport = (facts: JobFacts): Packed<ReportData> => {
       status === 'failed' ? lines.indexOf(lastLine) : storeLine(lines, shortLine(lastLine)),
     cpu: ({ cpuMs }) => cpuMs ?? -1,
     memory: ({ peakMemoryBytes: bytes }) => (bytes === null ? -1 : Math.round(bytes / 2 ** 20)),
-    cause: (result, index) =>
-      result.status === 'failed' ? noteFailure(failures, result, index) : -1,
+    cause: (result, index) => (result.status === 'failed' ? failures.add(result, index) : -1),
   };
   const keys = Object.keys(numberOf) as NumberColumn[];
   const empty = Object.fromEntries(keys.map((key) => [key, new PackedList<number>()]));
@@ -268,7 +270,7 @@ export const packedReport = (facts: JobFacts): Packed<ReportData> => {
   const words: Record<number, string> = {};
   const named = new NamedColumns();
   for (const stored of results) {
-    const result = forPeople(stored);
+    const result = forPeople(stored, facts);
     const index = names.length;
     names.push(nameOf(result));
     letters.write(result.current ? LETTERS[result.status] : 'e', index);
@@ -277,7 +279,7 @@ export const packedReport = (facts: JobFacts): Packed<ReportData> => {
     if (result.name !== null && word !== result.name) words[index] = word;
     named.add(result, index);
   }
-  const { causes, cause } = causesOf(failures, numbers.cause);
+  const { causes, cause } = failures.sorted(numbers.cause);
   return {
     version: 1,
     ...rest,

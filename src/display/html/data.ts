@@ -39,9 +39,9 @@ export interface Parameter {
 }
 
 export interface Cause {
-  /** The reason and the last line of output, without the item-specific parts. */
+  /** The reason and the program's message, without the item-specific parts. */
   readonly text: string;
-  /** Index of an example item; `said` is its last line. */
+  /** Index of an example item; `said` is its message. */
   readonly item: number;
   readonly said: string;
 }

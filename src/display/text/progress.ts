@@ -1,7 +1,7 @@
 /**
  * Progress output of a running master: one rewritten line on a terminal, and otherwise a new line
- * every few seconds. Only root has counts for the whole job, so only root shows them. Each master
- * prints its own failed items and refused inputs.
+ * every few seconds, if the counts have changed. Only root has counts for the whole job, so only
+ * root shows them. Each master prints its own failed items and refused inputs.
  *
  * Guarantee: the counters are written at most once per refresh interval. Control characters are
  * removed from untrusted text such as names and reasons.
@@ -197,6 +197,8 @@ export class Progress {
   #drawnMs = -Infinity;
   #drawn: string | null = null;
   #latest: Counters | null = null;
+  /** The counts of the last line of `lines` mode, without its times. */
+  #printedCounts: string | null = null;
   readonly #timeLeft = new TimeLeft();
   #isResumed = false;
   #hasImported = false;
@@ -308,6 +310,11 @@ export class Progress {
       this.#options.mode === 'lines' ? this.#startedMs : -Infinity,
     );
     if (this.#options.now() - since < interval) return;
+    if (this.#options.mode === 'lines') {
+      const counts = counterLine(counters, 0);
+      if (counts === this.#printedCounts) return;
+      this.#printedCounts = counts;
+    }
     this.#draw(counters);
   }
 

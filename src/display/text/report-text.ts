@@ -2,6 +2,8 @@
  * The final report of a run as text: what was done, what failed and how to run it again, and where
  * the results are. Details about the masters are shown only with `isVerbose`.
  */
+import type { FailureMessage } from '../../jobs/reader/logs/last-lines.ts';
+import { FailureCauses } from './causes.ts';
 import { ERRORS, remedyOf, type ErrorCode } from '../../base/records/errors.ts';
 import { campaignHints, campaignLines, findingsHint } from './campaign.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
@@ -23,14 +25,14 @@ export interface TextContext {
   readonly isVerbose?: boolean;
   /** The job has stored files, which this run has not exported. */
   readonly suggestsExport?: boolean;
-  /** The last line of each failed command's output, by item key. */
-  readonly lastLines?: ReadonlyMap<string, string>;
+  /** What each failed command has said, by item key. */
+  readonly messages?: ReadonlyMap<string, FailureMessage>;
   /** Width of the terminal, for wrapping long messages. Without it they are not wrapped. */
   readonly columns?: number;
 }
 
-/** The report lists at most this many failed items. */
-export const FAILURES_SHOWN = 5;
+/** The report lists at most this many causes of failures, and as many refused inputs. */
+const FAILURES_SHOWN = 5;
 const COLUMNS = 79;
 const NAME_COLUMNS = 40;
 
@@ -96,25 +98,53 @@ const headline = (report: Report, colour: boolean): string => {
   return `${paint('flockstep', 'bold', colour)}: ${paint(verdict, how, colour)}${more} ${timeOf(report)}`;
 };
 
-const failureRow = (
-  { item, name, reason }: Report['failedItems'][number],
-  lastLines: TextContext['lastLines'],
-): string => {
-  const last = lastLines?.get(item) ?? '';
-  const words = `${reason.split(TO_REMAKE)[0]}${last === '' ? '' : `: ${last}`}`;
-  const who = keepEnd(printable(name ?? item.slice(0, 12)), NAME_COLUMNS);
-  return keepStart(`  ${who}: ${printable(words)}`, COLUMNS);
+/** The failed items with one cause. `words` are the reason and the message of the first. */
+interface FailureGroup {
+  readonly names: string[];
+  readonly words: string;
+  /** The words of some differ, in a name or a number. */
+  isVaried: boolean;
+}
+
+/** The largest group comes first. */
+const failureGroups = ({ failedItems }: Report, { messages }: TextContext): FailureGroup[] => {
+  const causes = new FailureCauses();
+  const groups: FailureGroup[] = [];
+  for (const failed of failedItems) {
+    const name = failed.name ?? failed.item.slice(0, 12);
+    const [reason = ''] = failed.reason.split(TO_REMAKE);
+    const { message = '', values = [] } = messages?.get(failed.item) ?? {};
+    const words = message === '' ? reason : `${reason}: ${message}`;
+    const { number } = causes.add({ name, values, reason, finding: null, message });
+    const group = (groups[number] ??= { names: [], words, isVaried: false });
+    group.names.push(printable(name));
+    group.isVaried ||= words !== group.words;
+  }
+  return groups.toSorted((a, b) => b.names.length - a.names.length);
 };
+
+const namesText = ({ names, isVaried }: FailureGroup): string => {
+  const [first = '', ...others] = names;
+  const all = names.join(', ');
+  if (others.length === 0) return keepEnd(first, NAME_COLUMNS);
+  if (!isVaried && names.length <= FAILURES_SHOWN && all.length <= NAME_COLUMNS) return all;
+  const more = ` and ${others.length} ${isVaried ? 'like it' : 'more'}`;
+  return keepEnd(first, NAME_COLUMNS - more.length) + more;
+};
+
+const failureRow = (group: FailureGroup, { columns: width = 0 }: TextContext): string =>
+  keepStart(`  ${namesText(group)}: ${printable(group.words)}`, Math.max(COLUMNS, width - 1));
 
 const moreRow = (count: number): string[] => (count > 0 ? [`  and ${count} more`] : []);
 
 const failedRows = (report: Report, context: TextContext): string[] => {
-  const shown = report.failedItems.slice(0, FAILURES_SHOWN);
+  const shown = failureGroups(report, context).slice(0, FAILURES_SHOWN);
   if (shown.length === 0) return [];
-  const remedies = new Set(shown.flatMap(({ reason }) => reason.split(TO_REMAKE).slice(1)));
+  const reasons = report.failedItems.map(({ reason }) => reason);
+  const remedies = new Set(reasons.flatMap((reason) => reason.split(TO_REMAKE).slice(1)));
   return [
-    ...shown.map((failure) => failureRow(failure, context.lastLines)),
-    ...moreRow(report.failed - shown.length),
+    ...shown.map((group) => failureRow(group, context)),
+    ...moreRow(report.failed - shown.flatMap(({ names }) => names).length),
     `what they wrote:  ${shellWords(['flockstep', 'logs', '--failed', ...context.logsOptions])}`,
     ...[...remedies].map((advice) => `to remake their inputs first, ${printable(advice)}`),
     'run them again:   the same command with --retry-failed',

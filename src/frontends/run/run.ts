@@ -23,7 +23,6 @@ import { Progress } from '../../display/text/progress.ts';
 import { jsonText } from '../../display/text/format.ts';
 import { reportOf, type Report } from '../../jobs/reader/report-record.ts';
 import {
-  FAILURES_SHOWN,
   textLine,
   textOfFailure,
   textReport,
@@ -38,9 +37,10 @@ import { removeEmptyStages } from './empty-stages.ts';
 import { checkExport, exportAtEnd, hasJobEnded, type ExportFailure } from './final-export.ts';
 import { FiguresPublisher } from './figures.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
+import { stopScope } from './stop-scope.ts';
 import { leavingWhenIdle, type MasterRunner } from './idle.ts';
 import { isCoordination } from '../../jobs/reader/locate.ts';
-import { lastLines } from '../../jobs/reader/logs/last-lines.ts';
+import { failureMessages } from '../../jobs/reader/logs/last-lines.ts';
 import { processorsBesideFuzzers } from './hybrid.ts';
 import { placementOf } from '../../jobs/site/launcher.ts';
 import { combinedReport, nothingReported, remarks, runLocalMasters } from './local-masters.ts';
@@ -108,7 +108,7 @@ export const failedOutcome = (error: unknown): MasterOutcome & { readonly summar
 
 const contextOf = (settings: Settings, report: Report): TextContext => {
   const { epoch, failedItems } = report;
-  const items = failedItems.slice(0, FAILURES_SHOWN).map(({ item }) => item);
+  const items = failedItems.map(({ item }) => item);
   return {
     colour: hasColour(),
     output: settings.outputAsTyped,
@@ -122,7 +122,7 @@ const contextOf = (settings: Settings, report: Report): TextContext => {
     columns: terminalColumns('stderr') ?? Infinity,
     ...(epoch === null || items.length === 0
       ? {}
-      : { lastLines: lastLines({ output: settings.output, epoch, items }) }),
+      : { messages: failureMessages({ output: settings.output, epoch, items }) }),
   };
 };
 
@@ -309,16 +309,17 @@ const runOne = async (
     const host = hostOptions(settings, notes.wrap(logTo(progress, settings)));
     const ports = await unlessStopped(openHost(host, settings.master), stop.drain);
     const run = leavingWhenIdle(hooks.around?.(runMaster) ?? runMaster, flags);
+    const scope = stopScope(settings, stop.drain);
     outcome = await run(settings.master, notes.follow(ports), {
-      ...(settings.leaves
-        ? { drain: new AbortController().signal, leave: stop.drain }
-        : { drain: stop.drain }),
+      drain: scope.drain,
+      leave: scope.leave,
       now: stop.now,
       attempts: endedItems,
       onRan: (durationMs) => figures?.onRan(durationMs),
       onTimeUp: () => figures?.onTimeUp(),
       onCounters: (read) => figures?.onCounters(read),
       onEvent: (event) => {
+        scope.onEvent(event);
         progress.onEvent(event);
         if (event.kind === 'draining' && awaitsSecondCtrlC(settings, stop))
           progress.printOnce(CTRL_C_HINT);

@@ -25,7 +25,7 @@ import {
   failureOf,
   findingOf,
   noResult,
-  lastOutputLine,
+  failureMessageOf,
   type WorkCounters,
 } from './attempt.ts';
 import { limitsOf } from './attempt-limits.ts';
@@ -338,7 +338,7 @@ export class AttemptOutcome {
             cause,
           );
     const details =
-      result === undefined ? {} : { result: attempt.summary, said: lastOutputLine(result) };
+      result === undefined ? {} : { result: attempt.summary, said: failureMessageOf(result) };
     const about = { final, ...this.retryAfter(lease, failure), ...details };
     const counted = { ...about, reason: boundedText(reason) };
     this.context.ledger.claims.recordFailure(lease.name ?? lease.item, counted, result?.isOfHost);
@@ -370,7 +370,7 @@ export class AttemptOutcome {
     this.parts.status.noteFailure(
       lease,
       reason,
-      result === undefined ? '' : lastOutputLine(result),
+      result === undefined ? '' : failureMessageOf(result),
     );
     this.context.emit({ kind: 'attempt-failed', ...lease, reason, final: true });
     await this.reportSettlement(lease, 'failed');

@@ -2,6 +2,7 @@
 import type { CommandResult, StreamDigest } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { lastLineOfTail } from '../../base/records/output-cut.ts';
+import { messageBeforeBacktrace } from '../../base/strings/failure-message.ts';
 import { lastLine, timeText } from '../../base/strings/error-text.ts';
 import type { AttemptResult, Lease } from '../ledger/ledger.ts';
 import type { FailureCause } from '../../base/records/items/item.ts';
@@ -159,6 +160,13 @@ const lastLineOf = (result: CommandResult, stream: 'stdout' | 'stderr'): string 
 /** The last line of the command's standard error or, without one, of its standard output. */
 export const lastOutputLine = (result: CommandResult): string =>
   lastLineOf(result, 'stderr') || lastLineOf(result, 'stdout');
+
+/** What a failed command says of its failure: its last line, or its message before a backtrace. */
+export const failureMessageOf = (result: CommandResult): string => {
+  const end = result.stderr.truncated ? result.stderrTailBase64 : result.stderrBase64;
+  const text = Buffer.from(end ?? '', 'base64').toString('utf8');
+  return messageBeforeBacktrace(text) ?? lastOutputLine(result);
+};
 
 const HOST_CHARACTERS_MAX = 128;
 

@@ -15,8 +15,12 @@ const ROW_PX = 28;
 const SCROLLBAR_PX = 20;
 /** Extra rows rendered above and below the visible ones. */
 const OVERSCAN_ROWS = 10;
-/** What fits into the narrowest column of values (page.css). */
+/** What fits into the narrowest column of values. */
 const NUMBER_CHARACTERS = 11;
+/** The widest columns. The details of an item show its whole texts. */
+const NAME_CHARACTERS_MAX = 60;
+const LINE_CHARACTERS_MAX = 80;
+const VALUE_CHARACTERS_MAX = 30;
 const ROWS_PRINTED = 200;
 /** Delay between showing the page and building the search index. */
 const PREPARE_MS = 200;
@@ -36,29 +40,44 @@ interface Column {
   readonly key: SortKey | null;
   readonly text: (item: number) => string;
   readonly className: string;
+  /** The width of a column of free text. The style sheet has the others. */
+  readonly characters?: number;
 }
+
+/** Only the visible rows are in the DOM, so the browser cannot size a column by its content. */
+const widthFor = (texts: readonly string[], most: number): number =>
+  Math.min(
+    most,
+    texts.reduce((width, { length }) => Math.max(width, length), NUMBER_CHARACTERS),
+  );
+
+const known = (
+  numbers: readonly number[],
+  item: number,
+  text: (value: number) => string,
+): string => {
+  const value = numbers[item] ?? -1;
+  return value < 0 ? '' : text(value);
+};
+
+const column = (
+  title: (typeof ITEM_HEADINGS)[number],
+  key: SortKey | null,
+  className: string,
+  text: Column['text'],
+): Column => ({
+  title,
+  key,
+  className,
+  text,
+});
 
 const columnsOf = (data: ReportData): Column[] => {
   const { items, hosts, outcomes, lines, causes } = data;
-  const known = (column: readonly number[], item: number, text: (value: number) => string) => {
-    const value = column[item] ?? -1;
-    return value < 0 ? '' : text(value);
-  };
   const lastLine = (item: number): string => {
     const line = known(items.line, item, (place) => lines[place] ?? '');
     return line === '' ? known(items.cause, item, (place) => causes[place]?.text ?? '') : line;
   };
-  const column = (
-    title: (typeof ITEM_HEADINGS)[number],
-    key: SortKey | null,
-    className: string,
-    text: Column['text'],
-  ) => ({
-    title,
-    key,
-    className,
-    text,
-  });
   const usage = [
     { title: 'cpu time', key: 'cpu', text: timeText },
     {
@@ -67,13 +86,27 @@ const columnsOf = (data: ReportData): Column[] => {
       text: (mebibytes: number) => sizeText(mebibytes * 2 ** 20),
     },
   ] as const;
+  // A line of JSON needs no room, because its fields have columns.
+  const plainLines = lines.filter((line) => !line.startsWith('{'));
+  const silentCauses = causes.filter(({ said }) => said === '').map(({ text }) => text);
   return [
-    column('item', 'names', 'name', (item) => items.names[item] ?? ''),
+    {
+      ...column('item', 'names', 'name', (item) => items.names[item] ?? ''),
+      characters: widthFor(items.names, NAME_CHARACTERS_MAX),
+    },
     column('status', 'status', 'status', (item) => STATUS[items.status[item] ?? ''] ?? ''),
+    {
+      ...column('last line', null, 'line minor', lastLine),
+      characters: widthFor([...plainLines, ...silentCauses], LINE_CHARACTERS_MAX),
+    },
     ...data.parameters.map(({ name, values, value }, parameter): Column => ({
       title: name,
       key: { parameter },
       className: 'value minor',
+      characters: widthFor(
+        [name, ...values.map((text) => cellOf(text, 'value'))],
+        VALUE_CHARACTERS_MAX,
+      ),
       text: (item) => known(value, item, (place) => values[place] ?? ''),
     })),
     column('exit', 'outcome', 'exit minor', (item) =>
@@ -89,7 +122,6 @@ const columnsOf = (data: ReportData): Column[] => {
     column('began', 'start', 'began minor', (item) =>
       known(items.start, item, (since) => momentText(data.from + since)),
     ),
-    column('last line', null, 'line minor', lastLine),
     ...usage
       .filter(({ key }) => items[key].some((value) => value >= 0))
       .map(({ title, key, text }) =>
@@ -143,7 +175,6 @@ export class ItemTable {
     this.selection = new Selection(data);
     this.rows = this.selection.rows(this.filter, this.order);
     this.table.append(el('thead', {}, this.head), this.above, this.body, this.below);
-    this.table.style.setProperty('--values', String(data.parameters.length));
     this.pane.append(this.table);
     this.fillStatus();
     this.element = section(
@@ -239,11 +270,13 @@ export class ItemTable {
       ? document.activeElement?.textContent
       : null;
     this.head.replaceChildren(
-      ...this.columns.map(({ title, key, className }) => {
+      ...this.columns.map(({ title, key, className, characters }) => {
         const isSorted = key !== null && key === sorted;
         const order = isSorted ? (isDescending ? 'descending' : 'ascending') : 'none';
         const content = key === null ? title : button(title, () => this.sort(key));
-        return el('th', { scope: 'col', class: className, 'aria-sort': order }, content);
+        const cell = el('th', { scope: 'col', class: className, 'aria-sort': order }, content);
+        if (characters !== undefined) cell.style.setProperty('--characters', String(characters));
+        return cell;
       }),
     );
     if (focused !== null)

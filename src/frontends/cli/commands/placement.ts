@@ -1,7 +1,7 @@
 /** Tells flockstep.mpi, which has no table of launchers, how many tasks were started, and for which run. */
 import { isatty } from 'node:tty';
 import { isInSlurmShell, memberPlacementOf } from '../../../jobs/site/launcher.ts';
-import { printData } from '../../terminal/output.ts';
+import { printJson } from '../../terminal/output.ts';
 
 const answer = (): object => {
   const launched = memberPlacementOf(process.env);
@@ -13,6 +13,6 @@ const answer = (): object => {
 };
 
 export const printPlacement = async (): Promise<number> => {
-  await printData(`${JSON.stringify(answer())}\n`);
+  await printJson(answer());
   return 0;
 };

@@ -26,6 +26,9 @@ import type { Parsed } from '../../../library/options/parse.ts';
 import { namedPlace } from '../place.ts';
 import { readHead } from '../../../host/fs/tail.ts';
 import { packageFile } from '../../../host/process/package-files.ts';
+import { isClosingLine } from '../../../base/strings/failure-message.ts';
+import { LastLines } from '../../../jobs/reader/logs/last-lines.ts';
+import { ResultRecords } from '../../../jobs/reader/results/records.ts';
 
 const STANDARD_OUTPUT = '-';
 const BEGINNING_BYTES = 4096;
@@ -39,6 +42,17 @@ const STATES: Readonly<Record<JobState['phase'], JobFacts['state']>> = {
 
 type Facts = Omit<JobFacts, 'madeAt' | 'place'> & {
   readonly found?: Pick<BugFacts, 'bugs' | 'campaign'>;
+};
+
+/** Reads a failure's record only if its last line is that of a runtime. */
+const messageReader = (output: string): ((result: ItemResult) => string) => {
+  const lines = new LastLines(output);
+  let records: ResultRecords | undefined;
+  return (result) => {
+    if (!isClosingLine(result.lastLine)) return result.lastLine;
+    const record = (records ??= new ResultRecords(output)).of(result);
+    return record === null ? result.lastLine : lines.messageOf(record);
+  };
 };
 
 /** Without a coordination directory, the report has the results alone. */
@@ -62,10 +76,12 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
     },
   };
   const { attempts, losses } = history;
+  const messageOf = messageReader(options.output);
   const waits = queued?.submission.isClosed === false ? 'queued' : null;
   if (job === null || state === null)
     return {
       results,
+      messageOf,
       state: waits ?? (queued === null ? 'unknown' : 'stopped'),
       attempts,
       events: () => [],
@@ -78,6 +94,7 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
   const found = campaign && { campaign, bugs: (await bugsOf(job)).bugs };
   return {
     results,
+    messageOf,
     state: waits ?? STATES[state.phase],
     attempts,
     events: (endedAt) => eventsOf({ ...records, losses }, endedAt),

@@ -1,7 +1,9 @@
-/** Finds the last line of a command's output in its published result. */
+/** Finds the last line of a command's output, and a failure's message, in its published result. */
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { lastLine } from '../../../base/strings/error-text.ts';
+import { messageBeforeBacktrace } from '../../../base/strings/failure-message.ts';
+import { valuesOf } from '../../../base/records/items/values.ts';
 import {
   MARKER_BYTES_MAX,
   TAIL_BYTES_MAX,
@@ -112,6 +114,17 @@ export class LastLines {
     return lastLineIn(this.readEnd(file.sha256, TAIL_BYTES), file.sha256 === sha256);
   }
 
+  /** What a failed command says of its failure: its last line, or its message before a backtrace. */
+  messageOf(result: Result): string {
+    const stream = summaryStreamOf(result);
+    const { file, sha256, truncated = false } = stream;
+    const isInFile = file !== undefined && this.isWhole(result, file);
+    const kept = isInFile ? this.readEnd(file.sha256, TAIL_BYTES).bytes : inlineBytesOf(stream);
+    const isCut = isInFile ? file.sha256 !== sha256 : truncated;
+    const end = (isCut ? tailOf(kept) : kept) ?? new Uint8Array();
+    return messageBeforeBacktrace(Buffer.from(end).toString('utf8')) ?? this.of(result);
+  }
+
   fieldsOf(result: Result): readonly ResultField[] {
     return this.readsFields ? fieldsOf(this.uncutOf(result) ?? '') : [];
   }
@@ -163,15 +176,24 @@ const recordsOf = function* ({ output, epoch, items }: Failures): Generator<Resu
     if (missing.has(result.item)) yield result;
 };
 
-/** The last lines of failed items, by item. Omits items without output or a readable record. */
-export const lastLines = (failures: Failures): ReadonlyMap<string, string> => {
-  const lines = new Map<string, string>();
+export interface FailureMessage {
+  readonly message: string;
+  /** The values of the item, which the message may repeat. */
+  readonly values: readonly string[];
+}
+
+/** The messages of failed items, by item. Omits items without output or a readable record. */
+export const failureMessages = (failures: Failures): ReadonlyMap<string, FailureMessage> => {
+  const messages = new Map<string, FailureMessage>();
   try {
     const reader = new LastLines(failures.output);
-    for (const record of recordsOf(failures)) lines.set(record.item, reader.of(record));
+    for (const record of recordsOf(failures)) {
+      const values = valuesOf(record.parameters ?? []).map(({ value }) => value);
+      messages.set(record.item, { message: reader.messageOf(record), values });
+    }
   } catch (error) {
-    // The final report must be printed even if the last lines cannot be read.
+    // The final report must be printed even if the messages cannot be read.
     if (!isExpectedFailure(error)) throw error;
   }
-  return lines;
+  return messages;
 };

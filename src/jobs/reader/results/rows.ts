@@ -151,8 +151,8 @@ export class ResultRows {
   }
 
   /**
-   * Prefers the ledger's line to the record's, except for failures with truncated output: earlier
-   * releases took the ledger's line for those from the beginning of the output.
+   * Prefers the record's line for a failure. The ledger has the program's message, which may stand
+   * before a backtrace, and earlier releases took it from the beginning of a truncated output.
    */
   #lastLineOf({ status, ending }: EndedItem, { table, read }: Source): string {
     if (ending === undefined) return '';
@@ -164,7 +164,7 @@ export class ResultRows {
     const record = !isKnown && mayRead ? read() : null;
     if (record === null) return noted ?? '';
     const isTruncated = summaryStreamOf(record).truncated === true;
-    return noted === undefined || isTruncated ? this.#lastLines.of(record) : noted;
+    return this.#lastLines.of(record) || (isTruncated ? '' : (noted ?? ''));
   }
 
   /** The ledger's line is cut, but its beginning often shows that the record need not be read. */
