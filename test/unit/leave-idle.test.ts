@@ -50,6 +50,11 @@ test('a command, a pending item or a listing begins the time again', async () =>
     assert.equal(await leavesAt(1, (second) => (second === 29 ? work : {})), 90);
 });
 
+test('a master stays while all others are leaving', async () => {
+  for (const rank of [0, 1])
+    assert.equal(await leavesAt(rank, () => ({ isLastToStay: () => true })), null);
+});
+
 test('only root stays while no master holds an item', async () => {
   const nothingHeld = () => ({ leased: 0 });
   assert.deepEqual([await leavesAt(0, nothingHeld), await leavesAt(1, nothingHeld)], [null, 60]);

@@ -3,7 +3,8 @@
  * long.
  *
  * One master always stays: root leaves only while another master holds an item, and that master is not
- * idle. So root is the one that waits for the new files of `--watch`.
+ * idle. So root is the one that waits for the new files of `--watch`. No master leaves while all others
+ * do, because that would stop the job.
  */
 import type { runMaster } from '../../protocol/master/master.ts';
 import type { MasterEvent } from '../../protocol/members/events.ts';
@@ -24,6 +25,7 @@ export const hasBacklog = ({ pending, areAllTooLarge }: ProgressEvent): boolean 
 const isSpare = (progress: ProgressEvent, isRoot: boolean, isWatching: boolean): boolean => {
   const { active, leased, firstOpen } = progress;
   if (active > 0 || hasBacklog(progress) || (isRoot && leased === 0)) return false;
+  if (progress.isLastToStay?.() === true) return false;
   const isListing = firstOpen?.() === 0;
   return isWatching || !isListing;
 };

@@ -489,6 +489,12 @@ export class MainLoop {
     if (this.context.lifecycle.job.isReady) this.publisher.publish(this.hasNoWork);
   }
 
+  private get isLastToStay(): boolean {
+    const { membership, change } = this.context;
+    const members = change?.members(membership.ports.clock.now()) ?? [];
+    return allLeave(members.filter((_, rank) => rank !== membership.rank));
+  }
+
   private progress(last = false): void {
     const { membership, lifecycle } = this.context;
     const { work, ledger } = this;
@@ -518,6 +524,7 @@ export class MainLoop {
       ...(explorer === null ? {} : { campaign: explorer.campaign }),
       firstOpen: () =>
         lifecycle.job.hasImported && !work.imports.awaitsOthers ? ledger.owners.firstOpen() : 0,
+      isLastToStay: () => this.isLastToStay,
       ...(admission && { areAllTooLarge: () => admission.areAllTooLarge() }),
     });
   }

@@ -207,9 +207,10 @@ export class Session {
     if (this.proof === null) {
       const timeUp = timeLimitReason(this.membership.control);
       const cause = timeUp === '' ? 'on request' : `in time (${timeUp})`;
+      const rest = open === 0 && !this.isIncomplete ? '' : ` ${left}`;
       const why = alone
         ? // The other masters may have the same time limit, so do not promise that they go on.
-          `left ${cause}${timeUp === '' ? '; the others go on' : ''} ${left}`
+          `left ${cause}${timeUp === '' ? '; the others go on' : ''}${rest}`
         : `stopped ${cause} ${left}`;
       const error = failures ?? explorer?.end;
       const stopped = { code: 'E_INTERRUPTED', message: why } as const;

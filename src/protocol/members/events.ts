@@ -98,6 +98,8 @@ export type MasterEvent =
       readonly firstOpen?: () => number;
       /** Computes whether no pending item fits any host. Present if items have their own needs. */
       readonly areAllTooLarge?: () => boolean;
+      /** Computes whether every other member is leaving or gone, so that only this one stays. */
+      readonly isLastToStay?: () => boolean;
     }
   | {
       readonly kind: 'attempt-failed';
