@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe } from 'node:test';
+import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { lockedBy } from '../../src/host/process/process-facts.ts';
 import type { Why } from '../../src/base/records/generated/why.ts';
@@ -24,6 +24,8 @@ import { allEnded } from './bad-input-helpers.ts';
 import { flockstep, makeGround, otherHostsMissing, waitUntil } from './cli-helpers.ts';
 import { CLI } from '../support/processes.ts';
 import { mountSmall } from '../support/mounts.ts';
+import { skipUnlessLong } from '../support/long.ts';
+import { Shell } from './pipeline-helpers.ts';
 import { command } from '../support/command.ts';
 
 /** The others must not drop a master before `why` has seen it, however slow the machine is. */
@@ -249,3 +251,17 @@ describe('under the fault shim', { skip: shimMissing, concurrency: true }, () =>
     assert.equal(first(hanging).cause, 'hanging-files');
   });
 });
+
+test(
+  'a host that is slow to compute is no hanging file system',
+  { skip: skipUnlessLong },
+  async (t) => {
+    const shell = new Shell(t);
+    await shell.expect(0, 'run', 'true', ':::', 'a');
+    const isChild = "process.argv.some((word) => word.startsWith('--parent'))";
+    shell.write('busy.cjs', `while (${isChild} && process.uptime() < 17);`);
+    shell.before = `export NODE_OPTIONS='--require ./busy.cjs'; exec "$@"`;
+    const { stdout } = await shell.expect(0, 'why --json');
+    assert.equal((JSON.parse(stdout) as Why).causes[0]?.cause, 'finished');
+  },
+);

@@ -62,7 +62,11 @@ export interface AuditSources {
   readonly output: Output | null;
 }
 
-interface ResultFinding extends Finding {
+export const RECORD_IS_MISSING = 'is missing, the ledger says done';
+
+export interface ResultFinding extends Finding {
+  /** The items whose results it concerns. */
+  readonly items?: readonly string[];
   /** The record is not lost: any master writes it again, without running its item. */
   readonly isUnfinished?: true;
 }
@@ -83,6 +87,8 @@ export interface Audit {
   readonly coverage?: number;
   /** Present if the job explores. */
   readonly kept?: KeptFiles;
+  /** Whether the last run has named the item. Absent if the job has no ledger any more. */
+  readonly isSelected?: (item: string) => boolean;
   /** Null if the output directory was not checked. */
   readonly results: number | null;
   readonly findings: readonly (ResultFinding & { readonly root: 'dir' | 'output' })[];
@@ -155,6 +161,7 @@ export const auditDirectory = ({ directory, output }: AuditSources): Audit => {
     transactions: ledger.transactions,
     items: ledger.items.size,
     ...(coverage === null ? {} : { coverage: coverage.entries, kept: coverage.contents }),
+    isSelected: (item) => ledger.items.isSelected(item),
     results: results?.count ?? null,
     findings: [
       ...findings.map((finding) => ({ root: 'dir' as const, ...finding })),
@@ -373,7 +380,7 @@ const resultsOf = (
     if (result.token < (items.get(item)?.grants ?? 0)) continue;
     visible.add(item);
     const known = { item, epoch, state: items.get(item), ...stored };
-    for (const text of faultsOf(result, bytes, known)) findings.push({ path, text });
+    for (const text of faultsOf(result, bytes, known)) findings.push({ path, text, items: [item] });
   }
   const folders = (output.listFresh(outputLayout.results) ?? []).filter(isOwnName);
   for (const folder of folders.filter((name) => !isTableName(name)))
@@ -393,7 +400,7 @@ const resultsOf = (
         retired,
       );
       if (found !== null) visible.add(item);
-      for (const finding of found ?? []) findings.push(finding);
+      for (const finding of found ?? []) findings.push({ ...finding, items: [item] });
     }
   for (const [item, state] of items) {
     pickles.noteItem(item, state);
@@ -402,7 +409,7 @@ const resultsOf = (
       !visible.has(item) &&
       !isReplaced({ epoch, item, token: state.grants })
     )
-      findings.push({ path: outputLayout.result(item), text: 'is missing, the ledger says done' });
+      findings.push({ path: outputLayout.result(item), text: RECORD_IS_MISSING, items: [item] });
   }
   for (const sha256 of kept)
     if (!exists(sha256))

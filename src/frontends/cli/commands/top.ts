@@ -26,7 +26,7 @@ interface Output {
   readonly below: number;
 }
 
-/** After this long without a new state, the screen says that the file system does not answer. */
+/** After this long without a new state, the screen says so. */
 const STALE_MS = 10_000;
 const TICK_MS = 1_000;
 
@@ -107,7 +107,7 @@ class Top {
     const remark =
       staleMs < STALE_MS
         ? this.notice
-        : `the file system has not answered for ${Math.round(staleMs / 1000)} s`;
+        : `nothing read for ${Math.round(staleMs / 1000)} s: the file system is slow, or this host is busy`;
     const command = shellWords(['flockstep', 'results', results ?? dir]);
     return jobLines({ status, sort, chosen, results: command, remark }, size);
   }

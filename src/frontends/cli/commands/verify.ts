@@ -19,7 +19,7 @@ import { namedPlace } from '../place.ts';
 import { printMessage, printRecord } from '../../terminal/output.ts';
 import { auditContents, auditRetired } from '../../../jobs/reader/store/content-audit.ts';
 import { ContentIndex } from '../../../jobs/reader/store/content-index.ts';
-import { remakeAdvice } from '../../../jobs/reader/store/remake-line.ts';
+import { judgeLosses } from './verify-losses.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import type { Finding } from '../../../protocol/ledger/rules/invariants.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
@@ -28,7 +28,7 @@ const FINDINGS_MAX = 10_000;
 const FINDINGS_SHOWN = 100;
 
 const recordOf = (audit: Audit & Pick<Verification, 'contents'>): Verification => {
-  const { findings, kept: _, ...counts } = audit;
+  const { findings, kept: _, isSelected: __, ...counts } = audit;
   const record: Verification = {
     schema: 'flockstep-verification-v1',
     exitCode: findings.length === 0 ? 0 : 1,
@@ -119,15 +119,10 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   const ofKept = isRead
     ? await (retired ? auditRetiredCopies(output) : auditKeptFiles(output, audit.kept ?? new Map()))
     : [];
-  const record = recordOf({ ...checked, findings: [...checked.findings, ...inOutput(ofKept)] });
+  const { findings, advice } = await judgeLosses(checked, job, output);
+  const record = recordOf({ ...checked, findings: [...findings, ...inOutput(ofKept)] });
   const roots = { dir: directory.root, output: output?.root ?? '' };
   const status = await printRecord(record, parsed.values, () => textOf(record, roots));
-  const hasLoss = checked.findings.some(
-    ({ root, isUnfinished = false }) => root === 'output' && !isUnfinished,
-  );
-  if (contents && hasLoss) {
-    const advice = remakeAdvice(job, 'the job', 'lost');
-    await printMessage(`flockstep: to remake what is lost, ${advice}\n`);
-  }
+  for (const line of contents ? advice : []) await printMessage(`flockstep: ${line}\n`);
   return status;
 };

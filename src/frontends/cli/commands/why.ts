@@ -20,6 +20,7 @@ import {
 import { printable } from '../../../base/strings/words.ts';
 import { hangingRecord, whyRecord, whyText } from '../../../display/text/why-record.ts';
 import { isWhy, whyWhy, type Why } from '../../../base/records/generated/why.ts';
+import { processState } from '../../../host/process/process-table.ts';
 import { spawnSelf } from '../../../host/process/spawn-self.ts';
 import {
   readQueuedFacts,
@@ -39,7 +40,7 @@ import { readEarlierSteps } from '../../../jobs/pipelines/overview.ts';
 import { whyWithSteps, type EarlierSteps } from '../../../display/text/steps.ts';
 import { excludeHostAdviceOf } from '../../../jobs/batch/systems/known.ts';
 
-/** A child that is silent for this long is blocked in a system call. */
+/** A child that is silent and not computing for this long is blocked in a system call. */
 const SILENCE_MS = 15_000;
 const BEAT_MS = 1_000;
 /** After this long, the current step is printed on a terminal. */
@@ -105,6 +106,11 @@ const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
     if (process.stderr.isTTY) writeSync(2, `flockstep: still ${printable(what)}\n`);
   }, NOTICE_MS);
   child.setDeadline(SILENCE_MS);
+  // On a busy host, the child is silent because it computes or waits for a processor.
+  const watch = setInterval(() => {
+    const { pid } = child.process;
+    if (pid !== undefined && processState(pid)?.letter === 'R') child.setDeadline(SILENCE_MS);
+  }, BEAT_MS);
   child.readLines((text) => {
     child.setDeadline(SILENCE_MS);
     const line = JSON.parse(text) as ChildMessage;
@@ -116,6 +122,7 @@ const gatherInChild = async (parsed: Parsed): Promise<Answer> => {
   });
   const { startError, timedOut } = await child.ended;
   clearTimeout(notice);
+  clearInterval(watch);
   if (answer !== undefined) return answer;
   if (timedOut) return { kind: 'hangs', what };
   if (startError !== null)

@@ -7,23 +7,32 @@ import { readAllResults } from '../results/published.ts';
 import { contentsOf } from './contents.ts';
 import { faultOfFile, IS_MISSING } from './damage.ts';
 import { existsNow } from '../../../host/fs/file-stamp.ts';
-import type { Audit } from '../audit.ts';
+import type { Audit, ResultFinding } from '../audit.ts';
 import { readRetired } from './retired.ts';
 import { readListing } from '../results/results.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 
 const PROGRESS_MS = 250;
 
+interface Content {
+  readonly bytes: number;
+  readonly owner: string;
+  readonly items: string[];
+}
+
 /** Omits missing files, which the audit of the records judges. */
 export const auditContents = async (
   output: RealDirectory,
-): Promise<{ readonly files: number; readonly findings: Finding[] }> => {
-  const contents = new Map<string, { readonly bytes: number; readonly owner: string }>();
+): Promise<{ readonly files: number; readonly findings: ResultFinding[] }> => {
+  const contents = new Map<string, Content>();
   for (const { result } of readAllResults(output))
-    for (const { path, bytes = 0, label } of contentsOf(result, output.root))
-      contents.set(path, { bytes, owner: `${result.name ?? result.item}: ${label}` });
+    for (const { path, bytes = 0, label } of contentsOf(result, output.root)) {
+      const items = contents.get(path)?.items ?? [];
+      items.push(result.item);
+      contents.set(path, { bytes, owner: `${result.name ?? result.item}: ${label}`, items });
+    }
   const totalBytes = [...contents.values()].reduce((sum, { bytes }) => sum + bytes, 0);
-  const findings: Finding[] = [];
+  const findings: ResultFinding[] = [];
   let [files, checkedBytes] = [0, 0];
   const show = (): void =>
     readingProgress.listener?.onPass?.(
@@ -31,7 +40,7 @@ export const auditContents = async (
     );
   const timer = setInterval(show, PROGRESS_MS);
   try {
-    for (const [path, { bytes, owner }] of contents) {
+    for (const [path, { bytes, owner, items }] of contents) {
       const fault = existsNow(output.hostPath(path))
         ? await faultOfFile(output.hostPath(path))
         : IS_MISSING;
@@ -39,7 +48,7 @@ export const auditContents = async (
       show();
       if (fault === IS_MISSING) continue;
       files += 1;
-      if (fault !== null) findings.push({ path, text: `${owner} ${fault}` });
+      if (fault !== null) findings.push({ path, text: `${owner} ${fault}`, items });
     }
   } finally {
     clearInterval(timer);
