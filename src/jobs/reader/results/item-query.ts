@@ -45,6 +45,9 @@ export type Searchable = Partial<
 
 type Matcher = (query: string, item: string, known: Searchable) => boolean;
 
+/** The name of a directory may end with a slash, and a shell's completion adds one. */
+const withoutSlash = (path: string): string => path.replace(/(?<=[^/])\/+$/, '');
+
 /** In order of precedence: the first matcher that matches any item decides. */
 const MATCHERS: readonly Matcher[] = [
   (query, _item, { name }) => name === query,
@@ -54,7 +57,9 @@ const MATCHERS: readonly Matcher[] = [
   (query, _item, { parameters = [] }) =>
     parameters.some(({ name, value }) => name === POSITION && `${POSITION}${value}` === query),
   (query, _item, { parameters = [] }) => hasValues(query, parameters),
-  (query, _item, { name }) => name?.endsWith(`/${query}`) === true,
+  (query, _item, { name }) =>
+    typeof name === 'string' && withoutSlash(name) === withoutSlash(query),
+  (query, _item, { name }) => withoutSlash(name ?? '').endsWith(`/${withoutSlash(query)}`),
   (query, item) => isIdPrefix(query) && item.startsWith(query),
   // An empty first or last cell leaves a blank in the name, which no listing shows.
   (query, _item, { name }) => query !== '' && name?.trim() === query,
@@ -67,7 +72,9 @@ export const fitsQuery = (query: string, item: string, known: Searchable): boole
 
 /** A text that every item which fits the query has in its key, its name or a value. */
 export const mentionOf = (query: string): string =>
-  query.split(/[\s=#]/).reduce((longest, word) => (word.length < longest.length ? longest : word));
+  withoutSlash(query)
+    .split(/[\s=#]/)
+    .reduce((longest, word) => (word.length < longest.length ? longest : word));
 
 export interface FoundItem<T extends Searchable = ItemState> {
   readonly item: string;
