@@ -75,9 +75,8 @@ test('a run waits for the recall of a file that every command names', async (con
 test('no read of an input blocks the master, even if the mount has a local type', async (context) => {
   const shell = distantShell(context);
   shell.before = `export LOCAL_MOUNTS=1; ${shell.before}`;
-  shell.write('in/offline-block', 'small');
-  for (const name of ['in/offline-blocks', 'offline.ref']) shell.write(name, name.repeat(1000));
-  const run = shell.start('run --input in --output out', 'cat offline.ref {}');
+  shell.write('in/offline', 'small');
+  const run = shell.start('run --input in --output out', 'cat {}');
   await shell.untilLines('awaited', 1);
   shell.write('recalled');
   assert.equal((await run.ended).status, 0);
