@@ -184,8 +184,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'two-items-share-a-declared-path',
     file: 'host/inputs/path-owners.ts',
-    text: 'owner.identity !== item.identity',
-    replacement: 'false',
+    text: '=> owner !== undefined && owner.identity !== item.identity',
+    replacement: '=> owner !== undefined && false',
     tests: ['process/declared-paths'],
     pattern: /two items cannot/,
   },
@@ -200,7 +200,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'late-declaration-keeps-overwritten-output',
     file: 'protocol/master/declared-losses.ts',
-    text: 'made === undefined && (await this.isOverwritten(name, result))',
+    text: 'await this.isOverwritten(name, result)',
     replacement: 'false',
     tests: ['process/declared-paths'],
     pattern: /without --makes/,
@@ -1292,7 +1292,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'crash-report-becomes-markup',
-    file: 'display/html/bugs.ts',
+    file: 'display/html/markup.ts',
     text: '/[&<>]/g',
     replacement: '/&/g',
     tests: ['unit/bug-views'],

@@ -133,10 +133,12 @@ describe('members in Python', SUITE, () => {
     assert.deepEqual(await both(3, 1, 2), ['1 KeyError False\n', '1 KeyError True\n']);
     assert.match(await said('status'), /the state of round 2 was stored/);
     assert.match(await said('why'), /has not finished, and goes on with round 3/);
-    assert.deepEqual(await both(3, 1, null), ['3\n', '3\n']);
+    await both(1, 7, null);
+    await said('gc', '--yes', '--retire');
+    assert.deepEqual([await both(3, 1, null), programs()], [['3\n', '3\n'], 2]);
     assert.deepEqual(await both(4, 1, null), ['4\n', '4\n']);
     assert.deepEqual(await both(4, 5, null), ['5\n', '5\n']);
-    assert.equal(programs(), 2);
+    assert.equal(programs(), 3);
     await said('gc', '--yes', '--replaced');
     assert.equal(programs(), 1);
     assert.match(await said('status'), /the last state, of round 1,/);

@@ -13,7 +13,7 @@ const PUBLISHED: Readonly<Record<string, string>> = {
   'agent-request': '0d30c20b078fb7234851ea8cc97030b355fc19529b61f77aa684e48167749cae',
   'packed-header': '708ad0b7f8c342451a4cee25c2847cd1d17630e3bf2296b8d8974bc4d43b272c',
   report: '6607da9ce8bc827528d230d051cf05e5af0500633e094d0a3715f93f3a85acf1',
-  result: '4b66b0276e7cdfb5eede858b3209b5b0e67508d50a80aae9b40ff3d3c98b3f1b',
+  result: '1bfd58683df7baf855c4d09ca9d80bc11dd074f70332946b57c115e964df026e',
   status: '5fe2bf2c0464a4f054a11fd635fad1b55041ecaded6722b2dcc5ef9ecc679e17',
 };
 

@@ -2,8 +2,6 @@
  * Finds the inputs of a job and opens their contents. The returned paths are valid only on this host
  * and never enter a record.
  */
-import type { DeclaredPath } from '../template/declared-paths.ts';
-import type { ItemValues } from '../template/file-words.ts';
 import type { Standing } from '../records/items/standing.ts';
 import type { SizeAndTime, ItemInput } from '../records/items/item-input.ts';
 import type { ComparedPath, Lease, MadePath, Parameters } from '../records/items/item.ts';
@@ -228,9 +226,10 @@ export type PreparedPaths =
   { readonly findMade: FindMade; readonly notice?: string } | { readonly refusal: string };
 
 /** Null unless the path holds the result of another item. With a notice, the item may replace it. */
-export type ConflictOf = (
-  declared: DeclaredPath,
-) => Promise<{ readonly refusal: string } | { readonly notice: string } | null>;
+export type ConflictOf = (declared: {
+  readonly template: string;
+  readonly path: string;
+}) => Promise<{ readonly refusal: string } | { readonly notice: string } | null>;
 
 /**
  * Null if the path is as an attempt has left it. Without a stamp, it need only exist, and must not have
@@ -255,6 +254,9 @@ export interface StandingFacts extends Partial<RecordedPaths> {
 
 /** What is known of an item whose input is not open. */
 export type ListedItem = Pick<FoundInput, 'id' | 'name' | 'origin' | 'parameters' | 'from'>;
+
+/** The same, with what `{}` most likely stands for. */
+export type ListedValues = ListedItem & { readonly path: string };
 
 /** The files that have appeared in the input directories during a run. */
 export interface AppearedFiles {
@@ -309,7 +311,7 @@ export interface InputPort {
   /** Makes the parents of an attempt's paths of `--makes`, and notes what is at those paths. */
   prepareDeclared?(attempt: StartingAttempt, conflictOf?: ConflictOf): Promise<PreparedPaths>;
   /** What the placeholders most likely stand for. It looks at no file. */
-  valuesOf?(item: ListedItem): ItemValues;
+  valuesOf?(item: ListedItem): ListedValues;
   /** True if the items have `from`, so that each attempt needs a stage. */
   isStep?(): boolean;
   /**
@@ -374,7 +376,7 @@ export interface DependenciesPort {
   /** Begins a comparison with the files that are there now. */
   compare(): PathsNow;
   /** The standing of each path that the line names for these items. */
-  standingsOf?(items: readonly ItemValues[], facts: StandingFacts): Promise<Standing[]>;
+  standingsOf?(items: readonly ListedValues[], facts: StandingFacts): Promise<Standing[]>;
   readonly faultOfMade: FaultOfMade;
   /** Whether a value is the path of an existing file of any kind. */
   readonly namesFile: (value: string) => boolean;

@@ -29,6 +29,7 @@ import type {
   PreparedPaths,
   StartingAttempt,
   StepSource,
+  ListedValues,
 } from '../../base/ports/inputs.ts';
 import { catalogInMemory, type SourceCatalog } from '../../base/ports/sources.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
@@ -44,7 +45,6 @@ import { whyNoRoom } from '../fs/mount/free-space.ts';
 import type { Values } from './values/value-inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { sourceOf } from '../../base/template/declared-paths.ts';
-import type { ItemValues } from '../../base/template/file-words.ts';
 import { inputFileOf, textOfValues } from '../../base/records/items/values.ts';
 import { inputsOf, type DeclaredOutputs } from './declared-outputs.ts';
 import { prepareDeclared } from './made-paths.ts';
@@ -228,12 +228,13 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return this.outputs?.prepare(attempt, conflictOf) ?? prepareDeclared([]);
   }
 
-  valuesOf({ id, name, origin, parameters, from }: ListedItem): ItemValues {
+  valuesOf(item: ListedItem): ListedValues {
+    const { id, name, origin, parameters, from } = item;
     const file = inputFileOf(parameters);
     const path =
       (from === undefined ? textOfValues(parameters) : '') ??
       this.inputs.likelyPathOf(file?.value ?? name ?? id, file?.origin ?? origin);
-    return { id, name, origin, from, path, ...(parameters && { parameters }) };
+    return { ...item, path };
   }
 
   hasChanged(opened: OpenedContent): Promise<boolean> {

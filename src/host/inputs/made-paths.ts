@@ -14,7 +14,9 @@ import {
   changeBetween,
   fileStatusOf,
   freshInputStatus,
+  isSameFile,
   keyAcrossMounts,
+  modifiedUsOf,
   stampOf,
   statRenewedInput,
 } from '../fs/file-stamp.ts';
@@ -116,7 +118,8 @@ const leftoverIn = async (path: string, before: Look, after: Look): Promise<stri
   if (first !== undefined)
     return `still has ${plural(kept.length, 'file')} from before its command, such as ${first}; if that is old output`;
   const [old, now] = [before.status, after.status];
-  if (!old.isFile() || old.ino !== now.ino || old.size === 0n || old.size >= now.size) return null;
+  if (!old.isFile() || !isSameFile(old, now) || old.size === 0n || old.size >= now.size)
+    return null;
   const isContinued =
     (await headOf(path, old)) === (await readHead(bytesOfText(path), Number(old.size)));
   return isContinued
@@ -235,7 +238,9 @@ const isWrittenSince = async (
         .filter(([below]) => !isCheckpoint(below))
         .map(([, each]) => each)
     : [status];
-  return statuses.some(({ mtimeNs, mtimeMs }) => mtimeNs > mark.mtimeNs && mtimeMs > since.ms);
+  return statuses.some(
+    (each) => modifiedUsOf(each) > Math.max(modifiedUsOf(mark), 1000 * since.ms),
+  );
 };
 
 export const faultOfMade: FaultOfMade = async ({ name: path, file, directory }, since) => {

@@ -73,8 +73,8 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
     throw inUse(
       'a stored request waits for the next run; give --unfinished to retire the job all the same',
     );
-  const iteration = found.job?.iteration();
-  if (iteration?.isLast === false && iteration.state.round > 0 && !isForced)
+  const iteration = found.job?.iterations().find(({ isLast, state }) => !isLast && state.round > 0);
+  if (iteration !== undefined && !isForced)
     throw inUse(
       `a computation can be resumed after round ${iteration.state.round}; ` +
         'give --unfinished to retire the job all the same',

@@ -160,9 +160,9 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
     return this.#has('members');
   }
 
-  /** The newest record of the computation of `iterate` that has run last. */
-  iteration(): Iteration | undefined {
-    return this.#has('iterations') ? newestRecords(this.directory, this.view.epoch)[0] : undefined;
+  /** The newest record of each computation of `iterate`. The one that has run last comes first. */
+  iterations(): Iteration[] {
+    return this.#has('iterations') ? newestRecords(this.directory, this.view.epoch) : [];
   }
 
   hasAdditions(): boolean {

@@ -151,7 +151,7 @@ export const readState = async (
 };
 
 const withIteration = (job: JobReader, state: JobState): JobState => {
-  const iteration = state.phase === 'running' ? undefined : job.iteration();
+  const iteration = state.phase === 'running' ? undefined : job.iterations()[0];
   if (iteration === undefined) return state;
   const isLeftOpen = state.phase === 'done' && !iteration.isLast;
   return { ...state, iteration, ...(isLeftOpen && { phase: 'resumable' }) };

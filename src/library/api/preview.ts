@@ -17,7 +17,7 @@ import {
 import { searchPathOf } from './host.ts';
 import { corpusOptions } from './master.ts';
 import type { HostOptions } from '../options/host-options.ts';
-import type { InputPort, StandingFacts } from '../../base/ports/inputs.ts';
+import type { InputPort, StandingFacts, ListedValues } from '../../base/ports/inputs.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { catalogInMemory } from '../../base/ports/sources.ts';
 import type { CommandValues } from '../../base/template/expansion.ts';
@@ -66,7 +66,6 @@ import { faultOfMade } from '../../host/inputs/made-paths.ts';
 import { DeclaredOwners } from '../../protocol/master/declared-owners.ts';
 import { judgeResults, type Judgement } from '../../protocol/master/judgement.ts';
 import { lineLimitsOf } from '../../protocol/scheduler/attempt-limits.ts';
-import type { ItemValues } from '../../base/template/file-words.ts';
 
 export interface Names {
   count: number;
@@ -92,7 +91,7 @@ export interface RunPreview extends Preview {
     readonly changes: readonly Change[];
     readonly doubts: Doubts;
     /** The first inputs of the line, and what the attempts say about their paths. */
-    readonly listed: readonly ItemValues[];
+    readonly listed: readonly ListedValues[];
     readonly recorded: StandingFacts;
     /** Names the lost results that the run would not remake. */
     readonly lost: string | null;
@@ -125,9 +124,9 @@ const selectInputs = async (
   namesMax: number,
   reasons: RunReasons,
 ): Promise<
-  Pick<Preview, 'refused'> & { done: Names; failed: Names; oldest: number; listed: ItemValues[] }
+  Pick<Preview, 'refused'> & { done: Names; failed: Names; oldest: number; listed: ListedValues[] }
 > => {
-  const listed: ItemValues[] = [];
+  const listed: ListedValues[] = [];
   const refused: { name: string; text: string }[] = [];
   const done: Names = { count: 0, first: [] };
   const failed: Names = { count: 0, first: [] };

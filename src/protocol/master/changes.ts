@@ -18,10 +18,9 @@ import { rerunVerdicts, type FinishedFacts } from '../ledger/rules/finished.ts';
 import { lostText, withLostRemedy } from '../ledger/selection/lost-items.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { isResident } from '../../base/template/resident.ts';
-import type { ConflictOf } from '../../base/ports/inputs.ts';
+import type { ConflictOf, ListedValues } from '../../base/ports/inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
 import { notComparedTexts, undeclaredTexts } from '../../base/records/items/standing.ts';
-import type { ItemValues } from '../../base/template/file-words.ts';
 import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
 import { DeclaredOwners } from './declared-owners.ts';
 import { judgeResults, type Judgement } from './judgement.ts';
@@ -34,7 +33,7 @@ const LISTING_PATIENCE_MS = 600_000;
 /** What root knows of a run once all inputs are listed. */
 export interface Listed {
   /** The first items of the run. */
-  readonly first: readonly ItemValues[];
+  readonly first: readonly ListedValues[];
   readonly hasNothingToDo: boolean;
 }
 

@@ -102,7 +102,8 @@ export class DeclaredOwners {
           };
         return {
           refusal: printable(
-            `--makes ${template}: ${made} is the output of ${name}; give each item a path of its own, or remove that one`,
+            `--makes ${template}: ${made} is the output of ${name}; ` +
+              `give each item a path of its own, or remove that one`,
           ),
         };
       }

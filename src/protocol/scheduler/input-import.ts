@@ -23,6 +23,7 @@ import type {
   FoundInput,
   ScanEntry,
   ScanShare,
+  ListedValues,
 } from '../../base/ports/inputs.ts';
 import {
   TextsDigest,
@@ -30,7 +31,6 @@ import {
   rankOfRefusal,
   type ListingReport,
 } from '../../base/records/items/input-share.ts';
-import type { ItemValues } from '../../base/template/file-words.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import type { WorkCounters } from './attempt.ts';
@@ -167,7 +167,7 @@ export class InputImport {
   }
 
   /** What the placeholders stand for in the first inputs that this master has found. */
-  firstValues(): ItemValues[] {
+  firstValues(): ListedValues[] {
     return this.first.flatMap((input) => this.context.corpus.valuesOf?.(input) ?? []);
   }
 

@@ -101,6 +101,8 @@ class Iterations:
             following = step(rank, len(members))
         finally:
             self.round = None
+        if rank == 0 and following is None:
+            raise FlockstepError("E_USAGE", "the step of rank 0 must return the next state")
         return self._transfer.fields("payload", following) if rank == 0 else {}
 
 

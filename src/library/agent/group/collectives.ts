@@ -36,7 +36,7 @@ type Meeting = Regrouping & Pick<Outcome, 'view' | 'number'>;
  * program that ends because of the failure is then gone, which is a failure that they can repeat.
  */
 const LINGER_MS = 2_000;
-const RECOVER = 'all members must call recover() before the next collective';
+export const RECOVER = 'all members must call recover() before the next collective';
 
 const lineValuesOf = ({ kind, payload, packed, shares = [] }: Exchange): LineValue[] =>
   (kind === 'scatter' && shares.length > 0 ? shares : [{ payload, packed }]).map((share) => ({

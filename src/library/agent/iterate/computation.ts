@@ -24,7 +24,7 @@ import { HEARTBEAT_MS, VISIBILITY_TIMEOUT_MS } from '../../../base/records/limit
 import { keyOf, newestRecords } from '../../../protocol/iteration/records.ts';
 import type { Program, State } from '../../../protocol/iteration/records.ts';
 import { fileOf } from '../../../protocol/iteration/state-store.ts';
-import type { Collectives } from '../group/collectives.ts';
+import { RECOVER, type Collectives } from '../group/collectives.ts';
 import type { GroupContext } from '../group/context.ts';
 import { nameIn, type Roster } from '../group/rosters.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
@@ -282,7 +282,9 @@ export class Computation {
 
   /** A failure without a name is the agent's own, and no exception of the program. */
   private failWith({ rank, failure }: Verdict & { kind: 'failed' }, roster: Roster): Instruction {
-    const { name, code, message } = failure;
+    const { name, code } = failure;
+    // A step must not follow the advice of a failed collective.
+    const message = failure.message.replace(`; ${RECOVER}`, '');
     const who = nameIn(roster, roster.ids[rank] ?? '');
     if (name === undefined)
       throw new FlockstepError(knownCode(code ?? ''), `iterate has failed on ${who}: ${message}`);
