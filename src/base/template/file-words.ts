@@ -1,26 +1,15 @@
-/** Finds the words and values of an item's command that may be paths. */
+/** Says of each path that an item's line names whether an attempt must record it, and if not, why. */
 import { resolve } from 'node:path';
 import type { Environment } from '../records/environment.ts';
-import { textOfValues, valuesOf, variablesOf } from '../records/items/values.ts';
+import { textOfValues } from '../records/items/values.ts';
 import { HOST_PATH_BYTES_MAX } from '../records/limits.ts';
 import { isAtOrBelow, tidy } from '../strings/paths.ts';
-import { commandExpander, type CommandValues, type NamesFile } from './expansion.ts';
-import { declaredPathsOf } from './declared-paths.ts';
+import { wordsFinder, type CommandWords, type ItemValues, type Word } from './command-words.ts';
+import type { NamesFile } from './expansion.ts';
 import { patternsFor, type OutputPattern } from './output-patterns.ts';
-import { isResident } from './resident.ts';
-import { scriptsIn } from './shell/invocation.ts';
-import {
-  ASSIGNMENT,
-  inDirectory,
-  PROGRAM_NAME,
-  scriptCommands,
-  type ScriptCommand,
-} from './shell/script-commands.ts';
 import { EXPANDED } from './shell/syntax.ts';
 import type { CommandSource } from './template.ts';
 
-/** Stands for the directories of an attempt, which are gone afterwards. */
-const OF_ATTEMPT = '/dev/null';
 /** These are regular files at times, but their sizes and times say nothing. */
 const OF_KERNEL = /^\/(?:proc|sys|dev(?!\/shm\/))\//;
 /** These hold nothing that a user could edit. */
@@ -67,88 +56,124 @@ export interface NamedPath {
   readonly isWritten?: boolean;
 }
 
-interface Word {
-  readonly text: string;
-  readonly place: string;
-  readonly role?: 'read' | 'program' | 'mkdir' | undefined;
-}
-
-interface Found {
-  readonly words: readonly Word[];
-  readonly written: readonly string[];
-  readonly declared: readonly string[];
-}
-
-export type ItemValues = Omit<CommandValues, 'out' | 'scratch'> & {
-  readonly isDirectory?: boolean;
-};
-
 /** Null if the command does not run, or is a Python worker, which observes its files itself. */
 export type FileWords = (values: ItemValues) => NamedPath[] | null;
 
-const roleOf = ({ words }: ScriptCommand, at: number): Word['role'] => {
-  if (at >= words.length) return 'read';
-  return at > 0 && words[0] === 'mkdir' ? 'mkdir' : undefined;
+interface Line {
+  readonly source: CommandSource;
+  /** The working directory. */
+  readonly here: string;
+  /** These count as words of every command. */
+  readonly further: readonly string[];
+}
+
+/** What the line has for an item whose values are all unknown. */
+interface Template {
+  readonly constants: ReadonlySet<string>;
+  readonly targets: readonly OutputPattern[];
+}
+
+/** The absolute paths that one item writes. */
+type Writes = Readonly<Record<'written' | 'declared', readonly string[]>>;
+
+/** Inputs and --workdir make paths absolute, but their records must move with the project. */
+const nameOf = ({ source, here }: Line, word: string, isOfInput = false): string => {
+  const isMadeAbsolute = (isOfInput || source.workdir !== undefined) && word.startsWith(`${here}/`);
+  return tidy(isMadeAbsolute ? `.${word.slice(here.length)}` : word);
 };
 
-const readBy = (command: ScriptCommand, index: number): Word[] => {
-  const scripts = new Set(scriptsIn(command.words).map((script) => script.index));
-  return [...command.words, ...command.reads].flatMap((word, at): Word[] => {
-    if (scripts.has(at)) return [];
-    const place = `${index}.${at}`;
-    if (at === 0 && PROGRAM_NAME.test(word)) return [{ text: word, place, role: 'program' }];
-    const isPath = at === 0 ? word.includes('/') : !word.startsWith('-');
-    const paths = [...(isPath ? [word] : []), ...(ASSIGNMENT.exec(word)?.slice(2) ?? [])];
-    return paths.map((text) => ({ text, place, role: roleOf(command, at) }));
-  });
-};
-
-const writtenBy = ({ words, writes, isGuess }: ScriptCommand): readonly string[] =>
-  isGuess === true ? [] : [...(words[0] === 'tee' ? words.slice(1) : []), ...writes];
-
-/** Each word with its place, and the targets that the command writes. */
-const wordsFinder = (source: CommandSource, environment: Environment, namesFile: NamesFile) => {
-  const expand = commandExpander(source, namesFile);
-  const declared = declaredPathsOf(source);
-  return (values: ItemValues): Found | null => {
-    const path = values.from === undefined ? values.path : OF_ATTEMPT;
-    const all = { ...values, path, out: OF_ATTEMPT, scratch: OF_ATTEMPT };
-    const expansion = expand(all);
-    if ('refusal' in expansion || isResident(expansion.argv)) return null;
-    const { argv, directory = '.' } = expansion;
-    // A copy of the environment for each item would cost more than the rest of this function.
-    const variables = Object.setPrototypeOf(
-      {
-        ...variablesOf(values.parameters),
-        FLOCKSTEP_OUT: OF_ATTEMPT,
-        FLOCKSTEP_SCRATCH: OF_ATTEMPT,
-      },
-      environment,
-    ) as Environment;
-    const commands = [
-      inDirectory(directory, { words: argv, reads: [], writes: [] }),
-      ...scriptCommands(argv, variables, directory),
-    ];
-    // All values count, because a script can read any of them from its environment. In a later step the
-    // values are inherited from the earlier one, so only those in the command's arguments count.
-    const used = valuesOf(values.parameters)
-      .filter(({ value }) => values.from === undefined || argv.some((word) => word.includes(value)))
-      .filter((value) => !('origin' in value));
-    const words = used.map(({ name, value }): Word => ({
-      text: value,
-      place: `{${name}}`,
-      role: 'read',
-    }));
-    if (directory !== '.') words.push({ text: directory, place: 'workdir' });
-    const isNamed = (text: string): boolean => text !== '';
-    return {
-      words: [...words, ...commands.flatMap(readBy)].filter(({ text }) => isNamed(text)),
-      written: commands.flatMap(writtenBy).filter(isNamed),
-      declared: declared(all)
-        .map((each) => each.path)
-        .filter(isNamed),
-    };
+const templateOf = (
+  line: Line,
+  environment: Environment,
+  { parameters, from }: ItemValues,
+): Template => {
+  const any = parameters?.map(({ name }) => ({ name, value: ANY_VALUE }));
+  const values = { id: ANY_VALUE, path: ANY_VALUE, name: ANY_VALUE, from };
+  const find = wordsFinder(line.source, environment, () => false);
+  const {
+    words = [],
+    written = [],
+    declared = [],
+  } = find({ ...values, ...(any && { parameters: any }) }) ?? {};
+  const texts = [...line.further, ...words.map(({ text }) => text)];
+  return {
+    constants: new Set(texts.map((text) => nameOf(line, text))),
+    targets: [...written, ...declared].map((text) => resolve(line.here, text).split(UNKNOWN_TEXT)),
   };
+};
+
+const exemptionOf = (
+  { source, here }: Line,
+  path: string,
+  { written, declared }: Writes,
+): Exemption | undefined => {
+  const isWithin = (each: string): boolean => isAtOrBelow(path, each);
+  if (declared.some(isWithin)) return 'declared';
+  if (written.some(isWithin)) return 'written';
+  if (path.includes(EXPANDED)) return 'expanded';
+  if (OF_KERNEL.test(path)) return 'kernel';
+  if (isAtOrBelow(here, path)) return 'working-directory';
+  return Object.values(source.shared ?? {}).some(isWithin) ? 'shared' : undefined;
+};
+
+const pathsOf = (
+  line: Line,
+  { constants, targets }: Template,
+  values: ItemValues,
+  found: CommandWords,
+): NamedPath[] => {
+  const absolute = (text: string): string => resolve(line.here, text);
+  const writes = { written: found.written.map(absolute), declared: found.declared.map(absolute) };
+  const allWrites = [...new Set([...writes.written, ...writes.declared])];
+  const isOfInput = values.from === undefined && textOfValues(values.parameters) === null;
+  const inputFile = isOfInput && values.isDirectory !== true ? absolute(values.path) : null;
+  const words: Word[] = [
+    ...(isOfInput ? [{ text: values.path, place: '{}', role: 'read' } as const] : []),
+    ...found.words,
+    ...line.further.map((text) => ({ text, place: '' })),
+    ...[...found.declared, ...found.written].map((text) => ({ text, place: 'output' })),
+  ];
+  const read = new Set(
+    words.filter(({ role }) => role === 'read').map(({ text }) => absolute(text)),
+  );
+  const paths = new Map<string, NamedPath>();
+  const searched: NamedPath[] = [];
+  for (const { text, place, role } of words) {
+    const isConstant = constants.has(nameOf(line, text));
+    const name = nameOf(line, text, isOfInput && !isConstant);
+    if (role === 'program') {
+      if (!isConstant)
+        searched.push({ name, place, isLikePath: false, outputs: [], exemption: 'searched' });
+      continue;
+    }
+    const path = absolute(text);
+    if (
+      paths.has(path) ||
+      OF_NO_CONTENT.test(path) ||
+      Buffer.byteLength(path) > HOST_PATH_BYTES_MAX
+    )
+      continue;
+    const outputs = allWrites
+      .filter((each) => each.startsWith(`${path}/`))
+      .map((each) => each.slice(path.length + 1));
+    const holdsOutputs = isConstant && outputs.length > 0;
+    const isOnlyMade = (): boolean =>
+      words.every((each) => each.role === 'mkdir' || absolute(each.text) !== path);
+    const ofLine = path === inputFile ? 'input' : exemptionOf(line, path, writes);
+    const exemption = ofLine ?? (holdsOutputs && isOnlyMade() ? 'written' : undefined);
+    paths.set(path, {
+      name,
+      ...(!isConstant && { place }),
+      isLikePath: LIKE_PATH.test(text) || place.endsWith('.0'),
+      isRead: read.has(path),
+      isWritten: writes.written.some((each) => isAtOrBelow(path, each)),
+      outputs,
+      ...(exemption === undefined
+        ? holdsOutputs && { except: patternsFor(path, outputs, targets) }
+        : { exemption }),
+    });
+  }
+  return [...paths.values(), ...searched];
 };
 
 /** `here` is the working directory. `further` count as words of every command. */
@@ -158,93 +183,13 @@ export const fileWordsOf = (
   namesFile: NamesFile,
   further: readonly string[] = [],
 ): FileWords => {
+  const line = { source, here, further };
   const find = wordsFinder(source, environment, namesFile);
-  const shared = Object.values(source.shared ?? {});
-  // Inputs and --workdir make paths absolute, but their records must move with the project.
-  const nameOf = (word: string, isOfInput = false): string => {
-    const isMadeAbsolute =
-      (isOfInput || source.workdir !== undefined) && word.startsWith(`${here}/`);
-    return tidy(isMadeAbsolute ? `.${word.slice(here.length)}` : word);
-  };
-  const absolute = (word: string): string => resolve(here, word);
-  const exemptionOf = (
-    path: string,
-    written: string[],
-    declared: string[],
-  ): Exemption | undefined => {
-    const isWithin = (each: string): boolean => isAtOrBelow(path, each);
-    if (declared.some(isWithin)) return 'declared';
-    if (written.some(isWithin)) return 'written';
-    if (path.includes(EXPANDED)) return 'expanded';
-    if (OF_KERNEL.test(path)) return 'kernel';
-    if (isAtOrBelow(here, path)) return 'working-directory';
-    return shared.some(isWithin) ? 'shared' : undefined;
-  };
-  /** What the line has for an item whose values are all unknown. */
-  const templateOf = ({ parameters, from }: ItemValues) => {
-    const any = parameters?.map(({ name }) => ({ name, value: ANY_VALUE }));
-    const values = { id: ANY_VALUE, path: ANY_VALUE, name: ANY_VALUE, from };
-    const findAny = wordsFinder(source, environment, () => false);
-    const {
-      words = [],
-      written = [],
-      declared = [],
-    } = findAny({ ...values, ...(any && { parameters: any }) }) ?? {};
-    return {
-      constants: new Set(
-        [...further, ...words.map(({ text }) => text)].map((word) => nameOf(word)),
-      ),
-      targets: [...written, ...declared].map((word) => absolute(word).split(UNKNOWN_TEXT)),
-    };
-  };
-  let template: ReturnType<typeof templateOf> | undefined;
+  let template: Template | undefined;
   return (values) => {
     const found = find(values);
-    if (found === null) return null;
-    const { constants, targets } = (template ??= templateOf(values));
-    const [written, declared] = [found.written.map(absolute), found.declared.map(absolute)];
-    const isOfInput = values.from === undefined && textOfValues(values.parameters) === null;
-    const words: Word[] = [
-      ...(isOfInput ? [{ text: values.path, place: '{}', role: 'read' } as const] : []),
-      ...found.words,
-      ...further.map((text) => ({ text, place: '' })),
-      ...[...found.declared, ...found.written].map((text) => ({ text, place: 'output' })),
-    ];
-    const read = words.filter(({ role }) => role === 'read').map(({ text }) => absolute(text));
-    const inputFile = isOfInput && values.isDirectory !== true ? absolute(values.path) : null;
-    const paths = new Map<string, NamedPath>();
-    const searched: NamedPath[] = [];
-    for (const { text, place, role } of words) {
-      const path = absolute(text);
-      const isConstant = constants.has(nameOf(text));
-      const name = nameOf(text, isOfInput && !isConstant);
-      const isLikePath = LIKE_PATH.test(text) || place.endsWith('.0');
-      const use = {
-        isRead: read.includes(path),
-        isWritten: written.some((each) => isAtOrBelow(path, each)),
-      };
-      const entry = { name, ...(!isConstant && { place }), isLikePath, ...use };
-      if (role === 'program') {
-        if (!isConstant) searched.push({ ...entry, outputs: [], exemption: 'searched' });
-        continue;
-      }
-      if (paths.has(path) || OF_NO_CONTENT.test(path)) continue;
-      if (Buffer.byteLength(path) > HOST_PATH_BYTES_MAX) continue;
-      const outputs = [...new Set([...written, ...declared])]
-        .filter((each) => each.startsWith(`${path}/`))
-        .map((each) => each.slice(path.length + 1));
-      const holdsOutputs = isConstant && outputs.length > 0;
-      const isOnlyMade = (): boolean =>
-        words.every((each) => each.role === 'mkdir' || absolute(each.text) !== path);
-      const exemption =
-        path === inputFile
-          ? 'input'
-          : (exemptionOf(path, written, declared) ??
-            (holdsOutputs && isOnlyMade() ? 'written' : undefined));
-      if (exemption !== undefined) paths.set(path, { ...entry, outputs, exemption });
-      else if (!holdsOutputs) paths.set(path, { ...entry, outputs });
-      else paths.set(path, { ...entry, outputs, except: patternsFor(path, outputs, targets) });
-    }
-    return [...paths.values(), ...searched];
+    return (
+      found && pathsOf(line, (template ??= templateOf(line, environment, values)), values, found)
+    );
   };
 };

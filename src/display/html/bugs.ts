@@ -9,7 +9,7 @@ import { reportPathOf, type Bug } from '../../jobs/reader/exploration/bugs.ts';
 import { frameText, titleOf } from '../../base/records/exploration/bugs.ts';
 import type { Campaign } from '../../base/records/exploration/entry.ts';
 import { findingsText, limitTexts, shownTitle } from '../text/campaign.ts';
-import { plural, printable, shellWords } from '../../base/strings/words.ts';
+import { plural, shellWords } from '../../base/strings/words.ts';
 import { countText } from './headline.ts';
 import { momentText, zoneText } from '../text/time.ts';
 

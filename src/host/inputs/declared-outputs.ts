@@ -7,7 +7,8 @@ import {
   type DeclaredPaths,
 } from '../../base/template/declared-paths.ts';
 import { commandExpander, type CommandValues } from '../../base/template/expansion.ts';
-import { fileWordsOf, type FileWords, type ItemValues } from '../../base/template/file-words.ts';
+import { fileWordsOf, type FileWords } from '../../base/template/file-words.ts';
+import type { ItemValues } from '../../base/template/command-words.ts';
 import type { CommandSource } from '../../base/template/template.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
 import { exactEnvironment } from '../process/raw-bytes.ts';

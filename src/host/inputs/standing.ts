@@ -10,12 +10,8 @@ import { onFailure } from '../../base/records/expected-failures.ts';
 import type { Reason, Standing } from '../../base/records/items/standing.ts';
 import { bytesOfText, escapeRawBytes, textOfBytes } from '../../base/strings/bytes.ts';
 import { tidy } from '../../base/strings/paths.ts';
-import type {
-  Exemption,
-  FileWords,
-  ItemValues,
-  NamedPath,
-} from '../../base/template/file-words.ts';
+import type { Exemption, FileWords, NamedPath } from '../../base/template/file-words.ts';
+import type { ItemValues } from '../../base/template/command-words.ts';
 import { EXPANDED } from '../../base/template/shell/syntax.ts';
 import { cachedInputStatus } from '../fs/file-stamp.ts';
 import { listEntries } from '../fs/listing.ts';

@@ -269,6 +269,34 @@ const previewNew = async (
   return { ...found, first };
 };
 
+const ownersIn = (
+  ports: LedgerPorts,
+  states: readonly ShardState[],
+  { rounds }: Judgement,
+): DeclaredOwners =>
+  new DeclaredOwners({
+    ports,
+    rounds,
+    faultOfMade,
+    absolute: resolve,
+    readStates: async () => states,
+  });
+
+/** What the run would say of the results that it keeps. */
+const noticesOf = (
+  ports: LedgerPorts,
+  states: readonly ShardState[],
+  judgement: Judgement,
+  keepsResults: boolean,
+): Pick<NonNullable<RunPreview['job']>, 'changes' | 'doubts' | 'recorded' | 'lost'> => {
+  const { verdicts, losses, isCreated, isRecorded } = judgement;
+  const [changes, doubts] = [changesIn(states, judgement), doubtsIn(states, verdicts)];
+  // Only the results of today's command have been compared.
+  const keepsCompared = keepsResults && changes.length === 0;
+  const recorded = { isCreated, doubted: doubts.doubted, ...(keepsCompared && { isRecorded }) };
+  return { changes, doubts, recorded, lost: lostText(ports, states, losses) };
+};
+
 const previewInJob = async (
   { ports, job, view }: StoredJob,
   line: PreviewedRun,
@@ -309,36 +337,16 @@ const previewInJob = async (
   const run = { epoch, selection, inputOptions: corpus.inputOptions() };
   await selectRequested({ ports, run, selector }, end, options);
   const reasons = new RunReasons(selector, judgement);
-  const { done, failed, refused, oldest, listed } = await selectInputs(
-    corpus,
-    selector,
-    count,
-    reasons,
-  );
+  const { refused, oldest, ...named } = await selectInputs(corpus, selector, count, reasons);
   if (last !== null && retryFailed) await selector.retryFailed();
   if (onOpen !== undefined) reportOpen(states, onOpen);
   const items = selectedIn(states);
   const hasRefused = (await readRefusal(ports.directory, epoch)) !== null;
   const refusesAlike = last !== null || hasRefused === refused.length > 0;
-  const { rounds, isCreated, isRecorded } = judgement;
-  const owners = new DeclaredOwners({
-    ports,
-    rounds,
-    faultOfMade,
-    absolute: resolve,
-    readStates: async () => states,
-  });
-  const [changes, doubts] = [changesIn(states, judgement), doubtsIn(states, judgement.verdicts)];
-  // Only the results of today's command have been compared.
-  const keepsCompared = done.count > 0 && changes.length === 0;
+  const owners = ownersIn(ports, states, judgement);
   return {
     items,
-    first: await firstCommandValues(
-      states,
-      { corpus, reasons, owners },
-      { inputs, options },
-      count,
-    ),
+    first: await firstCommandValues(states, { corpus, reasons, owners }, line, count),
     refused,
     job: {
       counts: countsOf(states),
@@ -347,13 +355,8 @@ const previewInJob = async (
         oldest >= before.selection &&
         items === before.items &&
         refusesAlike,
-      done,
-      failed,
-      changes,
-      doubts,
-      listed,
-      recorded: { isCreated, doubted: doubts.doubted, ...(keepsCompared && { isRecorded }) },
-      lost: lostText(ports, states, judgement.losses),
+      ...named,
+      ...noticesOf(ports, states, judgement, named.done.count > 0),
       view,
       request: end.position,
     },

@@ -124,6 +124,18 @@ const verdictOn = (rule: PathRule, { token, isDone, differing, same, ...open }: 
   return { token, edited: [...edited], doubted: [...doubted], unlisted: [...unlisted], gone };
 };
 
+/** Leaves out the attempts about which the rule has nothing to say. */
+function* verdictsOn(
+  rule: PathRule,
+  open: ReadonlyMap<string, Open>,
+): Generator<[string, Verdict]> {
+  for (const [item, attempt] of open) {
+    const verdict = verdictOn(rule, attempt);
+    const { edited, doubted = [], unlisted = [], gone = [] } = verdict;
+    if ([edited, doubted, unlisted, gone].flat().length > 0) yield [item, verdict];
+  }
+}
+
 /** The absolute paths that `--makes` exempts from the comparison of an attempt. */
 const exemptIn = (
   { ending: { item, result } }: FoundEnding,
@@ -215,10 +227,6 @@ export const readVerdicts = async (
       if (roundOf(found) !== null)
         rule.noteReads(found.ending.item, paths, found.state?.phase !== 'failed');
     });
-  for (const [item, attempt] of open) {
-    const verdict = verdictOn(rule, attempt);
-    const { edited, doubted = [], unlisted = [], gone = [] } = verdict;
-    if ([edited, doubted, unlisted, gone].flat().length > 0) verdicts.set(item, verdict);
-  }
+  for (const found of verdictsOn(rule, open)) verdicts.set(...found);
   return compared;
 };

@@ -1,0 +1,103 @@
+/** Lists the words and values of an item's command that may be paths, and the paths that it writes. */
+import type { Environment } from '../records/environment.ts';
+import { valuesOf, variablesOf } from '../records/items/values.ts';
+import { declaredPathsOf } from './declared-paths.ts';
+import { commandExpander, type CommandValues, type NamesFile } from './expansion.ts';
+import { isResident } from './resident.ts';
+import { scriptsIn } from './shell/invocation.ts';
+import {
+  ASSIGNMENT,
+  inDirectory,
+  PROGRAM_NAME,
+  scriptCommands,
+  type ScriptCommand,
+} from './shell/script-commands.ts';
+import type { CommandSource } from './template.ts';
+
+/** Stands for the directories of an attempt, which are gone afterwards. */
+const OF_ATTEMPT = '/dev/null';
+
+export interface Word {
+  readonly text: string;
+  readonly place: string;
+  readonly role?: 'read' | 'program' | 'mkdir' | undefined;
+}
+
+export interface CommandWords {
+  readonly words: readonly Word[];
+  readonly written: readonly string[];
+  readonly declared: readonly string[];
+}
+
+export type ItemValues = Omit<CommandValues, 'out' | 'scratch'> & {
+  readonly isDirectory?: boolean;
+};
+
+const roleOf = ({ words }: ScriptCommand, at: number): Word['role'] => {
+  if (at >= words.length) return 'read';
+  return at > 0 && words[0] === 'mkdir' ? 'mkdir' : undefined;
+};
+
+const readBy = (command: ScriptCommand, index: number): Word[] => {
+  const scripts = new Set(scriptsIn(command.words).map((script) => script.index));
+  return [...command.words, ...command.reads].flatMap((word, at): Word[] => {
+    if (scripts.has(at)) return [];
+    const place = `${index}.${at}`;
+    if (at === 0 && PROGRAM_NAME.test(word)) return [{ text: word, place, role: 'program' }];
+    const isPath = at === 0 ? word.includes('/') : !word.startsWith('-');
+    const paths = [...(isPath ? [word] : []), ...(ASSIGNMENT.exec(word)?.slice(2) ?? [])];
+    return paths.map((text) => ({ text, place, role: roleOf(command, at) }));
+  });
+};
+
+const writtenBy = ({ words, writes, isGuess }: ScriptCommand): readonly string[] =>
+  isGuess === true ? [] : [...(words[0] === 'tee' ? words.slice(1) : []), ...writes];
+
+/** Each word with its place, and the targets that the command writes. */
+export const wordsFinder = (
+  source: CommandSource,
+  environment: Environment,
+  namesFile: NamesFile,
+) => {
+  const expand = commandExpander(source, namesFile);
+  const declared = declaredPathsOf(source);
+  return (values: ItemValues): CommandWords | null => {
+    const path = values.from === undefined ? values.path : OF_ATTEMPT;
+    const all = { ...values, path, out: OF_ATTEMPT, scratch: OF_ATTEMPT };
+    const expansion = expand(all);
+    if ('refusal' in expansion || isResident(expansion.argv)) return null;
+    const { argv, directory = '.' } = expansion;
+    // A copy of the environment for each item would cost more than the rest of this function.
+    const variables = Object.setPrototypeOf(
+      {
+        ...variablesOf(values.parameters),
+        FLOCKSTEP_OUT: OF_ATTEMPT,
+        FLOCKSTEP_SCRATCH: OF_ATTEMPT,
+      },
+      environment,
+    ) as Environment;
+    const commands = [
+      inDirectory(directory, { words: argv, reads: [], writes: [] }),
+      ...scriptCommands(argv, variables, directory),
+    ];
+    // All values count, because a script can read any of them from its environment. In a later step the
+    // values are inherited from the earlier one, so only those in the command's arguments count.
+    const used = valuesOf(values.parameters)
+      .filter(({ value }) => values.from === undefined || argv.some((word) => word.includes(value)))
+      .filter((value) => !('origin' in value));
+    const words = used.map(({ name, value }): Word => ({
+      text: value,
+      place: `{${name}}`,
+      role: 'read',
+    }));
+    if (directory !== '.') words.push({ text: directory, place: 'workdir' });
+    const isNamed = (text: string): boolean => text !== '';
+    return {
+      words: [...words, ...commands.flatMap(readBy)].filter(({ text }) => isNamed(text)),
+      written: commands.flatMap(writtenBy).filter(isNamed),
+      declared: declared(all)
+        .map((each) => each.path)
+        .filter(isNamed),
+    };
+  };
+};
