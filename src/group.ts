@@ -8,7 +8,7 @@ export {
   isFlockstepError,
   type ErrorCode,
   type ErrorEntry,
-} from './base/records/errors.ts';
+} from './base/errors/errors.ts';
 export { join, type JoinOptions } from './library/api/join.ts';
 export {
   Cluster,

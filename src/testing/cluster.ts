@@ -7,7 +7,7 @@
  * I/O, because virtual time advances meanwhile. In a directory, members cannot be killed or paused,
  * because they share this process.
  */
-import { FlockstepError } from '../base/records/errors.ts';
+import { FlockstepError } from '../base/errors/errors.ts';
 import { simulate, type SimulatedMaster, type SimulatedWorld } from './sim/index.ts';
 import {
   type ClusterOptions,
@@ -20,7 +20,7 @@ import {
   type Deliver,
 } from './members.ts';
 import { deferred } from '../base/ports/queues.ts';
-import { handledElsewhere } from '../base/records/expected-failures.ts';
+import { handledElsewhere } from '../base/errors/expected-failures.ts';
 import type { Procedures } from '../library/agent/procedures.ts';
 import { DeadlockWatch } from './deadlocks.ts';
 

@@ -1,11 +1,11 @@
 /** Runs the members of a test cluster in this process, with real files, locks and time. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { FlockstepError } from '../base/records/errors.ts';
+import { FlockstepError } from '../base/errors/errors.ts';
 import { RealClock } from '../host/process/clock.ts';
 import { openHost } from '../library/api/master.ts';
 import { ITEM_BYTES_MAX_DEFAULT } from '../base/records/limits.ts';
-import { handledElsewhere } from '../base/records/expected-failures.ts';
+import { handledElsewhere } from '../base/errors/expected-failures.ts';
 import {
   addMember,
   enterCluster,

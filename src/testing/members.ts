@@ -1,5 +1,5 @@
 /** The types and member setup that in-memory and real test clusters share. */
-import { FlockstepError } from '../base/records/errors.ts';
+import { FlockstepError } from '../base/errors/errors.ts';
 import { Agent, type AgentWorld } from '../library/agent/agent.ts';
 import type { ItemFiles, AgentChannel } from '../library/agent/channel.ts';
 import { Cluster, type MemberOptions } from '../library/agent/cluster.ts';

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FlockstepError } from '../../src/base/records/errors.ts';
+import { FlockstepError } from '../../src/base/errors/errors.ts';
 import type { JournalFiles } from '../../src/base/ports/journal.ts';
 import { Journal, type JournalPoint } from '../../src/protocol/rpc/journal.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sealText } from '../../src/base/records/envelope.ts';
-import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import type { Announcement } from '../../src/base/ports/mail.ts';
 import { ListingMail } from '../support/listing-mail.ts';

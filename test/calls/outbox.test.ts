@@ -1,7 +1,7 @@
 /** The requester's outbox: its lines, what recovery makes of them, and a driver whose outbox fails. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FlockstepError } from '../../src/base/records/errors.ts';
+import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { openCall } from '../../src/protocol/rpc/rules/envelope.ts';
 import {
   postedLine,

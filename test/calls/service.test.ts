@@ -1,7 +1,7 @@
 /** Masters of a simulated cluster call each other: what each call ends with, and what is left behind. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import { isPayloadStatistics } from '../../src/base/records/generated/payload-statistics.ts';
 import type { CallResult, Calls } from '../../src/protocol/rpc/service.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';

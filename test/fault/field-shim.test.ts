@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { ERRORS } from '../../src/base/records/errors.ts';
+import { ERRORS } from '../../src/base/errors/errors.ts';
 import {
   assertComplete,
   assertExecutedOnce,

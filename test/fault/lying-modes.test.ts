@@ -7,7 +7,7 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
 import { FileLocks } from '../../src/host/fs/locks/locks.ts';
 import { assertComplete } from '../process/bad-input-helpers.ts';

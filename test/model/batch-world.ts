@@ -14,7 +14,7 @@ import {
 } from '../../src/jobs/batch/reconcile.ts';
 import { slurm } from '../../src/jobs/batch/systems/slurm.ts';
 import { TicketLog } from '../../src/jobs/batch/tickets.ts';
-import { FlockstepError } from '../../src/base/records/errors.ts';
+import { FlockstepError } from '../../src/base/errors/errors.ts';
 import type {
   SimulatedMaster,
   SimulatedPorts,

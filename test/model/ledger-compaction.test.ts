@@ -10,7 +10,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import type { Lease } from '../../src/base/records/items/item.ts';
 import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
 import { readLedger } from '../../src/protocol/ledger/reader.ts';

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import type { Transaction } from '../../src/base/records/generated/transaction.ts';
 import type { Lease } from '../../src/base/records/items/item.ts';
 import type { Ledger } from '../../src/protocol/ledger/ledger.ts';

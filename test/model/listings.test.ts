@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { messageOf } from '../../src/base/records/errors.ts';
+import { messageOf } from '../../src/base/errors/errors.ts';
 import { newListingsTally, runListings } from '../support/listings-run.ts';
 import { amount } from '../support/long.ts';
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import type { FaultPoint } from '../../src/base/records/fault-points.ts';
+import type { FaultPoint } from '../../src/base/errors/fault-points.ts';
 import { injecting } from '../support/fault-points.ts';
 import { inLongForm } from '../support/long.ts';
 

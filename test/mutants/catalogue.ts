@@ -531,7 +531,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'bug-becomes-a-store-error',
-    file: 'base/records/errors.ts',
+    file: 'base/errors/errors.ts',
     text: '  if (isProgrammingError(error)) {',
     replacement: '  if (false) {',
     tests: ['unit/programming-errors'],

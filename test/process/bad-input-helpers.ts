@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { sealRecord } from '../../src/base/records/envelope.ts';
-import { ERRORS, type ErrorCode } from '../../src/base/records/errors.ts';
+import { ERRORS, type ErrorCode } from '../../src/base/errors/errors.ts';
 import { openResult } from '../../src/base/records/result.ts';
 import { flockstep, reportIn, type Ended, type Ground, type Running } from './cli-helpers.ts';
 

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import type { CommandResult } from '../../src/base/ports/workers.ts';
 import { MemoryKills } from '../../src/host/workers/command/memory-kills.ts';
 import { devicesIn } from '../../src/host/workers/devices.ts';

@@ -9,7 +9,7 @@ import { openHost } from '../../src/library/api/master.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import { runMaster } from '../../src/protocol/master/master.ts';
 import { reportOf } from '../../src/jobs/reader/report-record.ts';
-import { FlockstepError } from '../../src/base/records/errors.ts';
+import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { masterWords, type MasterWords } from './bad-input-helpers.ts';
 import type { Ended, Ground } from './cli-helpers.ts';
 

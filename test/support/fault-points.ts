@@ -1,4 +1,4 @@
-import type { FaultPoint } from '../../src/base/records/fault-points.ts';
+import type { FaultPoint } from '../../src/base/errors/fault-points.ts';
 
 /** The option of Node that switches these fault points on. In NODE_OPTIONS it reaches children too. */
 export const injecting = (points: readonly FaultPoint[]): string =>

@@ -3,7 +3,7 @@
  * under the fault shim or in a full file system. Reads a JSON list of calls from its first argument,
  * writes a JSON list of answers.
  */
-import { isFlockstepError, messageOf } from '../../src/base/records/errors.ts';
+import { isFlockstepError, messageOf } from '../../src/base/errors/errors.ts';
 import { RealDirectory } from '../../src/host/fs/directory.ts';
 import { FileLocks } from '../../src/host/fs/locks/locks.ts';
 import { openCoordinationDirectory } from '../../src/host/fs/open.ts';

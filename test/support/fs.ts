@@ -4,7 +4,7 @@ import { mkdtempSync, realpathSync, existsSync, readdirSync, readFileSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { isFlockstepError, type ErrorCode } from '../../src/base/records/errors.ts';
+import { isFlockstepError, type ErrorCode } from '../../src/base/errors/errors.ts';
 import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
 import type { CapabilitySnapshot } from '../../src/host/fs/mount/capability.ts';
 import { probeCapabilities, type ProbeOptions } from '../../src/host/fs/mount/probes.ts';

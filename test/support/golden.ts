@@ -14,7 +14,7 @@ import { hostname, tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { isFlockstepError, type ErrorCode } from '../../src/base/records/errors.ts';
+import { isFlockstepError, type ErrorCode } from '../../src/base/errors/errors.ts';
 
 /** Formatted entries by test title. */
 type Sections = Map<string, string[]>;

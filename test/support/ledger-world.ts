@@ -2,7 +2,7 @@
  * A small shared directory in memory for tests of the ledger, deterministic from a seed, whose locks
  * may lie, whose replies may be lost, whose names may show late, and whose space may end.
  */
-import { FlockstepError } from '../../src/base/records/errors.ts';
+import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { isNumberName } from '../../src/base/records/ids.ts';
 import type { Lease } from '../../src/base/records/items/item.ts';
 import type { Clock } from '../../src/base/ports/clock.ts';

@@ -6,7 +6,7 @@
  * Exit status: 1 when some seed failed.
  */
 import { parseArgs } from 'node:util';
-import { messageOf } from '../../src/base/records/errors.ts';
+import { messageOf } from '../../src/base/errors/errors.ts';
 import { newListingsTally, runListings } from './listings-run.ts';
 
 const { values } = parseArgs({

@@ -6,7 +6,7 @@ import type { MasterOptions } from '../../src/protocol/master/options.ts';
 import type { CorpusPort } from '../../src/base/ports/corpus.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
-import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import { openResult } from '../../src/base/records/result.ts';
 import {
   OUTPUT_ROOT,

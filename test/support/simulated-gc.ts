@@ -5,7 +5,7 @@ import { collectGarbage, type CollectionOptions } from '../../src/jobs/gc/collec
 import type { CollectionPorts } from '../../src/jobs/gc/plan.ts';
 import { readJobLedger } from '../../src/jobs/reader/open.ts';
 import { shardOf } from '../../src/protocol/ledger/rules/ledger.ts';
-import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import type { Collection } from '../../src/base/records/generated/collection.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { parseStageName } from '../../src/base/records/output-layout.ts';

@@ -21,7 +21,7 @@ import { openCoordinationForReading, openForReading } from '../../src/host/fs/op
 import { collectGarbage } from '../../src/jobs/gc/collection.ts';
 import { StoreCollection } from '../../src/jobs/gc/store-collection.ts';
 import { portsOf } from '../../src/jobs/reader/open.ts';
-import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import { command } from './command.ts';
 import type { Ended } from './processes.ts';
 

@@ -10,7 +10,7 @@
  * seeds. `--small`: 3 masters and 62 items instead of 8 and 254. Exit status: 1 when some seed failed.
  */
 import { parseArgs } from 'node:util';
-import { messageOf } from '../../src/base/records/errors.ts';
+import { messageOf } from '../../src/base/errors/errors.ts';
 import { describeTally, FULL_STORM, lieOf, newTally, SMALL_STORM, strike } from './storm-run.ts';
 
 const WEATHERS = ['honest', 'late', 'shards', 'all'];

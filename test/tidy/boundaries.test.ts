@@ -7,7 +7,7 @@ import { projectFiles, projectRoot } from './files.ts';
 
 /** A file imports only from its own folder and from folders that stand before it here. */
 const GROUPS: Readonly<Record<string, string>> = {
-  base: 'strings records ports mounts template',
+  base: 'strings errors records ports mounts template',
   protocol: 'commit members proof ledger explore scheduler rpc steering iteration master',
   host: 'process fs inputs workers doctor fuzzing',
   jobs: 'reader batch site pipelines gc',

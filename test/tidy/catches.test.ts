@@ -7,7 +7,7 @@ import { projectFiles, projectRoot } from './files.ts';
 
 const BLIND = /\bcatch \{|\bcatch \(_|\.catch\(\s*(async )?\((_\w*(: \w+)?)?\)/g;
 
-test('every catch looks at its error, or uses base/records/expected-failures.ts', () => {
+test('every catch looks at its error, or uses base/errors/expected-failures.ts', () => {
   const sources = projectFiles().filter((path) => /^src\/.*\.ts$/.test(path));
   assert.ok(sources.length > 100, 'the sources are found');
   const found = sources.flatMap((path) => {

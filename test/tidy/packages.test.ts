@@ -91,7 +91,7 @@ test('the trace of an error in such a program names functions and their source l
   const program = join(projectRoot, 'dist/src/fs/lock-process-child.js');
   const { stderr } = spawnSync(process.execPath, [program], { encoding: 'utf8' });
   const [, source = '', line] = /at invariant \((.*\.ts):(\d+):\d+\)/.exec(stderr) ?? [];
-  assert.equal(source, join(projectRoot, 'src/base/records/assert.ts'), stderr);
+  assert.equal(source, join(projectRoot, 'src/base/errors/assert.ts'), stderr);
   assert.match(readFileSync(source, 'utf8').split('\n')[Number(line) - 1] ?? '', /throw new/);
 });
 

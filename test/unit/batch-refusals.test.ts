@@ -1,7 +1,7 @@
 /** How the failure of a batch system's program is classified. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import { runProgram } from '../../src/jobs/batch/program.ts';
 import { systemNamed } from '../../src/jobs/batch/systems/known.ts';
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sealRecord } from '../../src/base/records/envelope.ts';
-import { storeError } from '../../src/base/records/errors.ts';
+import { storeError } from '../../src/base/errors/errors.ts';
 import type { View } from '../../src/base/records/generated/view.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';

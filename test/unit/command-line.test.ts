@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Environment } from '../../src/base/records/environment.ts';
-import { isFlockstepError, ERRORS } from '../../src/base/records/errors.ts';
+import { isFlockstepError, ERRORS } from '../../src/base/errors/errors.ts';
 import { EXIT_STATUSES, mostSevere } from '../../src/frontends/terminal/exit-statuses.ts';
 import {
   FLAGS,

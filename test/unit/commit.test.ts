@@ -8,7 +8,7 @@ import {
   type Decision,
 } from '../../src/protocol/commit/commit.ts';
 import { lostOutput } from '../../src/protocol/commit/stage-errors.ts';
-import { storeError } from '../../src/base/records/errors.ts';
+import { storeError } from '../../src/base/errors/errors.ts';
 import { openResult } from '../../src/base/records/result.ts';
 import type { ResultPort } from '../../src/base/ports/results.ts';
 import { summarizeAttempt, noResult } from '../../src/protocol/scheduler/attempt.ts';

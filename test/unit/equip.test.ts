@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { workersThatFit } from '../../src/frontends/run/equipment.ts';
 import { memoryGiven } from '../../src/jobs/site/memory.ts';
-import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import { golden } from '../support/golden.ts';
 
 const GIB = 2 ** 30;

@@ -1,7 +1,7 @@
 /** The ring of evidence records, and its audit. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { storeError } from '../../src/base/records/errors.ts';
+import { storeError } from '../../src/base/errors/errors.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { EVIDENCE_KEPT_MAX } from '../../src/base/records/limits.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { invariant } from '../../src/base/records/assert.ts';
-import { FlockstepError } from '../../src/base/records/errors.ts';
-import { onFailure, unlessFailing } from '../../src/base/records/expected-failures.ts';
+import { invariant } from '../../src/base/errors/assert.ts';
+import { FlockstepError } from '../../src/base/errors/errors.ts';
+import { onFailure, unlessFailing } from '../../src/base/errors/expected-failures.ts';
 
 const later = async (call: () => unknown): Promise<unknown> => call();
 

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
-import { ERRORS } from '../../src/base/records/errors.ts';
+import { ERRORS } from '../../src/base/errors/errors.ts';
 import { loadFlock } from '../../src/host/fs/locks/flock.ts';
 import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
 import { witnessBy } from '../../src/host/fs/locks/lock-witness.ts';

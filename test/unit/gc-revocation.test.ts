@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CollectionPorts } from '../../src/jobs/gc/plan.ts';
-import { storeError } from '../../src/base/records/errors.ts';
+import { storeError } from '../../src/base/errors/errors.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { startMaster, type Started } from '../model/cluster.ts';
 import { startGc } from '../support/simulated-gc.ts';

@@ -7,7 +7,7 @@ import { describe, it, type TestContext } from 'node:test';
 import type { AllocationRequest } from '../../src/jobs/batch/batch-system.ts';
 import { gridEngine } from '../../src/jobs/batch/systems/grid-engine.ts';
 import { chosenSystem } from '../../src/jobs/batch/systems/known.ts';
-import { ERRORS, type FlockstepError } from '../../src/base/records/errors.ts';
+import { ERRORS, type FlockstepError } from '../../src/base/errors/errors.ts';
 import { jobEndHere } from '../../src/jobs/site/job-end.ts';
 import {
   COMPLEXES,

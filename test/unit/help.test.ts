@@ -6,7 +6,7 @@ import { groupsOf, FLAGS, type FlagName, type FlagSpec } from '../../src/library
 import { helpFor } from '../../src/frontends/cli/help/help.ts';
 import { COMMANDS } from '../../src/library/options/table.ts';
 import { errorText } from '../../src/frontends/terminal/output.ts';
-import { ERRORS, FlockstepError, type ErrorCode } from '../../src/base/records/errors.ts';
+import { ERRORS, FlockstepError, type ErrorCode } from '../../src/base/errors/errors.ts';
 import type { Report } from '../../src/base/records/generated/report.ts';
 import { textReport } from '../../src/display/text/report-text.ts';
 import { splitLine } from '../../src/library/options/arguments.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sealRecord } from '../../src/base/records/envelope.ts';
-import { isFlockstepError } from '../../src/base/records/errors.ts';
+import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import type { Parameters } from '../../src/base/records/items/item.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { segmentName } from '../../src/base/records/segment.ts';

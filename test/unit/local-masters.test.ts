@@ -11,7 +11,7 @@ import {
   type MasterEnd,
 } from '../../src/frontends/run/local-masters.ts';
 import { reportOf } from '../../src/jobs/reader/report-record.ts';
-import type { ErrorCode } from '../../src/base/records/errors.ts';
+import type { ErrorCode } from '../../src/base/errors/errors.ts';
 import type { Report } from '../../src/base/records/generated/report.ts';
 
 const report = (exitCode: number, code: ErrorCode | null, message = 'm'): Report =>

@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import type { FlockstepError } from '../../src/base/records/errors.ts';
+import type { FlockstepError } from '../../src/base/errors/errors.ts';
 import { SUSPENDED, type AllocationRequest } from '../../src/jobs/batch/batch-system.ts';
 import { batchScript } from '../../src/jobs/batch/script.ts';
 import { lsf } from '../../src/jobs/batch/systems/lsf.ts';

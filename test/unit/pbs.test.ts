@@ -11,7 +11,7 @@ import { test, type TestContext } from 'node:test';
 import type { AllocationRequest } from '../../src/jobs/batch/batch-system.ts';
 import { batchScript } from '../../src/jobs/batch/script.ts';
 import { pbs } from '../../src/jobs/batch/systems/pbs.ts';
-import type { FlockstepError } from '../../src/base/records/errors.ts';
+import type { FlockstepError } from '../../src/base/errors/errors.ts';
 import { jobEndIn } from '../../src/jobs/site/job-end.ts';
 import { linesIn, temporaryDirectory } from '../support/fs.ts';
 

@@ -7,7 +7,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FlockstepError } from '../../src/base/records/errors.ts';
+import { FlockstepError } from '../../src/base/errors/errors.ts';
 import type { Clock } from '../../src/base/ports/clock.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import type { LockPort } from '../../src/base/ports/locks.ts';

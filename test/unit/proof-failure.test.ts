@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FlockstepError } from '../../src/base/records/errors.ts';
+import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { containProof, observeInputs } from '../../src/protocol/proof/inputs.ts';
 import type { ProofInput } from '../../src/protocol/proof/prove.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exchangeToken, lockIdentity } from '../../src/base/records/digest.ts';
-import { FlockstepError } from '../../src/base/records/errors.ts';
+import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { createNonceFiles } from '../../src/protocol/proof/nonce-files.ts';

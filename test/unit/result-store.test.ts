@@ -7,7 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { ResultStore } from '../../src/protocol/commit/result-store.ts';
 import { lostOutputErrno } from '../../src/protocol/commit/stage-errors.ts';
 import { contentDigest } from '../../src/base/records/content.ts';
-import { storeError } from '../../src/base/records/errors.ts';
+import { storeError } from '../../src/base/errors/errors.ts';
 import { outputLayout, StageLayout } from '../../src/base/records/output-layout.ts';
 import { buildResult } from '../../src/base/records/result.ts';
 import { openForReading } from '../../src/host/fs/open.ts';

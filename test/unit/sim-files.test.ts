@@ -1,7 +1,7 @@
 /** Each fault of the simulated files: that it can be seen, that it is counted, and where it ends. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FlockstepError } from '../../src/base/records/errors.ts';
+import { FlockstepError } from '../../src/base/errors/errors.ts';
 import {
   NO_FAULTS,
   SHARED_ROOT,

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import type { AllocationRequest, BatchJobs } from '../../src/jobs/batch/batch-system.ts';
 import { slurm } from '../../src/jobs/batch/systems/slurm.ts';
-import type { FlockstepError } from '../../src/base/records/errors.ts';
+import type { FlockstepError } from '../../src/base/errors/errors.ts';
 import { NO_RESOURCES, type Resources } from '../../src/base/records/items/needs.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

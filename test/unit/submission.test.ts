@@ -9,7 +9,7 @@ import { batchScript } from '../../src/jobs/batch/script.ts';
 import { slurm } from '../../src/jobs/batch/systems/slurm.ts';
 import { FLAGS } from '../../src/library/options/flags.ts';
 import { jobEndIn } from '../../src/jobs/site/job-end.ts';
-import { ERRORS, type ErrorCode } from '../../src/base/records/errors.ts';
+import { ERRORS, type ErrorCode } from '../../src/base/errors/errors.ts';
 import { golden, goldenError } from '../support/golden.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

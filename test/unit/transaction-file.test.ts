@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isFlockstepError, storeError } from '../../src/base/records/errors.ts';
+import { isFlockstepError, storeError } from '../../src/base/errors/errors.ts';
 import type { CreateOnceOutcome } from '../../src/base/ports/directory.ts';
 import { createTransaction } from '../../src/protocol/ledger/shard/transaction-file.ts';
 import type { LedgerContext } from '../../src/protocol/ledger/types.ts';

@@ -1,7 +1,7 @@
 /** A result between its commit and its publication when the lock's proof is lost. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FlockstepError } from '../../src/base/records/errors.ts';
+import { FlockstepError } from '../../src/base/errors/errors.ts';
 import type { Lease } from '../../src/base/records/items/item.ts';
 import type { CorpusPort } from '../../src/base/ports/corpus.ts';
 import type { CommandResult, WorkerPool } from '../../src/base/ports/workers.ts';

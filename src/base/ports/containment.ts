@@ -4,10 +4,10 @@
  * A master must turn an ordinary exception into a message to its peers, which would otherwise see
  * only a timeout. Interruptions and programming errors are not ordinary, and always propagate.
  */
-import { boundedText, errnoOf, FlockstepError, isProgrammingError } from '../records/errors.ts';
+import { boundedText, errnoOf, FlockstepError, isProgrammingError } from '../errors/errors.ts';
 import type { Clock } from './clock.ts';
 import { BEGAN_LATE, NOT_RETURNED } from '../records/timeout-texts.ts';
-import { ignoreFailure, callForeign } from '../records/expected-failures.ts';
+import { ignoreFailure, callForeign } from '../errors/expected-failures.ts';
 
 /** Whether the error must be rethrown instead of being reported to the peers. */
 export const mustPropagate = (error: unknown): boolean =>

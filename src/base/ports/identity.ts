@@ -1,5 +1,5 @@
 /** Identifies the file system client that this process uses, and the directories that it probed. */
-import type { ErrorCode } from '../records/errors.ts';
+import type { ErrorCode } from '../errors/errors.ts';
 import type { LockKind } from '../records/lock-kinds.ts';
 
 export interface ClientIdentity {

@@ -1,5 +1,5 @@
 /** Orders and batches asynchronous operations. */
-import { handledElsewhere } from '../records/expected-failures.ts';
+import { handledElsewhere } from '../errors/expected-failures.ts';
 
 export interface Deferred<T = void> {
   readonly promise: Promise<T>;

@@ -3,7 +3,7 @@
  * readers wait for a bounded time. A record that stays unreadable throws E_RECORD and is never
  * skipped.
  */
-import { FlockstepError } from '../records/errors.ts';
+import { FlockstepError } from '../errors/errors.ts';
 import {
   EMPTY,
   UNKNOWN_VERSION,

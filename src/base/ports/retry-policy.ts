@@ -1,5 +1,5 @@
 /**
- * Retries file operations that fail transiently. base/records/file-failure.ts decides which errors are
+ * Retries file operations that fail transiently. base/errors/file-failure.ts decides which errors are
  * retried and for how long.
  *
  * Each master makes one RetryPolicy (protocol/master/enter.ts) and passes it to `retryingPorts`. The
@@ -19,8 +19,8 @@ import {
   storeErrnoOf,
   wrapFileError,
   isProgrammingError,
-} from '../records/errors.ts';
-import { isMomentary, mayBeTransient, verdictOn } from '../records/file-failure.ts';
+} from '../errors/errors.ts';
+import { isMomentary, mayBeTransient, verdictOn } from '../errors/file-failure.ts';
 import type { Clock } from './clock.ts';
 import type { CorpusPort } from './corpus.ts';
 import type { SharedDirectory } from './directory.ts';

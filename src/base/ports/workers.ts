@@ -6,7 +6,7 @@
 import type { AttemptDependencies, Parameters, Usage } from '../records/items/item.ts';
 import type { FollowedMap, MapCall } from './map-calls.ts';
 import type { OutputDirectory } from './results.ts';
-import type { FlockstepError } from '../records/errors.ts';
+import type { FlockstepError } from '../errors/errors.ts';
 
 export interface Assignment {
   readonly item: string;

@@ -12,7 +12,7 @@
  * master needs them to report the error.
  */
 import { hash } from 'node:crypto';
-import { check } from './assert.ts';
+import { check } from '../errors/assert.ts';
 import { isToken, type Token } from './ids.ts';
 import type { LockKind } from './lock-kinds.ts';
 

@@ -2,7 +2,7 @@
  * The limits of the protocol. Names include their unit. The relations between limits are checked at
  * load time.
  */
-import { check } from './assert.ts';
+import { check } from '../errors/assert.ts';
 
 /** A register line fills whole pages, so that a write never tears a page of the other line. */
 export const REGISTER_PAGE_BYTES = 4096;

@@ -14,7 +14,7 @@ import { lastLineOfCut, tailOf } from './output-cut.ts';
 import { StageLayout } from './output-layout.ts';
 import { lastLine } from '../strings/error-text.ts';
 import { parseJson } from '../strings/json.ts';
-import { unlessFailing } from './expected-failures.ts';
+import { unlessFailing } from '../errors/expected-failures.ts';
 
 export { RESULT, type Result };
 

@@ -40,7 +40,7 @@ import {
   type CommandSource,
   type Slot,
 } from './template.ts';
-import { refuseUsage } from '../records/errors.ts';
+import { refuseUsage } from '../errors/errors.ts';
 import { relativePathOf } from './relative-path.ts';
 
 export interface CommandValues {

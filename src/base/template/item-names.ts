@@ -1,5 +1,5 @@
 /** `--name`: names items after their columns. */
-import { refuseUsage } from '../records/errors.ts';
+import { refuseUsage } from '../errors/errors.ts';
 import type { Parameters } from '../records/items/item.ts';
 import { valuesOf } from '../records/items/values.ts';
 import { escapeRawBytes } from '../strings/bytes.ts';

@@ -9,8 +9,8 @@ import { randomBytes } from 'node:crypto';
 import { constants, copyFileSync, existsSync, linkSync, mkdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
-import { storeError } from '../../base/records/errors.ts';
-import { handledElsewhere, ignoreFailure } from '../../base/records/expected-failures.ts';
+import { storeError } from '../../base/errors/errors.ts';
+import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { shellWords } from '../../base/strings/words.ts';
 import type {
   Assignment,

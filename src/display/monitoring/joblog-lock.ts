@@ -9,7 +9,7 @@
  * of its append after that, or from the masters of another job.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { LockDescriptor, LockPort } from '../../base/ports/locks.ts';
 import { silentLog } from '../../base/ports/log.ts';

@@ -7,8 +7,8 @@
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { invariant } from '../../base/records/assert.ts';
-import { storeError, type FlockstepError } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { storeError, type FlockstepError } from '../../base/errors/errors.ts';
 import { closeQuietly } from '../../host/fs/read.ts';
 import { appendLines, isClosedPipe, writeAll } from '../../host/fs/user-files.ts';
 import type { JoblogLock } from './joblog-lock.ts';

@@ -5,7 +5,7 @@
  * stop the job. The file is never removed: its last version says how the job ended.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { FlockstepError, storeError } from '../../base/records/errors.ts';
+import { FlockstepError, storeError } from '../../base/errors/errors.ts';
 import { replaceFile } from '../../host/fs/user-files.ts';
 import type { JobProgress } from '../../jobs/reader/state.ts';
 import { metricsText, NO_FIGURES, type Figures } from '../text/metrics.ts';

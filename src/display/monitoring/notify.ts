@@ -7,7 +7,7 @@
  */
 import { Child } from '../../host/process/child.ts';
 import { withoutLauncher } from '../../host/workers/launcher-variables.ts';
-import { boundedText, messageOf } from '../../base/records/errors.ts';
+import { boundedText, messageOf } from '../../base/errors/errors.ts';
 import { duration, printable } from '../../base/strings/words.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
 import type { Campaign } from '../../base/records/exploration/entry.ts';

@@ -18,8 +18,8 @@ import {
   writeNewFile,
 } from '../../host/fs/durable.ts';
 import { retryBriefly } from '../../base/ports/retry-policy.ts';
-import { storeErrnoOf } from '../../base/records/errors.ts';
-import { isMomentary } from '../../base/records/file-failure.ts';
+import { storeErrnoOf } from '../../base/errors/errors.ts';
+import { isMomentary } from '../../base/errors/file-failure.ts';
 import { layout } from '../../base/records/layout.ts';
 import { findJob } from '../../jobs/reader/open.ts';
 

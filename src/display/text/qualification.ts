@@ -4,8 +4,8 @@
  * Guarantee: the record fits its schema, and its verdict on the lock agrees with the exit code. The
  * measured visibility delays are informational and do not affect the verdict.
  */
-import { invariant } from '../../base/records/assert.ts';
-import { ERRORS, remedyOf, type ErrorCode } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { ERRORS, remedyOf, type ErrorCode } from '../../base/errors/errors.ts';
 import { serverOf } from '../../protocol/proof/rules/evidence.ts';
 import {
   isQualification,

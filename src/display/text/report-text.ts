@@ -4,7 +4,7 @@
  */
 import type { FailureMessage } from '../../jobs/reader/logs/last-lines.ts';
 import { FailureCauses } from './causes.ts';
-import { ERRORS, remedyOf, type ErrorCode } from '../../base/records/errors.ts';
+import { ERRORS, remedyOf, type ErrorCode } from '../../base/errors/errors.ts';
 import { campaignHints, campaignLines, findingsHint } from './campaign.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
 import { outsideLines } from './selection-text.ts';

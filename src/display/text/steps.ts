@@ -1,7 +1,7 @@
 /**
  * Adds the earlier steps of a pipeline to the records of `status` and `why`, and renders them as text.
  */
-import { ERRORS } from '../../base/records/errors.ts';
+import { ERRORS } from '../../base/errors/errors.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import type { Why } from '../../base/records/generated/why.ts';
 import { shellWords } from '../../base/strings/words.ts';

@@ -7,7 +7,7 @@ import {
   type MasterFacts,
   type NoteFacts,
 } from '../../jobs/reader/rules/why.ts';
-import { ERRORS, knownCode } from '../../base/records/errors.ts';
+import { ERRORS, knownCode } from '../../base/errors/errors.ts';
 import { leftText } from '../../protocol/master/rules/time-left.ts';
 import { duration, plural, shellWords } from '../../base/strings/words.ts';
 import { isLocalOrMissing } from '../../base/records/lock-texts.ts';

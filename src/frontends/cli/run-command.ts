@@ -1,6 +1,6 @@
 /** Parses the command line and runs the command. The files of bundles/ say which commands there are. */
 import { fstatSync } from 'node:fs';
-import { isFlockstepError } from '../../base/records/errors.ts';
+import { isFlockstepError } from '../../base/errors/errors.ts';
 import { reportFailedStart } from './commands/agent-start.ts';
 import { printPlacement } from './commands/placement.ts';
 import { exitWith } from '../run/guard.ts';

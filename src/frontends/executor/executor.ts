@@ -19,7 +19,7 @@ import { lastCommand } from '../../protocol/ledger/selection/rounds.ts';
 import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
 import { nextPollMs } from '../../protocol/members/rules/pace.ts';
 import { deferred } from '../../base/ports/queues.ts';
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import { failedOutcome } from '../run/run.ts';
 import { Channel, type Request } from './channel.ts';

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { basename, join } from 'node:path';
 import { RESIDENT_EXITED, RESIDENT_MARK } from '../../base/template/resident.ts';
 import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes.ts';
-import { refuseUsage, storeError } from '../../base/records/errors.ts';
+import { refuseUsage, storeError } from '../../base/errors/errors.ts';
 import { ARGUMENTS, FUNCTION, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import { shellWords } from '../../base/strings/words.ts';
 import { JOB_FLAGS, type FlagName, type FlagValues } from '../../library/options/flags.ts';

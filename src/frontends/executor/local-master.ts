@@ -4,7 +4,7 @@ import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
 import type { MasterControl } from '../../protocol/master/membership.ts';
 import type { MasterOutcome } from '../../protocol/members/events.ts';
 import { deferred } from '../../base/ports/queues.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { StoredRequest } from '../../base/records/record-kinds.ts';
 import { runOrMaster } from '../run/run.ts';
 import { eitherSignal, type MasterRunner } from '../run/idle.ts';

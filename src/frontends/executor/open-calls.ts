@@ -18,7 +18,7 @@ import { Outcomes, type Outcome } from './outcomes.ts';
 import type { CallRequests } from './requests.ts';
 import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/store/python-files.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import { doneItem, endedIn } from './stored-endings.ts';
 
 /** A record that stays unseen for longer than a client caches a directory was removed. */

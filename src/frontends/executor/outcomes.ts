@@ -4,7 +4,7 @@ import { withResultSlot } from '../../host/fs/sync-slots.ts';
 import { readLastLines } from '../../host/fs/tail.ts';
 import { ResultRecords } from '../../jobs/reader/results/records.ts';
 import type { EndedItem } from '../../protocol/ledger/shard/follower.ts';
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import {
   callOf,
   OUTCOME_BYTES_MAX,

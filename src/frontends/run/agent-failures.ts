@@ -9,7 +9,7 @@ import type { LogRecord } from '../../base/records/generated/log-record.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { layout } from '../../base/records/layout.ts';
 import { LogWriter } from '../../host/workers/log-writer.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Below the limit of one record. */
 const PART_BYTES = 48 * 1024;

@@ -9,7 +9,7 @@ import { previewHost, type Names, type RunPreview } from '../../library/api/prev
 import { commandExpander, lineIn, shellLine } from '../../base/template/expansion.ts';
 import { below } from '../../base/template/working-directory.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import { isDryRun, whyDryRun, type DryRun } from '../../base/records/generated/dry-run.ts';
 import { problemOf } from '../../host/fs/open.ts';
 import { printData, printJson, printMessage, printWarning } from '../terminal/output.ts';
@@ -20,7 +20,7 @@ import { doubtsTexts } from '../../base/records/items/doubts.ts';
 import { kindOf, reasonText, type Standing } from '../../base/records/items/standing.ts';
 import { pathLines, standingsIn } from './dry-run-paths.ts';
 import { NOT_RUN } from '../../base/ports/store.ts';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** How many commands are listed, and how many done and failed items. `--verbose` lists all. */
 const SHOWN = 10;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { isDirectoryAt, removeEmptyDirectory } from '../../host/fs/durable.ts';
 import { callsFor } from '../../host/fs/file-calls.ts';
 import { listNames } from '../../host/fs/read.ts';
-import { ignoreFailure, isExpectedFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 
 /** A master of another run that needs one of them makes it again (protocol/commit/stage.ts). */

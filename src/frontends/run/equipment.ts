@@ -3,7 +3,7 @@
  * when this master has to stop.
  */
 import type { Environment } from '../../base/records/environment.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { MasterOptions } from '../../protocol/master/options.ts';
 import { commandsOn, isFraction } from '../../base/records/items/device-shares.ts';
 import { timeText } from '../../base/strings/error-text.ts';

@@ -1,7 +1,7 @@
 /** Applies the flags of exploration: `explore` is `run` with these settings. */
 import { existsSync } from 'node:fs';
 import type { ExploreOptions } from '../../base/records/exploration/options.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { usesOut } from '../../base/template/expansion.ts';
 import { hasRawBytes } from '../../base/strings/bytes.ts';
 import { openCoverageBuild } from '../../host/fuzzing/coverage/coverage-build.ts';

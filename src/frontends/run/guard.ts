@@ -11,7 +11,7 @@ import { writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { packageFile } from '../../host/process/package-files.ts';
-import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { withTaskLimit } from '../../host/process/task-limits.ts';
 
 const BEAT_MS = 500;

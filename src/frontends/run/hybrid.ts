@@ -1,7 +1,7 @@
 /** Applies the flags of a hybrid campaign: `--afl-sync`, `--fuzzers` and `--fuzzer-options`. */
 import { join, resolve } from 'node:path';
 import type { ExploreOptions } from '../../base/records/exploration/options.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { FUZZER } from '../../host/fuzzing/afl/fuzzer.ts';
 import { locateHere } from '../../host/process/locate-program.ts';

@@ -8,7 +8,7 @@
  * missing master.
  */
 import type { Child } from '../../host/process/child.ts';
-import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { filesOf } from '../../host/inputs/values/load.ts';
 import { isReport, type Report } from '../../base/records/generated/report.ts';
 import { isTold, type Told } from '../../base/records/generated/told.ts';

@@ -17,7 +17,7 @@ import { layout } from '../../base/records/layout.ts';
 import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
 import { LogWriter } from '../../host/workers/log-writer.ts';
 import type { Settings } from '../../library/options/settings.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 const NOTES_MAX = 1_000;
 const TEXT_CHARACTERS_MAX = 1_000;

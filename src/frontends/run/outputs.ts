@@ -9,8 +9,8 @@
 import { createReadStream, writeFileSync } from 'node:fs';
 import { unlink } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { FlockstepError, storeError, refuseUsage } from '../../base/records/errors.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { FlockstepError, storeError, refuseUsage } from '../../base/errors/errors.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { RealDirectory } from '../../host/fs/directory.ts';
 import { LockProcess } from '../../host/fs/locks/lock-process.ts';
 import { plural, printable, shellWords } from '../../base/strings/words.ts';

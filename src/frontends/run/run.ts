@@ -12,7 +12,7 @@ import {
   isFlockstepError,
   messageOf,
   type ErrorCode,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import type { Told } from '../../base/records/generated/told.ts';
 import { stoppedEarly, type MasterOutcome } from '../../protocol/members/events.ts';
 import { openHost } from '../../library/api/master.ts';

@@ -7,7 +7,7 @@ import type { MasterOutcome } from '../../protocol/members/events.ts';
 import { silentLog } from '../../base/ports/log.ts';
 import { RetryPolicy } from '../../base/ports/retry-policy.ts';
 import { errorOf, problemsBefore } from '../../jobs/pipelines/problems.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Outlasts an outage of the file system for as long as the master did, whose own policy has ended. */
 const withDirectory = <T>(

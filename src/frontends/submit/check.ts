@@ -12,7 +12,7 @@ import { publicCounts } from '../../protocol/ledger/rules/counts.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { commandExpander } from '../../base/template/expansion.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Submission } from '../../base/records/record-kinds.ts';
 import { eventLine } from '../../display/text/progress.ts';
 import type { Settings } from '../../library/options/settings.ts';

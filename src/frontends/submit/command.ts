@@ -6,7 +6,7 @@ import { orderOf } from './order.ts';
 import { previewOrder, submitOrder } from './submit.ts';
 import { storeCommandLine } from '../../library/api/status/command-line.ts';
 import { layout } from '../../base/records/layout.ts';
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 import { latestView } from '../../protocol/members/stored-view.ts';
 
 const SCHEMA = 'flockstep-submit-v1';

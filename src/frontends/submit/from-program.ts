@@ -15,7 +15,7 @@ import {
   isFlockstepError,
   messageOf,
   refuseUsage,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import { printable } from '../../base/strings/words.ts';
 import { readSpec } from '../../library/options/parse.ts';
 import { unusedOptions } from '../../library/options/unused.ts';

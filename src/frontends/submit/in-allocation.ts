@@ -16,7 +16,7 @@ import { placeOfJob } from '../../jobs/reader/locate.ts';
 import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
 import type { MasterOptions } from '../../protocol/master/options.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
-import { ERRORS, messageOf } from '../../base/records/errors.ts';
+import { ERRORS, messageOf } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { TASK_DEFAULTS } from '../../protocol/scheduler/options.ts';
 import { printable } from '../../base/strings/words.ts';
@@ -26,7 +26,7 @@ import {
   isProgrammingError,
   onFailure,
   unlessFailing,
-} from '../../base/records/expected-failures.ts';
+} from '../../base/errors/expected-failures.ts';
 import { waitingForCalls } from '../run/hold.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 import type { Parsed } from '../../library/options/parse.ts';

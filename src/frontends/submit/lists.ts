@@ -13,8 +13,8 @@ import { checkPaths } from '../../library/api/host.ts';
 import { inputSources } from '../../host/inputs/files/source.ts';
 import { filesOf, type ValuesSpec } from '../../host/inputs/values/load.ts';
 import { isRegular, shownAs } from '../../host/inputs/values/text.ts';
-import { messageOf, refuseUsage, storeError } from '../../base/records/errors.ts';
-import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { messageOf, refuseUsage, storeError } from '../../base/errors/errors.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { STDIN, type Settings } from '../../library/options/settings.ts';
 import { renewName } from '../../host/fs/name-cache.ts';
 

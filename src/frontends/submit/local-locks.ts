@@ -5,11 +5,11 @@
 import type { Start } from '../../jobs/batch/rules/replacement.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
 import type { ClientIdentity } from '../../base/ports/identity.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { DIAGNOSES } from '../../base/mounts/diagnoses.ts';
 import { optionThatKeepsLocal } from '../../base/mounts/lock-advice.ts';
 import type { LockOption } from '../../base/records/lock-kinds.ts';
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 
 interface Node {
   readonly identity: ClientIdentity;

@@ -2,7 +2,7 @@
 import type { BatchJobs } from '../../jobs/batch/batch-system.ts';
 import { isBatchError } from '../../jobs/batch/reconcile.ts';
 import type { Order } from './order.ts';
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 
 type Options = BatchJobs['options'];
 

@@ -14,9 +14,9 @@ import { ENDING_MS, MISSING_MS, validOf } from '../../jobs/batch/rules/queue-pla
 import { isStopped, stopAllocations } from '../../jobs/batch/stop.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { addMissing } from '../../jobs/batch/version-1.ts';
-import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { plural } from '../../base/strings/words.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import {
   choicesOf,
   isAboveMemoryLimit,

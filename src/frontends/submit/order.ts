@@ -9,7 +9,7 @@ import { chosenSystem } from '../../jobs/batch/systems/known.ts';
 import { ALLOCATION_LOGS, SUBMISSION_FILES } from '../../jobs/batch/submission.ts';
 import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes.ts';
 import { isCoordination } from '../../jobs/reader/locate.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { checkExport } from '../run/final-export.ts';

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { isCoordination } from '../../jobs/reader/locate.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 
 export interface OwnBatchJob {

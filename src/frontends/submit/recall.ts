@@ -6,8 +6,8 @@
 import { reconcile } from '../../jobs/batch/reconcile.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { recallGivenBack } from '../../jobs/batch/version-1.ts';
-import { messageOf } from '../../base/records/errors.ts';
-import { handledElsewhere, ignoreFailure } from '../../base/records/expected-failures.ts';
+import { messageOf } from '../../base/errors/errors.ts';
+import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { hasBacklog, type ProgressEvent } from '../run/idle.ts';
 
 /** After a recall, or a refusal, the next one waits this many times as long as the first. */

@@ -15,9 +15,9 @@ import type { RealDirectory } from '../../host/fs/directory.ts';
 import { makeDirectoriesDurable } from '../../host/fs/durable.ts';
 import { linkJobDirectories } from '../../host/fs/job-links.ts';
 import { isCoordination, OUTPUT_DEFAULT } from '../../jobs/reader/locate.ts';
-import { ERRORS, FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { ERRORS, FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { plural, shellWords } from '../../base/strings/words.ts';
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 import {
   openCoordinationDirectory,
   openCoordinationForReading,

@@ -14,7 +14,7 @@ import {
   ERRORS,
   remedyOf,
   type FlockstepError,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import { writeAllAt } from '../../host/fs/durable.ts';
 import { isClosedPipe, syncData, writeAll } from '../../host/fs/user-files.ts';
 import { jsonText, wrap } from '../../display/text/format.ts';

@@ -19,7 +19,7 @@ import {
 } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import { resolve } from 'node:path';
-import { boundedText, errnoOf, isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import { boundedText, errnoOf, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import type { Diagnosis } from '../../base/mounts/diagnoses.ts';
 import { isFuse, mountDiagnoses } from '../../base/mounts/mount-diagnoses.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
@@ -42,7 +42,7 @@ import { lockProbes, lockProcessIn } from './locks.ts';
 import { PEER_PROBES, type PeerContext } from './peer.ts';
 import { fcntlLock } from './other-kinds.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';
-import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 mapUncaughtErrors();
 

@@ -6,7 +6,7 @@
  * named in a diagnosis. Not guaranteed: that a child stuck in a dead mount exits. It is killed, and the
  * kernel ends it when the mount answers or is removed.
  */
-import { FlockstepError, knownCode, messageOf } from '../../base/records/errors.ts';
+import { FlockstepError, knownCode, messageOf } from '../../base/errors/errors.ts';
 import type { Diagnosis } from '../../base/mounts/diagnoses.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import type { MountFacts } from '../fs/mount/mount.ts';
@@ -14,7 +14,7 @@ import { Child, type ChildEnd } from '../process/child.ts';
 import type { DoctorTask } from './child.ts';
 import type { Line, Reading } from './examination.ts';
 import { packageFile } from '../process/package-files.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export interface Examination {
   readonly mount: MountFacts | null;

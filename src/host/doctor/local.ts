@@ -21,7 +21,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { inodeOf } from '../fs/file-stamp.ts';
-import { errnoOf, messageOf } from '../../base/records/errors.ts';
+import { errnoOf, messageOf } from '../../base/errors/errors.ts';
 import type { Diagnosis } from '../../base/mounts/diagnoses.ts';
 import { collectFacts, type SpaceFacts } from '../fs/mount/facts.ts';
 import { STEPS, type ProbeContext } from '../fs/mount/probes.ts';
@@ -35,7 +35,7 @@ import {
 } from './examination.ts';
 import { inPlace, freshName, roundTrip, ROUND_DEADLINE_MS, toText } from './carriers.ts';
 import type { LocalOperation } from '../../base/ports/identity.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { sizeText } from '../../base/strings/words.ts';
 
 export interface LocalContext extends ProbeContext {

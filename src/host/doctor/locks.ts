@@ -26,7 +26,7 @@ import { askUntilFree, type LockWitness, type WitnessAnswer } from '../fs/locks/
 import { closeQuietly } from '../fs/read.ts';
 import { found, ProbeFailure, milliseconds, type Measured } from './examination.ts';
 import type { LocalContext, Probe } from './local.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Classifies a failed lock call by its message. */
 export const lockDiagnosis = (text: string): Diagnosis => {

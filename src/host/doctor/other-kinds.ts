@@ -5,13 +5,13 @@
 import { linkSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { fileStatusOf } from '../fs/file-stamp.ts';
-import { errnoOf, messageOf } from '../../base/records/errors.ts';
+import { errnoOf, messageOf } from '../../base/errors/errors.ts';
 import { askUntilFree, whileHeldElsewhere, witnessBy } from '../fs/locks/lock-witness.ts';
 import { touch } from './carriers.ts';
 import { until, type Measured } from './examination.ts';
 import type { LocalContext } from './local.ts';
 import { answerText, isListed, lockProcessIn } from './locks.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 type TwoMounts = LocalContext & { readonly peer: string };
 

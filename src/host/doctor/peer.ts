@@ -21,7 +21,7 @@ import { found, until, milliseconds, ProbeFailure, type Measured } from './exami
 import type { LocalContext } from './local.ts';
 import { lockDiagnosis, lockProcessIn, whileHeld } from './locks.ts';
 import { peerCreateOnce, peerFcntl } from './other-kinds.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export interface PeerContext extends LocalContext {
   /** The path of `own` through the other mount. */

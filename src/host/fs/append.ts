@@ -5,7 +5,7 @@
  * links are not followed. The bytes are not synced, and a failed write may leave a part of them.
  */
 import { constants } from 'node:fs';
-import { storeError } from '../../base/records/errors.ts';
+import { storeError } from '../../base/errors/errors.ts';
 import { FILE_MODE } from './durable.ts';
 import { notRegular, openError } from './read.ts';
 import { closeAfter, fstatAsync, openAsync, writeAllAsync } from './descriptors.ts';

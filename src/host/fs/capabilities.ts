@@ -6,7 +6,7 @@ import { listNames } from './read.ts';
 import { anotherReleaseText } from '../../base/ports/record-reader.ts';
 import { isCapability } from '../../base/records/capabilities.ts';
 import { lackingReason } from '../../base/records/envelope.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 
 /** Throws E_RECORD. `root` is the coordination directory. */

@@ -7,7 +7,7 @@
  * is one line that says what to do and reveals nothing of the key.
  */
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
-import { FlockstepError, errnoOf, messageOf } from '../../base/records/errors.ts';
+import { FlockstepError, errnoOf, messageOf } from '../../base/errors/errors.ts';
 import { CLUSTER_KEY_BYTES } from '../../base/records/cluster-key.ts';
 
 const refused = (path: string, why: string): FlockstepError =>

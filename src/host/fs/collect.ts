@@ -5,7 +5,7 @@
  * interrupted at any point and run again. A name that cannot be removed is recorded as a failure,
  * and the removal continues.
  */
-import { messageOf } from '../../base/records/errors.ts';
+import { messageOf } from '../../base/errors/errors.ts';
 import { isGone } from './read.ts';
 import { TreeRemoval } from './remove-gradually.ts';
 import type { FilePath } from '../../base/ports/output-files.ts';

@@ -8,7 +8,7 @@
 import { constants, readSync, type BigIntStats } from 'node:fs';
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { OWN_NAME_TIMEOUT_MS } from '../../base/records/limits.ts';
@@ -20,10 +20,10 @@ import { callsForInput, pooledInputCalls } from './input-calls.ts';
 import { withSyncSlot } from './sync-slots.ts';
 import { closeQuietly, closeWith, isAbsent, openFresh, openWith, READ_FLAGS } from './read.ts';
 import { retryBriefly } from '../../base/ports/retry-policy.ts';
-import { isMomentary } from '../../base/records/file-failure.ts';
+import { isMomentary } from '../../base/errors/file-failure.ts';
 import { closeAsync, writeAllAsync } from './descriptors.ts';
 import { renewInputDirectory, renewInputLink } from './name-cache.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /**
  * An unreadable input is reported as refused, which must not happen because a server was busy for a

@@ -4,7 +4,7 @@
  */
 import { close, fstat, fsync, open, write } from 'node:fs';
 import { promisify } from 'node:util';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export const closeAsync = promisify(close);
 export const fstatAsync = promisify(fstat);

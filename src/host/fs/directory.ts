@@ -6,8 +6,8 @@
  */
 import { randomBytes } from 'node:crypto';
 import { dirname, isAbsolute } from 'node:path';
-import { invariant } from '../../base/records/assert.ts';
-import { isFlockstepError, storeError, storeErrnoOf } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { isFlockstepError, storeError, storeErrnoOf } from '../../base/errors/errors.ts';
 import type {
   CreateOnceOutcome,
   FileReading,

@@ -20,8 +20,8 @@ import {
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { rename, unlink } from 'node:fs/promises';
-import { FlockstepError, errnoOf, storeError } from '../../base/records/errors.ts';
-import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { FlockstepError, errnoOf, storeError } from '../../base/errors/errors.ts';
+import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { blockingCalls, callsFor, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { isSameFile } from './file-stamp.ts';
@@ -35,7 +35,7 @@ import {
   isGone,
 } from './read.ts';
 import { closeAsync, fsyncAsync } from './descriptors.ts';
-import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 const DIRECTORY_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY;
 const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;

@@ -10,7 +10,7 @@
  */
 import * as fs from 'node:fs';
 import { promisify } from 'node:util';
-import { errnoOf } from '../../base/records/errors.ts';
+import { errnoOf } from '../../base/errors/errors.ts';
 import { keepsOwnTime } from './mount/mount.ts';
 
 type Path = string | Buffer;

@@ -25,7 +25,7 @@ import {
   targetOf,
 } from './name-cache.ts';
 import { closeQuietly, closeWith, isGone, openFresh, openWith } from './read.ts';
-import { ignoreFailure, onFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /**
  * Follows links, and returns null on any error. A network file system may answer from its cache, which

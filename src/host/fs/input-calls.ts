@@ -10,7 +10,7 @@ import { blockingCalls, pooledCalls, type FileCalls } from './file-calls.ts';
 import { directoryOf } from './file-names.ts';
 import { isOnLocalMount } from './mount/mount.ts';
 import { limitTo } from '../../base/ports/queues.ts';
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 
 type Path = string | Buffer;
 

@@ -11,7 +11,7 @@ import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { textOrEmpty } from '../process/small-file.ts';
 import { FILE_MODE } from './durable.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** The name of the link file in each directory. */
 export const JOB_LINKS = { output: '.flockstep-dir', coordination: '.flockstep-output' } as const;

@@ -20,7 +20,7 @@ import {
 import { randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
 import { rename } from 'node:fs/promises';
-import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import type { JournalFiles, SegmentHandle, SegmentName } from '../../base/ports/journal.ts';
 import { appendChunks } from './append.ts';
 import {
@@ -36,7 +36,7 @@ import { isSameFile } from './file-stamp.ts';
 import { createOnceAt } from './publish.ts';
 import { readRegularFile, listNames } from './read.ts';
 import { closeAsync, writeAllAsync } from './descriptors.ts';
-import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 const fdatasyncAsync = promisify(fdatasync);
 

@@ -7,7 +7,7 @@
  */
 import { opendirSync, type Dirent } from 'node:fs';
 import { opendir } from 'node:fs/promises';
-import { errnoOf } from '../../base/records/errors.ts';
+import { errnoOf } from '../../base/errors/errors.ts';
 import { retryInputRead } from './content.ts';
 import { callsFor } from './file-calls.ts';
 

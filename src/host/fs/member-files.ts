@@ -1,7 +1,7 @@
 /** The files that a member's program reads and writes itself: those of its items and of large values. */
 import { mkdir, open, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { handledElsewhere, ignoreFailure } from '../../base/records/expected-failures.ts';
+import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 const PART_BYTES = 4 * 1024 * 1024;
 

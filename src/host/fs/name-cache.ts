@@ -18,7 +18,7 @@ import { textOfBytes } from '../../base/strings/bytes.ts';
 import { directoryOf, pathBelow } from './file-names.ts';
 import { callsInDirectory } from './input-calls.ts';
 import { closeQuietly, closeWith, openFresh, openWith } from './read.ts';
-import { ignoreFailure, onFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 type Path = string | Buffer;
 

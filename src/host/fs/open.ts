@@ -20,7 +20,7 @@ import {
   type Stats,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { FlockstepError, errnoOf, storeError } from '../../base/records/errors.ts';
+import { FlockstepError, errnoOf, storeError } from '../../base/errors/errors.ts';
 import { isDirectory } from '../../base/records/generated/directory.ts';
 import { layout } from '../../base/records/layout.ts';
 import { JOB_LINKS } from './job-links.ts';
@@ -30,7 +30,7 @@ import { createOnceAt } from './publish.ts';
 import { readRegularFile } from './read.ts';
 import { parseJson } from '../../base/strings/json.ts';
 import { checkCapabilities } from './capabilities.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export interface OpenOptions {
   /**

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { constants, link, type BigIntStats } from 'node:fs';
 import { promisify } from 'node:util';
 import { contentDigest } from '../../base/records/content.ts';
-import { errnoOf, storeError, storeErrnoOf } from '../../base/records/errors.ts';
-import { isOfFileSystem } from '../../base/records/file-failure.ts';
+import { errnoOf, storeError, storeErrnoOf } from '../../base/errors/errors.ts';
+import { isOfFileSystem } from '../../base/errors/file-failure.ts';
 import type {
   AppendOnlyFile,
   Attributes,
@@ -41,7 +41,7 @@ import { limitTo } from '../../base/ports/queues.ts';
 import { withSyncSlot } from './sync-slots.ts';
 import { walkTree, type WalkEntry } from './walk.ts';
 import { openAsync } from './descriptors.ts';
-import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 
 const linkAsync = promisify(link);
 

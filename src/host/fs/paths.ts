@@ -4,7 +4,7 @@
  * A path cannot name anything outside the root, except through a symbolic link. Directories are
  * checked for links only when they are opened or created (host/fs/open.ts and `makeDirectory`).
  */
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import type { SharedPath } from '../../base/ports/directory.ts';
 
 const SEGMENTS = /^(?!\.{1,2}(?:\/|$))[^/\0]+(?:\/(?!\.{1,2}(?:\/|$))[^/\0]+)*$/;

@@ -21,9 +21,9 @@ import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { errnoOf, isFlockstepError, storeError, storeErrnoOf } from '../../base/records/errors.ts';
+import { errnoOf, isFlockstepError, storeError, storeErrnoOf } from '../../base/errors/errors.ts';
 import type { CreateOnceOutcome } from '../../base/ports/directory.ts';
-import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import {
   DAMAGE_TIMEOUT_MS,
   OWN_NAME_TIMEOUT_MS,

@@ -17,11 +17,11 @@ import {
   isFlockstepError,
   messageOf,
   storeError,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import type { FileReading } from '../../base/ports/directory.ts';
 import { readingProgress } from '../../base/ports/reading-progress.ts';
 import { callsFor, type FileCalls } from './file-calls.ts';
-import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 // With O_NONBLOCK, a FIFO under the name cannot hang the master. Regular files ignore the flag,
 // except that a delegation held by another client causes EAGAIN, which openForReading handles.

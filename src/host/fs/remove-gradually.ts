@@ -7,13 +7,13 @@ import { randomBytes } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
 import { readdir, rename, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import type { FilePath } from '../../base/ports/output-files.ts';
 import { callsFor, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { yieldIfDue } from './listing.ts';
 import { withSyncSlot } from './sync-slots.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Removing the last name of a file frees its blocks, which takes seconds for gigabytes. */
 export const QUICK_REMOVAL_BYTES_MAX = 1024 * 1024;

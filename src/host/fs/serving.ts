@@ -4,11 +4,11 @@
  * Between requests the helper blocks in read(2), so that an answer needs no turn of an event loop.
  */
 import { readSync } from 'node:fs';
-import { errnoOf } from '../../base/records/errors.ts';
+import { errnoOf } from '../../base/errors/errors.ts';
 import { endWithPeer } from './locks/flock.ts';
 import { forEachLine } from '../../base/strings/lines.ts';
 import { writeAllAt } from './durable.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 const REQUESTS = 0;
 const ANSWERS = 1;

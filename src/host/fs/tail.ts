@@ -1,6 +1,6 @@
 /** Reads the beginning or the end of a file that may be large, or may still grow. */
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
-import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { callsFor } from './file-calls.ts';
 import { readFilePartWith } from './read.ts';
 

@@ -5,7 +5,7 @@
 import { copyFile, mkdir, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { callsFor } from './file-calls.ts';
-import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 
 /** A failure is ignored, because no result depends on a log. `logs` then reports the bytes as missing. */
 export const moveBesideLog = async (spool: string, target: string): Promise<void> => {

@@ -11,11 +11,11 @@ import { ftruncate, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { errnoOf } from '../../base/records/errors.ts';
+import { errnoOf } from '../../base/errors/errors.ts';
 import { renameOver, unlinkQuietly } from './durable.ts';
 import { directoryOf, pathBelow } from './file-names.ts';
 import { closeAfter, fstatAsync, fsyncAsync, openAsync, writeAsync } from './descriptors.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 const ftruncateAsync = promisify(ftruncate);
 

@@ -5,12 +5,12 @@
  * name that is not UTF-8 is flagged, and its invalid bytes are replaced or escaped.
  */
 import { isUtf8 } from 'node:buffer';
-import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { fileName, pathBelow } from './file-names.ts';
 import { listEntries, type Listed } from './listing.ts';
 import { isAbsent } from './read.ts';
 import type { TreeEntry } from '../../base/ports/output-files.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export interface WalkEntry extends TreeEntry {
   /** The real path, if the name was escaped. Set only with `tolerant`. */

@@ -10,7 +10,7 @@
  * No path of this host enters a record, unless the user named an input by that path.
  */
 import { constants, copyFile } from 'node:fs/promises';
-import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { ResultStore, type ResultStoreOptions } from '../../protocol/commit/result-store.ts';
 import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../../base/records/limits.ts';

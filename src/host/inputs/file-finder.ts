@@ -9,7 +9,7 @@ import { cachedInputStatus, freshInputStatus, touchedNs, versionKey } from '../f
 import { Batcher } from '../../base/ports/queues.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { FileClocks } from './files/file-clocks.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** A listing is made once it would have saved this many lookups, and one more for each KiB of it. */
 const LOOKUPS_PER_LISTING = 16;

@@ -23,7 +23,7 @@ import {
 import { lstatInput, makeInputDirectory } from '../fs/input-calls.ts';
 import type { ConflictOf, FaultOfMade, Made, PreparedPaths } from '../../base/ports/inputs.ts';
 import { NOT_RUN } from '../../base/ports/store.ts';
-import { errnoOf } from '../../base/records/errors.ts';
+import { errnoOf } from '../../base/errors/errors.ts';
 import type { MadePath } from '../../base/records/items/item.ts';
 import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
@@ -40,7 +40,7 @@ import {
   stateAt,
   type PathState,
 } from './path-states.ts';
-import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 
 interface Look extends PathState {
   /** The status of the name itself (lstat), because `ln -sf` leaves the target of a link as it was. */

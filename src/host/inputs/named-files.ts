@@ -2,11 +2,11 @@
 import { lstatSync, type BigIntStats } from 'node:fs';
 import { stampOf } from '../fs/file-stamp.ts';
 import { lstatInput } from '../fs/input-calls.ts';
-import { errnoOf } from '../../base/records/errors.ts';
-import { isOfFileSystem } from '../../base/records/file-failure.ts';
+import { errnoOf } from '../../base/errors/errors.ts';
+import { isOfFileSystem } from '../../base/errors/file-failure.ts';
 import type { NamedFile } from '../../base/records/items/item.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export const namedFileOf = (name: string, status: BigIntStats | null): NamedFile | null =>
   status?.isFile() === true ? { name, ...stampOf(status) } : null;

@@ -2,7 +2,7 @@
 import { dirname, resolve } from 'node:path';
 import { declaredOfItems } from '../../base/template/declared-paths.ts';
 import type { FoundInput, ScanEntry, ScanShare } from '../../base/ports/inputs.ts';
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Declarations } from '../../base/records/items/item.ts';
 import { pathsUpFrom } from '../../base/strings/paths.ts';
 import { printable } from '../../base/strings/words.ts';

@@ -36,7 +36,7 @@ import {
   type PathState,
   type Scope,
 } from './path-states.ts';
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 
 const CREATED_REMEMBERED = 65_536;
 /** Up to this many files in an item's own directory get entries, and more share one digest. */

@@ -26,7 +26,7 @@ import { layout } from '../../base/records/layout.ts';
 import { DIRECTORY_NAMES_MAX } from '../../base/records/limits.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
-import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 
 const HEAD_BYTES = 64 * 1024;
 /** Bounds the caches of paths. It is small, because each entry may hold the listing of a directory. */

@@ -18,7 +18,7 @@ import { Batcher } from '../../base/ports/queues.ts';
 import { ABSENT_PROGRAM, UNKNOWN_VERSION } from '../../base/records/items/item.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
 import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** One period in which the file of a program did not change. */
 export interface ProgramVersion {

@@ -6,7 +6,7 @@
  */
 import { basename, dirname, join } from 'node:path';
 import type { StandingFacts } from '../../base/ports/inputs.ts';
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 import type { Reason, Standing } from '../../base/records/items/standing.ts';
 import { bytesOfText, escapeRawBytes, textOfBytes } from '../../base/strings/bytes.ts';
 import { tidy } from '../../base/strings/paths.ts';

@@ -9,7 +9,7 @@ import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process'
 import type { Socket } from 'node:net';
 import { forEachLine } from '../../base/strings/lines.ts';
 import { exactEnvironment, spawnable } from './raw-bytes.ts';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /**
  * The option that flockstep passes to every Node process that it starts.

@@ -1,9 +1,9 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter } from 'node:path';
-import { errnoOf } from '../../base/records/errors.ts';
+import { errnoOf } from '../../base/errors/errors.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { exactEnvironment } from './raw-bytes.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** The first bytes of every binary program and library. */
 export const ELF_MAGIC = '\x7fELF';

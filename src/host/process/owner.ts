@@ -1,6 +1,6 @@
 /** Lets root change the job of another user without leaving files that its owner cannot use. */
 import { statSync } from 'node:fs';
-import { storeError } from '../../base/records/errors.ts';
+import { storeError } from '../../base/errors/errors.ts';
 
 /** Does nothing unless this process is root and `path` belongs to another user. It cannot be undone. */
 export const becomeOwnerOf = (path: string): void => {

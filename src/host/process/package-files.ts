@@ -1,8 +1,8 @@
 /** The files of this package that are read or started at run time, from a bundle or a single module. */
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
-import { refuseUsage } from '../../base/records/errors.ts';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** Batch scripts and the running masters of an earlier release use these paths, so they stay. */
 export const PACKAGE_FILES = {

@@ -1,4 +1,4 @@
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 
 /** Throws E_PLATFORM. A master needs /proc, which the commands that only read a job do not. */
 export const requireLinux = (platform = process.platform): void => {

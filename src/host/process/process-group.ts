@@ -8,10 +8,10 @@
  */
 import { closeSync, readFileSync, readdirSync } from 'node:fs';
 import { constants } from 'node:os';
-import { errnoOf } from '../../base/records/errors.ts';
+import { errnoOf } from '../../base/errors/errors.ts';
 import { textOfBytes } from '../../base/strings/bytes.ts';
 import { listPids, processState, readProcessTable } from './process-table.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** The environment variable that marks every process started by a worker host. */
 const MARK_VARIABLE = 'FLOCKSTEP_HOST';

@@ -1,6 +1,6 @@
 /** The one reader of /proc/PID/stat. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** The unit of the times in /proc, which is the same on all architectures that Node supports. */
 export const TICK_MS = 10;

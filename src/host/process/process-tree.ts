@@ -7,7 +7,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { recentProcessTable, stateNow } from './process-table.ts';
 import { textOrEmpty } from './small-file.ts';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 let listsChildren: boolean | undefined;
 

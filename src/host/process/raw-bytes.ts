@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import {
   bytesOfText,
   escapeRawBytes,
@@ -13,7 +13,7 @@ import {
   replaceRawBytes,
   textOfBytes,
 } from '../../base/strings/bytes.ts';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 const REPLACEMENT = '\ufffd';
 

@@ -1,8 +1,8 @@
 /** The local directory in which the processes of one user on one host find each other. */
 import { accessSync, constants, lstatSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { FlockstepError, messageOf } from '../../base/records/errors.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /**
  * The candidates for the registry's parent. TMPDIR comes last, because it may differ between

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** The content of a small text file, or '' if it cannot be read. */
 export const textOrEmpty = (path: string): string =>

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { callForeign, unlessFailing } from '../../base/records/expected-failures.ts';
+import { callForeign, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 const POSITION = /(file:\/\/\S+\.js):(\d+):(\d+)/g;
 

@@ -15,7 +15,7 @@ import {
 } from './process-table.ts';
 import { openRegistry } from './registry.ts';
 import { threadsOf, treeOf } from './process-tree.ts';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** A mark is a symbolic link, so that it appears with its content. */
 const MARK_NAME = /^run\.(\d+)\.(\d+)\./;

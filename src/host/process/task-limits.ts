@@ -1,6 +1,6 @@
 /** The limits on processes and threads. Node aborts or hangs, without naming them, if it cannot start a thread. */
 import { readdirSync } from 'node:fs';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { groupTaskLimits, type TaskLimit } from './control-group.ts';
 import { textOrEmpty } from './small-file.ts';
 

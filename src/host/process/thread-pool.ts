@@ -7,7 +7,7 @@
  * An agent sets the variable itself (jobs/site/agent-threads.ts).
  */
 import { access, readdirSync } from 'node:fs';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { groupTaskLimits } from './control-group.ts';
 import { textOrEmpty } from './small-file.ts';
 

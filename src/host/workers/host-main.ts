@@ -17,8 +17,8 @@ import { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { boundedText, messageOf } from '../../base/records/errors.ts';
-import { assertNever } from '../../base/records/assert.ts';
+import { boundedText, messageOf } from '../../base/errors/errors.ts';
+import { assertNever } from '../../base/errors/assert.ts';
 import { shortened } from '../../base/strings/error-text.ts';
 import { createCapturePipes, type CapturePipe } from './command/capture-pipe.ts';
 import { MemoryWarnings } from './command/memory-warnings.ts';
@@ -52,7 +52,7 @@ import { ThreadStarter } from './command/thread-starter.ts';
 import { withChanges } from './setup-shell.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 mapUncaughtErrors();
 

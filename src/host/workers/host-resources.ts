@@ -11,7 +11,7 @@ import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { isFraction, loadOf, takeDevices } from '../../base/records/items/device-shares.ts';
-import { FlockstepError, boundedText, messageOf, storeError } from '../../base/records/errors.ts';
+import { FlockstepError, boundedText, messageOf, storeError } from '../../base/errors/errors.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
 import { usesScratch } from '../../base/template/expansion.ts';
 import { below } from '../../base/template/working-directory.ts';
@@ -31,8 +31,8 @@ import {
 } from './setup-shell.ts';
 import { threadVariables } from './thread-variables.ts';
 import type { CommandSource } from '../../base/template/template.ts';
-import { merged } from '../../base/records/merged.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { merged } from '../../base/errors/merged.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Interval of the checks whether another master has freed devices or finished `--setup`. */
 const POLL_MS = 250;

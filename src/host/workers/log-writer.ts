@@ -14,14 +14,14 @@ import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { closeAfter, openAsync } from '../fs/descriptors.ts';
-import { errnoOf, messageOf } from '../../base/records/errors.ts';
+import { errnoOf, messageOf } from '../../base/errors/errors.ts';
 import { retryBriefly } from '../../base/ports/retry-policy.ts';
-import { isMomentary } from '../../base/records/file-failure.ts';
+import { isMomentary } from '../../base/errors/file-failure.ts';
 import type { LogIndex } from '../../base/records/generated/log-index.ts';
 import type { LogRecord } from '../../base/records/generated/log-record.ts';
 import type { Note } from '../../base/records/generated/note.ts';
 import { indexOf, indexPathOf, type IndexedLine } from '../../base/records/log-index.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 const writeFile = promisify(write);
 

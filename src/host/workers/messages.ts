@@ -5,7 +5,7 @@
  * returns a reason for anything else.
  */
 import type { Writable } from 'node:stream';
-import { boundedText } from '../../base/records/errors.ts';
+import { boundedText } from '../../base/errors/errors.ts';
 import { EMPTY_SHA256 } from './command/output.ts';
 import { isWorkerAssign, whyWorkerAssign } from '../../base/records/generated/worker-assign.ts';
 import type { WorkerAssign } from '../../base/records/generated/worker-assign.ts';

@@ -12,7 +12,7 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, ftruncateSync, openSync, readdirSync, unlinkSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { FlockstepError, errnoOf } from '../../base/records/errors.ts';
+import { FlockstepError, errnoOf } from '../../base/errors/errors.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
 import { releaseFlock, tryFlock } from '../fs/locks/flock.ts';
 import { returnAllMovedFiles } from './target-directory.ts';
@@ -21,7 +21,7 @@ import { processState } from '../process/process-table.ts';
 import { openRegistry } from '../process/registry.ts';
 import { parseJson } from '../../base/strings/json.ts';
 import { textOrEmpty } from '../process/small-file.ts';
-import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 const GUARD = 'guard';
 const GUARD_MS_MAX = 5_000;

@@ -4,8 +4,8 @@
  *
  * Not guaranteed: that a command stays there. A program may change its own affinity.
  */
-import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { affinityOf, numbersIn } from '../process/affinity.ts';
 import { locateProgram } from '../process/locate-program.ts';
 import { textOrEmpty } from '../process/small-file.ts';

@@ -15,8 +15,8 @@
 import { randomBytes } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import type { Socket } from 'node:net';
-import { FlockstepError, isFlockstepError, messageOf } from '../../base/records/errors.ts';
-import { assertNever, invariant } from '../../base/records/assert.ts';
+import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
+import { assertNever, invariant } from '../../base/errors/assert.ts';
 import {
   beginShutdown,
   shutdownOutcome,
@@ -54,7 +54,7 @@ import { withChanges, type EnvironmentChanges } from './setup-shell.ts';
 import { HostTurns } from './start-turns.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
 import { rawVariables } from '../process/raw-bytes.ts';
-import { handledElsewhere, isProgrammingError } from '../../base/records/expected-failures.ts';
+import { handledElsewhere, isProgrammingError } from '../../base/errors/expected-failures.ts';
 
 export const KILL_GRACE_MS = 2000;
 const LEFTOVER_WAIT_MS = 5000;

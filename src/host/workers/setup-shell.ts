@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { textOfBytes } from '../../base/strings/bytes.ts';
 import { locateProgram } from '../process/locate-program.ts';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** Null removes a variable. */
 export type EnvironmentChanges = Readonly<Record<string, string | null>>;

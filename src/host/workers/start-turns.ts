@@ -9,7 +9,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Assignment, StartTurns } from '../../base/ports/workers.ts';
 import { openRegistry } from '../process/registry.ts';
-import { errnoOf } from '../../base/records/errors.ts';
+import { errnoOf } from '../../base/errors/errors.ts';
 import { monotonicMs } from './messages.ts';
 import { withGuard } from './neighbours.ts';
 

@@ -16,9 +16,9 @@ import {
 import { dirname } from 'node:path';
 import { workingDirectory } from '../process/raw-bytes.ts';
 import { removeGradually } from '../fs/remove-gradually.ts';
-import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
-import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** Each worker makes the links, at about 20 µs each. */
 const ENTRIES_MAX = 10_000;

@@ -1,7 +1,7 @@
 /** The arguments of a submission's masters, for the commands that steer the job while it is queued. */
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { storeError } from '../../base/records/errors.ts';
+import { storeError } from '../../base/errors/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { splitWords } from '../../base/strings/words.ts';
 import { STORED_INPUT_BYTES_MAX } from './stored-inputs.ts';

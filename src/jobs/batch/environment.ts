@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
-import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { SYSTEMS } from './systems/known.ts';
 

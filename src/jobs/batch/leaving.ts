@@ -2,8 +2,8 @@
  * How a master that ends with work left gets another allocation: its batch job is requeued, or a
  * successor is submitted. It keeps trying while the batch system does not answer.
  */
-import { messageOf, type FlockstepError } from '../../base/records/errors.ts';
-import { ignoreFailure, onFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { messageOf, type FlockstepError } from '../../base/errors/errors.ts';
+import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import type { RefusalKind } from './batch-system.ts';
 import { isBatchError, optionsDigest, reconcile, type Reconcilable } from './reconcile.ts';
 

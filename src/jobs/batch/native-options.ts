@@ -1,5 +1,5 @@
 /** Options in a batch system's own syntax, as the user has typed them. */
-import { FlockstepError, type DeclaredDetails } from '../../base/records/errors.ts';
+import { FlockstepError, type DeclaredDetails } from '../../base/errors/errors.ts';
 import { RESOURCES, type Resources } from '../../base/records/items/needs.ts';
 import { plural, sizeText, splitWords } from '../../base/strings/words.ts';
 

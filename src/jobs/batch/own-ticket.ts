@@ -2,7 +2,7 @@
 import { arrangeReplacement, type Leaving } from './leaving.ts';
 import { reconcile, type Reconcilable } from './reconcile.ts';
 import type { Return } from './rules/queue-plan.ts';
-import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 
 export class OwnTicket {
   private readonly submission: Reconcilable;

@@ -8,9 +8,9 @@ import {
   FlockstepError,
   messageOf,
   type DeclaredDetails,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import { printable } from '../../base/strings/words.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 const STDERR_CHARACTERS_MAX = 2_000;
 

@@ -7,13 +7,13 @@
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { readRecordOnce } from '../../base/ports/record-reader.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
-import { isFlockstepError } from '../../base/records/errors.ts';
+import { isFlockstepError } from '../../base/errors/errors.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { QUEUE } from '../../base/records/record-kinds.ts';
 import { MEMORY_REMEDY } from '../../base/strings/error-text.ts';
 import { printable } from '../../base/strings/words.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { SUSPENDED, type BatchJob } from './batch-system.ts';
 import { ALLOCATION_LOGS, StoredSubmission } from './submission.ts';
 

@@ -7,7 +7,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../base/ports/clock.ts';
-import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { Submission, Wanted } from '../../base/records/record-kinds.ts';
 import type { BatchJob, BatchSystem } from './batch-system.ts';
 import {

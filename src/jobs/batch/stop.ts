@@ -1,5 +1,5 @@
 /** The part of `stop` that concerns the batch jobs of `submit`. */
-import { ERRORS } from '../../base/records/errors.ts';
+import { ERRORS } from '../../base/errors/errors.ts';
 import { plural } from '../../base/strings/words.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { listedPosition, readAt } from '../../protocol/steering/log.ts';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { readRegularFile } from '../../host/fs/read.ts';
 import type { Copies } from '../../host/inputs/copies.ts';
-import { FlockstepError, refuseUsage } from '../../base/records/errors.ts';
+import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Submission } from '../../base/records/record-kinds.ts';
 

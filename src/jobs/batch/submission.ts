@@ -30,7 +30,7 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { readRecord, readRecordOnce } from '../../base/ports/record-reader.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import { sealRecord, type RecordKind } from '../../base/records/envelope.ts';
-import { boundedText, ERRORS, FlockstepError } from '../../base/records/errors.ts';
+import { boundedText, ERRORS, FlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
   ALLOCATION_END,

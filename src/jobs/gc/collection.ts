@@ -1,6 +1,6 @@
 /** One collection: the survey, the plan and, unless it is a dry run, the removals. */
 import { CollectionBudget } from '../../host/fs/collect.ts';
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import {
   isCollection,
   whyCollection,

@@ -8,8 +8,8 @@ import type { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { followLink, readStep } from '../reader/step-record.ts';
 import { olderRuns } from '../../host/process/start-marks.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 
 const reads = async (dir: string, earlier: string): Promise<boolean> => {
   const later = openCoordinationForReading(dir);

@@ -27,8 +27,8 @@ import { readFreedLines } from '../reader/store/freed.ts';
 import { endRemoval, IN_BIN } from '../reader/store/removal-fence.ts';
 import { noteItem } from '../../base/ports/reading-progress.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
-import { isExpectedFailure } from '../../base/records/expected-failures.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
+import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import {
   appendRequest,

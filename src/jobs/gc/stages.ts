@@ -16,7 +16,7 @@ import { hasEnded } from '../../protocol/members/rules/register.ts';
 import { revokeLeases } from '../../protocol/ledger/leases.ts';
 import type { TakenLease } from '../../protocol/ledger/rules/lease.ts';
 import { shardOf } from '../../protocol/ledger/rules/ledger.ts';
-import { isExpectedFailure } from '../../base/records/expected-failures.ts';
+import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
   isOutFolder,

@@ -1,7 +1,7 @@
 /** Measures what files take of a quota. */
 import { lstatSync, readdirSync, type Stats } from 'node:fs';
 import { isGone } from '../../host/fs/read.ts';
-import { errnoOf, storeError } from '../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../base/errors/errors.ts';
 
 export interface Usage {
   bytes: number;

@@ -9,7 +9,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cachedStatus } from '../../host/fs/file-stamp.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export const REMEDY_FOR_CUT =
   'run the step that printed it again with --rerun changed and a higher --max-output, or let it write into {out}';

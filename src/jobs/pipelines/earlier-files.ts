@@ -21,7 +21,7 @@ import { outputLayout } from '../../base/records/output-layout.ts';
 import { stagedOf, type Result } from '../../base/records/result.ts';
 import type { LinkTargets } from './output.ts';
 import type { EarlierJob } from './step.ts';
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 
 /** A file of a result that ended so long ago is visible on every host, unless it is gone. */
 const SETTLED_MS = 600_000;

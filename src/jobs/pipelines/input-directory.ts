@@ -13,7 +13,7 @@ import { findJob } from '../reader/open.ts';
 import { checked, COPIED_BYTES_MAX, fitsBelow, type Content } from '../reader/export/tree.ts';
 import { ResultRecords } from '../reader/results/records.ts';
 import type { LaidOut } from '../../base/ports/inputs.ts';
-import { storeError } from '../../base/records/errors.ts';
+import { storeError } from '../../base/errors/errors.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { isCut, type Result } from '../../base/records/result.ts';
 import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';

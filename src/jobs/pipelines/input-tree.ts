@@ -7,8 +7,8 @@ import { closeWith, openWith } from '../../host/fs/read.ts';
 import { secondsOf } from '../../host/fs/user-files.ts';
 import { checked, ignoreRefusal } from '../reader/export/tree.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
-import { errnoOf, storeError } from '../../base/records/errors.ts';
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { errnoOf, storeError } from '../../base/errors/errors.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 
 const CREATE_FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;

@@ -3,7 +3,7 @@ import { createHash, hash } from 'node:crypto';
 import { basename } from 'node:path';
 import { ExportNames } from '../reader/export/names.ts';
 import type { FoundInput } from '../../base/ports/inputs.ts';
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { PLACE, valuesOf } from '../../base/records/items/values.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';

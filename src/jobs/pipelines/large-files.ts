@@ -10,7 +10,7 @@
  */
 import { constants } from 'node:fs';
 import { access, chmod, copyFile, link, symlink } from 'node:fs/promises';
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 
 const succeeds = (call: Promise<void>): Promise<boolean> => call.then(() => true, onFailure(false));
 

@@ -6,7 +6,7 @@ import { readWholeFile } from '../../host/fs/read.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { layout } from '../../base/records/layout.ts';
 import { linesOfTable } from '../../base/records/result.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 const LIST_BYTES_MAX = 2 ** 30;
 

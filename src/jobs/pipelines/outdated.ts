@@ -12,7 +12,7 @@ import type { JobReader } from '../reader/open.ts';
 import { mayBeStep, readStep, type Problem } from '../reader/step-record.ts';
 import { readItemStates } from '../reader/store/item-states.ts';
 import { editText } from '../../protocol/ledger/rules/finished.ts';
-import { isExpectedFailure } from '../../base/records/expected-failures.ts';
+import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { doubtsTexts } from '../../base/records/items/doubts.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { plural, printable } from '../../base/strings/words.ts';

@@ -10,7 +10,7 @@ import { followLink, readStep, type Problem, type StepEnd } from '../reader/step
 import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
 import { isSelected } from '../../protocol/ledger/rules/selection.ts';
 import { readRefusal } from '../../protocol/ledger/selection/selections.ts';
-import { boundedText, FlockstepError } from '../../base/records/errors.ts';
+import { boundedText, FlockstepError } from '../../base/errors/errors.ts';
 import { shortened } from '../../base/strings/error-text.ts';
 import { compareNames } from '../../base/strings/name-order.ts';
 import { printable } from '../../base/strings/words.ts';

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { checkSharedNames } from '../../base/template/expansion.ts';
 import { ItemNames, NAME_CHARACTERS_MAX } from '../../base/template/item-names.ts';
 import type { FoundInput } from '../../base/ports/inputs.ts';
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { PLACE, VALUES_BYTES_MAX, placeOf, valuesOf } from '../../base/records/items/values.ts';
 import { shortened } from '../../base/strings/error-text.ts';

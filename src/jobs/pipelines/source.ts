@@ -37,7 +37,7 @@ import {
 import type { Step } from './step.ts';
 import { findUsedColumns, type StepCommand } from './used-columns.ts';
 import { valuesOf } from '../../base/records/items/values.ts';
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import { followed, isCoordination } from '../reader/locate.ts';
 import { readStep, type Problem } from '../reader/step-record.ts';
 

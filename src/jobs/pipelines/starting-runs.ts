@@ -15,7 +15,7 @@ import {
   startedTogether,
   type MarkedRun,
 } from '../../host/process/start-marks.ts';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 const LOOK_AGAIN_MS = 250;
 const SILENT_MS = 2_000;

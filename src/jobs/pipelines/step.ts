@@ -22,8 +22,8 @@ import {
   FlockstepError,
   isFlockstepError,
   refuseUsage,
-} from '../../base/records/errors.ts';
-import { ignoreFailure, onFailure } from '../../base/records/expected-failures.ts';
+} from '../../base/errors/errors.ts';
+import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 import { cachedStatus, existsNow } from '../../host/fs/file-stamp.ts';
 import { listEntries } from '../../host/fs/listing.ts';
 import { isJobDirectory } from '../../host/inputs/files/job-places.ts';

@@ -2,7 +2,7 @@
  * Tells whether the command of a step may use a column. Each column is also a variable, so any
  * occurrence of its name counts, in the line or in a script that the line names.
  */
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 import type { ItemNeeds } from '../../base/records/items/needs.ts';
 import type { CommandSource } from '../../base/template/template.ts';
 import { readWholeFile } from '../../host/fs/read.ts';

@@ -5,7 +5,7 @@
  * File times order these events, which is good enough for display. Not guaranteed: that the list is
  * complete. Only the latest views are read, and `gc` removes what a refused master has left.
  */
-import { isExpectedFailure } from '../../base/records/expected-failures.ts';
+import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { openRecord } from '../../base/records/envelope.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { layout } from '../../base/records/layout.ts';

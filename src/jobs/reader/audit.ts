@@ -9,7 +9,7 @@
  * files are checked for existence and size, not for content; the pickles of Python calls are read.
  */
 import { dirname } from 'node:path';
-import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { auditShard, auditViews, mustBePublished, resultFault } from './rules/audit.ts';
 import type { Finding } from '../../protocol/ledger/rules/invariants.ts';

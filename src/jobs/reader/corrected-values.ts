@@ -5,7 +5,7 @@
  * A file is named `<number>.<SHA-256 of its content>`, and the highest number of a selection counts.
  */
 import { contentDigest } from '../../base/records/content.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';

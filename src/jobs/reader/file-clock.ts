@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, fstatSync, openSync, unlinkSync } from 'node:fs';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Null if the file cannot be created, as for a user who may only read. */
 export const clockLeadMs = (directory: Pick<SharedDirectory, 'hostPath'>): number | null => {

@@ -6,8 +6,8 @@
 import { accessSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { existsNow, freshStatus } from '../../host/fs/file-stamp.ts';
-import { errnoOf, FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
-import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { errnoOf, FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { linkedFrom } from '../../host/fs/job-links.ts';
 import { layout } from '../../base/records/layout.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';

@@ -8,7 +8,7 @@
 import { lastEntry } from '../../protocol/explore/log.ts';
 import { hostname } from 'node:os';
 import { NO_TOTALS, type CoverageTotals } from '../../base/records/exploration/entry.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { newestRecords, type Iteration } from '../../protocol/iteration/records.ts';
 import { layout } from '../../base/records/layout.ts';
 import { ABORT, type Abort, type Evidence, type View } from '../../base/records/record-kinds.ts';

@@ -1,6 +1,6 @@
 /** Reads a job's past views, proofs, aborts and commands for the HTML report. */
 import { statSync } from 'node:fs';
-import { isExpectedFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { isExpectedFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { evidenceName } from '../../protocol/proof/rules/evidence.ts';
 import { layout } from '../../base/records/layout.ts';

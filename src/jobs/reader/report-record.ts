@@ -5,7 +5,7 @@
  * Guarantee: items = published + failed + remaining, and the record fits its schema. Job-wide
  * counts include earlier runs of the job; attempts, refusals and `perMaster` cover this run only.
  */
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import { REFUSED_INPUTS_LISTED } from '../../base/records/limits.ts';
 import type { MasterOutcome, RunSummary } from '../../protocol/members/events.ts';
 import { isReport, whyReport, type Report } from '../../base/records/generated/report.ts';

@@ -9,7 +9,7 @@
  *   otherwise                             the ledger's snapshots, deltas and last transactions
  */
 import { campaignOf, type Campaign } from '../../base/records/exploration/entry.ts';
-import { isExpectedFailure } from '../../base/records/expected-failures.ts';
+import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import type { Abort, Evidence, Frame, Overview, View } from '../../base/records/record-kinds.ts';
 import { diedWhileListing } from '../../protocol/ledger/rules/shard-owners.ts';

@@ -8,7 +8,7 @@ import { COMMAND_LINE, type CommandLine } from '../../base/records/generated/com
 import { layout } from '../../base/records/layout.ts';
 import { highestNumber } from '../../base/records/segment.ts';
 import type { JobReader } from './open.ts';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** Linux allows 6 MiB of arguments, and quoting adds to them. */
 const BYTES_MAX = 64 * 2 ** 20;

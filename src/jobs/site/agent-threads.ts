@@ -3,8 +3,8 @@
  * time. So the size follows from where the files are, and from how many members share the host.
  */
 import { parseArgs } from 'node:util';
-import { FlockstepError } from '../../base/records/errors.ts';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { staysOnLocalMounts } from '../../host/fs/mount/mount.ts';
 import type { TaskLimit } from '../../host/process/control-group.ts';
 import { taskLimitText, tightestTaskLimit } from '../../host/process/task-limits.ts';

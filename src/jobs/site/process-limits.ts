@@ -3,7 +3,7 @@
  * one process for each command, and assumes that what is free now stays free.
  */
 import { addedThreads } from '../../host/process/thread-pool.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { plural } from '../../base/strings/words.ts';
 import { ownLimit, userTaskLimit } from '../../host/process/task-limits.ts';
 

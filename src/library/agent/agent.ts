@@ -18,7 +18,7 @@ import {
   boundedText,
   isFlockstepError,
   messageOf,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import type { Calls } from '../../protocol/rpc/index.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';

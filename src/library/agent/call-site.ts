@@ -2,7 +2,7 @@
  * Gives the error of an operation the stack of the program's call. The error itself is made when the
  * agent's answer arrives, where the stack has no line of the program.
  */
-import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 
 export class CallSite {
   /** V8 captures the frames at once, and formats them only when they are read. */

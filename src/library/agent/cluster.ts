@@ -2,7 +2,7 @@
  * The client API of one cluster member. The coordination itself runs in an agent, behind an
  * `AgentChannel`.
  */
-import { FlockstepError, refuseUsage } from '../../base/records/errors.ts';
+import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import type { CallOptions, CallResult } from '../../protocol/rpc/index.ts';
 import { CallSite } from './call-site.ts';
 import type { AgentChannel, ItemFiles } from './channel.ts';
@@ -15,7 +15,7 @@ import { Item } from './item.ts';
 import { Lines, errorOfEnd } from './lines.ts';
 import { Maps, type MapOptions } from './map/maps.ts';
 import { deferred, type Deferred } from '../../base/ports/queues.ts';
-import { handledElsewhere } from '../../base/records/expected-failures.ts';
+import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { Place } from './place.ts';
 import { checkProcedureName, serve } from './procedures.ts';
 import type { ArgumentsOf, Procedures, ResultOf } from './procedures.ts';

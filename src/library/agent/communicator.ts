@@ -1,5 +1,5 @@
 /** The client's interface for point-to-point messages. */
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import type { GroupClient } from './group-client.ts';
 import type { AgentRequestOf } from './messages.ts';
 import { checkFilter, checkPeer, checkTag } from './operands.ts';

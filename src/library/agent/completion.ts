@@ -1,10 +1,10 @@
 /** Turns the outcome that a client reports into the result of a command, with all of its output. */
 import type { CommandResult, OutputSpool, StreamDigest } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
-import { boundedText, errnoOf, messageOf } from '../../base/records/errors.ts';
-import { isMomentary } from '../../base/records/file-failure.ts';
+import { boundedText, errnoOf, messageOf } from '../../base/errors/errors.ts';
+import { isMomentary } from '../../base/errors/file-failure.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../base/records/limits.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
 
 export interface Completion {

@@ -1,6 +1,6 @@
 /** Converts the outcome of a call to the `answer` message for the client. */
-import { boundedText } from '../../base/records/errors.ts';
-import { assertNever } from '../../base/records/assert.ts';
+import { boundedText } from '../../base/errors/errors.ts';
+import { assertNever } from '../../base/errors/assert.ts';
 import type { CallResult } from '../../protocol/rpc/index.ts';
 import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
 import { FAIL_FAST, type AgentMessage, type AgentMessageOf } from './messages.ts';

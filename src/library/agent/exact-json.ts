@@ -1,5 +1,5 @@
 /** Finds the values that would change on their way through JSON, so that they are refused instead. */
-import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 
 /** Escapes are matched by themselves, because a pattern for a whole long string overflows the stack. */
 const TOKEN = /\\.|"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;

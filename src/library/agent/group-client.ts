@@ -12,7 +12,7 @@ import {
   isFlockstepError,
   messageOf,
   refuseUsage,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import { CallSite } from './call-site.ts';
 import { orAbort, type Lines, type Question } from './lines.ts';
 import {

@@ -3,7 +3,7 @@
  * is durable, and reject with E_LEASE if the member no longer holds the item. Only the first of
  * them takes effect.
  */
-import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { Settlement } from '../../base/ports/workers.ts';
 import { CallSite } from './call-site.ts';
 import type { ItemFiles } from './channel.ts';

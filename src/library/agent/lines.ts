@@ -4,7 +4,7 @@
  * Every promise settles, at the latest when the agent ends. A refusal rejects with the agent's
  * error code. A request whose promise was rejected may still have taken effect.
  */
-import { FlockstepError, isFlockstepError, knownCode } from '../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError, knownCode } from '../../base/errors/errors.ts';
 import { isAgentMessage, whyAgentMessage } from '../../base/records/generated/agent-message.ts';
 import { CallSite } from './call-site.ts';
 import type { AgentChannel } from './channel.ts';

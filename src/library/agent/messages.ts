@@ -5,7 +5,7 @@
  * the line. The JSON need not be canonical, because clients may use any language, but duplicate
  * keys are rejected as ambiguous.
  */
-import { boundedText } from '../../base/records/errors.ts';
+import { boundedText } from '../../base/errors/errors.ts';
 import { repeatedKey, whyUnparsable } from '../../base/strings/wire-text.ts';
 import {
   isAgentRequest,

@@ -5,7 +5,7 @@
  * reading because of them. It refuses those that are over the limit instead. A `publish` ends without
  * anybody's help, so too many of those only make the client wait.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { Wait } from './wait.ts';
 
 export const OPEN_REQUESTS_MAX = 100_000;

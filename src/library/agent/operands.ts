@@ -3,7 +3,7 @@
  * place or under the wrong name would be ignored: a receive would then take a message from anybody.
  */
 import { inspect } from 'node:util';
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { noSuchRank } from './wait.ts';
 

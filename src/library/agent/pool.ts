@@ -9,8 +9,8 @@
  * A claim of a map takes only a call of that map, and a plain claim takes any other item. A ready
  * worker belongs to no particular claim until it gets its item.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
-import { invariant } from '../../base/records/assert.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
 import type { FollowedMap, MapCall } from '../../base/ports/map-calls.ts';
 import { deferred } from '../../base/ports/queues.ts';

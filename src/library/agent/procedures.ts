@@ -1,5 +1,5 @@
 /** The procedures that a member's program serves: their types, and how a request runs one. */
-import { messageOf, refuseUsage } from '../../base/records/errors.ts';
+import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import type { Lines } from './lines.ts';
 import type { AgentMessageOf, AgentRequestOf } from './messages.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';

@@ -4,8 +4,8 @@
 import { setMaxListeners } from 'node:events';
 import type { Clock } from '../../base/ports/clock.ts';
 import { deferred } from '../../base/ports/queues.ts';
-import { FlockstepError, boundedText, isFlockstepError } from '../../base/records/errors.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { FlockstepError, boundedText, isFlockstepError } from '../../base/errors/errors.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Limits how long an operation between members waits. */
 export interface WaitOptions {

@@ -1,6 +1,6 @@
 /** Completes the options that a program gives to the library with their defaults. */
 import { availableParallelism } from 'node:os';
-import { isFlockstepError, isProgrammingError, messageOf } from '../../base/records/errors.ts';
+import { isFlockstepError, isProgrammingError, messageOf } from '../../base/errors/errors.ts';
 import type { MasterControl } from '../../protocol/master/membership.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../protocol/master/options.ts';
 import type { QualificationOptions } from '../../protocol/master/qualification.ts';

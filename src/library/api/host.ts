@@ -28,7 +28,7 @@ import { filesOf } from '../../host/inputs/values/load.ts';
 import { DirectoryWakeup } from '../../host/fs/registers/wakeup.ts';
 import { usesDirectory, usesId } from '../../base/template/expansion.ts';
 import { layout } from '../../base/records/layout.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import {
   ITEM_BYTES_MAX_DEFAULT,
   OUTPUT_FILES_MAX,
@@ -66,7 +66,7 @@ import { besideScripts } from '../../host/workers/command/neighbours.ts';
 import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
 import { forgetRenewedNames, renewInputDirectory } from '../../host/fs/name-cache.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export const directoriesOf = ({
   output,

@@ -14,7 +14,7 @@ import { warnOfIgnored } from '../agent/operands.ts';
 import type { Procedures } from '../agent/procedures.ts';
 import { memberFiles } from '../../host/fs/member-files.ts';
 import { isInSlurmShell, isOneOfSeveral, memberPlacementOf } from '../../jobs/site/launcher.ts';
-import { FlockstepError, isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { Child } from '../../host/process/child.ts';
 import { forEachLine } from '../../base/strings/lines.ts';
 import type { LockOption } from '../../base/records/lock-kinds.ts';

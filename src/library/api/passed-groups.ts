@@ -13,7 +13,7 @@ import { GNU_PARALLEL, mayLeaveGroups, splitOperands } from '../options/groups.t
 import type { Parsed } from '../options/parse.ts';
 import { coordinationPathOf } from '../options/settings.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
-import { ignoreFailure, isExpectedFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, isExpectedFailure } from '../../base/errors/expected-failures.ts';
 
 const SCRIPT_BYTES_MAX = 64 * 1024;
 

@@ -14,7 +14,7 @@ import { Values } from '../../host/inputs/values/value-inputs.ts';
 import type { MasterOptions } from '../../protocol/master/options.ts';
 import type { HostOptions } from '../options/host-options.ts';
 import { silentLog } from '../../base/ports/log.ts';
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { checkColumns } from '../../jobs/pipelines/columns.ts';
 import { allEntries } from '../../jobs/pipelines/source.ts';
 import { inputsAmong } from '../../jobs/pipelines/step-inputs.ts';

@@ -5,7 +5,7 @@
 import type * as Commander from 'commander';
 import type { Command, CommanderError, Option } from 'commander';
 import { requireDependency } from '../../host/process/package-files.ts';
-import { FlockstepError, refuseUsage } from '../../base/records/errors.ts';
+import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import { FLAGS, type FlagName, type FlagSpec } from './flags.ts';
 import { hintForOption } from './foreign-options.ts';
 import type { JobFlags, JobSpec } from './job-spec.ts';

@@ -1,5 +1,5 @@
 /** Reads the needs of items from the columns that `--timeout` and the `--…-per-item` flags name. */
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import {
   NO_RESOURCES,
   type ItemNeeds,

@@ -1,5 +1,5 @@
 /** Splits the operands of a command line into the command and the groups of values after `:::`. */
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { beginOfSources, type ValueSource } from '../../base/records/items/combinations.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';

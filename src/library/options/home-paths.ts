@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import type { Environment } from '../../base/records/environment.ts';
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { printable } from '../../base/strings/words.ts';
 
 /** `~`, or the `~name` of a user's home before a slash. */

@@ -1,5 +1,5 @@
 /** The needs of a run's items, if its flags name columns, and the share of the host that they may use. */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { ItemNeeds } from '../../base/records/items/needs.ts';
 import type { FlagValues } from './flags.ts';
 import type { Parsed } from './parse.ts';

@@ -1,6 +1,6 @@
 /** Turns the lists of `--timeout` and `--memory-per-item` into the options of a master. */
 import type { MasterOptions } from '../../protocol/master/options.ts';
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 import { plainValues } from './values.ts';

@@ -1,11 +1,11 @@
 /** Checks the flags of a job or of another command, and adds those of the environment and the defaults. */
 import type { Environment } from '../../base/records/environment.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { FLAGS, environmentName, type FlagName, type FlagSpec, type FlagValues } from './flags.ts';
 import { COMMANDS, type CommandSpec } from './table.ts';
 import { readSwitch, refuseValue } from './values.ts';
 import { requireUtf8 } from '../../host/process/raw-bytes.ts';
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import { splitLine, type HelpOrVersion } from './arguments.ts';
 import { withHome } from './home-paths.ts';
 import { namesOf, textsOf, type JobFlags, type JobSpec } from './job-spec.ts';

@@ -3,7 +3,7 @@ import { relative, resolve } from 'node:path';
 import { parseMakes, slotsIn } from '../../base/template/template.ts';
 import { isWithin } from '../../host/inputs/files/origins.ts';
 import { inputPrefixesOf } from '../../host/inputs/files/source.ts';
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import type { MasterOptions } from '../../protocol/master/options.ts';
 import type { Parsed } from './parse.ts';

@@ -3,7 +3,7 @@
  * rules that involve several flags. Facts about the host are arguments, so the module is pure.
  */
 import { dirname, extname, join, resolve } from 'node:path';
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { storedCopies } from '../../jobs/batch/stored-inputs.ts';
 import type { HostOptions, StepHostOptions } from './host-options.ts';
 import { filesOf, type ValuesSpec } from '../../host/inputs/values/load.ts';

@@ -1,5 +1,5 @@
 /** The flags that make a job a step of a pipeline. */
-import { refuseUsage } from '../../base/records/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import type { StepOptions } from '../../jobs/pipelines/step.ts';
 import { isUnnamed, nameOfPath } from '../../base/records/shared-names.ts';
 import type { Parsed } from './parse.ts';

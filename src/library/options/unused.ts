@@ -6,7 +6,7 @@
 import { statSync } from 'node:fs';
 import { accepts } from '../../base/records/items/accepted-ends.ts';
 import { beginOfSources } from '../../base/records/items/combinations.ts';
-import { unlessFailing } from '../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { EXPLORATION_FLAGS, type FlagName, type FlagValues } from './flags.ts';
 import type { Parsed } from './parse.ts';
 

@@ -5,7 +5,7 @@
  * Whether a path exists is checked when the master opens its directories.
  */
 import { ACCEPTED_WORDS, type AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { MaxFailures } from '../../base/records/failure-limit.ts';
 import { isRunId, isToken } from '../../base/records/ids.ts';
 

@@ -34,14 +34,14 @@
  * loss of power. No data is relied on after its fsync has failed: a record is written to a new file,
  * and a command whose output was lost runs again.
  */
-import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError, boundedText } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { OutputFile, ResultPort } from '../../base/ports/results.ts';
 import { withRetry } from '../../base/ports/retry-policy.ts';
 import type { CommandResult } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
-import { verdictOn } from '../../base/records/file-failure.ts';
+import { verdictOn } from '../../base/errors/file-failure.ts';
 import type {
   AttemptResult,
   ItemState,
@@ -57,7 +57,7 @@ import {
   type BuiltResult,
   type ResultParts,
 } from '../../base/records/result.ts';
-import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { changedOutput, isChangedOutput, lostOutputErrno, lostSpool } from './stage-errors.ts';
 
 /** A larger record is kept in the stage, because it would make the ledger long for every reader. */

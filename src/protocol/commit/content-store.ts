@@ -5,7 +5,7 @@
  * verified. The name is durable after the next sync of `directories`. Several processes may store
  * the same content. A file with any other content under that name is replaced.
  */
-import { FlockstepError, type DeclaredDetails } from '../../base/records/errors.ts';
+import { FlockstepError, type DeclaredDetails } from '../../base/errors/errors.ts';
 import type {
   Attributes,
   ContentFacts,
@@ -14,7 +14,7 @@ import type {
   OutputFiles,
 } from '../../base/ports/output-files.ts';
 import { OWN_NAME_TIMEOUT_MS, VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { parentOf, type Directories } from './directories.ts';
 import { isFailedSync } from './stage-errors.ts';
 

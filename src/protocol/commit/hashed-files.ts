@@ -14,8 +14,8 @@ import type {
   FilePath,
   OutputFiles,
 } from '../../base/ports/output-files.ts';
-import { isFlockstepError, type FlockstepError } from '../../base/records/errors.ts';
-import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { isFlockstepError, type FlockstepError } from '../../base/errors/errors.ts';
+import { isFaultInjected } from '../../base/errors/fault-points.ts';
 
 const ANY_SIZE = Number.MAX_SAFE_INTEGER;
 /** Syncs are served in order, so the results of other workers wait for at most this many. */

@@ -12,7 +12,7 @@ import type {
 } from '../../base/ports/output-files.ts';
 import type { Inventory, OutputDirectory, OutputFile } from '../../base/ports/results.ts';
 import { contentDigest } from '../../base/records/content.ts';
-import { storeErrnoOf } from '../../base/records/errors.ts';
+import { storeErrnoOf } from '../../base/errors/errors.ts';
 import { HOST_PATH_BYTES_MAX, OUTPUT_FILES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { pathOfFile, RESULT_NAMES_BYTES_MAX, textOrBase64 } from '../../base/records/result.ts';

@@ -9,12 +9,12 @@
  * that is suspended between its check and its rename may replace a newer record, which `verify`
  * reports.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { OutputFiles } from '../../base/ports/output-files.ts';
 import { UNKNOWN_VERSION } from '../../base/records/envelope.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { openResult, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
-import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { parentOf, type Directories } from './directories.ts';
 
 export type Folder = 'results' | 'failures';

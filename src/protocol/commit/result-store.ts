@@ -6,8 +6,8 @@
  * record is not committed or visible before the contents that it names. Not guaranteed: that every
  * content in `files/` belongs to a record.
  */
-import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type {
   ExposedFile,
   Inventory,
@@ -19,7 +19,7 @@ import type {
 import type { OutputFiles } from '../../base/ports/output-files.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { isTableName, outputLayout, StageLayout } from '../../base/records/output-layout.ts';
-import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import {
   linesOfTable,
   openResult,

@@ -7,7 +7,7 @@
  * guaranteed: that each line is complete or unique, because a record is written again after a crash or
  * an error.
  */
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import type { AppendOnlyFile, OutputFiles } from '../../base/ports/output-files.ts';
 import { outputLayout, tableName } from '../../base/records/output-layout.ts';
 import type { Directories } from './directories.ts';

@@ -6,7 +6,7 @@ import {
   FlockstepError,
   isFlockstepError,
   type DeclaredDetails,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 
 /** True for the failure of an fsync itself, as opposed to the open before it. */
 export const isFailedSync = (error: unknown): error is FlockstepError =>

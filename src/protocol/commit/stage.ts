@@ -5,8 +5,8 @@
  * Guarantee: `seal` hands on only files whose data is synced and is what the record names. No name in a
  * stage is durable, except that of a record after `keepRecord`.
  */
-import { isFlockstepError, storeErrnoOf, isProgrammingError } from '../../base/records/errors.ts';
-import { isMomentary } from '../../base/records/file-failure.ts';
+import { isFlockstepError, storeErrnoOf, isProgrammingError } from '../../base/errors/errors.ts';
+import { isMomentary } from '../../base/errors/file-failure.ts';
 import type { SpooledStreams } from '../../base/ports/results.ts';
 import type { ContentFacts, FilePath, OutputFiles } from '../../base/ports/output-files.ts';
 import {

@@ -19,7 +19,7 @@ import { campaignOf, type Campaign, type KeptInput } from '../../base/records/ex
 import { plainFinding } from '../../base/records/exploration/features.ts';
 import { KILLED, OUT_OF_MEMORY } from '../../base/records/exploration/memory.ts';
 import { timeText } from '../../base/strings/error-text.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { formerFindings, unmeasuredFindings, type FormerFinding } from './former-findings.ts';
 import { Keeper, type KeeperContext, type LocalCandidate } from './keeper.ts';
 import { entriesOf } from './log.ts';

@@ -28,7 +28,7 @@ import {
   type KeptInput,
 } from '../../base/records/exploration/entry.ts';
 import type { ExploreOptions } from '../../base/records/exploration/options.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { Adoption, type AdoptionContext } from './adoption.ts';
 import { CoverageLog, readEntry, type NewEntry, type OnEntry } from './log.ts';
 import type { CoverageMap } from './rules/coverage-map.ts';

@@ -4,7 +4,7 @@
  * An item that must run alone is claimed only with the filter `alone`, which the caller uses when
  * it holds no other lease. An item that appears claimable may be gone by the time of the claim.
  */
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { helperWaitMs, shardToHelp } from './rules/helping.ts';
 import { HostHealth, type Failure } from './rules/host-health.ts';

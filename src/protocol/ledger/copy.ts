@@ -2,7 +2,7 @@
  * An in-memory copy of a job's ledger, as a master would see it at the start of a run. A dry run
  * selects items in this copy with the code of a real run, so the two cannot disagree.
  */
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import { applyTransaction, type ShardState } from './rules/ledger.ts';
 import { prepare, type Outcome, type Request, type Writer } from './rules/requests.ts';
 import { isOutdated } from './rules/selection.ts';

@@ -7,7 +7,7 @@
  *
  * Releases that wrote version 1 of the transactions retired segments without saving their endings.
  */
-import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Finding } from './rules/invariants.ts';
 import { openRecord, sealRecord } from '../../base/records/envelope.ts';
@@ -27,7 +27,7 @@ import {
   TRANSACTION_NAME,
 } from '../../base/records/segment.ts';
 import { withRemedy } from '../../base/ports/record-reader.ts';
-import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { partsOfEndings } from './endings-file.ts';
 
 export type Ending = Endings['endings'][number];

@@ -12,7 +12,7 @@ import { latestView } from '../members/stored-view.ts';
 import { pacer } from '../../base/ports/pacer.ts';
 import { readUnlessRemoved } from '../../base/ports/record-reader.ts';
 import { withRetry } from '../../base/ports/retry-policy.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { JOB, type Job } from '../../base/records/record-kinds.ts';
 import { hasShards, readerContext, type LedgerReaderOptions } from './reader.ts';

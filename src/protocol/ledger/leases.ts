@@ -7,7 +7,7 @@
  * Revoking does not stop the running command. The item may then run twice at the same time, and one
  * completion counts.
  */
-import { isFlockstepError } from '../../base/records/errors.ts';
+import { isFlockstepError } from '../../base/errors/errors.ts';
 import type { Outcome, Writer } from './rules/requests.ts';
 import { shardOf, type ShardState } from './rules/ledger.ts';
 import type { TakenLease } from './rules/lease.ts';

@@ -8,8 +8,8 @@
  * After the first failed file operation, every call rejects with that error. A transaction in
  * progress may or may not be in the log, and the next view finds out.
  */
-import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError, boundedText } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { shardOf, type ShardState } from './rules/ledger.ts';
 import type { NewItem, Outcome, Request, Writer } from './rules/requests.ts';

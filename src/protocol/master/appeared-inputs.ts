@@ -1,7 +1,7 @@
 /** Tells of the files that have appeared among the inputs while the commands of a run were at work. */
 import type { AppearedFiles, InputPort } from '../../base/ports/inputs.ts';
 import type { Log } from '../../base/ports/log.ts';
-import { onFailure } from '../../base/records/expected-failures.ts';
+import { onFailure } from '../../base/errors/expected-failures.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { printable, shellWords } from '../../base/strings/words.ts';
 import type { CommandSource } from '../../base/template/template.ts';

@@ -9,7 +9,7 @@ import type { Verdict } from '../ledger/rules/dependencies.ts';
 import { isMarked, markDependencies, readVerdicts } from '../ledger/selection/verdicts.ts';
 import { doubtsTexts } from '../../base/records/items/doubts.ts';
 import { newerNeighbours } from './newer-neighbours.ts';
-import { messageOf, isProgrammingError } from '../../base/records/errors.ts';
+import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
 import { presentPrograms, type DependenciesContext } from '../scheduler/attempt-dependencies.ts';
 import type { Membership } from './membership.ts';

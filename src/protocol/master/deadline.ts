@@ -7,7 +7,7 @@
  * if the file system hangs.
  */
 import type { Clock } from '../../base/ports/clock.ts';
-import type { FlockstepError } from '../../base/records/errors.ts';
+import type { FlockstepError } from '../../base/errors/errors.ts';
 import { graceWithin, reserveMs, DurationEstimate } from './rules/deadline.ts';
 import type { MasterControl } from './membership.ts';
 import type { MasterOptions } from './options.ts';

@@ -10,7 +10,7 @@ import {
   boundedText,
   isFlockstepError,
   type ErrorCode,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import type { ClientIdentity, LocalObservation } from '../../base/ports/identity.ts';
 import type { Reach } from '../../base/ports/reach.ts';
 import { layout } from '../../base/records/layout.ts';

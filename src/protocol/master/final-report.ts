@@ -1,5 +1,5 @@
 /** Builds a master's final report: its own statistics and the counts of the job (`RunSummary`). */
-import { boundedText } from '../../base/records/errors.ts';
+import { boundedText } from '../../base/errors/errors.ts';
 import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';

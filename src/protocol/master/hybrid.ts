@@ -2,7 +2,7 @@
 import type { Explorer } from '../explore/explorer.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { HybridContext, HybridPort } from '../../base/ports/hybrid.ts';
-import { handledElsewhere } from '../../base/records/expected-failures.ts';
+import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { mayTakeWork, mayWrite } from '../scheduler/rules/gate.ts';
 import type { Work } from '../scheduler/work.ts';
 import type { Exploring } from './exploring.ts';

@@ -5,8 +5,8 @@
  * Guarantee: while the job is paused, nothing is started, published or written to the ledger.
  * Running commands continue, and their results wait [P-174].
  */
-import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError, isProgrammingError } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { FlockstepError, isProgrammingError } from '../../base/errors/errors.ts';
 import { deferred } from '../../base/ports/queues.ts';
 import { withRetry } from '../../base/ports/retry-policy.ts';
 import type { Explorer, ExplorerContext } from '../explore/explorer.ts';
@@ -39,7 +39,7 @@ import { Work } from '../scheduler/work.ts';
 import { feedbackWorkload, plainWorkload, type Workload } from '../scheduler/workload.ts';
 import { usesOut } from '../../base/template/expansion.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
-import { handledElsewhere } from '../../base/records/expected-failures.ts';
+import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 
 /** The inputs whose name digest modulo `size` equals `rank` [P-154]. */
 export interface Share {

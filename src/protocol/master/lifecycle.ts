@@ -5,9 +5,9 @@
  * Guarantee: a result is published only under a valid proof, and a command starts only while this
  * master cannot have been evicted. Both waits are bounded only by the deadline of a suspension.
  */
-import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
-import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
+import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import {
   initialState,

@@ -4,15 +4,15 @@
  *
  * Not guaranteed: that it exists. The job does not depend on it, and a failed write is only logged.
  */
-import { messageOf, storeErrnoOf } from '../../base/records/errors.ts';
-import { isMomentary } from '../../base/records/file-failure.ts';
+import { messageOf, storeErrnoOf } from '../../base/errors/errors.ts';
+import { isMomentary } from '../../base/errors/file-failure.ts';
 import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
 import type { StatusReport } from '../ledger/rules/shard-owners.ts';
 import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX, REGISTER_PAGE_BYTES } from '../../base/records/limits.ts';
 import { BEAT_MS_MAX } from '../members/rules/pace.ts';
 import { OVERVIEW, type Overview, type View } from '../../base/records/record-kinds.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { encodeText, latestIn } from '../members/rules/register.ts';
 import { TimeLeft } from './rules/time-left.ts';
 import type { LatestFailures } from './latest-failures.ts';

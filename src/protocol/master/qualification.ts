@@ -12,7 +12,7 @@ import {
   boundedText,
   isFlockstepError,
   messageOf,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import { qualificationDigest } from '../members/rules/configuration.ts';
 import type { HostFacts } from '../../base/mounts/mount-diagnoses.ts';
 import type { ProofResult } from '../proof/rules/result.ts';

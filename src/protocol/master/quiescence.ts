@@ -2,7 +2,7 @@
  * Runs the quiescence protocol of rules/quiescence.ts over registers: writes root's ballot and the
  * peers' votes to the frames, and freezes this master's transactions while a ballot is open.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import {
   openPeerGate,
   stepPeer,

@@ -5,7 +5,7 @@
  * its own run have vanished, and then continues their selection. It gives up after several
  * incarnations in a row that finished nothing.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Frame, View } from '../../base/records/record-kinds.ts';

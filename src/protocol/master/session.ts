@@ -5,13 +5,13 @@
  * Every exit goes through `finish` (quiescence, drained stop or leaving) or `fail` (the first cause
  * wins). Both stop the workers before the register says `left` or `failed` [P-82].
  */
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import {
   FlockstepError,
   boundedText,
   isProgrammingError,
   ERRORS,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import { countsOf } from '../ledger/rules/counts.ts';
 import { shareOf } from '../../base/records/items/input-share.ts';

@@ -5,7 +5,7 @@
  * These three procedures have class `outside`, because each execution stores a request. If root dies
  * between that and the reply's commit, the caller learns that the outcome is unknown.
  */
-import { boundedText, isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import { boundedText, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import {
   isControlAdd,
   whyControlAdd,
@@ -38,7 +38,7 @@ import {
   type ControlRequest,
 } from '../../base/records/generated/control-request.ts';
 import { whyUnreadable } from '../../base/records/items/needs.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { checker, type Procedure, type ProcedureOutcome } from '../rpc/index.ts';
 import { readAddition } from '../steering/additions.ts';
 import { REQUEST_PROCEDURE } from '../steering/confirm.ts';

@@ -5,7 +5,7 @@
  * its register how far it has come. The other masters follow that register, which they read anyway.
  * They list the log themselves while root is silent or the view does not work, and after a stall.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { inputOf } from '../../base/records/items/item-input.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import { deferred } from '../../base/ports/queues.ts';

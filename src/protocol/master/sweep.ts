@@ -7,14 +7,14 @@
  * is only logged. Not guaranteed: that everything is removed. Stages of leases that expired before
  * this master's time, and files of unknown origin, are left to `gc`.
  */
-import { messageOf, isProgrammingError } from '../../base/records/errors.ts';
+import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { ResultPort } from '../../base/ports/results.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Frame, View } from '../../base/records/record-kinds.ts';
 import type { LostLeases } from '../ledger/lost-leases.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { PeerRegister } from '../members/peers.ts';
 import { removeFrameFiles } from '../members/frame-files.ts';
 

@@ -12,7 +12,7 @@ import {
   FlockstepError,
   isFlockstepError,
   messageOf,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import { isFollower, shareOf } from '../../base/records/items/input-share.ts';
 import { largeViewBeatMs } from '../members/rules/pace.ts';
 import type { View } from '../../base/records/record-kinds.ts';
@@ -22,7 +22,7 @@ import {
   isPayloadStatistics,
   type PayloadStatistics,
 } from '../../base/records/generated/payload-statistics.ts';
-import { handledElsewhere } from '../../base/records/expected-failures.ts';
+import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { agree, exchangeError } from '../members/agreement.ts';
 import { controlProcedures, type MailPace, CallService } from '../rpc/index.ts';
 import { RootBell } from '../members/bell.ts';

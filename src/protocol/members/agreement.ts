@@ -7,7 +7,7 @@ import {
   boundedText,
   knownCode,
   type ErrorCode,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import { isTimeoutText } from '../../base/records/timeout-texts.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import {

@@ -8,7 +8,7 @@
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 const ENDING = '.bell';
 

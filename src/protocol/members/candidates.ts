@@ -6,7 +6,7 @@
  * register blocks nothing: it is logged and retried with backoff. Not guaranteed: that a candidate
  * is still alive when the new view exists; the view then changes again.
  */
-import { messageOf } from '../../base/records/errors.ts';
+import { messageOf } from '../../base/errors/errors.ts';
 import { takeBells } from './bell.ts';
 import { invitationPath, invitationsIn } from './invitation.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
@@ -17,7 +17,7 @@ import type { ControlPorts } from '../../base/ports/master.ts';
 import type { PastMembers } from './past-members.ts';
 import { PeerRegister } from './peers.ts';
 import { readRecordOnce } from '../../base/ports/record-reader.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { OwnRegister } from './register.ts';
 import { rendezvousMessageOf } from './roster-reader.ts';
 import { hasEnded } from './rules/register.ts';

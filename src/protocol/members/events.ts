@@ -2,7 +2,7 @@
 import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
 import type { Campaign, NewBugs } from '../../base/records/exploration/entry.ts';
-import { FlockstepError, type DeclaredDetails, type ErrorCode } from '../../base/records/errors.ts';
+import { FlockstepError, type DeclaredDetails, type ErrorCode } from '../../base/errors/errors.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 
 /** What a running master reports to `onEvent`. `kind` distinguishes the events. */

@@ -5,7 +5,7 @@
  * All phases of a proof share one absolute deadline. Every wait polls at least once, even after the
  * deadline [P-32]. The last decision stays in root's register for late readers [P-34].
  */
-import { boundedText } from '../../base/records/errors.ts';
+import { boundedText } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -23,7 +23,7 @@ import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { nextPollMs } from './rules/pace.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
 import { isTransientStoreError } from '../../base/ports/retry-policy.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { Peers } from './peers.ts';
 import type { OwnRegister } from './register.ts';
 import { prefetchRegisters } from './parallel-reads.ts';

@@ -9,7 +9,7 @@ import {
   wrapFileError,
   isProgrammingError,
   type ErrorCode,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import { boundedBy } from '../../base/ports/containment.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { layout } from '../../base/records/layout.ts';

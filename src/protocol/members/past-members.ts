@@ -5,12 +5,12 @@
  * Guarantee: once `load` returns true, every readable earlier view has been read. A view that stays
  * unreadable is logged and skipped.
  */
-import { messageOf } from '../../base/records/errors.ts';
+import { messageOf } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { VIEW, type View } from '../../base/records/record-kinds.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { readRecordOnce } from '../../base/ports/record-reader.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Maximum number of views read per call; a long history takes several calls. */
 const VIEWS_PER_CALL = 64;

@@ -7,7 +7,7 @@
  * while its sequence advances, timed on this master's monotonic clock [P-14].
  */
 import type { View } from '../../base/records/record-kinds.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { hasEnded, capacityOf, choose, decodeLine } from './rules/register.ts';
 import type { LineReading, SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';

@@ -14,8 +14,8 @@
  * therefore lags by at most a heartbeat plus the mount's delay. If a frame file cannot be created,
  * the register is written only in place for a while [P-18].
  */
-import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError, isFlockstepError, isProgrammingError } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { FlockstepError, isFlockstepError, isProgrammingError } from '../../base/errors/errors.ts';
 import { FRAME, type Frame } from '../../base/records/record-kinds.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import {
@@ -26,7 +26,7 @@ import {
   withCallsText,
   type FrameState,
 } from './rules/register.ts';
-import { lastsTooLong } from '../../base/records/file-failure.ts';
+import { lastsTooLong } from '../../base/errors/file-failure.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { RegisterWriter, TrailWriter } from '../../base/ports/directory.ts';
 import type { CarrierControl } from './carrier.ts';

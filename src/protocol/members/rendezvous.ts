@@ -5,7 +5,7 @@
  * run and for the end of the previous view. Rank 0, or without ranks any master, creates the next
  * view. A master accepts a view once it names its incarnation.
  */
-import { FlockstepError, knownCode } from '../../base/records/errors.ts';
+import { FlockstepError, knownCode } from '../../base/errors/errors.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { MASTERS_INLINE_MAX, RENDEZVOUS_HEARTBEAT_MS } from '../../base/records/limits.ts';
 import { VIEW, type Roster, type View } from '../../base/records/record-kinds.ts';

@@ -1,7 +1,7 @@
 /**
  * Reads what a candidate needs for the rendezvous: roster records, registers and the latest view.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { UNKNOWN_VERSION } from '../../base/records/envelope.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import { MASTERS_INLINE_MAX } from '../../base/records/limits.ts';

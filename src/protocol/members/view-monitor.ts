@@ -6,7 +6,7 @@
  * Guarantee: silence is timed on this master's monotonic clock, and its own stalls restart the
  * timers [P-172].
  */
-import { FlockstepError, isFlockstepError, knownCode } from '../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError, knownCode } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { OWN_NAME_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { ABORT, VIEW, type View } from '../../base/records/record-kinds.ts';

@@ -5,7 +5,7 @@
  * its caller timed out. Not guaranteed: that a hanging close ever returns; the kernel then keeps
  * the descriptor.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import type {
@@ -19,7 +19,7 @@ import { layout } from '../../base/records/layout.ts';
 import { LOCK_FAILURES } from './rules/messages.ts';
 import { retryProofStep } from '../../base/ports/retry-policy.ts';
 import { boundedBy, mustPropagate, type Bounded } from '../../base/ports/containment.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 
 const CLOSE_GRACE_MS = 1000;

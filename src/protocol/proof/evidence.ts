@@ -6,7 +6,7 @@
  * bounded, whatever the number of generations, masters or runs. Not guaranteed: that an old record
  * is removed at once; a failed removal is retried with the next record.
  */
-import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { ClientIdentity } from '../../base/ports/identity.ts';
 import { openRecord } from '../../base/records/envelope.ts';

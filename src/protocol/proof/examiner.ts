@@ -5,12 +5,12 @@
  * Guarantee: a candidate passes only on a client that a member uses or that has passed a probation
  * in this view. No failure here ends root, and without candidates it makes no request.
  */
-import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { layout } from '../../base/records/layout.ts';
 import { registerCapacityBytes } from '../../base/records/limits.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import type { Roster } from '../../base/records/record-kinds.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { CarrierControl } from '../members/carrier.ts';
 import { removeFrameFiles } from '../members/frame-files.ts';
 import { invitationPath, type Invitation } from '../members/invitation.ts';

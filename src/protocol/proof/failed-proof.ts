@@ -9,8 +9,8 @@ import {
   boundedText,
   knownCode,
   type ErrorCode,
-} from '../../base/records/errors.ts';
-import { isFullDisk } from '../../base/records/file-failure.ts';
+} from '../../base/errors/errors.ts';
+import { isFullDisk } from '../../base/errors/file-failure.ts';
 import { blamesTaskLimit } from '../../base/records/lock-texts.ts';
 import { isSlowText } from '../../base/records/timeout-texts.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';

@@ -12,7 +12,7 @@ import {
   operationsFor,
 } from '../../base/ports/identity.ts';
 import type { RootObserver } from '../../base/ports/locks.ts';
-import { boundedText, isFlockstepError } from '../../base/records/errors.ts';
+import { boundedText, isFlockstepError } from '../../base/errors/errors.ts';
 import {
   bindingError,
   isClient,

@@ -11,7 +11,7 @@ import { kindsToTry, type LockKind, type LockOption } from '../../base/records/l
 import type { View } from '../../base/records/record-kinds.ts';
 import { isSlowText } from '../../base/records/timeout-texts.ts';
 import { retryOutcome, withRetry } from '../../base/ports/retry-policy.ts';
-import { momentaryErrnoIn } from '../../base/records/file-failure.ts';
+import { momentaryErrnoIn } from '../../base/errors/file-failure.ts';
 import { mustPropagate } from '../../base/ports/containment.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';

@@ -2,7 +2,7 @@
  * The create-once names of one generation of a proof by names [P-105]. The proof makes the call that
  * the ledger makes for a transaction and, like the ledger, never uses a name twice.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { lockRecord, type Generation } from '../../base/records/digest.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Bounded } from '../../base/ports/containment.ts';

@@ -16,7 +16,7 @@ import { NONCE, type Nonce } from '../../base/records/generated/nonce.ts';
 import { layout } from '../../base/records/layout.ts';
 import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../../base/records/limits.ts';
 import type { Way } from './rules/phases.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
 import { withRetry } from '../../base/ports/retry-policy.ts';

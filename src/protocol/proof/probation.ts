@@ -12,7 +12,7 @@ import type { LocalObservation } from '../../base/ports/identity.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { makeExchange, observedExchange } from '../members/exchange.ts';
 import type { Invitation } from '../members/invitation.ts';
 import type { MembershipOptions } from '../members/options.ts';

@@ -1,5 +1,5 @@
 /** A candidate's part in its probations: it follows root's invitations until a view names it. */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import type { Invitation } from '../members/invitation.ts';
 import { shutdownStep } from '../members/membership.ts';

@@ -5,8 +5,8 @@
  * Guarantee: each generation is reported once, in order. After a failed generation the proof is
  * invalid for good.
  */
-import { invariant } from '../../base/records/assert.ts';
-import { boundedText, FlockstepError } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { boundedText, FlockstepError } from '../../base/errors/errors.ts';
 import {
   envelopeToken,
   exchangeToken,

@@ -7,7 +7,7 @@
  * requests are counted and ignored. Not guaranteed: that a fault which heals between two
  * generations is seen, because a proof is a sample.
  */
-import { boundedText, FlockstepError } from '../../base/records/errors.ts';
+import { boundedText, FlockstepError } from '../../base/errors/errors.ts';
 import type { Generation, RenewalTiming } from '../../base/records/digest.ts';
 import { isTimeoutText } from '../../base/records/timeout-texts.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
@@ -33,7 +33,7 @@ import { boundedBy, describe, mustPropagate } from '../../base/ports/containment
 import { observedExchange } from '../members/exchange.ts';
 import type { ProvedFiles } from './descriptors.ts';
 import { observeInputs } from './inputs.ts';
-import { isFullDisk } from '../../base/records/file-failure.ts';
+import { isFullDisk } from '../../base/errors/file-failure.ts';
 import { prove } from './prove.ts';
 import type { ViewMembership } from '../members/membership.ts';
 import type { NonceFiles } from './nonce-files.ts';

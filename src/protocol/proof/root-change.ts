@@ -5,8 +5,8 @@
  * Guarantee: returns one line that names the change, within a second if the directory answers. Not
  * guaranteed: that a change which was undone is seen.
  */
-import { FlockstepError, storeErrnoOf, type ErrorCode } from '../../base/records/errors.ts';
-import { isMomentary } from '../../base/records/file-failure.ts';
+import { FlockstepError, storeErrnoOf, type ErrorCode } from '../../base/errors/errors.ts';
+import { isMomentary } from '../../base/errors/file-failure.ts';
 import { layout } from '../../base/records/layout.ts';
 import { bindingError } from './rules/result.ts';
 import { boundedBy, describe, mustPropagate } from '../../base/ports/containment.ts';

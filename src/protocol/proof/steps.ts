@@ -5,8 +5,8 @@
  * the end, including one from a late call. Not guaranteed: a bound on synchronous reads and writes
  * of the directory.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
-import { assertNever } from '../../base/records/assert.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
+import { assertNever } from '../../base/errors/assert.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import {
@@ -44,7 +44,7 @@ import {
   type ProvedFiles,
 } from './descriptors.ts';
 import { retryOutcome, retryProofStep } from '../../base/ports/retry-policy.ts';
-import { momentaryErrnoIn } from '../../base/records/file-failure.ts';
+import { momentaryErrnoIn } from '../../base/errors/file-failure.ts';
 import {
   createNonceFiles,
   primeWhenVisible,

@@ -21,7 +21,7 @@ import type {
   Posting,
 } from '../../base/ports/mail.ts';
 import { SerialQueue } from '../../base/ports/queues.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Limit on the files set aside per mailbox. Further ones are removed. */
 export const NOISE_MAX = 64;

@@ -7,10 +7,10 @@
  * that their sender never withdraws are set aside after LINGER_MS. A sender with many calls cannot
  * delay other senders.
  */
-import { messageOf } from '../../base/records/errors.ts';
+import { messageOf } from '../../base/errors/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
 import type { Announcement, MailPort, MailReading } from '../../base/ports/mail.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Limit on the calls of one sender that are handled per round. */
 const ROUND_MAX = 64;

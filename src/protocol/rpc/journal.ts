@@ -18,8 +18,8 @@
  * Where a fresh listing can miss a name (NFSv3, with two changes in one clock tick), view
  * membership is the only fence.
  */
-import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError, isFlockstepError, storeError } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { FlockstepError, isFlockstepError, storeError } from '../../base/errors/errors.ts';
 import type {
   JournalContents,
   JournalFiles,

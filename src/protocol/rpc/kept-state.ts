@@ -6,7 +6,7 @@
  *
  * The journal belongs to a rank, as that of `runMaster` does. Whoever has the rank next goes on with it.
  */
-import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { Journal } from './journal.ts';
 import { LocalMail } from './local-mail.ts';
 import type { MemberCallContext } from './member-calls.ts';

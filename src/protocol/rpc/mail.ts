@@ -11,7 +11,7 @@
  * endpoint is its incarnation, outlives views: while the master may not act, it only holds new answers
  * back.
  */
-import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import {
   chooseBells,
   envelopeText,
@@ -35,7 +35,7 @@ import type {
   ReplierMail,
 } from '../../base/ports/mail.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
-import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import type { PeerRegister, Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
 import {

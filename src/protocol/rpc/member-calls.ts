@@ -6,7 +6,7 @@
  * act, as between two views, it starts no procedure and announces no new answer.
  */
 import type { Peers } from '../members/peers.ts';
-import { messageOf } from '../../base/records/errors.ts';
+import { messageOf } from '../../base/errors/errors.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { RegisterMail, type Sender } from './mail.ts';
 import { Replier } from './replier.ts';

@@ -17,7 +17,7 @@ import type {
   Posting,
 } from '../../base/ports/mail.ts';
 import type { Random } from '../../base/ports/random.ts';
-import { ignoreFailure, unlessFailing } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { bellPath, ring } from '../members/bell.ts';
 import { nextPollMs } from '../members/rules/pace.ts';
 import { endpointOfRank, MailFolders, stemOf } from './folders.ts';

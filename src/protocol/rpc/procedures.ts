@@ -5,8 +5,8 @@
  * A faulty definition is rejected at once, with a one-line error that names the procedure.
  * Arguments and results are checked against the compiled schemas.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
-import { callForeign } from '../../base/records/expected-failures.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
+import { callForeign } from '../../base/errors/expected-failures.ts';
 import { jsonTextOf } from '../../base/strings/json.ts';
 import { CONTROL_STEPS } from './rules/replier/control-steps.ts';
 import type { CompileSchema } from './schema.ts';

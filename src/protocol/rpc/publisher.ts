@@ -6,7 +6,7 @@
  * A failed post is retried while the answer is still needed. Other content under an answer's name
  * is never overwritten: the conflict is logged and counted.
  */
-import { isFlockstepError, messageOf, isProgrammingError } from '../../base/records/errors.ts';
+import { isFlockstepError, messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
 import type { MailPort } from '../../base/ports/mail.ts';
 import { SerialQueue } from '../../base/ports/queues.ts';

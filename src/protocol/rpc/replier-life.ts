@@ -9,7 +9,7 @@
  * All changes from one turn of the event loop go into one line of the journal, in order. Snapshots
  * keep the journal bounded.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { JournalPort } from '../../base/ports/journal.ts';
 import {
   commitLine,

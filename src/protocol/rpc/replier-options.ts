@@ -1,5 +1,5 @@
 /** The dependencies and default settings of a replier. */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { JournalPort } from '../../base/ports/journal.ts';
 import type { Log } from '../../base/ports/log.ts';

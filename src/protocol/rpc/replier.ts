@@ -13,8 +13,8 @@
  * because another process has begun a later life or an essential line is damaged, `run` rejects and
  * nothing more is answered.
  */
-import { FlockstepError, isFlockstepError, messageOf } from '../../base/records/errors.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { NO_VERIFIER, signed } from './rules/authentication.ts';
 import { sealReply } from './rules/envelope.ts';
 import type { Procedure } from './rules/procedure.ts';

@@ -7,7 +7,7 @@
  * failed post is retried like lost mail. After an outbox failure, nothing is posted until the
  * outbox has been reopened. If another process has opened it, this requester closes.
  */
-import { errnoOf, isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import { errnoOf, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { JournalPort } from '../../base/ports/journal.ts';
 import type { Announcement, MailPort } from '../../base/ports/mail.ts';
@@ -32,7 +32,7 @@ import {
 } from './rules/requester/state.ts';
 import type { SessionLimits } from './rules/replier/table.ts';
 import { SerialQueue } from '../../base/ports/queues.ts';
-import { ignoreFailure, handledElsewhere } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, handledElsewhere } from '../../base/errors/expected-failures.ts';
 
 export interface RequesterOutbox {
   readonly journal: JournalPort;

@@ -6,11 +6,11 @@
  * It is fully synchronous if no step is asynchronous. An `outside` step that began and has no
  * outcome leaves its request in doubt, and never runs again.
  */
-import { messageOf } from '../../base/records/errors.ts';
-import { assertNever } from '../../base/records/assert.ts';
+import { messageOf } from '../../base/errors/errors.ts';
+import { assertNever } from '../../base/errors/assert.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { Log } from '../../base/ports/log.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { Procedure, ProcedureOutcome } from './rules/procedure.ts';
 import {
   abandon,

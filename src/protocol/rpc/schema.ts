@@ -6,7 +6,7 @@
  * one-line error. Only own properties satisfy `required`, and validation never modifies a value.
  * The time that a schema's patterns take is not bounded.
  */
-import { FlockstepError, boundedText, messageOf } from '../../base/records/errors.ts';
+import { FlockstepError, boundedText, messageOf } from '../../base/errors/errors.ts';
 import type { Validate } from './rules/procedure.ts';
 
 export type CompileSchema = (schema: object, what: string) => Validate;

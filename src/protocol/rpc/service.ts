@@ -7,7 +7,7 @@
  * the first call arrives. A failure here never ends the job: it is logged, and callers get
  * `unknown`.
  */
-import { messageOf, refuseUsage } from '../../base/records/errors.ts';
+import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import { CREDENTIAL } from './rules/authentication.ts';
 import type { Procedure } from './rules/procedure.ts';
 import type { CallOutcome, Known } from './rules/requester/state.ts';
@@ -19,7 +19,7 @@ import type { Log } from '../../base/ports/log.ts';
 import type { Random } from '../../base/ports/random.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
 import type { CallPorts } from '../../base/ports/master.ts';
-import { ignoreFailure, callForeign } from '../../base/records/expected-failures.ts';
+import { ignoreFailure, callForeign } from '../../base/errors/expected-failures.ts';
 import type { Peers } from '../members/peers.ts';
 import type { OwnRegister } from '../members/register.ts';
 import { Journal } from './journal.ts';

@@ -4,12 +4,12 @@
  * decides whether a failed item is retried, and protocol/commit/commit.ts makes the outcome durable.
  */
 import { hasSpool, type Attempt, type CommitPath } from '../commit/commit.ts';
-import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/records/errors.ts';
+import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/errors/errors.ts';
 import type { FailureCause, Interruption } from '../../base/records/items/item.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
 import { REPLACED } from '../ledger/rules/lease.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
-import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import type { FoundInput, MissingContent } from '../../base/ports/inputs.ts';
 import type { Inventory, OutputFile } from '../../base/ports/results.ts';

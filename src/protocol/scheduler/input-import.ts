@@ -12,10 +12,10 @@
  * as closed, until a new input arrives. An input that arrives while the masters vote on the end of
  * the job waits for the outcome.
  */
-import { boundedText } from '../../base/records/errors.ts';
+import { boundedText } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { MASTERS_INLINE_MAX, REFUSED_INPUTS_LISTED } from '../../base/records/limits.ts';
-import { isFaultInjected } from '../../base/records/fault-points.ts';
+import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type {
   AppearedFiles,

@@ -7,7 +7,7 @@
 import type { MapCall, FollowedMap } from '../../base/ports/map-calls.ts';
 import { hasResult } from '../ledger/rules/selection.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { isMapCall, SHOWN_VALUE } from '../../base/records/items/map-call.ts';
 import { PLACE } from '../../base/records/items/values.ts';

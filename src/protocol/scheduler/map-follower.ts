@@ -10,7 +10,7 @@ import type { Clock } from '../../base/ports/clock.ts';
 import type { MapOutcome } from '../../base/ports/map-calls.ts';
 import type { ResultPort, StoredResults } from '../../base/ports/results.ts';
 import { withRetry } from '../../base/ports/retry-policy.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { THREW } from '../../base/records/items/map-call.ts';
 import { inlineBytesOf, parseInlineResult, type Result } from '../../base/records/result.ts';

@@ -11,7 +11,7 @@ import type { InputPort, OpenedContent } from '../../base/ports/inputs.ts';
 import { openedItemOf } from '../ledger/rules/requests.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { textOfValues } from '../../base/records/items/values.ts';
-import { handledElsewhere } from '../../base/records/expected-failures.ts';
+import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import type { Lease } from '../ledger/ledger.ts';
 
 const POLL_MS_MIN = 50;

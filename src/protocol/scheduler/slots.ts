@@ -2,7 +2,7 @@
  * A slot is room for one assignment at a worker. This is the only file that reads the optional
  * traits of a `WorkerPool`, which a program's own pool may combine freely, and may set while it starts.
  */
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import type { StartTurns, WorkerPool } from '../../base/ports/workers.ts';
 
 /** Only commands that are quicker than this wait at a worker. */

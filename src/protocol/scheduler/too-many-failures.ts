@@ -1,5 +1,5 @@
 /** Decides whether so many items have failed that the job must stop early (`--max-failures`). */
-import { FlockstepError, boundedText } from '../../base/records/errors.ts';
+import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
 import { FailureLimit, type MaxFailures } from '../../base/records/failure-limit.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 

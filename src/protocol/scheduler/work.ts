@@ -4,8 +4,8 @@
  * leaves. What differs between kinds of jobs is in workload.ts, and between pools in slots.ts.
  */
 import { CommitPath } from '../commit/commit.ts';
-import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { lossesAlone } from '../ledger/rules/lease.ts';
 import type { CommandResult, StartTurns } from '../../base/ports/workers.ts';
 import { assignmentBuilder, type AssignmentBuilder } from './assignment.ts';
@@ -43,10 +43,10 @@ import {
   type GateEvent,
   type Hold,
 } from './rules/gate.ts';
-import { merged } from '../../base/records/merged.ts';
+import { merged } from '../../base/errors/merged.ts';
 import { contentOf } from '../ledger/rules/requests.ts';
 import type { PreparedPaths, StartingAttempt } from '../../base/ports/inputs.ts';
-import { handledElsewhere } from '../../base/records/expected-failures.ts';
+import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 
 /**
  * The batching delay while all workers are busy, so that commands that end together share a

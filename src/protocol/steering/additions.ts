@@ -4,7 +4,7 @@
  * the command line which began a job resumes all of it.
  */
 import { capabilityMark, marksOfValues } from '../../base/records/capabilities.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
 import { acceptedAdditions } from '../../base/records/legacy/steering.ts';
 import { layout } from '../../base/records/layout.ts';

@@ -5,7 +5,7 @@
  * Guarantee: a request changes each of its items at most once, however many writers apply it, and
  * wherever they die or stall. A request that was applied in part is completed before the next one.
  */
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import type { ControlApplied } from '../../base/records/generated/control-applied.ts';
 import type { StoredRequest } from '../../base/records/record-kinds.ts';
 import { applyAdd, applyRetry } from './add.ts';

@@ -1,6 +1,6 @@
 /** What a command checks before it stores a request: the cluster key, and the masters' release. */
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { ROSTER, type View } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { rosterOf } from '../members/stored-view.ts';

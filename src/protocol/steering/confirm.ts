@@ -4,7 +4,7 @@
  * effect, so nothing here throws: a failure only leaves the request unconfirmed.
  */
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
-import { isFlockstepError, messageOf } from '../../base/records/errors.ts';
+import { isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { isControlApplied } from '../../base/records/generated/control-applied.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
@@ -14,7 +14,7 @@ import {
   type View,
 } from '../../base/records/record-kinds.ts';
 import { readRecord } from '../../base/ports/record-reader.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { bellPath, ring } from '../members/bell.ts';
 import { nextPollMs } from '../members/rules/pace.ts';
 import { isRetirement, latestViewNumber, rankIn } from '../members/rules/view.ts';

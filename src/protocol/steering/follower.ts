@@ -2,7 +2,7 @@
  * One master's reading of the log of requests, from its start to its end, across views and
  * incarnations. A stop that binds the master aborts its signals, as a signal to `run` does.
  */
-import { isFlockstepError } from '../../base/records/errors.ts';
+import { isFlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { REQUEST_RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { STORED_REQUEST } from '../../base/records/record-kinds.ts';

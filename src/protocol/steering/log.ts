@@ -10,7 +10,7 @@ import {
   messageOf,
   NO_SPACE_ERRNOS,
   storeErrnoOf,
-} from '../../base/records/errors.ts';
+} from '../../base/errors/errors.ts';
 import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
 import { layout } from '../../base/records/layout.ts';
 import { hasPauseMark } from '../../base/records/legacy/steering.ts';
@@ -22,7 +22,7 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Random } from '../../base/ports/random.ts';
 import { damagedRecord, readRecord } from '../../base/ports/record-reader.ts';
 import { withRetry } from '../../base/ports/retry-policy.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { latestView } from '../members/stored-view.ts';
 import {
   nextState,

@@ -4,9 +4,9 @@
  * Guarantee: a function that resolves has stored its request once. One that rejects with
  * E_OUTCOME_UNKNOWN may have stored it, and one that rejects otherwise has not.
  */
-import { FlockstepError, isFlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import { lastListedSelection, lastSelection } from '../ledger/selection/selections.ts';
 import { storeAddition } from './additions.ts';

@@ -1,5 +1,5 @@
 /** The ledger that a request on items changes: that of root, of a stored job, or of a dry run. */
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import type { Job, View } from '../../base/records/record-kinds.ts';
 import type { ResultPort } from '../../base/ports/results.ts';

@@ -10,7 +10,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errnoOf } from '../../base/records/errors.ts';
+import { errnoOf } from '../../base/errors/errors.ts';
 import { compile, hasCompiler, writeLines } from './sources.ts';
 
 /** An LD_PRELOAD library that makes a program's file calls fail, hang or return wrong results. */

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { spawnSync } from 'node:child_process';
 import { renameSync, writeFileSync } from 'node:fs';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { packageRoot } from '../../host/process/package-files.ts';
 
 const sourceOf = (name: string): string => join(packageRoot(), 'src/testing/faults', name);

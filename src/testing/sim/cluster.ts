@@ -13,7 +13,7 @@
  * A run is determined by the options and the code, provided that the code uses only the ports. An
  * error thrown by `simulate` names the seed.
  */
-import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import type { RootObserver } from '../../base/ports/locks.ts';
 import { layout } from '../../base/records/layout.ts';
 import { SimulatedClock, NO_SKEW, type ClockSkew } from './clock.ts';

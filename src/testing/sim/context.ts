@@ -2,7 +2,7 @@
  * The state that all ports of one simulated process share, and the latency and faults of their
  * operations.
  */
-import { storeError } from '../../base/records/errors.ts';
+import { storeError } from '../../base/errors/errors.ts';
 import type { Faults } from './faults.ts';
 import type { FileOperation } from './server.ts';
 import type { SimulatedFiles } from './files.ts';

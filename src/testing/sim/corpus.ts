@@ -4,7 +4,7 @@
  * take the real commit path (protocol/commit/result-store.ts).
  */
 import { ResultStore } from '../../protocol/commit/result-store.ts';
-import { FlockstepError, messageOf } from '../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type {
   FoundInput,
@@ -14,12 +14,12 @@ import type {
   ScanShare,
 } from '../../base/ports/inputs.ts';
 import { retryOutcome } from '../../base/ports/retry-policy.ts';
-import { momentaryErrnoIn } from '../../base/records/file-failure.ts';
+import { momentaryErrnoIn } from '../../base/errors/file-failure.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { rankOfOrigin } from '../../base/records/items/input-share.ts';
 import { layout } from '../../base/records/layout.ts';
 import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../../base/records/limits.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { ProcessContext } from './context.ts';
 import { SimulatedDirectory } from './directory.ts';
 import { joinPath } from './files.ts';

@@ -5,8 +5,8 @@
  * Each step of an operation (write, sync, link, sync-name, verify) is a separate point at which the
  * process may be paused, be killed or get an error.
  */
-import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type {
   CreateOnceOutcome,
   FileReading,
@@ -21,8 +21,8 @@ import {
   RECORD_BYTES_MAX,
   FRAME_FILES_KEPT,
 } from '../../base/records/limits.ts';
-import { isFaultInjected } from '../../base/records/fault-points.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { isFaultInjected } from '../../base/errors/fault-points.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { ProcessContext } from './context.ts';
 import { joinPath, memoize, splitPath, type FileNode, type Node } from './files.ts';
 import { decodeLineOnce } from './line-memory.ts';

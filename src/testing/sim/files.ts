@@ -9,7 +9,7 @@
  * changes at once, and every other change within the plan's bounds. Permissions, symbolic links and
  * hard links other than those of create-once are not modelled.
  */
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import type { Faults } from './faults.ts';
 import { History, isSeenByAll, type Version } from './history.ts';
 import type { SeededRandom } from './random.ts';

@@ -3,9 +3,9 @@
  * process may be paused, be killed or get an error. Unsynced writes may be lost when the client
  * crashes. An append that fails with ENOSPC leaves half of its bytes behind, as on a full disk.
  */
-import { isFlockstepError } from '../../base/records/errors.ts';
+import { isFlockstepError } from '../../base/errors/errors.ts';
 import type { JournalFiles, SegmentHandle, SegmentName } from '../../base/ports/journal.ts';
-import { ignoreFailure } from '../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { ProcessContext } from './context.ts';
 import type { SimulatedDirectory } from './directory.ts';
 import { joinPath, splitPath, type FileNode } from './files.ts';

@@ -8,8 +8,8 @@
  * one per client, fail with an errno, hang, or be local to each client (the classic misconfigured
  * mount). A rule can also make locks mandatory, which keeps them correct.
  */
-import { invariant } from '../../base/records/assert.ts';
-import { FlockstepError, boundedText } from '../../base/records/errors.ts';
+import { invariant } from '../../base/errors/assert.ts';
+import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
 import type {
   DirectoryAnchor,
   FileIdentity,

@@ -6,7 +6,7 @@
  * once a file's sync has failed, later syncs report success without making it durable. Simulated
  * commands leave no symbolic links, and only names that are UTF-8.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import type {
   AppendOnlyFile,
   ContentFacts,

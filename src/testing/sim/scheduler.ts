@@ -9,7 +9,7 @@
  * livelock. The scheduler cannot see real timers, real I/O or dynamic imports, so code must not
  * wait for them. A deadlock report lists such resources as suspects.
  */
-import { FlockstepError } from '../../base/records/errors.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
 import { EventHeap, type HeapEntry } from './event-heap.ts';
 import type { SeededRandom } from './random.ts';
 import type { Trace } from './trace.ts';

@@ -6,7 +6,7 @@
  * idle. The fault plan can make the worker host die, a command hang, a result be repeated late, or
  * a worker ignore STOP.
  */
-import { invariant } from '../../base/records/assert.ts';
+import { invariant } from '../../base/errors/assert.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../base/records/limits.ts';
 import type {

@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
-import { messageOf } from '../../../src/base/records/errors.ts';
+import { messageOf } from '../../../src/base/errors/errors.ts';
 import { join } from 'flockstep';
 
 const directory = process.env['FLOCKSTEP_TEST_LOSSES'] ?? '.';

@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { readResults } from 'flockstep';
-import { messageOf } from '../../../src/base/records/errors.ts';
+import { messageOf } from '../../../src/base/errors/errors.ts';
 import { repair } from './damage.ts';
 import { writeTree, type Tree } from './disk.ts';
 import { endingOf, failedOf, filesOf, hasTables, itemsOf, layOut, type Job } from './jobs.ts';

@@ -12,7 +12,7 @@
  * Exit status: 1 when something was lost.
  */
 import { parseArgs } from 'node:util';
-import type { FaultPoint } from '../../../src/base/records/fault-points.ts';
+import type { FaultPoint } from '../../../src/base/errors/fault-points.ts';
 import { injecting } from '../fault-points.ts';
 import type { Loss } from './disk.ts';
 import { FAILING_SYNCS, jobs, type Job } from './jobs.ts';

@@ -1,6 +1,6 @@
 /** Of the contract of ports: names under which anybody may have put anything, and fresh ones. */
 import assert from 'node:assert/strict';
-import { FlockstepError } from '../../../src/base/records/errors.ts';
+import { FlockstepError } from '../../../src/base/errors/errors.ts';
 import { FRAME_FILES_KEPT } from '../../../src/base/records/limits.ts';
 import type { ContractSubjects } from '../ports-contract.ts';
 import { bytesOf, eventually, MAX, text } from './contract.ts';

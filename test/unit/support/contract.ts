@@ -1,6 +1,6 @@
 /** What the cases of the ports' contract share. */
 import assert from 'node:assert/strict';
-import { FlockstepError } from '../../../src/base/records/errors.ts';
+import { FlockstepError } from '../../../src/base/errors/errors.ts';
 import type { Clock } from '../../../src/base/ports/clock.ts';
 
 export const MAX = 1 << 20;

@@ -1,7 +1,7 @@
 /** The failed start of `agent`, whose command line may be refused before its code is loaded. */
 import type { AgentMessage } from '../../../library/agent/messages.ts';
-import { boundedText, type FlockstepError } from '../../../base/records/errors.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { boundedText, type FlockstepError } from '../../../base/errors/errors.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { printJson } from '../../terminal/output.ts';
 
 /** Tells the client why the agent cannot start, because a client may not read standard error. */

@@ -19,8 +19,8 @@ import {
   type AgentMessage,
 } from '../../../library/agent/messages.ts';
 import { processState, TICK_MS } from '../../../host/process/process-table.ts';
-import { FlockstepError, type ErrorCode } from '../../../base/records/errors.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { FlockstepError, type ErrorCode } from '../../../base/errors/errors.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { fileCorpusOptions, openPorts } from '../../../library/api/host.ts';
 import { reportOf } from '../../../jobs/reader/report-record.ts';

@@ -1,5 +1,5 @@
 /** `completion SHELL`: prints the generated completion script. */
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { COMPLETIONS } from '../help/completion-scripts.ts';
 import { printData } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';

@@ -1,5 +1,5 @@
 /** `explain`: prints rows of the error table, as text or JSON. */
-import { ERRORS, FlockstepError, type ErrorEntry } from '../../../base/records/errors.ts';
+import { ERRORS, FlockstepError, type ErrorEntry } from '../../../base/errors/errors.ts';
 import { wrap } from '../../../display/text/format.ts';
 import { EXIT_STATUSES } from '../../terminal/exit-statuses.ts';
 import { printData, printJson } from '../../terminal/output.ts';

@@ -17,8 +17,8 @@ import {
   isFlockstepError,
   messageOf,
   storeError,
-} from '../../../base/records/errors.ts';
-import { isProgrammingError } from '../../../base/records/expected-failures.ts';
+} from '../../../base/errors/errors.ts';
+import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { stateOf, type ListedBug } from '../../../display/text/findings.ts';
 import { withScratch } from '../../../host/fuzzing/coverage/scratch.ts';

@@ -5,12 +5,12 @@ import { bugsOf, reportPathOf, type Bug } from '../../../jobs/reader/exploration
 import { placeOfResults, type ResultsPlace } from '../../../jobs/reader/locate.ts';
 import { reproducerOf } from '../../../jobs/reader/exploration/minimized.ts';
 import { buildBeside, missingPathsOf } from '../../../jobs/reader/exploration/moved-build.ts';
-import { errnoOf, refuseUsage } from '../../../base/records/errors.ts';
+import { errnoOf, refuseUsage } from '../../../base/errors/errors.ts';
 import {
   ignoreFailure,
   isExpectedFailure,
   unlessFailing,
-} from '../../../base/records/expected-failures.ts';
+} from '../../../base/errors/expected-failures.ts';
 import { splitType } from '../../../base/records/exploration/bugs.ts';
 import { NO_TOTALS } from '../../../base/records/exploration/entry.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';

@@ -12,7 +12,7 @@ import { portsOf } from '../../../jobs/reader/open.ts';
 import { refusePurged } from '../../../jobs/reader/store/purge.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { silentLog, type Log } from '../../../base/ports/log.ts';
-import { FlockstepError, isFlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Collection } from '../../../base/records/generated/collection.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { printMessage, printRecord, printWarning } from '../../terminal/output.ts';

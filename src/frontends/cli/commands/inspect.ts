@@ -8,14 +8,14 @@
  */
 import { readSync, realpathSync, statSync, type Stats } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { invariant } from '../../../base/records/assert.ts';
+import { invariant } from '../../../base/errors/assert.ts';
 import {
   FlockstepError,
   errnoOf,
   isFlockstepError,
   storeError,
-} from '../../../base/records/errors.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+} from '../../../base/errors/errors.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { readClusterKey } from '../../../host/fs/cluster-key.ts';
 import { readRegularFile } from '../../../host/fs/read.ts';
 import {

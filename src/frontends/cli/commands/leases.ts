@@ -8,8 +8,8 @@
  * Not guaranteed: that the list is still current when it is printed, because the job may be
  * running.
  */
-import { invariant } from '../../../base/records/assert.ts';
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { invariant } from '../../../base/errors/assert.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { openCoordinationDirectory, openCoordinationForReading } from '../../../host/fs/open.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import { isLeases, whyLeases, type Leases } from '../../../base/records/generated/leases.ts';

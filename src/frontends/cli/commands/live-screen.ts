@@ -8,7 +8,7 @@ import { writeSync } from 'node:fs';
 import type { Line, Size } from '../../../display/text/job-screen.ts';
 import { paint } from '../../../display/text/format.ts';
 import { endReadingLine } from '../../terminal/reading-line.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /**
  * Switches to the alternate screen, hides the cursor and disables wrapping. `LEAVE` undoes that.

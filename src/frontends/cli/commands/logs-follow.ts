@@ -10,7 +10,7 @@ import { LedgerFollower } from '../../../protocol/ledger/follower.ts';
 import { shardOf } from '../../../protocol/ledger/rules/ledger.ts';
 import { isSelected } from '../../../protocol/ledger/rules/selection.ts';
 import { lastSelection } from '../../../protocol/ledger/selection/selections.ts';
-import { ERRORS } from '../../../base/records/errors.ts';
+import { ERRORS } from '../../../base/errors/errors.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { printable } from '../../../base/strings/words.ts';

@@ -6,12 +6,12 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { searchEnded } from '../../../protocol/ledger/ended-items.ts';
-import { FlockstepError, errnoOf, storeError } from '../../../base/records/errors.ts';
+import { FlockstepError, errnoOf, storeError } from '../../../base/errors/errors.ts';
 import {
   isExpectedFailure,
   onFailure,
   unlessFailing,
-} from '../../../base/records/expected-failures.ts';
+} from '../../../base/errors/expected-failures.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { jsonText } from '../../../display/text/format.ts';

@@ -3,7 +3,7 @@
  * result.
  */
 import { resolve } from 'node:path';
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { openQualificationHost } from '../../../library/api/host.ts';
 import { qualificationOf, qualificationText } from '../../../display/text/qualification.ts';
 import type { ControlPorts } from '../../../base/ports/master.ts';

@@ -1,8 +1,8 @@
 /** `report`: writes a job as one self-contained HTML file. */
 import { constants, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { FlockstepError, storeError } from '../../../base/records/errors.ts';
-import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
+import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { replaceFile } from '../../../host/fs/user-files.ts';
 import { lockText } from '../../../display/text/status-text.ts';
 import { plural, printable } from '../../../base/strings/words.ts';

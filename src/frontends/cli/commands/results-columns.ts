@@ -5,7 +5,7 @@
  * Guarantee: all columns have different headings, and `--columns` finds each by its heading. It also
  * accepts `(name)` for a built-in column, `{name}` for a parameter and `.name` for a field.
  */
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { Result } from '../../../base/records/result.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { headingsOf } from '../../../display/text/headings.ts';

@@ -5,7 +5,7 @@ import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { findingsOf, type FoundInput } from '../../../jobs/reader/exploration/campaign.ts';
 import type { ResultsPlace } from '../../../jobs/reader/locate.ts';
 import { openJob, type JobReader } from '../../../jobs/reader/open.ts';
-import { FlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { type Column } from './results-columns.ts';
 import { momentText } from '../../../display/text/time.ts';

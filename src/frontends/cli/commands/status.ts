@@ -1,6 +1,6 @@
 /** `status`: what a job is doing now, once. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { invariant } from '../../../base/records/assert.ts';
+import { invariant } from '../../../base/errors/assert.ts';
 import { statusText } from '../../../display/text/status-text.ts';
 import { isStatus, whyStatus, type Status } from '../../../base/records/generated/status.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';

@@ -1,6 +1,6 @@
 /** `verify DIR`: runs the offline audit of jobs/reader/audit.ts and prints its findings. */
 import { statSync } from 'node:fs';
-import { invariant } from '../../../base/records/assert.ts';
+import { invariant } from '../../../base/errors/assert.ts';
 import { openCoordinationForReading, openForReading } from '../../../host/fs/open.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import {
@@ -12,7 +12,7 @@ import { auditDirectory, type Audit } from '../../../jobs/reader/audit.ts';
 import { auditKeptFiles, auditRetiredCopies } from '../../../jobs/reader/exploration/kept-files.ts';
 import { placeOfJob } from '../../../jobs/reader/locate.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
-import { FlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { NOT_BEGUN, openSubmission } from '../../../library/api/steering/queued.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedPlace } from '../place.ts';

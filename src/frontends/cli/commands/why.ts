@@ -10,13 +10,13 @@ import {
   whyWithEarlyEnd,
   type Allocations,
 } from '../../../display/text/allocations.ts';
-import { invariant } from '../../../base/records/assert.ts';
+import { invariant } from '../../../base/errors/assert.ts';
 import {
   FlockstepError,
   isFlockstepError,
   knownCode,
   messageOf,
-} from '../../../base/records/errors.ts';
+} from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { hangingRecord, whyRecord, whyText } from '../../../display/text/why-record.ts';
 import { isWhy, whyWhy, type Why } from '../../../base/records/generated/why.ts';

@@ -2,7 +2,7 @@
  * Generates completion scripts for bash, zsh and fish from the command table. After `--` they hand
  * over to the shell's own completion of the user's command.
  */
-import { ERRORS } from '../../../base/records/errors.ts';
+import { ERRORS } from '../../../base/errors/errors.ts';
 import { FLAGS } from '../../../library/options/flags.ts';
 import { visibleFlags } from './help.ts';
 import { COMMANDS } from '../../../library/options/table.ts';

@@ -3,7 +3,7 @@
  * and the error table. `npm run generate:docs` writes the files, and a test checks that they are
  * current.
  */
-import { ERRORS, type ErrorEntry } from '../../../base/records/errors.ts';
+import { ERRORS, type ErrorEntry } from '../../../base/errors/errors.ts';
 import {
   FLAGS,
   JOB_FLAGS,

@@ -5,7 +5,7 @@ import { setPaused } from '../../../library/api/steering/pause.ts';
 import { stopJob } from '../../../library/api/steering/stop.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { placeAmong, placeOfJob } from '../../../jobs/reader/locate.ts';
-import { FlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedPlace } from '../place.ts';
 import { fileOptionsOf, sourcesOfItems } from '../../../library/options/settings.ts';

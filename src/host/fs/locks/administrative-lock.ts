@@ -8,8 +8,8 @@ import {
   errnoOf,
   messageOf,
   NO_SPACE_ERRNOS,
-} from '../../../base/records/errors.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+} from '../../../base/errors/errors.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** The lock of a killed holder can be taken over after this time. */
 const STALE_MS = 10_000;

@@ -13,11 +13,11 @@ import {
   errnoOf,
   isFlockstepError,
   messageOf,
-} from '../../../base/records/errors.ts';
+} from '../../../base/errors/errors.ts';
 import type { LockOutcome } from '../../../base/ports/locks.ts';
 import { lockCallFailed } from '../../../base/records/lock-texts.ts';
 import { requireDependency } from '../../process/package-files.ts';
-import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 type FlockSync = (descriptor: number, flags: 'exnb' | 'un') => void;
 

@@ -14,7 +14,7 @@ import {
   boundedText,
   isFlockstepError,
   messageOf,
-} from '../../../base/records/errors.ts';
+} from '../../../base/errors/errors.ts';
 import { helperEnvironment } from '../../../base/records/helper-environment.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 import { Child } from '../../process/child.ts';

@@ -10,10 +10,10 @@ import {
   isFlockstepError,
   messageOf,
   type ErrorCode,
-} from '../../../base/records/errors.ts';
+} from '../../../base/errors/errors.ts';
 import type { FileIdentity, LockOutcome } from '../../../base/ports/locks.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
-import { isProgrammingError } from '../../../base/records/expected-failures.ts';
+import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
 
 /** Identifies an open lock file or anchor within one lock process. A handle is never reused. */
 export type Handle = number;

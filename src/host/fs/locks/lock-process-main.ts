@@ -7,7 +7,7 @@
  * block in a lock call for as long as the mount hangs. It exits at the end of its input or with its
  * master (host/fs/serving.ts), which releases its locks.
  */
-import { invariant } from '../../../base/records/assert.ts';
+import { invariant } from '../../../base/errors/assert.ts';
 import type { DirectoryAnchor, LockDescriptor } from '../../../base/ports/locks.ts';
 import { loadFlock } from './flock.ts';
 import {
@@ -22,7 +22,7 @@ import {
 import { FileLocks } from './locks.ts';
 import { answerLine, exitWithMaster, requestReader } from '../serving.ts';
 import { mapUncaughtErrors } from '../../process/stack-traces.ts';
-import { unlessFailing } from '../../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 mapUncaughtErrors();
 

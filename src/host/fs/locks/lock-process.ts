@@ -15,7 +15,7 @@
  * However the master ends, its locks are released as soon as the kernel ends the lock process. That
  * may take long if the kernel is waiting for a dead server.
  */
-import { invariant } from '../../../base/records/assert.ts';
+import { invariant } from '../../../base/errors/assert.ts';
 import type { SharedPath } from '../../../base/ports/directory.ts';
 import type {
   DirectoryAnchor,

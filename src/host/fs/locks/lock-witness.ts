@@ -6,12 +6,12 @@
  */
 import { basename, dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { boundedText, messageOf } from '../../../base/records/errors.ts';
+import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import type { SharedPath } from '../../../base/ports/directory.ts';
 import type { LockDescriptor } from '../../../base/ports/locks.ts';
 import { LockProcess } from './lock-process.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { lockHangs } from '../../../base/records/lock-texts.ts';
 
 export type WitnessAnswer = 'acquired' | 'contended' | { readonly failed: string };

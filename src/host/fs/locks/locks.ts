@@ -8,8 +8,8 @@
  * descriptor, so another directory at the same path is never mistaken for it.
  */
 import { closeSync, constants, fstatSync, readSync } from 'node:fs';
-import { FlockstepError, storeError } from '../../../base/records/errors.ts';
-import { invariant } from '../../../base/records/assert.ts';
+import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
+import { invariant } from '../../../base/errors/assert.ts';
 import type { SharedPath } from '../../../base/ports/directory.ts';
 import type {
   DirectoryAnchor,
@@ -27,7 +27,7 @@ import { closeQuietly, notRegular, openError, openFresh } from '../read.ts';
 import { LOCK_KINDS, type LockKind } from '../../../base/records/lock-kinds.ts';
 import { FcntlLock } from './fcntl-lock.ts';
 import { NameLock } from './name-lock.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const LOCK_FLAGS = constants.O_RDWR | constants.O_NOFOLLOW;
 const ANCHOR_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;

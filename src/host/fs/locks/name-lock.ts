@@ -5,7 +5,7 @@
  * and the job log moves to its next lock file.
  */
 import { closeSync, openSync, unlinkSync } from 'node:fs';
-import { errnoOf, storeError } from '../../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../../base/errors/errors.ts';
 import type { FileIdentity, LockDescriptor, LockOutcome } from '../../../base/ports/locks.ts';
 import { FILE_MODE } from '../durable.ts';
 import type { OpenFile } from './fcntl-lock.ts';

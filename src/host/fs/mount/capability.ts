@@ -5,7 +5,7 @@
  * are no part of any agreement among masters.
  */
 import { closeSync, constants, fstatSync, statfsSync } from 'node:fs';
-import { storeError } from '../../../base/records/errors.ts';
+import { storeError } from '../../../base/errors/errors.ts';
 import type { FileIdentity } from '../../../base/ports/locks.ts';
 import { identityOf } from '../file-stamp.ts';
 import type { LocalFacts } from './facts.ts';

@@ -12,11 +12,11 @@ import {
   statfsSync,
   unlinkSync,
 } from 'node:fs';
-import { errnoOf, messageOf } from '../../../base/records/errors.ts';
+import { errnoOf, messageOf } from '../../../base/errors/errors.ts';
 import { tryFlock } from '../locks/flock.ts';
 import { mountOf, type MountFacts } from './mount.ts';
 import { closeQuietly } from '../read.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface SpaceFacts {
   readonly bytesFree: number;

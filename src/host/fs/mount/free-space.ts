@@ -1,6 +1,6 @@
 /** Detects a file system that is nearly full. */
 import { statfsSync } from 'node:fs';
-import { unlessFailing } from '../../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /**
  * A file system is nearly full if its free bytes or inodes are below both this minimum and this

@@ -8,8 +8,8 @@
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { hostname, release, type } from 'node:os';
-import { invariant } from '../../../base/records/assert.ts';
-import { storeError } from '../../../base/records/errors.ts';
+import { invariant } from '../../../base/errors/assert.ts';
+import { storeError } from '../../../base/errors/errors.ts';
 import type { ClientIdentity, IdentityPort } from '../../../base/ports/identity.ts';
 import { mountWithFuseOptions } from './mount-options.ts';
 

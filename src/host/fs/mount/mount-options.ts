@@ -7,7 +7,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { mountOf, type MountFacts } from './mount.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const isFuse = (type: string): boolean => type === 'fuse' || type.startsWith('fuse.');
 

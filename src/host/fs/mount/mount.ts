@@ -7,7 +7,7 @@
 import { closeSync, constants, openSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { unescaped } from '../../../base/mounts/mount-diagnoses.ts';
-import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 export interface MountFacts {
   readonly type: string;

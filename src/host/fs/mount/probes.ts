@@ -23,7 +23,7 @@ import {
   errnoOf,
   isFlockstepError,
   messageOf,
-} from '../../../base/records/errors.ts';
+} from '../../../base/errors/errors.ts';
 import { PROBE_TIMEOUT_MS_DEFAULT } from '../../../base/records/limits.ts';
 import { inodeOf } from '../file-stamp.ts';
 import { rootIdentity, type CapabilitySnapshot } from './capability.ts';
@@ -50,7 +50,7 @@ import { isDistributed } from './mount.ts';
 import { closeQuietly, readRegularFile } from '../read.ts';
 import { operationsFor, type LocalOperation } from '../../../base/ports/identity.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { blamesTaskLimit, LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 
 export interface ProbeOptions {

@@ -7,7 +7,7 @@
  */
 import { constants, openSync } from 'node:fs';
 import { closeQuietly, readRegularFile } from '../read.ts';
-import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 export class HeldFolder {
   #descriptor: number | null = null;

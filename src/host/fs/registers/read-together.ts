@@ -3,7 +3,7 @@ import { open } from 'node:fs/promises';
 import type { SharedPath } from '../../../base/ports/directory.ts';
 import { hostPathOf } from '../paths.ts';
 import { READ_FLAGS } from '../read.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 const BYTES_MAX = 64 * 1024;
 /** A register changes its length with every write, by less than this. */

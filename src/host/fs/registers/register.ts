@@ -13,8 +13,8 @@
  * After a failure, the next write reopens the file by name, because a stale handle never recovers.
  */
 import { closeSync, constants, fsync, fsyncSync, ftruncate, ftruncateSync } from 'node:fs';
-import { invariant } from '../../../base/records/assert.ts';
-import { storeError } from '../../../base/records/errors.ts';
+import { invariant } from '../../../base/errors/assert.ts';
+import { storeError } from '../../../base/errors/errors.ts';
 import type { RegisterWriter } from '../../../base/ports/directory.ts';
 import { REGISTER_PAGE_BYTES, REGISTER_TAIL_MODULUS } from '../../../base/records/limits.ts';
 import type { SyncMode } from '../mount/medium.ts';

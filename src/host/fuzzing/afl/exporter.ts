@@ -17,7 +17,7 @@ import {
 } from '../../fs/durable.ts';
 import type { HybridContext } from '../../../base/ports/hybrid.ts';
 import type { CoverageEntry, KeptInput } from '../../../base/records/exploration/entry.ts';
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { explorerName, namesIn } from './names.ts';
 
 /** `afl-fuzz` ignores larger files. */

@@ -7,7 +7,7 @@ import { withoutLauncher } from '../../workers/launcher-variables.ts';
 import type { HybridContext } from '../../../base/ports/hybrid.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { timeText } from '../../../base/strings/error-text.ts';
-import { boundedText, FlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { boundedText, FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { bareDriverArgv, harnessOf, impliedVariables, type Harness } from '../coverage/harness.ts';
 import { returnMovedFiles, targetDirectory } from '../../workers/target-directory.ts';
 import { TargetMemory } from '../coverage/target-memory.ts';
@@ -15,7 +15,7 @@ import { sanitizerVariables } from '../crashes/sanitizer-options.ts';
 import { isEntry, namesIn } from './names.ts';
 import { prepareInstance } from './resume.ts';
 import { KILL_MS, type Watchdog } from '../watchdog.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export const FUZZER = 'afl-fuzz';
 

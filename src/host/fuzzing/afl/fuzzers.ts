@@ -15,7 +15,7 @@ import { Fuzzer } from './fuzzer.ts';
 import { explorerName, fuzzerName } from './names.ts';
 import { Seats, type Seat, type SeatView } from './seats.ts';
 import { KILL_MS, Watchdog } from '../watchdog.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** Added to the watchdog's times before a lost seat is used. */
 const MARGIN_MS = 1_000;

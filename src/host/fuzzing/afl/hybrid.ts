@@ -7,12 +7,12 @@ import { dirname } from 'node:path';
 import { makeDirectoryDurable } from '../../fs/durable.ts';
 import type { HybridContext, HybridPort } from '../../../base/ports/hybrid.ts';
 import type { ExploreOptions, HybridOptions } from '../../../base/records/exploration/options.ts';
-import { FlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import type { View } from '../../../base/records/record-kinds.ts';
 import { Exporter } from './exporter.ts';
 import { Fuzzers } from './fuzzers.ts';
 import { Importer } from './importer.ts';
-import { isProgrammingError } from '../../../base/records/expected-failures.ts';
+import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
 
 const PAUSE_MS = { fuzzers: 250, exporter: 500, importer: 1_000, afterError: 10_000 };
 /** The importer's pause grows with the number of masters, because their instances do. */

@@ -15,10 +15,10 @@ import { makeDirectoriesDurable } from '../../fs/durable.ts';
 import { versionKey } from '../../fs/file-stamp.ts';
 import type { HybridContext } from '../../../base/ports/hybrid.ts';
 import type { Finding } from '../../../base/records/exploration/features.ts';
-import { messageOf } from '../../../base/records/errors.ts';
+import { messageOf } from '../../../base/errors/errors.ts';
 import { signalName } from '../../workers/command/starter.ts';
 import { explorerName, isEntry, namesIn } from './names.ts';
-import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 
 /** A resumed instance renames `crashes` to `crashes.DATE`, and `hangs` likewise. */
 const FOLDER = /^(?:queue$|crashes|hangs)/;

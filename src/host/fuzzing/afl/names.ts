@@ -4,7 +4,7 @@
  */
 import { readdir } from 'node:fs/promises';
 import { isAbsent } from '../../fs/read.ts';
-import { storeError } from '../../../base/records/errors.ts';
+import { storeError } from '../../../base/errors/errors.ts';
 
 const EPOCH_DIGITS = 8;
 

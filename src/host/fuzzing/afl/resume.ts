@@ -10,7 +10,7 @@ import { hash, randomBytes } from 'node:crypto';
 import { readFile, rm, stat } from 'node:fs/promises';
 import { renameIfPresent, unlinkIfPresent } from '../../fs/durable.ts';
 import { isEntry, namesIn } from './names.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 /** Without these lines `afl-fuzz` refuses to start. A kill while it rewrites the file loses them. */
 const STATS = /^start_time\s*:\s*\d+\s+last_update\s*:\s*\d+/;

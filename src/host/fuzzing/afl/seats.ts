@@ -11,7 +11,7 @@
 import { readFile } from 'node:fs/promises';
 import { makeDirectoriesDurable } from '../../fs/durable.ts';
 import { createOnceAt } from '../../fs/publish.ts';
-import { storeError } from '../../../base/records/errors.ts';
+import { storeError } from '../../../base/errors/errors.ts';
 import { namesIn } from './names.ts';
 
 export interface Seat {

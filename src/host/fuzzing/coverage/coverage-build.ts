@@ -5,7 +5,7 @@ import { mkdir } from 'node:fs/promises';
 import { hashFile } from '../../fs/content.ts';
 import { workingDirectory } from '../../process/raw-bytes.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { hasRawBytes } from '../../../base/strings/bytes.ts';
 import { locateHere, locateProgram } from '../../process/locate-program.ts';
 import { killMarked } from '../../process/process-group.ts';
@@ -14,7 +14,7 @@ import { crashVariables } from '../crashes/sanitizer-options.ts';
 import { harnessOf, impliedVariables, standaloneDriverWords } from './harness.ts';
 import { withScratch } from './scratch.ts';
 import { SHOWMAP, Showmap, causeOfFailure } from './showmap.ts';
-import { unlessFailing } from '../../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 const refuse = (why: string): never => {
   throw new FlockstepError('E_USAGE', `--coverage: ${why}`);

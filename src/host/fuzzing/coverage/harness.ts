@@ -2,7 +2,7 @@
 import { createReadStream } from 'node:fs';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { asksForLeaks } from '../crashes/sanitizer-options.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 /** AFL++ replaces this word by the path of the input. */
 export const AFL_INPUT = '@@';

@@ -1,6 +1,6 @@
 /** Finds the builds that a script starts. A job compares only the program that its option names. */
 import { open } from 'node:fs/promises';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { INTERPRETER } from '../../../base/template/shell/script-commands.ts';

@@ -23,8 +23,8 @@ import type {
 } from '../../../base/ports/children.ts';
 import type { Assignment } from '../../../base/ports/workers.ts';
 import type { ExploreOptions } from '../../../base/records/exploration/options.ts';
-import { invariant } from '../../../base/records/assert.ts';
-import { errnoOf, isFlockstepError, storeError } from '../../../base/records/errors.ts';
+import { invariant } from '../../../base/errors/assert.ts';
+import { errnoOf, isFlockstepError, storeError } from '../../../base/errors/errors.ts';
 import { OUTPUT_FILES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { printable } from '../../../base/strings/words.ts';
@@ -35,7 +35,7 @@ import { BuildWatch } from './build-watch.ts';
 import { equipped } from './engines.ts';
 import { TargetChecks } from './target-checks.ts';
 import { Workspace, type Source } from './workspace.ts';
-import { ignoreFailure, isProgrammingError } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, isProgrammingError } from '../../../base/errors/expected-failures.ts';
 
 const FEATURES = '.features';
 

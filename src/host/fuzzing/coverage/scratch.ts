@@ -2,7 +2,7 @@
 import { removeGradually } from '../../fs/remove-gradually.ts';
 import { makePrivateDirectory, scratchParent } from '../../workers/host-resources.ts';
 import { newScratch, registerScratch } from '../../workers/neighbours.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export const withScratch = async <T>(task: (directory: string) => Promise<T>): Promise<T> => {
   const directory = newScratch(scratchParent());

@@ -19,7 +19,7 @@ import {
 } from '../../../base/records/exploration/features.ts';
 import { KILLED, OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import { boundedText, messageOf } from '../../../base/records/errors.ts';
+import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import { createCapturePipes, type CapturePipe } from '../../workers/command/capture-pipe.ts';
 import { markedEnvironment } from '../../process/process-group.ts';
 import { signalName } from '../../workers/command/starter.ts';
@@ -28,7 +28,7 @@ import { runForStatuses } from './exit-statuses.ts';
 import { bareDriverArgv, harnessOf, withExtension } from './harness.ts';
 import { returnMovedFiles, targetDirectory } from '../../workers/target-directory.ts';
 import { GROWTH_MS_MAX, TargetMemory } from './target-memory.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export const SHOWMAP = 'afl-showmap';
 

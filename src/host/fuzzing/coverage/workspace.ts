@@ -27,13 +27,13 @@ import {
   type Measurement,
 } from '../../../base/records/exploration/features.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import { errnoOf, NO_SPACE_ERRNOS, storeError } from '../../../base/records/errors.ts';
+import { errnoOf, NO_SPACE_ERRNOS, storeError } from '../../../base/errors/errors.ts';
 import { BatchExaminer } from '../crashes/batch.ts';
 import { makePrivateDirectory } from '../../workers/host-resources.ts';
 import { harnessOf } from './harness.ts';
 import { fitsBatch, Showmap } from './showmap.ts';
 import type { MeasureAgain, TargetChecks } from './target-checks.ts';
-import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 export interface Source {
   readonly name: string;

@@ -11,11 +11,11 @@ import { familyOf, siteOf, type SanitizerCrash } from '../../../base/records/exp
 import { edgeOf } from '../../../base/records/exploration/features.ts';
 import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import { boundedText, messageOf } from '../../../base/records/errors.ts';
+import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import { LEAK } from './cause.ts';
 import { Examiner } from './examine.ts';
 import { Processes } from './processes.ts';
-import { handledElsewhere, ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { handledElsewhere, ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** A batch is a flood once it has taken this long, and one bug has this many examined crashes. */
 const FLOOD = { afterMs: 30_000, crashes: 100 };

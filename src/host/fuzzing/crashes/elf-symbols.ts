@@ -4,7 +4,7 @@
  */
 import { open, type FileHandle } from 'node:fs/promises';
 import { ELF_MAGIC } from '../../process/locate-program.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface ElfSymbols {
   /** The address in the file's own terms of the first byte that is mapped. */

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Diagnosis } from '../../../base/records/exploration/bugs.ts';
 import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import { messageOf } from '../../../base/records/errors.ts';
+import { messageOf } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { locateHere } from '../../process/locate-program.ts';
 import { causeOf, isRethrown, LEAK, THROWN, type Evidence } from './cause.ts';
@@ -15,7 +15,7 @@ import { memoryReport } from './out-of-memory.ts';
 import { Processes } from './processes.ts';
 import { Symbolizer } from './symbolizer.ts';
 import { Target, type Run } from './target.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** A crash that happens in every second run is missed once in 32 times. */
 const TRIES = 5;

@@ -6,7 +6,7 @@ import type { CoverageBuild } from '../../../base/records/exploration/options.ts
 import { bytesOfText, replaceRawBytes } from '../../../base/strings/bytes.ts';
 import { shellWords } from '../../../base/strings/words.ts';
 import { AFL_INPUT, standaloneDriverWords, withExtension } from '../coverage/harness.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** Texts by which a program's file shows what it was linked with. */
 const SIGNS = {

@@ -12,7 +12,7 @@ import { Examiner } from './examine.ts';
 import { Processes } from './processes.ts';
 import { removeBlocks } from './reduction.ts';
 import { runTmin } from './tmin.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** Each of the two runs of afl-tmin gets this share of the time, so that some is left to check them. */
 const TMIN_SHARE = 1 / 3;

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { hashFile } from '../../fs/content.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import { FlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import {
   absolute,
@@ -16,7 +16,7 @@ import { locateProgram } from '../../process/locate-program.ts';
 import { withoutWrappers } from '../../process/wrappers.ts';
 import { Processes } from './processes.ts';
 import { Target } from './target.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const refuse = (why: string): never => {
   throw new FlockstepError('E_USAGE', `--sanitizer-build: ${printable(why)}`);

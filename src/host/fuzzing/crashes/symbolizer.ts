@@ -9,7 +9,7 @@ import { locateHere } from '../../process/locate-program.ts';
 import { demangled, readElfSymbols, type ElfSymbols } from './elf-symbols.ts';
 import { KILL_WAIT_MS, type Processes } from './processes.ts';
 import { isRuntimeModule } from './stacks.ts';
-import { unlessFailing } from '../../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /** The value of the sanitizers' option stack_trace_format that `symbolized` reads. */
 export const RAW_FORMAT = '    #%n %p (%m+%o)';

@@ -12,7 +12,7 @@ import { makePrivateDirectory } from '../../workers/host-resources.ts';
 import { invocationOf } from './invocation.ts';
 import { KILL_WAIT_MS, Processes } from './processes.ts';
 import { sanitizerVariables } from './sanitizer-options.ts';
-import { unlessFailing } from '../../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 export const TMIN = 'afl-tmin';
 

@@ -13,7 +13,7 @@
  */
 import type { BigIntStats } from 'node:fs';
 import { basename } from 'node:path';
-import { errnoOf, storeError } from '../../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../../base/errors/errors.ts';
 import { rankOfName } from '../../../base/records/items/input-share.ts';
 import { fileName, pathBelow, type FileName } from '../../fs/file-names.ts';
 import { isJobDirectory } from './job-places.ts';
@@ -24,7 +24,7 @@ import { cachedInputStatus, identityKey, touchedNs, versionKey } from '../../fs/
 import { overlapping } from './overlapping-reads.ts';
 import { Rechecks } from './rechecks.ts';
 import type { WalkEntry } from '../../fs/walk.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** After a directory changes, it is listed in this many polls. */
 const LISTINGS_AFTER_CHANGE = 4;

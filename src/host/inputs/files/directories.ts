@@ -8,7 +8,7 @@
 import { statSync, type Stats } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { cachedStatus, identityKey } from '../../fs/file-stamp.ts';
-import { FlockstepError, errnoOf, storeError } from '../../../base/records/errors.ts';
+import { FlockstepError, errnoOf, storeError } from '../../../base/errors/errors.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import type { InputRoots } from './roots.ts';
 import type { InputSelection } from './filters.ts';
@@ -16,7 +16,7 @@ import type { InputSource } from './source.ts';
 import { isJobDirectory } from './job-places.ts';
 import { listEntries } from '../../fs/listing.ts';
 import { walkTree, type WalkEntry } from '../../fs/walk.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export type DirectorySource = Extract<InputSource, { kind: 'directory' }>;
 

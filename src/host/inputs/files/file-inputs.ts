@@ -24,7 +24,7 @@ import type {
   ScanShare,
 } from '../../../base/ports/inputs.ts';
 import type { SourceCatalog } from '../../../base/ports/sources.ts';
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { rankOfOrigin, rankOfRefusal } from '../../../base/records/items/input-share.ts';
 import {
   listInputs,

@@ -8,7 +8,7 @@
  */
 import { lstatSync } from 'node:fs';
 import type { FSWatcher } from 'chokidar';
-import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 const NAMES_MAX = 4_096;
 const DEPTH_MAX = 16;

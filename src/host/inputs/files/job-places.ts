@@ -12,7 +12,7 @@ import { JOB_LINKS } from '../../fs/job-links.ts';
 import type { Listed } from '../../fs/listing.ts';
 import { READ_FLAGS } from '../../fs/read.ts';
 import { readHead } from '../../fs/tail.ts';
-import { unlessFailing } from '../../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /** The default coordination directory, inside the output directory. */
 export const COORDINATION_DIRECTORY = '.flockstep';

@@ -12,7 +12,7 @@ import {
 } from '../../../base/template/declared-paths.ts';
 import type { CommandValues } from '../../../base/template/expansion.ts';
 import { yieldIfDue } from '../../fs/listing.ts';
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Declarations, Parameters } from '../../../base/records/items/item.ts';
 import { FILE, PLACE } from '../../../base/records/items/values.ts';
 import type { DirectorySource, ListedInput } from './directories.ts';

@@ -4,7 +4,7 @@
  */
 import type { ScanShare } from '../../../base/ports/inputs.ts';
 import { retryOutcome } from '../../../base/ports/retry-policy.ts';
-import { isMomentary } from '../../../base/records/file-failure.ts';
+import { isMomentary } from '../../../base/errors/file-failure.ts';
 
 export class Outages {
   readonly #owner: Required<Pick<ScanShare, 'persist'>>;

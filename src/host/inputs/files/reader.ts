@@ -27,7 +27,7 @@ import type { InputRoots } from './roots.ts';
 import type { InputStore } from './store.ts';
 import { isJobDirectory } from './job-places.ts';
 import { listEntries } from '../../fs/listing.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface ReaderOptions extends IdentifierOptions {
   /** The coordination directory. */

@@ -4,7 +4,7 @@
  */
 import { realpathSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
-import { invariant } from '../../../base/records/assert.ts';
+import { invariant } from '../../../base/errors/assert.ts';
 import type { EnteredJob } from '../../../base/ports/inputs.ts';
 import type { SourceCatalog } from '../../../base/ports/sources.ts';
 import { fileName } from '../../fs/file-names.ts';
@@ -12,7 +12,7 @@ import { shortened } from './entry.ts';
 import { matchRoots, type Match, type NamedDirectory } from './matching.ts';
 import { joinPath, resolvePath, type PlacedRoot } from './origins.ts';
 import { SerialQueue } from '../../../base/ports/queues.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface RootsOptions {
   readonly catalog: SourceCatalog;

@@ -3,13 +3,13 @@ import { statSync, type Stats } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import { keyAcrossMounts } from '../../fs/file-stamp.ts';
-import { errnoOf, messageOf, refuseUsage } from '../../../base/records/errors.ts';
+import { errnoOf, messageOf, refuseUsage } from '../../../base/errors/errors.ts';
 import { copyOf, type Copies, type Copy } from '../copies.ts';
 import { shortened } from './entry.ts';
 import { LINE_BYTES_MAX, whyNoList } from '../lists/lines.ts';
 import { readHead } from '../../fs/tail.ts';
 import { renewName } from '../../fs/name-cache.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 interface Named {
   readonly path: string;

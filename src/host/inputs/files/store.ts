@@ -8,7 +8,7 @@ import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { ContentStore } from '../../../protocol/commit/content-store.ts';
 import { Directories } from '../../../protocol/commit/directories.ts';
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
 import { layout } from '../../../base/records/layout.ts';
 import type { OpenedContent } from '../../../base/ports/inputs.ts';
@@ -18,7 +18,7 @@ import { unlinkQuietly } from '../../fs/durable.ts';
 import { callsFor } from '../../fs/file-calls.ts';
 import { RealOutputFiles } from '../../fs/output-files.ts';
 import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
-import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 
 /** A content that another host has just stored is usually visible after this time. */
 const FIRST_WAIT_MS = 100;

@@ -6,10 +6,10 @@
  * then contain line breaks. Input that is not text is refused before much of it is read.
  */
 import type { Readable } from 'node:stream';
-import { FlockstepError, storeError } from '../../../base/records/errors.ts';
+import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
 import { shortened } from '../files/entry.ts';
 import { markedEncoding, toUtf8 } from '../encoding.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const LIST_BYTES_MAX = 1024 * 1024 * 1024;
 /** Sixteen times the longest path that any file system allows. */

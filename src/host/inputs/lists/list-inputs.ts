@@ -29,7 +29,7 @@ import { overlapping } from '../files/overlapping-reads.ts';
 import { rankOfName } from '../../../base/records/items/input-share.ts';
 import { cachedInputStatus } from '../../fs/file-stamp.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 /** The scan yields to the event loop after this many lines. A file read counts as LINES_PER_READ. */
 const LINES_PER_TURN = 512;

@@ -11,7 +11,7 @@ import { Socket } from 'node:net';
 import { dirname, posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import { addAbortSignal } from 'node:stream';
-import { FlockstepError, storeError } from '../../../base/records/errors.ts';
+import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
 import { fileName } from '../../fs/file-names.ts';
 import { readListText, type Line } from './lines.ts';
 import type { InputSource } from '../files/source.ts';

@@ -1,5 +1,5 @@
 /** Names the groups of values after `:::`, and combines them with the rows of a table. */
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { NUMBER } from './header.ts';
 import type { Line, Loaded } from './loaded.ts';
 import { quoted } from './rows.ts';

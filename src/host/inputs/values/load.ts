@@ -1,5 +1,5 @@
 /** Loads and validates the lines, table rows or combinations that become items. */
-import { FlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { Combinations, type ValueSource } from '../../../base/records/items/combinations.ts';
 import { suspectPlaceholders } from '../../../base/template/expansion.ts';
 import { positionBeyond } from '../../../base/template/foreign-placeholders.ts';
@@ -10,7 +10,7 @@ import type { Entry, Line, Loaded } from './loaded.ts';
 import { BINARY_TABLE, readTable, type TableOptions, type TableRow } from './table.ts';
 import { ITEMS_MAX, decode, readBytes, shownAs, withNewlines, type Access } from './text.ts';
 import { isWorkbook } from './workbook.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 type TableSpec = { readonly kind: 'table'; readonly file: string } & TableOptions;
 

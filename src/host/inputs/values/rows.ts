@@ -1,5 +1,5 @@
 /** The rows of a table before its header is known, from separated text or from a workbook. */
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { shortened } from '../files/entry.ts';
 
 export interface Row {

@@ -4,7 +4,7 @@
  */
 import { parseCommand, slotsIn } from '../../../base/template/template.ts';
 import { positionBeyond } from '../../../base/template/foreign-placeholders.ts';
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { BUILT_IN } from './header.ts';
 
 const REMEDY =

@@ -6,7 +6,7 @@
  * header causes a notice.
  */
 import { randomUUID } from 'node:crypto';
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { PLACE } from '../../../base/records/items/values.ts';
 import { findHeader, isComment } from './header.ts';
 import { countOf, isEmpty, quoted, refuseLine as refuse, widthOf, type Row } from './rows.ts';
@@ -16,7 +16,7 @@ import { wellFormed, withNewlines } from './text.ts';
 import { readSheet } from './workbook.ts';
 import { parseJson } from '../../../base/strings/json.ts';
 import { checkSpaces } from './spaces.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface TableOptions {
   /** The line that has the names of the columns, or 'none'. It is detected if this is left out. */

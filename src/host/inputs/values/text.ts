@@ -11,13 +11,13 @@ import {
   messageOf,
   storeError,
   refuseUsage,
-} from '../../../base/records/errors.ts';
+} from '../../../base/errors/errors.ts';
 import { shortened } from '../files/entry.ts';
 import { openPipe } from '../lists/list.ts';
 import { copyOf, streamOf, type Copies } from '../copies.ts';
 import { decodeWindows1252, markedEncoding, toUtf8 } from '../encoding.ts';
 import { renewName } from '../../fs/name-cache.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const TEXT_BYTES_MAX = Math.min(512 * 1024 * 1024, constants.MAX_STRING_LENGTH - 1);
 /** Far above the limit of an item, so that one overlong row is refused alone and the others run. */

@@ -4,7 +4,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { posix } from 'node:path';
-import { messageOf, refuseUsage } from '../../../base/records/errors.ts';
+import { messageOf, refuseUsage } from '../../../base/errors/errors.ts';
 import { toUtf8 } from '../encoding.ts';
 import { shortened } from '../files/entry.ts';
 

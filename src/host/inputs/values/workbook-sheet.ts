@@ -1,5 +1,5 @@
 /** Reads the rows of one sheet. Only a row that has a value takes memory. */
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { countOf, isEmpty, quoted, type Row } from './rows.ts';
 import {
   isTrue,

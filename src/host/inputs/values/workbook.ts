@@ -1,5 +1,5 @@
 /** Finds the chosen sheet of an .xlsx file, and gives its rows as text. */
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { shortened } from '../files/entry.ts';
 import { quoted, refuseLine, type Row } from './rows.ts';
 import { Archive, SAVE_AGAIN, isTrue, refuseDamaged } from './workbook-archive.ts';

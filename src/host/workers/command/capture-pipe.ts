@@ -21,9 +21,9 @@ import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSyn
 import { Socket, type OnReadOpts, type SocketConstructorOpts } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { errnoOf } from '../../../base/records/errors.ts';
+import { errnoOf } from '../../../base/errors/errors.ts';
 import { NO_BYTES } from './output-limit.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const READ_BYTES = 64 * 1024;
 /**

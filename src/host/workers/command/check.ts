@@ -9,7 +9,7 @@
 import { readFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { join } from 'node:path';
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { Assignment } from '../../../base/ports/workers.ts';
 import {
   commandEnvironment,
@@ -25,7 +25,7 @@ import type { CommandSource } from '../../../base/template/template.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { locateProgram, PATH_DEFAULT } from '../../process/locate-program.ts';
 import { renewName } from '../../fs/name-cache.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const PAGE_SIZE_KEY = 6n;
 const PAGE_BYTES_USUAL = 4096;

@@ -1,7 +1,7 @@
 /** Finds out why Grid Engine has sent USR1 to the processes of a job. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const TRACED = /kill\(-\d+, USR1\)(?: -> notification for delayed \((\d+) s\))?/g;
 

@@ -6,7 +6,7 @@
  * it.
  */
 import { readFileSync } from 'node:fs';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /**
  * A kill counts for this long, because commands that are killed together are reported one by one.

@@ -6,7 +6,7 @@ import type { Neighbour } from '../../../base/ports/inputs.ts';
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
 import { bytesOfText, textOfBytes } from '../../../base/strings/bytes.ts';
 import { SCRIPT_EXTENSION } from './programs.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 /** Leaves out the `programs` themselves, the `named` paths, and the files that this process prints to. */
 export const besideScripts = async (

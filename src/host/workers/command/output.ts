@@ -11,8 +11,8 @@
 import { createHash, type Hash } from 'node:crypto';
 import { isUtf8 } from 'node:buffer';
 import { join } from 'node:path';
-import { errnoOf, NO_SPACE_ERRNOS } from '../../../base/records/errors.ts';
-import { isMomentary } from '../../../base/records/file-failure.ts';
+import { errnoOf, NO_SPACE_ERRNOS } from '../../../base/errors/errors.ts';
+import { isMomentary } from '../../../base/errors/file-failure.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../../base/records/limits.ts';
 import { wholeCharacters } from '../../../base/records/result.ts';
 import type { LogRecord } from '../../../base/records/generated/log-record.ts';

@@ -24,7 +24,7 @@ import {
 } from '../../../base/template/shell/script-commands.ts';
 import { freshInputStatus } from '../../fs/file-stamp.ts';
 import { renewName } from '../../fs/name-cache.ts';
-import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 const PROGRAMS_MAX = 64;
 const WORDS_MAX = 1024;

@@ -29,7 +29,7 @@ import {
 import { bytesOfText, hasRawBytes } from '../../../base/strings/bytes.ts';
 import { packageFile } from '../../process/package-files.ts';
 import { readHead } from '../../fs/tail.ts';
-import { unlessFailing } from '../../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /**
  * A child is found by its environment, which it has only after exec. That takes at most this time.

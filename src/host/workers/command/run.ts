@@ -10,7 +10,7 @@
  * ends by itself lives until the worker host ends.
  */
 import { performance } from 'node:perf_hooks';
-import { boundedText, messageOf } from '../../../base/records/errors.ts';
+import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import type { Usage } from '../../../base/records/items/item.ts';
 import {
   STARTING_RUN,

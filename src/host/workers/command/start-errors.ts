@@ -1,10 +1,10 @@
 /** Says why a command has not started, where the errno alone would mislead. */
 import { mkdir } from 'node:fs/promises';
 import { locateProgram, ELF_MAGIC } from '../../process/locate-program.ts';
-import { errnoOf, messageOf } from '../../../base/records/errors.ts';
+import { errnoOf, messageOf } from '../../../base/errors/errors.ts';
 import { bytesOfText, escapeRawBytes, textOfBytes } from '../../../base/strings/bytes.ts';
 import { readHead } from '../../fs/tail.ts';
-import { unlessFailing } from '../../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /** Rejects with a message for the user. */
 export const makeWorkingDirectory = async (directory: string): Promise<void> => {

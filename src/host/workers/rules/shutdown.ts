@@ -8,7 +8,7 @@
  *
  * Not guaranteed: that a pending worker has ended. The pool kills its process groups.
  */
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 import { shutdownToken } from '../../../base/records/digest.ts';
 
 export type WorkerPhase = 'busy' | 'ready' | 'stopping' | 'stopped';

@@ -3,9 +3,9 @@ import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { Environment } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
-import { boundedText, FlockstepError, isFlockstepError } from '../../../base/records/errors.ts';
+import { boundedText, FlockstepError, isFlockstepError } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { runProgram } from '../program.ts';
 import { textOrEmpty } from '../../../host/process/small-file.ts';
 

@@ -2,7 +2,7 @@
  * Asks Grid Engine for the processors, memory and GPUs of one node. It has no options for these: each
  * site names its own parallel environments (sge_pe(5)) and resources (complex(5)), so they are looked up.
  */
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { plural, sizeText } from '../../../base/strings/words.ts';
 import type { AllocationRequest } from '../batch-system.ts';
 import { refuseOption, valuesOf, type Option } from '../native-options.ts';

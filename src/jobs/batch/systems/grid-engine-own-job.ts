@@ -3,7 +3,7 @@
  * keeps in SGE_JOB_SPOOL_DIR come first, because many sites allow no qstat on their execution hosts.
  */
 import type { Environment } from '../../../base/records/environment.ts';
-import { unlessFailing } from '../../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import type { EnclosingJob } from '../batch-system.ts';
 import { askBlocking } from '../program.ts';
 import { statSync } from 'node:fs';

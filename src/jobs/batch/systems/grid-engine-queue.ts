@@ -1,6 +1,6 @@
 /** Reads the queue of Grid Engine, and finds the batch jobs that never start. */
 import { printable } from '../../../base/strings/words.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { SUSPENDED, type BatchJob, type BatchJobs } from '../batch-system.ts';
 import {
   ask,

@@ -7,8 +7,8 @@
  */
 import { dirname } from 'node:path';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
-import { messageOf, type FlockstepError } from '../../../base/records/errors.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { messageOf, type FlockstepError } from '../../../base/errors/errors.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 import type {
   AllocationPlan,
   AllocationRequest,

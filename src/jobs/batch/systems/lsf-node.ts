@@ -2,7 +2,7 @@
  * How to ask LSF for a whole node. Only some queues accept -x, and a master uses only the slots that
  * its job has got. So the request names the slots of the queue's hosts, from the fewest to the most.
  */
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { plural } from '../../../base/strings/words.ts';
 import { valuesOf, type Option } from '../native-options.ts';
 import { ask, limitIn } from './lsf-commands.ts';

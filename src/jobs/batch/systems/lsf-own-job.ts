@@ -4,7 +4,7 @@
  * LSF needs no `isEnding`: bkill sends INT and then TERM to every process, which are the two requests.
  */
 import type { Environment } from '../../../base/records/environment.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 import type { BatchSystem, EnclosingJob, JobClock } from '../batch-system.ts';
 import { askBlocking } from '../program.ts';
 import { ask, environmentFor, limitIn } from './lsf-commands.ts';

@@ -1,6 +1,6 @@
 /** The queue of LSF. */
-import { FlockstepError } from '../../../base/records/errors.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { SUSPENDED, type BatchJob, type BatchJobs, type BatchSystem } from '../batch-system.ts';
 import { ask, REQUEST_TIMEOUT_MS } from './lsf-commands.ts';

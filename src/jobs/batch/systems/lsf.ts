@@ -6,7 +6,7 @@
  * successor, because volclava cannot requeue a job by its exit status, and brequeue kills its caller.
  */
 import type { Environment } from '../../../base/records/environment.ts';
-import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
+import { boundedText, FlockstepError } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';

@@ -1,7 +1,7 @@
 /** Runs the commands of PBS, and reads their answers. */
 import type { Environment } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
-import type { FlockstepError } from '../../../base/records/errors.ts';
+import type { FlockstepError } from '../../../base/errors/errors.ts';
 import { runProgram } from '../program.ts';
 
 export type Attributes = ReadonlyMap<string, string>;

@@ -1,7 +1,7 @@
 /** The hosts and the limits that a job meets in a queue of PBS. */
 import { userInfo } from 'node:os';
 import { ask, objectsIn, type Attributes } from './pbs-commands.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface Destination {
   /** Empty if the server does not tell. Without -v, pbsnodes adds up the vnodes of each host. */

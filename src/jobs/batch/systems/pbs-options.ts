@@ -2,9 +2,9 @@
  * The arguments of qsub. They go on its command line, where no text needs quoting. A submission
  * stores each option as one word with its value, such as `-qlong`.
  */
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { Resources } from '../../../base/records/items/needs.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 import type {
   AllocationPlan,
   AllocationRequest,

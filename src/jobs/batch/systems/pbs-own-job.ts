@@ -1,6 +1,6 @@
 /** What a master asks PBS about the batch job in which it runs. */
 import type { Environment } from '../../../base/records/environment.ts';
-import { onFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
+import { onFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { askBlocking, runProgram } from '../program.ts';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,7 +1,7 @@
 /** The queue of PBS. qselect finds the ids, because the tables of qstat cut ids and names short. */
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { SUSPENDED, type BatchJob, type BatchJobs, type BatchSystem } from '../batch-system.ts';
 import {
   addressOf,

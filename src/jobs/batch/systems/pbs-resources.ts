@@ -1,5 +1,5 @@
 /** The chunk of a PBS job: the resources that it gets on its one host. See pbs_resources(7B). */
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { RESOURCES, type Resources } from '../../../base/records/items/needs.ts';
 import type { AllocationRequest } from '../batch-system.ts';
 import { refuseOption, shortageIn } from '../native-options.ts';

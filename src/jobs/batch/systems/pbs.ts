@@ -6,7 +6,7 @@
  */
 import type { Environment } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
-import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
+import { boundedText, FlockstepError } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import type { BatchJobs, BatchSystem } from '../batch-system.ts';
 import { asRefusal, runProgram } from '../program.ts';

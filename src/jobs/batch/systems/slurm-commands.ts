@@ -1,6 +1,6 @@
 /** Runs Slurm's commands so that no variable of the user changes their cluster or their answer. */
 import type { Environment } from '../../../base/records/environment.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { runProgram } from '../program.ts';
 

@@ -1,6 +1,6 @@
 /** Reads from the log of a batch job why Slurm has ended it. Unlike sacct, this needs no accounting. */
 import { open } from 'node:fs/promises';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 const OUTPUT = '--output=';
 /** Slurm's messages come last, and a requeued batch job appends to its log. */

@@ -1,5 +1,5 @@
 /** What options of sbatch give a batch job, and which further ones the needs of its items call for. */
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { Resources } from '../../../base/records/items/needs.ts';
 import type { AllocationPlan, AllocationRequest } from '../batch-system.ts';
 import { refuseOption, shortageIn } from '../native-options.ts';

@@ -4,8 +4,8 @@
  */
 import type { Environment } from '../../../base/records/environment.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { messageOf, type FlockstepError } from '../../../base/records/errors.ts';
-import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
+import { messageOf, type FlockstepError } from '../../../base/errors/errors.ts';
+import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { askBlocking, runProgram } from '../program.ts';
 import type { EnclosingJob, JobClock, Requeue, Term } from '../batch-system.ts';
 import { ask, cleaned } from './slurm-commands.ts';

@@ -3,7 +3,7 @@
  * text needs quoting, and no SBATCH_ variable overrides them. With --requeue, Slurm itself restarts a
  * batch job after a node failure, and after a preemption unless the site has chosen to cancel.
  */
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { AllocationPlan, AllocationRequest } from '../batch-system.ts';
 import { refuseOption } from '../native-options.ts';
 import { withNeeds } from './slurm-needs.ts';

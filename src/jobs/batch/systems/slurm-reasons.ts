@@ -5,7 +5,7 @@
 import type { BatchJob } from '../batch-system.ts';
 import { fieldIn, minutesIn, nodeGroups, settingOf, show } from './slurm-commands.ts';
 import { exceededResources } from './slurm-limits.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 /**
  *   job        it never starts, in any partition

@@ -4,9 +4,9 @@
  * Each cluster numbers its jobs by itself. So if a submission may use several clusters, an id is the
  * number, a dot and the cluster, and every command that takes a number goes to that cluster alone.
  */
-import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
+import { boundedText, FlockstepError } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 import {
   SUSPENDED,
   type BatchJob,

@@ -20,7 +20,7 @@ import type { EarlierJob, Shared } from '../step.ts';
 import { firstAdded, firstChanged, listFiles, type SharedFile } from './files.ts';
 import { storedVersions, tagOf } from './versions.ts';
 import { NOT_RUN } from '../../../base/ports/store.ts';
-import { handledElsewhere, unlessFailing } from '../../../base/records/expected-failures.ts';
+import { handledElsewhere, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 const LOOK_MS = 100;
 const PAUSE_PER_LOOK = 9;

@@ -6,7 +6,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Status } from '../../../base/records/generated/status.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
-import { onFailure } from '../../../base/records/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 /** `afl-fuzz` rewrites its statistics once a minute. */
 const ACTIVE_SECONDS = 120;

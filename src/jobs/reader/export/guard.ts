@@ -10,7 +10,7 @@
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readlinkSync, readSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { Attributes } from '../../../base/ports/output-files.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { shortDigest, type ManifestEntry } from './manifest.ts';

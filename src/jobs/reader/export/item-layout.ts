@@ -4,7 +4,7 @@
  */
 import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { storeError } from '../../../base/records/errors.ts';
+import { storeError } from '../../../base/errors/errors.ts';
 import { outputLayout, STAGE_DIRECTORY, StageLayout } from '../../../base/records/output-layout.ts';
 import { inlineBytesOf, type Result } from '../../../base/records/result.ts';
 import type { Attributes } from '../../../base/ports/output-files.ts';

@@ -4,8 +4,8 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FlockstepError, errnoOf, storeError } from '../../../base/records/errors.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { FlockstepError, errnoOf, storeError } from '../../../base/errors/errors.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { appendLines } from '../../../host/fs/user-files.ts';
 import { parseJsonLines } from '../../../base/strings/json.ts';
 

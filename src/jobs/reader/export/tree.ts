@@ -29,8 +29,8 @@ import {
 import { copyFile, link, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { FlockstepError, errnoOf, storeError } from '../../../base/records/errors.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { FlockstepError, errnoOf, storeError } from '../../../base/errors/errors.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { HOST_NAME_BYTES_MAX, HOST_PATH_BYTES_MAX } from '../../../base/records/limits.ts';
 import type { Attributes } from '../../../base/ports/output-files.ts';
 import { bytesOfText } from '../../../base/strings/bytes.ts';

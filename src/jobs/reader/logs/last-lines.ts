@@ -11,7 +11,7 @@ import {
   lastLineOfTail,
   tailOf,
 } from '../../../base/records/output-cut.ts';
-import { isExpectedFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
+import { isExpectedFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { openForReading } from '../../../host/fs/open.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import {

@@ -8,9 +8,9 @@
  * growing log is read to its last byte.
  */
 import { closeSync, constants, openSync, readSync, readdirSync, statSync } from 'node:fs';
-import { errnoOf, storeError } from '../../../base/records/errors.ts';
+import { errnoOf, storeError } from '../../../base/errors/errors.ts';
 import { parseJson } from '../../../base/strings/json.ts';
-import { isExpectedFailure } from '../../../base/records/expected-failures.ts';
+import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
 import {
   isLogRecord,

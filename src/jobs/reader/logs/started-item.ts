@@ -2,7 +2,7 @@
  * Resolves the query of `logs` from the indexes of the logs. The ledger is the complete source, but
  * it holds most results, so it is about as large as the logs.
  */
-import { isExpectedFailure } from '../../../base/records/expected-failures.ts';
+import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { VIEW } from '../../../base/records/record-kinds.ts';
 import { readRecordOnce } from '../../../base/ports/record-reader.ts';

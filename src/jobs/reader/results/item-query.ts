@@ -2,7 +2,7 @@
 import { maybeMentioning } from '../../../protocol/ledger/rules/item-search.ts';
 import type { ShardState } from '../../../protocol/ledger/rules/ledger.ts';
 import type { ItemState, Parameters } from '../../../base/records/items/item.ts';
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { hashFile } from '../../../host/fs/content.ts';
 import type { ItemResult } from './item-result.ts';

@@ -30,7 +30,7 @@ import {
   ignoreFailure,
   onFailure,
   unlessFailing,
-} from '../../../base/records/expected-failures.ts';
+} from '../../../base/errors/expected-failures.ts';
 import {
   STORED_LISTING,
   type StoredListing,

@@ -7,7 +7,7 @@
  * missing.
  */
 import type { LedgerCounts } from '../../../base/records/items/item.ts';
-import { ERRORS, knownCode } from '../../../base/records/errors.ts';
+import { ERRORS, knownCode } from '../../../base/errors/errors.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import type { Group } from './group.ts';
 import { slowClientsOf, type MeasuredDelays, type SlowClients } from './slow-clients.ts';

@@ -12,7 +12,7 @@
 import { hash, randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { SNAPSHOT_BYTES_MAX } from '../../../base/records/limits.ts';
 import { linesOfTable, type Result } from '../../../base/records/result.ts';

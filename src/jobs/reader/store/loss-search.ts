@@ -16,8 +16,8 @@ import {
   type FinishedItems,
   type LostAttempts,
 } from '../../../base/ports/store.ts';
-import { isFlockstepError, storeErrnoOf } from '../../../base/records/errors.ts';
-import { isExpectedFailure } from '../../../base/records/expected-failures.ts';
+import { isFlockstepError, storeErrnoOf } from '../../../base/errors/errors.ts';
+import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import type { Result } from '../../../base/records/result.ts';
 import { ResultRecords } from '../results/records.ts';

@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import { listInJob } from '../../../protocol/ledger/selection/selections.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { isExpectedFailure } from '../../../base/records/expected-failures.ts';
+import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { TABLE_BYTES_MAX } from '../../../base/records/result.ts';
 import { ShortKeys } from './short-keys.ts';

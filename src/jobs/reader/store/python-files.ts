@@ -20,12 +20,12 @@ import {
 } from '../../../host/inputs/path-states.ts';
 import { shardOf, type ShardState } from '../../../protocol/ledger/rules/ledger.ts';
 import type { Verdict, Verdicts } from '../../../protocol/ledger/rules/dependencies.ts';
-import { errnoOf } from '../../../base/records/errors.ts';
+import { errnoOf } from '../../../base/errors/errors.ts';
 import {
   ignoreFailure,
   isExpectedFailure,
   onFailure,
-} from '../../../base/records/expected-failures.ts';
+} from '../../../base/errors/expected-failures.ts';
 import {
   identityIn,
   PYTHON_FOLDER,

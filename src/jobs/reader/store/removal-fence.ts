@@ -5,8 +5,8 @@
 import { openForReading } from '../../../host/fs/open.ts';
 import type { Clock } from '../../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { FlockstepError } from '../../../base/records/errors.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import { listedPosition, readAt, type LogPorts } from '../../../protocol/steering/log.ts';

@@ -5,7 +5,7 @@ import { callsFor, type FileCalls } from '../../../host/fs/file-calls.ts';
 import { modifiedUsOf } from '../../../host/fs/file-stamp.ts';
 import { yieldIfDue } from '../../../host/fs/listing.ts';
 import { closeWith, isAbsent, openWith } from '../../../host/fs/read.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { PYTHON_FOLDER } from '../../../base/records/items/python-call.ts';
 import { isTableName, outputLayout } from '../../../base/records/output-layout.ts';
 

@@ -20,7 +20,7 @@ import type { JobReader } from '../open.ts';
 import type { JobState } from '../state.ts';
 import { hasEnded } from '../../../protocol/members/rules/register.ts';
 import { BUSY_MS } from '../../../protocol/steering/register-watch.ts';
-import { unlessFailing } from '../../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /** How long a master that waits to join is watched for a sign of life. */
 const SILENT_MS = 1_500;

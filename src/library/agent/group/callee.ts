@@ -10,7 +10,7 @@ import {
   type CallResult,
   type Procedure,
 } from '../../../protocol/rpc/index.ts';
-import { boundedText, messageOf } from '../../../base/records/errors.ts';
+import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import {
   isMemberCall,
   whyMemberCall,

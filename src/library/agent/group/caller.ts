@@ -1,9 +1,9 @@
 /** Makes the client's calls of other members' procedures. */
 import { PROGRAM_CALLS_MAX, type CallResult } from '../../../protocol/rpc/index.ts';
 import { deferred, limitTo, type Limit } from '../../../base/ports/queues.ts';
-import { isFlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { isFlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { isMemberReply } from '../../../base/records/generated/member-reply.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { answerOf } from '../events.ts';
 import { VIEW_STATUS, type AgentMessageOf, type AgentRequestOf } from '../messages.ts';
 import { CALL } from './callee.ts';

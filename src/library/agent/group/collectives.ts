@@ -12,7 +12,7 @@ import {
   boundedText,
   messageOf,
   refuseUsage,
-} from '../../../base/records/errors.ts';
+} from '../../../base/errors/errors.ts';
 import type { GroupReply } from '../../../base/records/generated/group-reply.ts';
 import type { GroupRequest, Position } from '../../../base/records/generated/group-request.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';

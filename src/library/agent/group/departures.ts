@@ -7,7 +7,7 @@ import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { withRetry } from '../../../base/ports/retry-policy.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { HEARTBEAT_MS, VISIBILITY_DEADLINE_MS } from '../../../base/records/limits.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /**
  * - `finished`: the program has said that it has done its part.

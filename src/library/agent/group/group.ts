@@ -2,7 +2,7 @@
 import type { Procedure } from '../../../protocol/rpc/index.ts';
 import type { MemberLink } from '../../../protocol/master/member-link.ts';
 import type { Clock } from '../../../base/ports/clock.ts';
-import { assertNever } from '../../../base/records/assert.ts';
+import { assertNever } from '../../../base/errors/assert.ts';
 import { isGroupRequest, whyGroupRequest } from '../../../base/records/generated/group-request.ts';
 import type { View } from '../../../base/records/record-kinds.ts';
 import { Iterations } from '../iterate/iterations.ts';

@@ -11,7 +11,7 @@
  */
 import type { Procedure } from '../../../protocol/rpc/index.ts';
 import { deferred, type Deferred } from '../../../base/ports/queues.ts';
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import {
   isGroupMessage,
   whyGroupMessage,

@@ -4,7 +4,7 @@
  */
 import type { CallResult, KeptState } from '../../../protocol/rpc/index.ts';
 import { SerialQueue } from '../../../base/ports/queues.ts';
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { GroupContext } from './context.ts';
 import type { Declared, Question, Response, Served } from './served.ts';
 

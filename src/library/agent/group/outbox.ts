@@ -1,6 +1,6 @@
 /** Sends point-to-point messages. inbox.ts is the receiver's side, and has the rules. */
-import { messageOf, refuseUsage } from '../../../base/records/errors.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { messageOf, refuseUsage } from '../../../base/errors/errors.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { AgentRequestOf } from '../messages.ts';
 import { groupFailure, unlessAborted, type Wait } from '../wait.ts';
 import type { GroupContext } from './context.ts';

@@ -8,7 +8,7 @@
  * why a round that one survivor has completed completes for all.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { boundedText, messageOf } from '../../../base/records/errors.ts';
+import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import { isGroupReply, type GroupReply } from '../../../base/records/generated/group-reply.ts';
 import type { GroupRequest, Position } from '../../../base/records/generated/group-request.ts';
 import { Condition, groupFailure } from '../wait.ts';

@@ -5,7 +5,7 @@
  * one that has not answered this member's last message may have left from a `finally` block, with its task
  * undone. The receive then fails once all members do nothing but wait.
  */
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { groupFailure, noSuchRank } from '../wait.ts';
 import type { GroupContext } from './context.ts';
 import type { Departure, Departures } from './departures.ts';

@@ -4,7 +4,7 @@
  */
 import { CONTROL_STEPS, OWN_PREFIX } from '../../../protocol/rpc/index.ts';
 import { deferred, type Deferred } from '../../../base/ports/queues.ts';
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { AgentMessage, AgentMessageOf, AgentRequestOf } from '../messages.ts';
 
 const REQUESTS_MAX = 256;

@@ -6,7 +6,7 @@
  * last file stays unless the program has ended in good order, or another one has learnt of its loss and
  * has then ended in good order. So the files that a run leaves say that its group was interrupted.
  */
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { isRound, stateFileOf } from '../../../base/records/member-state.ts';

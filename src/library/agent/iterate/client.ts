@@ -6,7 +6,7 @@ import {
   isFlockstepError,
   knownCode,
   refuseUsage,
-} from '../../../base/records/errors.ts';
+} from '../../../base/errors/errors.ts';
 import type { GroupClient } from '../group-client.ts';
 import type { MapHistory } from '../map/identity.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';

@@ -14,9 +14,9 @@ import {
   boundedText,
   isFlockstepError,
   knownCode,
-} from '../../../base/records/errors.ts';
+} from '../../../base/errors/errors.ts';
 import { contentDigest } from '../../../base/records/content.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { isIterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import { layout } from '../../../base/records/layout.ts';

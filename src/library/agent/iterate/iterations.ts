@@ -1,6 +1,6 @@
 /** Passes a client's `iterate` requests to its computation, and keeps other operations out of its way. */
 import { contentDigest } from '../../../base/records/content.ts';
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import type { GroupOperation } from '../group/activity.ts';
 import type { AgentMessageOf } from '../messages.ts';

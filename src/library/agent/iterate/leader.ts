@@ -2,7 +2,7 @@
 import { differenceOf, newestRecords } from '../../../protocol/iteration/records.ts';
 import type { Program, State } from '../../../protocol/iteration/records.ts';
 import { fileOf, StateStore, type Stored } from '../../../protocol/iteration/state-store.ts';
-import { invariant } from '../../../base/records/assert.ts';
+import { invariant } from '../../../base/errors/assert.ts';
 import type { GroupContext } from '../group/context.ts';
 import type { Roster } from '../group/rosters.ts';
 

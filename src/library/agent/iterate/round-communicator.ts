@@ -1,5 +1,5 @@
 /** The communicator of a step of `iterate`. */
-import { handledElsewhere } from '../../../base/records/expected-failures.ts';
+import { handledElsewhere } from '../../../base/errors/expected-failures.ts';
 import { Communicator, type MessageFilter, type ReceivedMessage } from '../communicator.ts';
 import type { WaitOptions } from '../wait.ts';
 

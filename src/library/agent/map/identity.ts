@@ -8,7 +8,7 @@
  */
 import { createHash, hash } from 'node:crypto';
 import type { MapCall, MapOutcome } from '../../../base/ports/map-calls.ts';
-import { FlockstepError, isFlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError } from '../../../base/errors/errors.ts';
 import { mapCallKeyOf } from '../../../base/records/items/map-call.ts';
 import { withoutMiddle } from '../reasons.ts';
 import { jsonTextOf, packParts, partsOf, sizeOf, type Parts } from '../values/pack.ts';

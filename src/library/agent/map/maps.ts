@@ -4,7 +4,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { MapOutcome } from '../../../base/ports/map-calls.ts';
-import { FlockstepError, isFlockstepError, knownCode } from '../../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError, knownCode } from '../../../base/errors/errors.ts';
 import { isMapCall } from '../../../base/records/items/map-call.ts';
 import type { ItemFiles } from '../channel.ts';
 import type { Item } from '../item.ts';

@@ -4,10 +4,10 @@
  */
 import type { MapOutcome } from '../../../base/ports/map-calls.ts';
 import { contentDigest } from '../../../base/records/content.ts';
-import { boundedText } from '../../../base/records/errors.ts';
+import { boundedText } from '../../../base/errors/errors.ts';
 import { THREW } from '../../../base/records/items/map-call.ts';
 import { parseJson } from '../../../base/strings/json.ts';
-import { callForeign } from '../../../base/records/expected-failures.ts';
+import { callForeign } from '../../../base/errors/expected-failures.ts';
 import type { ItemFiles } from '../channel.ts';
 import { stacksOf, type Item } from '../item.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../reasons.ts';

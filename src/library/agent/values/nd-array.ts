@@ -1,5 +1,5 @@
 /** The element types of numeric arrays, and the arrays that no typed array can express. */
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 
 /** The typed array that holds each element type, and its elements for one of that type. */
 const ELEMENTS = {

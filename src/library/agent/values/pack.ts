@@ -3,7 +3,7 @@
  * arrays. The line has the value as far as JSON can hold it, and a mark for each place where JSON
  * cannot. A value that would arrive as another is refused.
  */
-import { FlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import {
   isPackedHeader,
   whyPackedHeader,

@@ -8,7 +8,7 @@
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { compileFunction } from 'node:vm';
-import { callForeign } from '../../../base/records/expected-failures.ts';
+import { callForeign } from '../../../base/errors/expected-failures.ts';
 import { ignoreRefusal } from '../wait.ts';
 import { NdArray } from './nd-array.ts';
 import type { LineValue, Transfer } from './transfer.ts';

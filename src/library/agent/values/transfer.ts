@@ -1,9 +1,9 @@
 /** The client's side of values: puts each into a line or a file of its own, and reads it back. */
 import { createHash } from 'node:crypto';
-import { messageOf, storeError } from '../../../base/records/errors.ts';
+import { messageOf, storeError } from '../../../base/errors/errors.ts';
 import type { Packed } from '../../../base/records/generated/agent-request.ts';
 import { whyUnparsable } from '../../../base/strings/wire-text.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { ItemFiles } from '../channel.ts';
 import { damagedValue, pack, packParts, partsOf, sizeOf, unpack, Unpacker } from './pack.ts';
 

@@ -11,7 +11,7 @@ import { endedResult, ResultRows } from '../../../jobs/reader/results/rows.ts';
 import { LedgerFollower } from '../../../protocol/ledger/follower.ts';
 import type { EndedItem, ItemChange } from '../../../protocol/ledger/shard/follower.ts';
 import type { Clock } from '../../../base/ports/clock.ts';
-import { FlockstepError, storeError } from '../../../base/records/errors.ts';
+import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
 import { inlineBytesOf, stagedOf, type Result } from '../../../base/records/result.ts';
 import { awaitEnd } from '../status/wait.ts';
 import type { EndedResult, FollowOptions } from './types.ts';

@@ -1,7 +1,7 @@
 /** Checks the inputs that a program gives to `add` or `submit`, and writes its values as a list. */
 import { resolve } from 'node:path';
 import type { ValuesSpec } from '../../../host/inputs/values/load.ts';
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { JobInputs } from './types.ts';
 
 const KINDS = ['input', 'eachLine', 'table', 'values', 'rows'] as const;

@@ -5,7 +5,7 @@ import { readClusterKey } from '../../../host/fs/cluster-key.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { placeOfJob, type JobPlace } from '../../../jobs/reader/locate.ts';
 import { contentDigest } from '../../../base/records/content.ts';
-import { FlockstepError, refuseUsage } from '../../../base/records/errors.ts';
+import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Steering } from '../../../base/records/generated/steering.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { duration } from '../../../base/strings/words.ts';

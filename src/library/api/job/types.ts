@@ -1,6 +1,6 @@
 /** The public types of `openJob` and `submit`. */
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
-import type { FlockstepError } from '../../../base/records/errors.ts';
+import type { FlockstepError } from '../../../base/errors/errors.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
 import type { Steering } from '../../../base/records/generated/steering.ts';
 

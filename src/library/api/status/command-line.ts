@@ -19,7 +19,7 @@ import { COMMAND_LINE, type CommandLine } from '../../../base/records/generated/
 import type { Status } from '../../../base/records/generated/status.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
-import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
 
 type Line = CommandLine['line'];

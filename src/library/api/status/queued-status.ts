@@ -2,12 +2,12 @@
 import { statSync } from 'node:fs';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
-import { errnoOf } from '../../../base/records/errors.ts';
+import { errnoOf } from '../../../base/errors/errors.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
 import type { Why } from '../../../base/records/generated/why.ts';
 import type { LedgerCounts } from '../../../base/records/items/item.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** `counts` is null unless the job is queued. */
 export const statusWithQueued = (status: Status, counts: LedgerCounts | null): Status => {

@@ -6,7 +6,7 @@ import { RealClock } from '../../../host/process/clock.ts';
 import { findJob, portsOf, type JobReader } from '../../../jobs/reader/open.ts';
 import { readState } from '../../../jobs/reader/state.ts';
 import { arrivedMasters } from '../../../jobs/reader/why/masters.ts';
-import { FlockstepError, knownCode } from '../../../base/records/errors.ts';
+import { FlockstepError, knownCode } from '../../../base/errors/errors.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
 import type { AllocationEnd } from '../../../base/records/record-kinds.ts';
 import { readRefusal } from '../../../protocol/ledger/selection/selections.ts';

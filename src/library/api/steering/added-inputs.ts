@@ -2,7 +2,7 @@
  * Finds the inputs of `add` on this host, as a run would. Files that the masters may not see are
  * copied into the job.
  */
-import { refuseUsage } from '../../../base/records/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { FoundInput } from '../../../base/ports/inputs.ts';
 import { silentLog, type Log } from '../../../base/ports/log.ts';
 import { keepsOwnTime } from '../../../host/fs/mount/mount.ts';

@@ -1,6 +1,6 @@
 /** `cancel`: resolves all names first, so that a wrong one changes nothing, then fails the items. */
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import type { CancelOutcome } from '../../../protocol/steering/cancel.ts';
 import { storeCancel } from '../../../protocol/steering/store.ts';

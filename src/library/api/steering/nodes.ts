@@ -9,11 +9,11 @@ import { StoredSubmission } from '../../../jobs/batch/submission.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
 import { readState } from '../../../jobs/reader/state.ts';
-import { messageOf } from '../../../base/records/errors.ts';
+import { messageOf } from '../../../base/errors/errors.ts';
 import type { Parameters } from '../../../base/records/items/item.ts';
 import { raisedNeeds, type ItemNeeds } from '../../../base/records/items/needs.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { holdLaterSteps, startLaterSteps } from '../../../jobs/batch/later-steps.ts';
 
 export interface NodeChange {

@@ -1,8 +1,8 @@
 /** What the requests that steer a job share: opening it, waiting for the effect, and the answer. */
 import { closedSubmissions, lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
-import { invariant } from '../../../base/records/assert.ts';
+import { invariant } from '../../../base/errors/assert.ts';
 import type { ClusterKey } from '../../../base/records/cluster-key.ts';
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import {
   isSteering,
   whySteering,

@@ -1,7 +1,7 @@
 /** `stop`: stops the masters as a signal to `run` does, and ends the batch jobs of `submit`. */
-import { FlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { ignoreFailure, onFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { callRoot } from '../../../protocol/rpc/index.ts';
 import { awaitEnd, hasEarlierMasters } from '../../../protocol/steering/callers.ts';
 import type { Confirmation } from '../../../protocol/steering/confirm.ts';

@@ -14,7 +14,7 @@ import {
   type CoverageTotals,
 } from '../../../base/records/exploration/entry.ts';
 import { MAP_BYTES } from '../../../base/records/exploration/features.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 type Before = NonNullable<CoverageEntry['before']>;
 

@@ -1,6 +1,6 @@
 /** Decides whether an executor could run on this host at all. A target may exit with any status. */
 import type { CommandResult } from '../../../base/ports/workers.ts';
-import { boundedText } from '../../../base/records/errors.ts';
+import { boundedText } from '../../../base/errors/errors.ts';
 import { STDIN_SHELL } from '../../../base/records/exploration/options.ts';
 import { isStartStatus, LOADER_ERROR } from '../../../base/records/exploration/start-failure.ts';
 

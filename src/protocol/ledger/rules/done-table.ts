@@ -13,7 +13,7 @@
  * Rows are append-only, so a row count and a copy of the marks capture the table at one moment. An
  * item that is done again gets a new row, and the row with the highest token counts.
  */
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 import { NAME_DIGEST_BYTES } from '../../../base/records/items/item-key.ts';
 import type { DigestSet } from './digest-set.ts';
 import { HashIndex, hashOfKey, isSameKey, KEY_BYTES, keyView, viewOf } from './hash-index.ts';

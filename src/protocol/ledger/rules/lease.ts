@@ -17,8 +17,8 @@
 import type { Transaction } from '../../../base/records/generated/transaction.ts';
 import { inputOf } from '../../../base/records/items/item-input.ts';
 import type { Interruption, OperationOf, ItemState } from '../../../base/records/items/item.ts';
-import { isFaultInjected } from '../../../base/records/fault-points.ts';
-import { merged } from '../../../base/records/merged.ts';
+import { isFaultInjected } from '../../../base/errors/fault-points.ts';
+import { merged } from '../../../base/errors/merged.ts';
 
 export type Refusal =
   /** The item was never added. */

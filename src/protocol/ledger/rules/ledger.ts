@@ -5,7 +5,7 @@
  * the same state. It applies a transaction completely or not at all. Each transaction number is
  * created once, so a token is granted once even if locks or caches misbehave.
  */
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 import type { Transaction } from '../../../base/records/generated/transaction.ts';
 import { identityOf } from '../../../base/records/items/item-input.ts';
 import { ItemTable, type ItemIndex } from './item-table.ts';

@@ -13,15 +13,15 @@
  */
 import { basename } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { FlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { isSnapshotItem, whySnapshotItem } from '../../../base/records/generated/snapshot-item.ts';
 import { identityOf } from '../../../base/records/items/item-input.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { placeOf } from '../../../base/records/items/values.ts';
-import { merged } from '../../../base/records/merged.ts';
+import { merged } from '../../../base/errors/merged.ts';
 import { parseJson } from '../../../base/strings/json.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { KEY_BYTES, viewOf } from './hash-index.ts';
 import { priorityOf } from './order.ts';
 

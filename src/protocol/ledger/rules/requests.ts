@@ -5,7 +5,7 @@
  * takes the number first, the requests are prepared again and may then be refused.
  */
 import type { OpenedItem } from '../../../base/ports/inputs.ts';
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 import { identityOf, inputOf, type ItemInput } from '../../../base/records/items/item-input.ts';
 import type { ItemTable } from './item-table.ts';
 import { Draft, type Choice, type ShardState } from './ledger.ts';

@@ -14,7 +14,7 @@ import type { ItemState, OperationOf, Parameters } from '../../../base/records/i
 import { PLACE, valuesOf } from '../../../base/records/items/values.ts';
 import { positionOf } from './order.ts';
 import { editedFor, type Verdicts } from './dependencies.ts';
-import { merged } from '../../../base/records/merged.ts';
+import { merged } from '../../../base/errors/merged.ts';
 
 export const isSelected = (item: Pick<ItemState, 'selection'>, selection: number): boolean =>
   (item.selection ?? 0) >= selection;

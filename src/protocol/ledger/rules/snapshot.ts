@@ -13,7 +13,7 @@
  * that the caller can yield to other work between their steps.
  */
 import { createHash } from 'node:crypto';
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 import { openText, sealRecord } from '../../../base/records/envelope.ts';
 import { SNAPSHOT, type Snapshot } from '../../../base/records/generated/snapshot.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';

@@ -2,7 +2,7 @@
  * job.json holds the settings that an epoch can never change. The first master creates it. Every
  * other master, and every later run of the epoch, reads it and must match it.
  */
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { openRecord, sealRecord } from '../../../base/records/envelope.ts';
 import type { Log } from '../../../base/ports/log.ts';

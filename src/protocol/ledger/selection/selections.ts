@@ -3,7 +3,7 @@
  * listed. A selection takes the number of the view in which it began, so it needs no counter of its
  * own.
  */
-import { boundedText, FlockstepError } from '../../../base/records/errors.ts';
+import { boundedText, FlockstepError } from '../../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';

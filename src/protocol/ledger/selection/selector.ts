@@ -7,7 +7,7 @@
  * master that dies halfway leaves no gap: the next run that names the input reaches every
  * unselected descendant.
  */
-import { invariant } from '../../../base/records/assert.ts';
+import { invariant } from '../../../base/errors/assert.ts';
 import type { OutputFile } from '../../../base/ports/results.ts';
 import type { Log } from '../../../base/ports/log.ts';
 import type { KnownVersion } from '../../../base/ports/inputs.ts';

@@ -6,7 +6,7 @@
  * together cost no more bytes than the log. It is also due after a fixed number of transactions,
  * which bounds the log however large the snapshot is.
  */
-import { messageOf, isProgrammingError } from '../../../base/records/errors.ts';
+import { messageOf, isProgrammingError } from '../../../base/errors/errors.ts';
 import { SNAPSHOT_EVERY_FACTOR_MAX } from '../../../base/records/limits.ts';
 import type { Transaction } from '../../../base/records/record-kinds.ts';
 import type { ShardState } from '../rules/ledger.ts';

@@ -10,11 +10,11 @@
  * A stretch also ends with a `keep`, and then has no delta, which would hold every kept item.
  */
 import { sealedDigest } from '../../../base/records/envelope.ts';
-import { messageOf, isProgrammingError } from '../../../base/records/errors.ts';
+import { messageOf, isProgrammingError } from '../../../base/errors/errors.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { SNAPSHOT_BYTES_MAX, TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
 import type { Transaction } from '../../../base/records/record-kinds.ts';
-import { unlessFailing } from '../../../base/records/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import type { Changes } from '../rules/item-table.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import {

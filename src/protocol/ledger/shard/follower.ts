@@ -6,7 +6,7 @@
  * All started items are compared if a new selection has begun, or if a snapshot has replaced
  * transactions that were not read.
  */
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { layout } from '../../../base/records/layout.ts';
 import type { ItemState, Operation } from '../../../base/records/items/item.ts';
 import type { Transaction } from '../../../base/records/record-kinds.ts';

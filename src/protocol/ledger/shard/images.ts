@@ -5,13 +5,13 @@
  *
  * Images are derived data. A reader ignores one that is damaged or not of this log.
  */
-import { messageOf } from '../../../base/records/errors.ts';
+import { messageOf } from '../../../base/errors/errors.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { SNAPSHOT_BYTES_MAX } from '../../../base/records/limits.ts';
 import { snapshotNumber } from '../../../base/records/segment.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import { BINARY } from '../../../base/records/items/snapshot-forms.ts';
-import { ignoreFailure, unlessFailing } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { captureShard, decodeSnapshot, encodeSnapshot } from '../rules/snapshot.ts';
 import type { LedgerContext, ReaderContext } from '../types.ts';
 import type { Snapshots } from './snapshots.ts';

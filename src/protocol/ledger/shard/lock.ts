@@ -3,13 +3,13 @@
  * not depend on it. So after a timeout or a transient error the writer continues without it, and a
  * failed release is only logged.
  */
-import { FlockstepError, isFlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import type { LockDescriptor } from '../../../base/ports/locks.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { mayBeTransient } from '../../../base/records/file-failure.ts';
+import { mayBeTransient } from '../../../base/errors/file-failure.ts';
 import type { LedgerContext } from '../types.ts';
 import { isTransientStoreError } from '../../../base/ports/retry-policy.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export const LOCK_TIMEOUT_MS = 1_000;
 const PAUSE_MS_MAX = 16;

@@ -6,7 +6,7 @@
  * known to exist: from a listing, from a peer's published position, or because linking it failed.
  */
 import { pacer } from '../../../base/ports/pacer.ts';
-import { FlockstepError } from '../../../base/records/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { EMPTY, openRecord } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { applyTransaction, emptyShard, type ShardState } from '../rules/ledger.ts';

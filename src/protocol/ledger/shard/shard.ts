@@ -12,7 +12,7 @@
  * After a failed file operation the transaction may or may not exist. The shard then rejects every
  * request with that error, and the recovery of the next view finds out.
  */
-import { invariant } from '../../../base/records/assert.ts';
+import { invariant } from '../../../base/errors/assert.ts';
 import type { CreateOnceOutcome } from '../../../base/ports/directory.ts';
 import type { LockDescriptor } from '../../../base/ports/locks.ts';
 import { capabilityMark, marksOfValues } from '../../../base/records/capabilities.ts';

@@ -14,7 +14,7 @@
  */
 import { pacer } from '../../../base/ports/pacer.ts';
 import { listEvenIfNew } from '../../../base/ports/record-reader.ts';
-import { FlockstepError, isFlockstepError, messageOf } from '../../../base/records/errors.ts';
+import { FlockstepError, isFlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { isLackingReason } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -26,7 +26,7 @@ import { saveEndings } from '../endings.ts';
 import type { ReaderContext } from '../types.ts';
 import { damagedRecord } from '../../../base/ports/record-reader.ts';
 import { withRetry } from '../../../base/ports/retry-policy.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 /** Work on a large snapshot yields to timers at this interval. */
 const SLICE_MS = 10;

@@ -16,12 +16,12 @@
  *   links n: ENOENT, or EEXIST with no file to read back
  *   loads the snapshot, and prepares its requests again
  */
-import { isFlockstepError } from '../../../base/records/errors.ts';
+import { isFlockstepError } from '../../../base/errors/errors.ts';
 import type { CreateOnceOutcome } from '../../../base/ports/directory.ts';
 import { TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
 import type { LedgerContext } from '../types.ts';
 import { wasRetried, withRetry } from '../../../base/ports/retry-policy.ts';
-import { ignoreFailure } from '../../../base/records/expected-failures.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const ATTEMPTS_MAX = 3;
 const PAUSE_MS = 20;

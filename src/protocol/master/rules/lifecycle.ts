@@ -16,7 +16,7 @@
  * of a failure wins [P-80]. Not guaranteed: that a new view ends a suspension; otherwise its deadline
  * fails the master.
  */
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 import type { Frame } from '../../../base/records/record-kinds.ts';
 
 export type Stage =

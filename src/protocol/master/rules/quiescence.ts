@@ -11,7 +11,7 @@
  * Nothing here depends on a directory listing: positions come from registers and transactions. The
  * functions are pure; the caller applies their effects.
  */
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 import type { Frame } from '../../../base/records/record-kinds.ts';
 
 /** A frame stores it under the key `probe`. */

@@ -7,7 +7,7 @@
  *
  * Guarantee: a master that has abandoned a scan never reports its inputs as imported.
  */
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 
 export type Scans =
   | { readonly kind: 'unbegun' | 'imported' | 'abandoned' }

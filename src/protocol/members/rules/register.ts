@@ -14,7 +14,7 @@ import {
   type Opened,
   type RecordKind,
 } from '../../../base/records/envelope.ts';
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 import { REGISTER_PAGE_BYTES } from '../../../base/records/limits.ts';
 import { FRAME, type Frame } from '../../../base/records/record-kinds.ts';
 import type { LineReading } from '../../../base/ports/directory.ts';

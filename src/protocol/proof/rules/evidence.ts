@@ -7,7 +7,7 @@
  * proof took place, because no digest has a key. Descriptions of hosts and mounts serve diagnosis
  * only, and are not part of the transcript.
  */
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 import { GENERATION_MAX, proofTranscript } from '../../../base/records/digest.ts';
 import { sealRecord } from '../../../base/records/envelope.ts';
 import type { Evidence } from '../../../base/records/generated/evidence.ts';

@@ -4,7 +4,7 @@
  * Guarantee: a candidate is refused only for a failure that one side has observed and reported.
  * Silence, a full disk, a lost lock process and a file error of root leave the probation undecided.
  */
-import { isFullDisk } from '../../../base/records/file-failure.ts';
+import { isFullDisk } from '../../../base/errors/file-failure.ts';
 import { optionThatKeepsLocal } from '../../../base/mounts/lock-advice.ts';
 import {
   suspicionOf,

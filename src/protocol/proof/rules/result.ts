@@ -5,7 +5,7 @@
  * never for a single client [P-45]. Not guaranteed: that the lock still works later; renewals check
  * that.
  */
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 import { isGeneration, type Generation } from '../../../base/records/digest.ts';
 import { isToken, type Token } from '../../../base/records/ids.ts';
 import {

@@ -8,7 +8,7 @@
  * its slot.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 import type { Call, OpenedCall, OpenedReply, Principal } from './envelope.ts';
 import { AUTH, type AuthStatus } from './status.ts';
 import type { ClusterKey } from '../../../base/records/cluster-key.ts';

@@ -13,8 +13,8 @@
  * Running commands continue in every state. Guarantee: draining never ends, each hold is lifted only
  * by its own event, and at most one claim is in flight.
  */
-import { check } from '../../../base/records/assert.ts';
-import { merged } from '../../../base/records/merged.ts';
+import { check } from '../../../base/errors/assert.ts';
+import { merged } from '../../../base/errors/merged.ts';
 
 export type Hold =
   /** The ledger has not been read, or this master may have been evicted from its view. */

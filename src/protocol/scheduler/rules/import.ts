@@ -6,7 +6,7 @@
  * Guarantee: the import stays open from the scan of a share to the end of the second scan, unless it
  * is ended or a watched input is idle. An import that has ended waits for no other master.
  */
-import { check } from '../../../base/records/assert.ts';
+import { check } from '../../../base/errors/assert.ts';
 
 /** The names whose digest assigns them to master `rank` of `size`. */
 export interface Share {

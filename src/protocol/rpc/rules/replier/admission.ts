@@ -21,7 +21,7 @@ import {
   type Principal,
   type Place,
 } from '../envelope.ts';
-import { check } from '../../../../base/records/assert.ts';
+import { check } from '../../../../base/errors/assert.ts';
 import {
   acceptedWith,
   bodyRefused,

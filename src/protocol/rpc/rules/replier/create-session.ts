@@ -16,7 +16,7 @@ import {
   type Decided,
 } from './clients.ts';
 import { bodyText, openBody, sortedText, type CallStep, type StepResult } from '../envelope.ts';
-import { check } from '../../../../base/records/assert.ts';
+import { check } from '../../../../base/errors/assert.ts';
 import {
   isStepCreateSession,
   whyStepCreateSession,

@@ -18,7 +18,7 @@ import {
   type ReplyBody,
   type StepResult,
 } from '../envelope.ts';
-import { check } from '../../../../base/records/assert.ts';
+import { check } from '../../../../base/errors/assert.ts';
 import { bodyRefused, inDoubt, result, replied } from './answers.ts';
 import { CONTROL_STEPS, controlStep } from './control-steps.ts';
 import type { StepSequence } from '../../../../base/records/generated/step-sequence.ts';

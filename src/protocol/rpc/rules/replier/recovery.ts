@@ -33,7 +33,7 @@ import {
   type SessionEntry,
 } from './table.ts';
 import type { JournalContents } from '../../../../base/ports/journal.ts';
-import { callForeign } from '../../../../base/records/expected-failures.ts';
+import { callForeign } from '../../../../base/errors/expected-failures.ts';
 import { parseJson } from '../../../../base/strings/json.ts';
 
 export interface DamagedLine {

@@ -7,7 +7,7 @@
  * newest generation and reported that it uses no higher slot. A slot's sequence id and digest last
  * as long as the session.
  */
-import { check } from '../../../../base/records/assert.ts';
+import { check } from '../../../../base/errors/assert.ts';
 import { successor } from '../sequence.ts';
 import { liveSession, applyAndCollect } from './state.ts';
 import type { ReplierState, Run } from './state.ts';

@@ -7,7 +7,7 @@
  *
  * One replier owns a table and modifies it in place, because a copy per call would be too slow.
  */
-import { check } from '../../../../base/records/assert.ts';
+import { check } from '../../../../base/errors/assert.ts';
 import type { Principal } from '../envelope.ts';
 import { FREE_SLOT, type SlotRecord } from './judge.ts';
 

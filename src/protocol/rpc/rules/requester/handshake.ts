@@ -10,7 +10,7 @@
  * Failed attempts are retried with backoff. After `attemptsMax` of them, the queued calls end
  * `refused`, because they were never posted.
  */
-import { check } from '../../../../base/records/assert.ts';
+import { check } from '../../../../base/errors/assert.ts';
 import { mailNameText, type OpenedReply } from '../envelope.ts';
 import { bodyFor, matchAnswer } from './match.ts';
 import {

@@ -5,7 +5,7 @@
  * A call takes the lowest free slot, and a slot carries one call at a time. A slot's next sequence
  * id is used only after the previous one was answered. Older limits never replace newer ones.
  */
-import { check } from '../../../../base/records/assert.ts';
+import { check } from '../../../../base/errors/assert.ts';
 import { mailNameText, type CallStep, type ReplyHeader } from '../envelope.ts';
 import { postedLine, settledLine } from './outbox.ts';
 import { sealSteps, unknownCall, type Transition } from './transition.ts';
