@@ -19,7 +19,7 @@ import {
   addMember,
   type Deliver,
 } from './members.ts';
-import { deferred } from '../base/ports/queues.ts';
+import { deferred } from '../base/async/queues.ts';
 import { handledElsewhere } from '../base/errors/expected-failures.ts';
 import type { Procedures } from '../library/agent/procedures.ts';
 import { DeadlockWatch } from './deadlocks.ts';

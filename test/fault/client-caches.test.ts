@@ -5,7 +5,7 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { cachedStatus, freshStatus, inodeOf } from '../../src/host/fs/file-stamp.ts';
 import { openForReading } from '../../src/host/fs/open.ts';
-import { listEvenIfNew } from '../../src/base/ports/record-reader.ts';
+import { listEvenIfNew } from '../../src/base/async/record-reader.ts';
 import { NFS_LIKE } from '../rig/systems/stacked.ts';
 import { lyingMissing, pairsForSuite } from '../support/lying-mounts.ts';
 import { projectRoot } from '../tidy/files.ts';

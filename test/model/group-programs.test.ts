@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import type { Cluster } from '../../src/index.ts';
-import { deferred } from '../../src/base/ports/queues.ts';
+import { deferred } from '../../src/base/async/queues.ts';
 import type { MemberState } from '../../src/base/records/generated/member-state.ts';
 import { startCluster, type ClusterOptions, type TestMember } from '../../src/testing/index.ts';
 

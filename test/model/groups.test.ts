@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import type { CallResult, Cluster, Procedures } from '../../src/index.ts';
-import { deferred } from '../../src/base/ports/queues.ts';
+import { deferred } from '../../src/base/async/queues.ts';
 import { startCluster, type ClusterOptions, type TestMember } from '../../src/testing/index.ts';
 
 const TTL_MS = 4_000;

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { deferred } from '../../src/base/ports/queues.ts';
+import { deferred } from '../../src/base/async/queues.ts';
 import type { TestMember } from '../../src/testing/index.ts';
 import { amount, inLongForm } from '../support/long.ts';
 import { TTL_MS, withTrial, type Outcome, type Trial } from './iterate/program.ts';

@@ -6,7 +6,7 @@ import type { MasterCounters } from '../../src/protocol/master/counters.ts';
 import { runMaster } from '../../src/protocol/master/master.ts';
 import type { MasterOptions } from '../../src/protocol/master/options.ts';
 import type { MasterEvent } from '../../src/protocol/members/events.ts';
-import { deferred } from '../../src/base/ports/queues.ts';
+import { deferred } from '../../src/base/async/queues.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { inspect, textInspection } from '../../src/display/text/inspect/inspect.ts';

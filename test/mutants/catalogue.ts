@@ -1193,7 +1193,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'outage-is-not-waited-out',
-    file: 'base/ports/retry-policy.ts',
+    file: 'base/async/retry-policy.ts',
     text: 'lastedMs, memberTtlMs, failures }',
     replacement: 'lastedMs, memberTtlMs: 0, failures }',
     tests: ['model/outage-sites'],

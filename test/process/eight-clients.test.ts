@@ -24,7 +24,7 @@ import { openCountingMount, type CountingMount } from '../../bench/counting-moun
 import { paceFor } from '../../src/protocol/members/rules/pace.ts';
 import { bindfsMissing } from '../support/mounts.ts';
 import { cliArgv, publishedResults, start, type Started } from './targets/support.ts';
-import { SerialQueue } from '../../src/base/ports/queues.ts';
+import { SerialQueue } from '../../src/base/async/queues.ts';
 import { isLong } from '../support/long.ts';
 import { waitUntil } from '../support/wait.ts';
 import { reportIn } from './cli-helpers.ts';

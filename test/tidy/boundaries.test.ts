@@ -7,7 +7,7 @@ import { projectFiles, projectRoot } from './files.ts';
 
 /** A file imports only from its own folder and from folders that stand before it here. */
 const GROUPS: Readonly<Record<string, string>> = {
-  base: 'strings errors records ports mounts template',
+  base: 'strings errors records ports async mounts template',
   protocol: 'commit members proof ledger explore scheduler rpc steering iteration master',
   host: 'process fs inputs workers doctor fuzzing',
   jobs: 'reader batch site pipelines gc',
@@ -42,7 +42,7 @@ const UNSEEDED = new RegExp(
 const SEEDED_FILE = /^src\/(base|protocol)\//;
 
 /** Pure code does not wait either. */
-const PURE_FILE = /^src\/base\/(?!ports\/)|\/rules\//;
+const PURE_FILE = /^src\/base\/(?!ports\/|async\/)|\/rules\//;
 const WAITING = /\b(await|async)\b/;
 
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
@@ -176,7 +176,7 @@ test('files do not import each other in a circle, not even their types', () => {
   assert.deepEqual(findCircle(sources, filesImportedBy), []);
 });
 
-test('all rules, and the base except its ports, are pure', () => {
+test('all rules, and the base except `ports` and `async`, are pure', () => {
   const pure = sources.filter((path) => PURE_FILE.test(path));
   assert.deepEqual(usesOf(pure, WAITING), []);
   const isImpure = (path: string, target: string): boolean =>

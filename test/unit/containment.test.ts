@@ -1,7 +1,7 @@
 /** The deadline of a master's own operation, when the master itself is stopped meanwhile. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { boundedBy, describe } from '../../src/base/ports/containment.ts';
+import { boundedBy, describe } from '../../src/base/async/containment.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 
 const BOUND_MS = 10_000;

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RealClock } from '../../src/host/process/clock.ts';
 import { DirectoryWakeup } from '../../src/host/fs/registers/wakeup.ts';
-import { Lifetime } from '../../src/base/ports/lifetime.ts';
+import { Lifetime } from '../../src/base/async/lifetime.ts';
 
 const LONG_MS = 120_000;
 const timers = (): number =>

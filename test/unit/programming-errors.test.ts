@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { deferred } from '../../src/base/ports/queues.ts';
+import { deferred } from '../../src/base/async/queues.ts';
 import { check } from '../../src/base/errors/assert.ts';
 import { storeError } from '../../src/base/errors/errors.ts';
 import { callForeign, unlessFailing } from '../../src/base/errors/expected-failures.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { Batcher } from '../../src/base/ports/queues.ts';
+import { Batcher } from '../../src/base/async/queues.ts';
 
 test('a caller never joins a running flush, and a failed flush stops no later one', async () => {
   const flushes: string[] = [];

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Clock } from '../../src/base/ports/clock.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
-import { readRecord, readUnlessRemoved } from '../../src/base/ports/record-reader.ts';
+import { readRecord, readUnlessRemoved } from '../../src/base/async/record-reader.ts';
 import { sealRecord } from '../../src/base/records/envelope.ts';
 import { ABORT } from '../../src/base/records/record-kinds.ts';
 

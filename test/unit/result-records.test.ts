@@ -8,7 +8,7 @@ import { ResultRecords } from '../../src/jobs/reader/results/records.ts';
 import { resultOf } from '../../src/jobs/reader/results/rows.ts';
 import { partsOfEndings } from '../../src/protocol/ledger/endings-file.ts';
 import { mentionsAny } from '../../src/protocol/ledger/endings.ts';
-import { readingProgress } from '../../src/base/ports/reading-progress.ts';
+import { readingProgress } from '../../src/base/async/reading-progress.ts';
 import { contentDigest } from '../../src/base/records/content.ts';
 import { sealRecord } from '../../src/base/records/envelope.ts';
 import { outputLayout, StageLayout, tableName } from '../../src/base/records/output-layout.ts';

@@ -15,7 +15,7 @@ import { RealOutputFiles } from '../../src/host/fs/output-files.ts';
 import { syncSlotsFor, withSyncSlot } from '../../src/host/fs/sync-slots.ts';
 import { poolThreads } from '../../src/host/process/thread-pool.ts';
 import { noResult } from '../../src/protocol/scheduler/attempt.ts';
-import { isTransientStoreError } from '../../src/base/ports/retry-policy.ts';
+import { isTransientStoreError } from '../../src/base/async/retry-policy.ts';
 import { isLaterAttempt, latestInTables } from '../../src/jobs/reader/results/published.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

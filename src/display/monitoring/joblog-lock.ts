@@ -13,7 +13,7 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { LockDescriptor, LockPort } from '../../base/ports/locks.ts';
 import { silentLog } from '../../base/ports/log.ts';
-import { RetryPolicy } from '../../base/ports/retry-policy.ts';
+import { RetryPolicy } from '../../base/async/retry-policy.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { layout } from '../../base/records/layout.ts';
 

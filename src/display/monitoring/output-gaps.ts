@@ -17,7 +17,7 @@ import {
   unlinkIfPresent,
   writeNewFile,
 } from '../../host/fs/durable.ts';
-import { retryBriefly } from '../../base/ports/retry-policy.ts';
+import { retryBriefly } from '../../base/async/retry-policy.ts';
 import { storeErrnoOf } from '../../base/errors/errors.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
 import { layout } from '../../base/records/layout.ts';

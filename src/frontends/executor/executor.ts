@@ -18,7 +18,7 @@ import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
 import { lastCommand } from '../../protocol/ledger/selection/rounds.ts';
 import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
 import { nextPollMs } from '../../protocol/members/rules/pace.ts';
-import { deferred } from '../../base/ports/queues.ts';
+import { deferred } from '../../base/async/queues.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import { failedOutcome } from '../run/run.ts';

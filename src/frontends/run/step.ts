@@ -5,7 +5,7 @@ import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import type { MasterOutcome } from '../../protocol/members/events.ts';
 import { silentLog } from '../../base/ports/log.ts';
-import { RetryPolicy } from '../../base/ports/retry-policy.ts';
+import { RetryPolicy } from '../../base/async/retry-policy.ts';
 import { errorOf, problemsBefore } from '../../jobs/pipelines/problems.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 

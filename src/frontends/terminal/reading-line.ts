@@ -1,5 +1,5 @@
 /** One line on a terminal that shows how far a command has read a large job. It leaves no trace. */
-import { readingProgress, type ReadingListener } from '../../base/ports/reading-progress.ts';
+import { readingProgress, type ReadingListener } from '../../base/async/reading-progress.ts';
 import { duration, sizeText } from '../../base/strings/words.ts';
 import { streams } from './streams.ts';
 

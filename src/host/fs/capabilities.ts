@@ -3,7 +3,7 @@
  * directory beside its marker. This release refuses a job that names one which it lacks.
  */
 import { listNames } from './read.ts';
-import { anotherReleaseText } from '../../base/ports/record-reader.ts';
+import { anotherReleaseText } from '../../base/async/record-reader.ts';
 import { isCapability } from '../../base/records/capabilities.ts';
 import { lackingReason } from '../../base/records/envelope.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';

@@ -19,7 +19,7 @@ import { fileStatusOf, type FileStatus } from './file-stamp.ts';
 import { callsForInput, pooledInputCalls } from './input-calls.ts';
 import { withSyncSlot } from './sync-slots.ts';
 import { closeQuietly, closeWith, isAbsent, openFresh, openWith, READ_FLAGS } from './read.ts';
-import { retryBriefly } from '../../base/ports/retry-policy.ts';
+import { retryBriefly } from '../../base/async/retry-policy.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
 import { closeAsync, writeAllAsync } from './descriptors.ts';
 import { renewInputDirectory, renewInputLink } from './name-cache.ts';

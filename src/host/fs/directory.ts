@@ -41,7 +41,7 @@ import { syncFile } from './user-files.ts';
 import { readTogether } from './registers/read-together.ts';
 import { createRegisterFile } from './registers/register.ts';
 import { createFrameFiles } from './registers/frame-files.ts';
-import { Batcher, SerialQueue } from '../../base/ports/queues.ts';
+import { Batcher, SerialQueue } from '../../base/async/queues.ts';
 
 export interface RealDirectoryOptions {
   /**

@@ -9,7 +9,7 @@ import { poolThreads } from '../process/thread-pool.ts';
 import { blockingCalls, pooledCalls, type FileCalls } from './file-calls.ts';
 import { directoryOf } from './file-names.ts';
 import { isOnLocalMount } from './mount/mount.ts';
-import { limitTo } from '../../base/ports/queues.ts';
+import { limitTo } from '../../base/async/queues.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 
 type Path = string | Buffer;

@@ -37,7 +37,7 @@ import { yieldIfDue, yieldToEventLoop } from './listing.ts';
 import { LINK_REFUSED } from './publish.ts';
 import { closeWith, isAbsent, openWith, READ_FLAGS, readWholeFile } from './read.ts';
 import { makeAccessible, removeGradually } from './remove-gradually.ts';
-import { limitTo } from '../../base/ports/queues.ts';
+import { limitTo } from '../../base/async/queues.ts';
 import { withSyncSlot } from './sync-slots.ts';
 import { walkTree, type WalkEntry } from './walk.ts';
 import { openAsync } from './descriptors.ts';

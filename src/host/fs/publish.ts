@@ -39,7 +39,7 @@ import {
 } from './durable.ts';
 import { blockingCalls, callsFor } from './file-calls.ts';
 import { readWholeFile, refreshNames } from './read.ts';
-import type { Batcher } from '../../base/ports/queues.ts';
+import type { Batcher } from '../../base/async/queues.ts';
 
 const linkAsync = promisify(link);
 

@@ -19,7 +19,7 @@ import {
   storeError,
 } from '../../base/errors/errors.ts';
 import type { FileReading } from '../../base/ports/directory.ts';
-import { readingProgress } from '../../base/ports/reading-progress.ts';
+import { readingProgress } from '../../base/async/reading-progress.ts';
 import { callsFor, type FileCalls } from './file-calls.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 

@@ -4,7 +4,7 @@
  * An fsync occupies a thread of libuv's pool until the disk answers. The syncs never take all
  * threads, so that the ledger, the proof and the registers do not queue behind a backlog of them.
  */
-import { limitTo } from '../../base/ports/queues.ts';
+import { limitTo } from '../../base/async/queues.ts';
 import { poolThreads } from '../process/thread-pool.ts';
 
 const SYNCS_MAX = 16;

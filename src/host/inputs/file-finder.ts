@@ -6,7 +6,7 @@
  */
 import { readdir } from 'node:fs/promises';
 import { cachedInputStatus, freshInputStatus, touchedNs, versionKey } from '../fs/file-stamp.ts';
-import { Batcher } from '../../base/ports/queues.ts';
+import { Batcher } from '../../base/async/queues.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { FileClocks } from './files/file-clocks.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';

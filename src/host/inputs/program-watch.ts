@@ -14,7 +14,7 @@ import { hashFile } from '../fs/content.ts';
 import { isUnchanged } from '../fs/file-stamp.ts';
 import { statInput } from '../fs/input-calls.ts';
 import { isAbsent } from '../fs/read.ts';
-import { Batcher } from '../../base/ports/queues.ts';
+import { Batcher } from '../../base/async/queues.ts';
 import { ABSENT_PROGRAM, UNKNOWN_VERSION } from '../../base/records/items/item.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
 import { bytesOfText, escapeRawBytes } from '../../base/strings/bytes.ts';

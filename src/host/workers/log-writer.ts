@@ -15,7 +15,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { closeAfter, openAsync } from '../fs/descriptors.ts';
 import { errnoOf, messageOf } from '../../base/errors/errors.ts';
-import { retryBriefly } from '../../base/ports/retry-policy.ts';
+import { retryBriefly } from '../../base/async/retry-policy.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
 import type { LogIndex } from '../../base/records/generated/log-index.ts';
 import type { LogRecord } from '../../base/records/generated/log-record.ts';

@@ -5,7 +5,7 @@
  * nothing once the submission has ended. A reader without write access asks by itself.
  */
 import type { RealDirectory } from '../../host/fs/directory.ts';
-import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { isFlockstepError } from '../../base/errors/errors.ts';
 import type { Status } from '../../base/records/generated/status.ts';

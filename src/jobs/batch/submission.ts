@@ -27,7 +27,7 @@ import { inodeOf } from '../../host/fs/file-stamp.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { latestView } from '../../protocol/members/stored-view.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { readRecord, readRecordOnce } from '../../base/ports/record-reader.ts';
+import { readRecord, readRecordOnce } from '../../base/async/record-reader.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import { sealRecord, type RecordKind } from '../../base/records/envelope.ts';
 import { boundedText, ERRORS, FlockstepError } from '../../base/errors/errors.ts';

@@ -14,7 +14,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { readRecord } from '../../base/ports/record-reader.ts';
+import { readRecord } from '../../base/async/record-reader.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { TICKET, type Ticket } from '../../base/records/record-kinds.ts';

@@ -11,7 +11,7 @@ import { hasEnded } from '../../protocol/members/rules/register.ts';
 import { incarnationOfBell, isBell } from '../../protocol/members/bell.ts';
 import { invitationPath, invitationsIn } from '../../protocol/members/invitation.ts';
 import { memberOf } from '../../protocol/members/rules/view.ts';
-import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { layout } from '../../base/records/layout.ts';
 import { ROSTER, type View } from '../../base/records/record-kinds.ts';
 import type { CollectionPorts, Plan } from './plan.ts';

@@ -25,7 +25,7 @@ import { hasEnded } from '../../protocol/members/rules/register.ts';
 import type { JobPorts } from '../reader/open.ts';
 import { readFreedLines } from '../reader/store/freed.ts';
 import { endRemoval, IN_BIN } from '../reader/store/removal-fence.ts';
-import { noteItem } from '../../base/ports/reading-progress.ts';
+import { noteItem } from '../../base/async/reading-progress.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';

@@ -15,7 +15,7 @@ import { freedLine } from '../reader/store/freed.ts';
 import { attemptKey, ShortKeys, type Attempt } from '../reader/store/short-keys.ts';
 import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
 import { isSelected } from '../../protocol/ledger/rules/selection.ts';
-import { noteItem } from '../../base/ports/reading-progress.ts';
+import { noteItem } from '../../base/async/reading-progress.ts';
 import { callOf, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import { DAMAGED_ENDING, isTableName, outputLayout } from '../../base/records/output-layout.ts';
 import {

@@ -9,7 +9,7 @@ import { PeerRegister, pollQuietly } from '../../protocol/members/peers.ts';
 import { isRetirement, latestViewNumber } from '../../protocol/members/rules/view.ts';
 import { latestView, memberTtlOf } from '../../protocol/members/stored-view.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { readRecord, readRecordOnce } from '../../base/ports/record-reader.ts';
+import { readRecord, readRecordOnce } from '../../base/async/record-reader.ts';
 import { isToken } from '../../base/records/ids.ts';
 import { isPartialPickle, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import { layout } from '../../base/records/layout.ts';

@@ -3,7 +3,7 @@
  * They lie outside the earlier job, so its stored files do not show that.
  */
 import { resolve } from 'node:path';
-import { Batcher } from '../../base/ports/queues.ts';
+import { Batcher } from '../../base/async/queues.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import type { AttemptResult } from '../../base/records/items/item.ts';
 import { declaredByAttempts, presentDeclarations } from '../../base/template/declared-paths.ts';

@@ -16,7 +16,7 @@ import type { JobReader } from '../reader/open.ts';
 import { endedResult } from '../reader/results/rows.ts';
 import { LedgerFollower } from '../../protocol/ledger/follower.ts';
 import { readSources } from '../../protocol/ledger/selection/source-catalog.ts';
-import { readRecord } from '../../base/ports/record-reader.ts';
+import { readRecord } from '../../base/async/record-reader.ts';
 import { isUnhashedContent, unhashedContent } from '../../base/records/items/item-key.ts';
 import { inputFileOf, valuesOf } from '../../base/records/items/values.ts';
 import { layout } from '../../base/records/layout.ts';

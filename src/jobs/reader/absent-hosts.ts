@@ -12,7 +12,7 @@ import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { FRAME, ROSTER, VIEW, type View } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { latestIn } from '../../protocol/members/rules/register.ts';
 import type { AbsentHost } from './rules/why.ts';
 

@@ -14,7 +14,7 @@ import { layout } from '../../base/records/layout.ts';
 import { ABORT, type Abort, type Evidence, type View } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { silentLog } from '../../base/ports/log.ts';
-import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { readRecordOnce } from '../../base/async/record-reader.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { FileLocks } from '../../host/fs/locks/locks.ts';
 import { isMissingHere } from '../../host/fs/mount/identity.ts';

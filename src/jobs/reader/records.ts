@@ -14,7 +14,7 @@ import {
 } from '../../base/records/record-kinds.ts';
 import type { RecordKind } from '../../base/records/envelope.ts';
 import { auditEvidence } from '../../protocol/proof/evidence.ts';
-import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { readRecordOnce } from '../../base/async/record-reader.ts';
 
 /** Records have no timestamps, so this uses the file's, which is by the file system's clock. */
 const writtenAt = (directory: RealDirectory, path: string): number | null =>

@@ -7,7 +7,7 @@ import { RealClock } from '../../host/process/clock.ts';
 import { listNames } from '../../host/fs/read.ts';
 import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
 import { latestView } from '../../protocol/members/stored-view.ts';
-import { readRecord } from '../../base/ports/record-reader.ts';
+import { readRecord } from '../../base/async/record-reader.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { PIPELINE_STEP, type PipelineStep } from '../../base/records/generated/pipeline-step.ts';

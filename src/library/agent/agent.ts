@@ -22,7 +22,7 @@ import {
 import type { Calls } from '../../protocol/rpc/index.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';
-import { Lifetime } from '../../base/ports/lifetime.ts';
+import { Lifetime } from '../../base/async/lifetime.ts';
 import type { MemberHooks } from '../../protocol/master/member-link.ts';
 import type { MasterControl } from '../../protocol/master/membership.ts';
 import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
@@ -43,7 +43,7 @@ import {
 } from './messages.ts';
 import { OpenRequests } from './open-requests.ts';
 import { ClientPool } from './pool.ts';
-import { deferred, limitTo } from '../../base/ports/queues.ts';
+import { deferred, limitTo } from '../../base/async/queues.ts';
 import type { WriteFile } from './completion.ts';
 import { whyInexact } from './exact-json.ts';
 import { Wait, ignoreRefusal, type FailureReason } from './wait.ts';

@@ -14,7 +14,7 @@ import { FAIL_FAST, ITERATION_NOTICE, type AgentMessage, type AgentMessageOf } f
 import { Item } from './item.ts';
 import { Lines, errorOfEnd } from './lines.ts';
 import { Maps, type MapOptions } from './map/maps.ts';
-import { deferred, type Deferred } from '../../base/ports/queues.ts';
+import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { Place } from './place.ts';
 import { checkProcedureName, serve } from './procedures.ts';

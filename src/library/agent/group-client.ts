@@ -6,7 +6,7 @@
  * block its event loop before it awaits the answer.
  */
 import type { CallOptions, CallResult } from '../../protocol/rpc/index.ts';
-import { SerialQueue } from '../../base/ports/queues.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
 import {
   boundedText,
   isFlockstepError,

@@ -9,7 +9,7 @@ import { CallSite } from './call-site.ts';
 import type { ItemFiles } from './channel.ts';
 import type { Lines } from './lines.ts';
 import type { AgentMessageOf, AgentRequest } from './messages.ts';
-import { deferred, type Deferred } from '../../base/ports/queues.ts';
+import { deferred, type Deferred } from '../../base/async/queues.ts';
 import { DETAILS_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
 
 /** What `Item.complete` stores beside the files in `out`. */

@@ -18,7 +18,7 @@ import {
   type AgentMessageOf,
   type AgentRequest,
 } from './messages.ts';
-import { deferred, type Deferred } from '../../base/ports/queues.ts';
+import { deferred, type Deferred } from '../../base/async/queues.ts';
 import type { WaitOptions } from './wait.ts';
 import { exactJson } from './exact-json.ts';
 

@@ -13,7 +13,7 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
 import type { FollowedMap, MapCall } from '../../base/ports/map-calls.ts';
-import { deferred } from '../../base/ports/queues.ts';
+import { deferred } from '../../base/async/queues.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type {
   Assignment,

@@ -38,7 +38,7 @@ import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { OutputFile, ResultPort } from '../../base/ports/results.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import type { CommandResult } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { verdictOn } from '../../base/errors/file-failure.ts';

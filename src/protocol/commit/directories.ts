@@ -5,7 +5,7 @@
  * Guarantee: when `sync` resolves, every change that was noted before the call is durable.
  */
 import type { OutputFiles } from '../../base/ports/output-files.ts';
-import { Batcher } from '../../base/ports/queues.ts';
+import { Batcher } from '../../base/async/queues.ts';
 
 /** Returns '' for a name in the root. */
 export const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));

@@ -37,7 +37,7 @@ import { ResultTable } from './result-table.ts';
 import { takeInventory, type OutputBudgets } from './inventory.ts';
 import { Stage, type StreamKeeper } from './stage.ts';
 import { StoredResultFiles } from './stored-results.ts';
-import { SerialQueue } from '../../base/ports/queues.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
 
 export interface ResultStoreOptions {
   readonly epoch: string;

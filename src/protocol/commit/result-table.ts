@@ -12,7 +12,7 @@ import type { AppendOnlyFile, OutputFiles } from '../../base/ports/output-files.
 import { outputLayout, tableName } from '../../base/records/output-layout.ts';
 import type { Directories } from './directories.ts';
 import type { Folder } from './result-files.ts';
-import { Batcher, SerialQueue } from '../../base/ports/queues.ts';
+import { Batcher, SerialQueue } from '../../base/async/queues.ts';
 
 /** Readers load a table whole, so a longer one continues in a new file. */
 const TABLE_BYTES_MAX = 256 * 1024 * 1024;

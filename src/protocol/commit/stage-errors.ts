@@ -1,6 +1,6 @@
 /**
  * The errors for staged files that cannot be published. None has an `errno`, so that
- * base/ports/retry-policy.ts does not retry the step.
+ * base/async/retry-policy.ts does not retry the step.
  */
 import {
   FlockstepError,

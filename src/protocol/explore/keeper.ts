@@ -19,7 +19,7 @@ import type { Clock } from '../../base/ports/clock.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { ExposedFile } from '../../base/ports/results.ts';
-import { Batcher, SerialQueue } from '../../base/ports/queues.ts';
+import { Batcher, SerialQueue } from '../../base/async/queues.ts';
 import {
   contentsOf,
   ENTRY_INPUTS_MAX,

@@ -9,9 +9,9 @@
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { pacer } from '../../base/ports/pacer.ts';
-import { readRecord, withRemedy } from '../../base/ports/record-reader.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { pacer } from '../../base/async/pacer.ts';
+import { readRecord, withRemedy } from '../../base/async/record-reader.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import { COVERAGE_BYTES_MAX, type CoverageEntry } from '../../base/records/exploration/entry.ts';
 import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';

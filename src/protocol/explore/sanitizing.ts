@@ -6,7 +6,7 @@
  * later run shows it to the same build again. Masters that race for one content may each run it.
  */
 import type { ChildrenPort, Unmeasured } from '../../base/ports/children.ts';
-import { deferred } from '../../base/ports/queues.ts';
+import { deferred } from '../../base/async/queues.ts';
 import type { Keeper, LocalCandidate } from './keeper.ts';
 
 export class Sanitizing {

@@ -24,7 +24,7 @@ import type {
   MeasuredFile,
   Unmeasured,
 } from '../../base/ports/children.ts';
-import { pacer } from '../../base/ports/pacer.ts';
+import { pacer } from '../../base/async/pacer.ts';
 import { ENTRY_INPUTS_MAX } from '../../base/records/exploration/entry.ts';
 import { inputOf } from '../../base/records/items/item-input.ts';
 import type { KeeperContext, LocalCandidate } from './keeper.ts';

@@ -7,7 +7,7 @@
  * A key is the position of the call among those of its program, and a digest of that program.
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { ITERATION, type Iteration } from '../../base/records/generated/iteration.ts';
 import { layout } from '../../base/records/layout.ts';

@@ -7,8 +7,8 @@
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { readRecord } from '../../base/ports/record-reader.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { readRecord } from '../../base/async/record-reader.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import { sealRecord, UNKNOWN_VERSION } from '../../base/records/envelope.ts';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';

@@ -26,7 +26,7 @@ import {
   snapshotNumber,
   TRANSACTION_NAME,
 } from '../../base/records/segment.ts';
-import { withRemedy } from '../../base/ports/record-reader.ts';
+import { withRemedy } from '../../base/async/record-reader.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { partsOfEndings } from './endings-file.ts';
 

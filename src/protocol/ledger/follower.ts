@@ -9,9 +9,9 @@
  * a few requests for the job, and the new transactions.
  */
 import { latestView } from '../members/stored-view.ts';
-import { pacer } from '../../base/ports/pacer.ts';
-import { readUnlessRemoved } from '../../base/ports/record-reader.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { pacer } from '../../base/async/pacer.ts';
+import { readUnlessRemoved } from '../../base/async/record-reader.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { JOB, type Job } from '../../base/records/record-kinds.ts';

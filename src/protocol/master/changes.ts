@@ -13,7 +13,7 @@ import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Program } from '../../base/records/record-kinds.ts';
 import { presentPrograms, type DependenciesContext } from '../scheduler/attempt-dependencies.ts';
 import type { Membership } from './membership.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import { rerunVerdicts, type FinishedFacts } from '../ledger/rules/finished.ts';
 import { lostText, withLostRemedy } from '../ledger/selection/lost-items.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';

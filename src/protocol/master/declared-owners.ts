@@ -3,13 +3,13 @@
  * items of one run before any of them starts, but it knows neither earlier runs nor the final `{#}`.
  */
 import type { ConflictOf, FaultOfMade } from '../../base/ports/inputs.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../base/records/items/item.ts';
 import { inputFileOf, valuesOf } from '../../base/records/items/values.ts';
 import { pathsUpFrom } from '../../base/strings/paths.ts';
 import { printable } from '../../base/strings/words.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
-import { pacer } from '../../base/ports/pacer.ts';
+import { pacer } from '../../base/async/pacer.ts';
 import { searchEnded, type FoundEnding } from '../ledger/ended-items.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import type { RoundRequest } from '../ledger/rules/rounds.ts';

@@ -7,8 +7,8 @@
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError, isProgrammingError } from '../../base/errors/errors.ts';
-import { deferred } from '../../base/ports/queues.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { deferred } from '../../base/async/queues.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import type { Explorer, ExplorerContext } from '../explore/explorer.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { HybridPort } from '../../base/ports/hybrid.ts';

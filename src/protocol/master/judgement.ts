@@ -1,6 +1,6 @@
 /** Decides which results of a job are outdated or lost. Runs, dry runs and all readers ask `judgeResults`. */
 import type { FaultOfMade, PathsNow, RecordedPaths } from '../../base/ports/inputs.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import type { LostAttempts, StorePort } from '../../base/ports/store.ts';
 import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import type { Verdict } from '../ledger/rules/dependencies.ts';

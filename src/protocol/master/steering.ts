@@ -8,7 +8,7 @@
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { inputOf } from '../../base/records/items/item-input.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
-import { deferred } from '../../base/ports/queues.ts';
+import { deferred } from '../../base/async/queues.ts';
 import { paceOf } from '../members/pace.ts';
 import { EVICTED_TEXT } from '../members/rules/view-change.ts';
 import { leasesOf } from '../ledger/rules/lease.ts';
@@ -23,7 +23,7 @@ import type { SteeredLedger } from '../steering/target.ts';
 import type { JobWork } from './job-work.ts';
 import type { Membership } from './membership.ts';
 import type { LifecycleEvent, MasterState } from './rules/lifecycle.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 
 /** The least interval between listings of the log, and that while a command is ringing. */
 const LISTING_MS = { usual: 1_000, called: 200 };

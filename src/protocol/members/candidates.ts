@@ -16,7 +16,7 @@ import type { JoinerStatus } from './rules/rendezvous.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import type { PastMembers } from './past-members.ts';
 import { PeerRegister } from './peers.ts';
-import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { OwnRegister } from './register.ts';
 import { rendezvousMessageOf } from './roster-reader.ts';

@@ -22,7 +22,7 @@ import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { nextPollMs } from './rules/pace.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';
-import { isTransientStoreError } from '../../base/ports/retry-policy.ts';
+import { isTransientStoreError } from '../../base/async/retry-policy.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { Peers } from './peers.ts';
 import type { OwnRegister } from './register.ts';

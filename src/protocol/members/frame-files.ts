@@ -1,6 +1,6 @@
 /** Cleanup of the frame files that a dead master wrote with the `fresh-name` carrier [P-146]. */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import { layout } from '../../base/records/layout.ts';
 
 /**

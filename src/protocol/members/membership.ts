@@ -10,7 +10,7 @@ import {
   isProgrammingError,
   type ErrorCode,
 } from '../../base/errors/errors.ts';
-import { boundedBy } from '../../base/ports/containment.ts';
+import { boundedBy } from '../../base/async/containment.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { AttemptListener } from '../../base/ports/workers.ts';

@@ -9,7 +9,7 @@ import { messageOf } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import { VIEW, type View } from '../../base/records/record-kinds.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Maximum number of views read per call; a long history takes several calls. */

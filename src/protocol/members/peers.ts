@@ -15,7 +15,7 @@ import type { Clock } from '../../base/ports/clock.ts';
 import { layout } from '../../base/records/layout.ts';
 import { DAMAGE_TIMEOUT_MS, HEARTBEAT_MS, MASTERS_INLINE_MAX } from '../../base/records/limits.ts';
 import type { CarrierWay, CarrierRead } from './rules/carrier.ts';
-import { PolledRead } from '../../base/ports/retry-policy.ts';
+import { PolledRead } from '../../base/async/retry-policy.ts';
 
 /** The largest capacity of a register line. */
 const FRAME_BYTES_MAX = 16_777_216;

@@ -30,7 +30,7 @@ import { lastsTooLong } from '../../base/errors/file-failure.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { RegisterWriter, TrailWriter } from '../../base/ports/directory.ts';
 import type { CarrierControl } from './carrier.ts';
-import { withRetryTime } from '../../base/ports/retry-policy.ts';
+import { withRetryTime } from '../../base/async/retry-policy.ts';
 
 /** Upper bound of the bytes that schema, sequence and digest add to a frame's state. */
 const SEAL_BYTES_MAX = 256;

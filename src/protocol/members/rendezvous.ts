@@ -23,10 +23,10 @@ import {
   type RendezvousContext,
   type RendezvousMessage,
 } from './roster-reader.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import { isStopAnnounced } from './rules/register.ts';
 import { removeFrameFiles } from './frame-files.ts';
-import { readRecord } from '../../base/ports/record-reader.ts';
+import { readRecord } from '../../base/async/record-reader.ts';
 
 export interface Joined {
   readonly view: View;

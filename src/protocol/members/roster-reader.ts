@@ -47,7 +47,7 @@ import {
   readRecord,
   readUnlessRemoved,
   type WaitOptions,
-} from '../../base/ports/record-reader.ts';
+} from '../../base/async/record-reader.ts';
 import type { OwnRegister } from './register.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { stoppedEarly } from './events.ts';

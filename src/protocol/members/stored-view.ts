@@ -4,8 +4,8 @@ import { MEMBERSHIP_DEFAULTS } from './options.ts';
 import { ROSTER, VIEW, type Roster, type View } from '../../base/records/record-kinds.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { readRecord, readRecordOnce } from '../../base/ports/record-reader.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { readRecord, readRecordOnce } from '../../base/async/record-reader.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import { isRetirement, latestViewNumber } from './rules/view.ts';
 
 type Members = Pick<View, 'run' | 'members'>;

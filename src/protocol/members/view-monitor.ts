@@ -14,8 +14,8 @@ import { endsJob, EVICTED_TEXT } from './rules/view-change.ts';
 import { latestViewNumber, rankIn, viewFault, nameOfRank } from './rules/view.ts';
 import type { ViewMembership } from './membership.ts';
 import { paceOf } from './pace.ts';
-import { PolledRead } from '../../base/ports/retry-policy.ts';
-import { damagedRecord, readRecord } from '../../base/ports/record-reader.ts';
+import { PolledRead } from '../../base/async/retry-policy.ts';
+import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
 import type { ViewChange } from './view-change.ts';
 
 /** If two checks are this much further apart than expected, this master itself was stalled. */

@@ -5,9 +5,9 @@
  * Not guaranteed: that a proof has its file. Nothing but `why` reads them, so a failed write is
  * ignored.
  */
-import { mustPropagate } from '../../base/ports/containment.ts';
+import { mustPropagate } from '../../base/async/containment.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { readRecordOnce } from '../../base/ports/record-reader.ts';
+import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { PROOF_DELAYS, type ProofDelays } from '../../base/records/generated/proof-delays.ts';
 import { layout } from '../../base/records/layout.ts';

@@ -17,8 +17,8 @@ import type {
 } from '../../base/ports/locks.ts';
 import { layout } from '../../base/records/layout.ts';
 import { LOCK_FAILURES } from './rules/messages.ts';
-import { retryProofStep } from '../../base/ports/retry-policy.ts';
-import { boundedBy, mustPropagate, type Bounded } from '../../base/ports/containment.ts';
+import { retryProofStep } from '../../base/async/retry-policy.ts';
+import { boundedBy, mustPropagate, type Bounded } from '../../base/async/containment.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
 

@@ -24,7 +24,7 @@ import {
 import type { HostFacts } from '../../base/mounts/mount-diagnoses.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import { isPayloadFacts } from '../../base/records/generated/payload-facts.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import { layout } from '../../base/records/layout.ts';
 import { EVIDENCE_BYTES_MAX, EVIDENCE_KEPT_MAX } from '../../base/records/limits.ts';
 import type { ProofResult } from './rules/result.ts';

@@ -22,9 +22,9 @@ import {
 } from './rules/result.ts';
 import type { Generation } from '../../base/records/digest.ts';
 import type { Member } from './rules/phases.ts';
-import { describe, mustPropagate, type Bounded } from '../../base/ports/containment.ts';
+import { describe, mustPropagate, type Bounded } from '../../base/async/containment.ts';
 import type { Clock } from '../../base/ports/clock.ts';
-import { retryProofStep } from '../../base/ports/retry-policy.ts';
+import { retryProofStep } from '../../base/async/retry-policy.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 
 export const observeRoots = async (roots: readonly RootObserver[]): Promise<RootIdentity[]> => {

@@ -5,7 +5,7 @@
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { lockRecord, type Generation } from '../../base/records/digest.ts';
 import { layout } from '../../base/records/layout.ts';
-import type { Bounded } from '../../base/ports/containment.ts';
+import type { Bounded } from '../../base/async/containment.ts';
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import { LOCK_FAILURES } from './rules/messages.ts';
 import type { ProofLock } from './rules/phases.ts';

@@ -19,9 +19,9 @@ import type { Way } from './rules/phases.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import type { Random } from '../../base/ports/random.ts';
-import { describe, mustPropagate, type Bounded } from '../../base/ports/containment.ts';
+import { describe, mustPropagate, type Bounded } from '../../base/async/containment.ts';
 
 export const NONCE_BYTES = 16;
 export const NONCE_FILE_BYTES_MAX = 2 * REGISTER_PAGE_BYTES + REGISTER_TAIL_MODULUS;

@@ -6,7 +6,7 @@
  * failure says nothing about the members. It never rejects, and ends soon after `signal` aborts.
  */
 import { envelopeToken, exchangeToken, lockIdentity } from '../../base/records/digest.ts';
-import { describe } from '../../base/ports/containment.ts';
+import { describe } from '../../base/async/containment.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import type { LocalObservation } from '../../base/ports/identity.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';

@@ -26,7 +26,7 @@ import { proofMs } from './rules/phases.ts';
 import { failedAtFirst, renewalMetrics, renewalOf, renewalTiming } from './rules/renewal.ts';
 import { withLikelyCause, type HostFacts } from '../../base/mounts/mount-diagnoses.ts';
 import { failedResult, type ProofResult } from './rules/result.ts';
-import { boundedBy, describe, mustPropagate } from '../../base/ports/containment.ts';
+import { boundedBy, describe, mustPropagate } from '../../base/async/containment.ts';
 import { DelayStore } from './delays.ts';
 import { EvidenceStore, exchangeFacts } from './evidence.ts';
 import { makeExchange, observedExchange } from '../members/exchange.ts';

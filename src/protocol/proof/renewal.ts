@@ -29,7 +29,7 @@ import {
   resultRefusal,
   type RenewalState,
 } from './rules/renewal.ts';
-import { boundedBy, describe, mustPropagate } from '../../base/ports/containment.ts';
+import { boundedBy, describe, mustPropagate } from '../../base/async/containment.ts';
 import { observedExchange } from '../members/exchange.ts';
 import type { ProvedFiles } from './descriptors.ts';
 import { observeInputs } from './inputs.ts';

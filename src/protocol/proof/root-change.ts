@@ -9,7 +9,7 @@ import { FlockstepError, storeErrnoOf, type ErrorCode } from '../../base/errors/
 import { isMomentary } from '../../base/errors/file-failure.ts';
 import { layout } from '../../base/records/layout.ts';
 import { bindingError } from './rules/result.ts';
-import { boundedBy, describe, mustPropagate } from '../../base/ports/containment.ts';
+import { boundedBy, describe, mustPropagate } from '../../base/async/containment.ts';
 import { sameFile, type ProvedFiles } from './descriptors.ts';
 import { observeRoots } from './inputs.ts';
 import type { ViewMembership } from '../members/membership.ts';

@@ -35,7 +35,7 @@ import {
   FAIR_FRACTION,
   mustPropagate,
   type Bounded,
-} from '../../base/ports/containment.ts';
+} from '../../base/async/containment.ts';
 import {
   callForEach,
   ProofDescriptors,
@@ -43,7 +43,7 @@ import {
   stateOf,
   type ProvedFiles,
 } from './descriptors.ts';
-import { retryOutcome, retryProofStep } from '../../base/ports/retry-policy.ts';
+import { retryOutcome, retryProofStep } from '../../base/async/retry-policy.ts';
 import { momentaryErrnoIn } from '../../base/errors/file-failure.ts';
 import {
   createNonceFiles,

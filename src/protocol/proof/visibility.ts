@@ -24,7 +24,7 @@ import {
   type VisibilityProgress,
   type VisibilityStep,
 } from './rules/visibility.ts';
-import { describe, mustPropagate } from '../../base/ports/containment.ts';
+import { describe, mustPropagate } from '../../base/async/containment.ts';
 import { NONCE_FILE_BYTES_MAX, NONCE_BYTES, nonceIn, nonceLine } from './nonce-files.ts';
 import { NONCE } from '../../base/records/generated/nonce.ts';
 

@@ -20,7 +20,7 @@ import type {
   PostedAnswer,
   Posting,
 } from '../../base/ports/mail.ts';
-import { SerialQueue } from '../../base/ports/queues.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /** Limit on the files set aside per mailbox. Further ones are removed. */

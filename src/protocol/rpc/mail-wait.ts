@@ -5,7 +5,7 @@
  */
 import { nextPollMs } from '../members/rules/pace.ts';
 import type { Clock } from '../../base/ports/clock.ts';
-import { deferred, type Deferred } from '../../base/ports/queues.ts';
+import { deferred, type Deferred } from '../../base/async/queues.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
 
 /** More mail is expected for this long after the last one. */

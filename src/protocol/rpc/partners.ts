@@ -8,7 +8,7 @@
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { SerialQueue } from '../../base/ports/queues.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
 import type { Wakeup } from '../../base/ports/wakeup.ts';
 import { HEARTBEAT_MS, MASTERS_INLINE_MAX, RANKS_NAMED_MAX } from '../../base/records/limits.ts';
 import type { Frame } from '../../base/records/record-kinds.ts';

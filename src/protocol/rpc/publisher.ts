@@ -9,7 +9,7 @@
 import { isFlockstepError, messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
 import type { MailPort } from '../../base/ports/mail.ts';
-import { SerialQueue } from '../../base/ports/queues.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
 
 /** Limit on the replies to one sender's openings that are published at once. */
 export const OPENING_REPLIES_MAX = 8;

@@ -31,7 +31,7 @@ import {
   type RequesterDraw,
 } from './rules/requester/state.ts';
 import type { SessionLimits } from './rules/replier/table.ts';
-import { SerialQueue } from '../../base/ports/queues.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
 import { ignoreFailure, handledElsewhere } from '../../base/errors/expected-failures.ts';
 
 export interface RequesterOutbox {

@@ -13,7 +13,7 @@ import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import type { FoundInput, MissingContent } from '../../base/ports/inputs.ts';
 import type { Inventory, OutputFile } from '../../base/ports/results.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import type { CommandResult, Settlement } from '../../base/ports/workers.ts';
 import {
   isSuspended,

@@ -1,7 +1,7 @@
 /** Inputs that the program of an agent adds while the job runs. */
 import { PublishedNames } from '../ledger/selection/published-names.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { SerialQueue } from '../../base/ports/queues.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
 import type { Brought, BroughtInput } from '../../base/ports/workers.ts';
 import type { WorkContext } from './context.ts';
 import { isDraining } from './rules/gate.ts';

@@ -7,7 +7,7 @@ import type { Explorer } from '../explore/explorer.ts';
 import type { Lease } from '../ledger/ledger.ts';
 import type { CopiedInput } from '../../base/ports/children.ts';
 import type { HybridPort } from '../../base/ports/hybrid.ts';
-import { deferred, type Deferred } from '../../base/ports/queues.ts';
+import { deferred, type Deferred } from '../../base/async/queues.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
 import { findingOf } from './attempt.ts';
 import type { WorkContext } from './context.ts';

@@ -41,7 +41,7 @@ import type { TakenLease } from '../ledger/rules/lease.ts';
 import type { DependenciesContext } from './attempt-dependencies.ts';
 import { RewrittenInputs } from './rewritten-inputs.ts';
 import type { MasterEvent } from '../members/events.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import {
   NEW_IMPORT,
   awaitsOthers,

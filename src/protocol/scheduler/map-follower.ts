@@ -9,7 +9,7 @@ import type { NewItem } from '../ledger/rules/requests.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { MapOutcome } from '../../base/ports/map-calls.ts';
 import type { ResultPort, StoredResults } from '../../base/ports/results.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { THREW } from '../../base/records/items/map-call.ts';

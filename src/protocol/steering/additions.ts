@@ -13,7 +13,7 @@ import { ADDITION, TRANSACTION, type Addition } from '../../base/records/record-
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Random } from '../../base/ports/random.ts';
-import { damagedRecord, readRecord } from '../../base/ports/record-reader.ts';
+import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import type { AppliedSet, KeptSet } from './rules/kept.ts';
 import { itemRequests, type LogEnd } from './log.ts';

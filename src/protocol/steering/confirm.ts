@@ -13,7 +13,7 @@ import {
   type StoredRequest,
   type View,
 } from '../../base/records/record-kinds.ts';
-import { readRecord } from '../../base/ports/record-reader.ts';
+import { readRecord } from '../../base/async/record-reader.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { bellPath, ring } from '../members/bell.ts';
 import { nextPollMs } from '../members/rules/pace.ts';

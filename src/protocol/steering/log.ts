@@ -20,8 +20,8 @@ import { highestNumber } from '../../base/records/segment.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Random } from '../../base/ports/random.ts';
-import { damagedRecord, readRecord } from '../../base/ports/record-reader.ts';
-import { withRetry } from '../../base/ports/retry-policy.ts';
+import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { latestView } from '../members/stored-view.ts';
 import {

@@ -13,7 +13,7 @@ import type {
   ScanEntry,
   ScanShare,
 } from '../../base/ports/inputs.ts';
-import { retryOutcome } from '../../base/ports/retry-policy.ts';
+import { retryOutcome } from '../../base/async/retry-policy.ts';
 import { momentaryErrnoIn } from '../../base/errors/file-failure.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { rankOfOrigin } from '../../base/records/items/input-share.ts';

@@ -20,7 +20,7 @@ import { placeOfResults } from '../../../jobs/reader/locate.ts';
 import { openResults } from '../../../jobs/batch/queued-job.ts';
 import type { ListOptions } from '../../../jobs/reader/results/job-listing.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
-import { withProgress } from '../../../base/ports/reading-progress.ts';
+import { withProgress } from '../../../base/async/reading-progress.ts';
 import { recordsOf } from '../../../jobs/reader/records.ts';
 import { readState, type JobState } from '../../../jobs/reader/state.ts';
 import { printData, printMessage } from '../../terminal/output.ts';

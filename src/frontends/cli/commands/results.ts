@@ -6,7 +6,7 @@ import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { statusesOf, type Listing } from '../../../jobs/reader/results/listing.ts';
 import { samplesOf } from '../../../jobs/reader/results/samples.ts';
-import { withProgress } from '../../../base/ports/reading-progress.ts';
+import { withProgress } from '../../../base/async/reading-progress.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
 import { openItemsOfExport } from '../../../jobs/reader/export/rivals.ts';

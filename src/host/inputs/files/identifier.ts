@@ -13,7 +13,7 @@ import { fileStatus, hashFile, type ContentOptions } from '../../fs/content.ts';
 import { fileStatusOf, type FileStatus } from '../../fs/file-stamp.ts';
 import type { EnteredJob, KnownVersion, OpenedItem } from '../../../base/ports/inputs.ts';
 import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
-import { SerialQueue } from '../../../base/ports/queues.ts';
+import { SerialQueue } from '../../../base/async/queues.ts';
 import { isUnhashedContent, unhashedContent } from '../../../base/records/items/item-key.ts';
 import { cutToSeconds } from '../../../base/records/items/stamp.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';

@@ -3,7 +3,7 @@
  * in vain only once, because a damaged disk may give the same error for thousands of inputs.
  */
 import type { ScanShare } from '../../../base/ports/inputs.ts';
-import { retryOutcome } from '../../../base/ports/retry-policy.ts';
+import { retryOutcome } from '../../../base/async/retry-policy.ts';
 import { isMomentary } from '../../../base/errors/file-failure.ts';
 
 export class Outages {

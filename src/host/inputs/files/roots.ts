@@ -11,7 +11,7 @@ import { fileName } from '../../fs/file-names.ts';
 import { shortened } from './entry.ts';
 import { matchRoots, type Match, type NamedDirectory } from './matching.ts';
 import { joinPath, resolvePath, type PlacedRoot } from './origins.ts';
-import { SerialQueue } from '../../../base/ports/queues.ts';
+import { SerialQueue } from '../../../base/async/queues.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface RootsOptions {

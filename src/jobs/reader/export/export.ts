@@ -26,7 +26,7 @@ import { printable } from '../../../base/strings/words.ts';
 import { isCut, type Result } from '../../../base/records/result.ts';
 import type { ItemResult } from '../results/item-result.ts';
 import type { Listing } from '../results/listing.ts';
-import { withProgress } from '../../../base/ports/reading-progress.ts';
+import { withProgress } from '../../../base/async/reading-progress.ts';
 import { ExportNames, plainNamesIn } from './names.ts';
 import type { ResultRecords } from '../results/records.ts';
 import { folderOfEntry, leftoverKindOf, type LeftoverKind, type Present } from './leftovers.ts';

@@ -2,7 +2,7 @@
 import type { ItemResult } from '../results/item-result.ts';
 import type { ListOptions } from '../results/job-listing.ts';
 import type { Listing } from '../results/listing.ts';
-import { withProgress } from '../../../base/ports/reading-progress.ts';
+import { withProgress } from '../../../base/async/reading-progress.ts';
 import { nearnessTo } from './names.ts';
 
 /** The open items that can change a path, and those that an earlier export may hold. */

@@ -27,7 +27,7 @@ import {
   type ByteRange,
   type ParsedIndex,
 } from '../../../base/records/log-index.ts';
-import { readingProgress } from '../../../base/ports/reading-progress.ts';
+import { readingProgress } from '../../../base/async/reading-progress.ts';
 
 type StartRecord = Extract<LogRecord, { kind: 'start' }>;
 type EndRecord = Extract<LogRecord, { kind: 'end' }>;

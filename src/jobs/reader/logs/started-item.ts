@@ -5,7 +5,7 @@
 import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { VIEW } from '../../../base/records/record-kinds.ts';
-import { readRecordOnce } from '../../../base/ports/record-reader.ts';
+import { readRecordOnce } from '../../../base/async/record-reader.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { latestViewNumber } from '../../../protocol/members/rules/view.ts';
 import { isSelected } from '../../../protocol/ledger/rules/selection.ts';

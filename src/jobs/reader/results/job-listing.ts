@@ -14,7 +14,7 @@ import { readJob } from '../../../protocol/ledger/selection/job-record.ts';
 import { readRepublished } from '../../../protocol/ledger/selection/published-names.ts';
 import { readSources } from '../../../protocol/ledger/selection/source-catalog.ts';
 import { hasEnded, type EndedItem } from '../../../protocol/ledger/shard/follower.ts';
-import { noteItem } from '../../../base/ports/reading-progress.ts';
+import { noteItem } from '../../../base/async/reading-progress.ts';
 import type { StoredListing } from '../../../base/records/generated/stored-listing.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { Transaction } from '../../../base/records/record-kinds.ts';

@@ -1,7 +1,7 @@
 /**
  * The rows of a job in the order of its inputs. They are stored compactly, and can be read many times.
  */
-import { withProgress } from '../../../base/ports/reading-progress.ts';
+import { withProgress } from '../../../base/async/reading-progress.ts';
 import type { Sources } from '../../../base/records/record-kinds.ts';
 import type { ItemResult } from './item-result.ts';
 import { Namesakes, type Marks } from './namesakes.ts';

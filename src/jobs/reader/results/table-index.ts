@@ -3,7 +3,7 @@
  * places and not their text, and an update reads only what was appended.
  */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { listEvenIfNew } from '../../../base/ports/record-reader.ts';
+import { listEvenIfNew } from '../../../base/async/record-reader.ts';
 import { isTableName, outputLayout, stageOwnerOf } from '../../../base/records/output-layout.ts';
 import {
   linesOfTable,

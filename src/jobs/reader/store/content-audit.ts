@@ -1,7 +1,7 @@
 /** `verify --contents`: reads every stored file that a result or failure names, once. */
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import type { Finding } from '../../../protocol/ledger/rules/invariants.ts';
-import { readingProgress } from '../../../base/ports/reading-progress.ts';
+import { readingProgress } from '../../../base/async/reading-progress.ts';
 import { plural, sizeText } from '../../../base/strings/words.ts';
 import { readAllResults } from '../results/published.ts';
 import { contentsOf } from './contents.ts';

@@ -9,7 +9,7 @@
 import { basename, dirname, resolve } from 'node:path';
 import { RealDirectory } from '../../../host/fs/directory.ts';
 import { yieldIfDue } from '../../../host/fs/listing.ts';
-import { withProgress } from '../../../base/ports/reading-progress.ts';
+import { withProgress } from '../../../base/async/reading-progress.ts';
 import {
   NOT_COUNTED,
   NOT_RUN,

@@ -3,7 +3,7 @@
  * removes it.
  */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { readRecordOnce } from '../../../base/ports/record-reader.ts';
+import { readRecordOnce } from '../../../base/async/record-reader.ts';
 import { sealRecord } from '../../../base/records/envelope.ts';
 import {
   RETIRED_RESULTS,

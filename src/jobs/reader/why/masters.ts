@@ -14,7 +14,7 @@ import type { MasterFacts, WhyFacts } from '../rules/why.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { RealClock } from '../../../host/process/clock.ts';
 import { PeerRegister, pollQuietly } from '../../../protocol/members/peers.ts';
-import { readRecordOnce } from '../../../base/ports/record-reader.ts';
+import { readRecordOnce } from '../../../base/async/record-reader.ts';
 import { isAlive, watchForLife, incarnationsIn } from '../liveness.ts';
 import type { JobReader } from '../open.ts';
 import type { JobState } from '../state.ts';

@@ -1,6 +1,6 @@
 /** Makes the client's calls of other members' procedures. */
 import { PROGRAM_CALLS_MAX, type CallResult } from '../../../protocol/rpc/index.ts';
-import { deferred, limitTo, type Limit } from '../../../base/ports/queues.ts';
+import { deferred, limitTo, type Limit } from '../../../base/async/queues.ts';
 import { isFlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { isMemberReply } from '../../../base/records/generated/member-reply.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';

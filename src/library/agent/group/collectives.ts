@@ -6,7 +6,7 @@
  * follow at once. After any other failure the members no longer agree on where they are, and this
  * member contributes to no round until all have recovered.
  */
-import { deferred, SerialQueue, type Deferred } from '../../../base/ports/queues.ts';
+import { deferred, SerialQueue, type Deferred } from '../../../base/async/queues.ts';
 import {
   FlockstepError,
   boundedText,
@@ -17,7 +17,8 @@ import type { GroupReply } from '../../../base/records/generated/group-reply.ts'
 import type { GroupRequest, Position } from '../../../base/records/generated/group-request.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
 import type { LineValue } from '../values/transfer.ts';
-import { Condition, groupFailure, ignoreRefusal, noSuchRank, type Wait } from '../wait.ts';
+import { groupFailure, ignoreRefusal, noSuchRank, type Wait } from '../wait.ts';
+import { Condition } from '../../../base/async/waiting.ts';
 import { callMember, type GroupContext } from './context.ts';
 import type { Delivery } from './delivery.ts';
 import { reducerValue } from './reductions.ts';

@@ -4,7 +4,7 @@
  */
 import type { Clock } from '../../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { HEARTBEAT_MS, VISIBILITY_DEADLINE_MS } from '../../../base/records/limits.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';

@@ -10,7 +10,7 @@
  * take what was sent for the failed one. Only a communicator from before the recovery still gets those.
  */
 import type { Procedure } from '../../../protocol/rpc/index.ts';
-import { deferred, type Deferred } from '../../../base/ports/queues.ts';
+import { deferred, type Deferred } from '../../../base/async/queues.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import {
   isGroupMessage,
@@ -23,7 +23,8 @@ import {
 } from '../../../base/records/generated/group-messages.ts';
 import type { MemberState } from '../../../base/records/generated/member-state.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../messages.ts';
-import { Condition, type Wait } from '../wait.ts';
+import { type Wait } from '../wait.ts';
+import { Condition } from '../../../base/async/waiting.ts';
 import { procedureOf, type GroupContext } from './context.ts';
 import { IDLE_CHECK_MS, type IdleMembers } from './idle-members.ts';
 import type { Failure, Senders, Wanted } from './senders.ts';

@@ -3,7 +3,7 @@
  * and the effect, and the reply waits until the effect is durable in the journal of this member's rank.
  */
 import type { CallResult, KeptState } from '../../../protocol/rpc/index.ts';
-import { SerialQueue } from '../../../base/ports/queues.ts';
+import { SerialQueue } from '../../../base/async/queues.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { GroupContext } from './context.ts';
 import type { Declared, Question, Response, Served } from './served.ts';

@@ -2,7 +2,8 @@
 import { messageOf, refuseUsage } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { AgentRequestOf } from '../messages.ts';
-import { groupFailure, unlessAborted, type Wait } from '../wait.ts';
+import { groupFailure, type Wait } from '../wait.ts';
+import { unlessAborted } from '../../../base/async/waiting.ts';
 import type { GroupContext } from './context.ts';
 import { SendQueue } from './send-queue.ts';
 import { recoveringFailure, type Senders } from './senders.ts';

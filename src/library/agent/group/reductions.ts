@@ -10,7 +10,7 @@ import {
   whyGroupReduction,
   type GroupReduction,
 } from '../../../base/records/generated/group-reduction.ts';
-import { Condition } from '../wait.ts';
+import { Condition } from '../../../base/async/waiting.ts';
 import { procedureOf, type GroupContext } from './context.ts';
 import type { Part } from './round-keeper.ts';
 import type { Carried } from './value-store.ts';

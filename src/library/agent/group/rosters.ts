@@ -8,7 +8,8 @@ import { rankOfEndpoint } from '../../../protocol/rpc/index.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import { refuseUsage, type FlockstepError } from '../../../base/errors/errors.ts';
 import type { View } from '../../../base/records/record-kinds.ts';
-import { Condition, groupFailure, noSuchRank } from '../wait.ts';
+import { groupFailure, noSuchRank } from '../wait.ts';
+import { Condition } from '../../../base/async/waiting.ts';
 import type { Departures } from './departures.ts';
 
 export interface Roster {

@@ -11,7 +11,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import { isGroupReply, type GroupReply } from '../../../base/records/generated/group-reply.ts';
 import type { GroupRequest, Position } from '../../../base/records/generated/group-request.ts';
-import { Condition, groupFailure } from '../wait.ts';
+import { groupFailure } from '../wait.ts';
+import { Condition } from '../../../base/async/waiting.ts';
 import { callMember, type GroupContext } from './context.ts';
 import { nameIn, type Roster } from './rosters.ts';
 

@@ -2,7 +2,7 @@
  * The messages that wait for one receiver. One call is under way at a time, which keeps their order, and
  * it carries all that wait, up to a limit [P-308].
  */
-import { deferred, type Deferred } from '../../../base/ports/queues.ts';
+import { deferred, type Deferred } from '../../../base/async/queues.ts';
 import type { GroupMessage } from '../../../base/records/generated/group-message.ts';
 import type { LineValue } from '../values/transfer.ts';
 import { ignoreRefusal } from '../wait.ts';

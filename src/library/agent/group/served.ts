@@ -3,7 +3,7 @@
  * once and answered once. At most REQUESTS_MAX are open; further ones fail with a text that says so.
  */
 import { CONTROL_STEPS, OWN_PREFIX } from '../../../protocol/rpc/index.ts';
-import { deferred, type Deferred } from '../../../base/ports/queues.ts';
+import { deferred, type Deferred } from '../../../base/async/queues.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { AgentMessage, AgentMessageOf, AgentRequestOf } from '../messages.ts';
 

@@ -7,8 +7,8 @@
  */
 import type { Clock } from '../../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { deferred, SerialQueue, type Deferred } from '../../../base/ports/queues.ts';
-import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { deferred, SerialQueue, type Deferred } from '../../../base/async/queues.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Packed } from '../../../base/records/generated/agent-request.ts';

@@ -10,7 +10,8 @@ import type { ItemFiles } from '../channel.ts';
 import type { Item } from '../item.ts';
 import type { Lines } from '../lines.ts';
 import type { AgentMessageOf } from '../messages.ts';
-import { unlessAborted, ignoreRefusal } from '../wait.ts';
+import { ignoreRefusal } from '../wait.ts';
+import { unlessAborted } from '../../../base/async/waiting.ts';
 import { callOf, digestOf, MapHistory } from './identity.ts';
 import { errorOf, failCall, resultOf, stageResult } from './outcomes.ts';
 

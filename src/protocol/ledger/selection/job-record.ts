@@ -11,8 +11,8 @@ import { layout } from '../../../base/records/layout.ts';
 import { segmentName } from '../../../base/records/segment.ts';
 import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
 import { JOB, type Job } from '../../../base/records/record-kinds.ts';
-import { withRetry } from '../../../base/ports/retry-policy.ts';
-import { damagedRecord, readRecord } from '../../../base/ports/record-reader.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
+import { damagedRecord, readRecord } from '../../../base/async/record-reader.ts';
 
 export interface JobOptions {
   readonly epoch: string;

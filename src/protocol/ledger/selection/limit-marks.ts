@@ -5,7 +5,7 @@
  * needs to read its endings to judge them.
  */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
 import { ACCEPTED_WORDS, type AcceptedEnds } from '../../../base/records/items/accepted-ends.ts';
 import { layout } from '../../../base/records/layout.ts';
 import type { LineLimits } from '../rules/line-limits.ts';

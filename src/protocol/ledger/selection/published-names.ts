@@ -6,7 +6,7 @@
  * name changes to such a content, an empty directory holds the time instead.
  */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
-import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { searchEnded } from '../ended-items.ts';

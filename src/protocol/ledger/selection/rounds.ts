@@ -8,8 +8,8 @@ import { sealRecord } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { ROUND, type Round } from '../../../base/records/record-kinds.ts';
 import { continuesRound, jobRoundOf, type JobRound, type RoundRequest } from '../rules/rounds.ts';
-import { withRetry } from '../../../base/ports/retry-policy.ts';
-import { readRecord } from '../../../base/ports/record-reader.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
+import { readRecord } from '../../../base/async/record-reader.ts';
 import { highestNumber } from '../../../base/records/segment.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 

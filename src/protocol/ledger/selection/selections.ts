@@ -7,7 +7,7 @@ import { boundedText, FlockstepError } from '../../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
-import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
 import { highestNumber } from '../../../base/records/segment.ts';
 
 export interface JobSelection {

@@ -9,7 +9,7 @@ import { sealRecord } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { SOURCES_BYTES_MAX } from '../../../base/records/limits.ts';
 import { SOURCES, type Sources } from '../../../base/records/record-kinds.ts';
-import { readRecord } from '../../../base/ports/record-reader.ts';
+import { readRecord } from '../../../base/async/record-reader.ts';
 import { highestNumber } from '../../../base/records/segment.ts';
 
 type Ports = { readonly directory: SharedDirectory; readonly clock: Clock };

@@ -4,8 +4,8 @@
  * The dependencies are in the endings, which are long to read. So a master makes a mark before it stores
  * the first attempt with dependencies, and a job without the mark is not read.
  */
-import { pacer } from '../../../base/ports/pacer.ts';
-import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { pacer } from '../../../base/async/pacer.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
 import type { PathsNow, RecordedPaths } from '../../../base/ports/inputs.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { layout } from '../../../base/records/layout.ts';

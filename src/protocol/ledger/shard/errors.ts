@@ -1,5 +1,5 @@
 /** The errors of a shard: eviction of its writer, and damage to its log. */
-import { PURGE_REMEDY, withRemedy } from '../../../base/ports/record-reader.ts';
+import { PURGE_REMEDY, withRemedy } from '../../../base/async/record-reader.ts';
 import { FlockstepError, boundedText } from '../../../base/errors/errors.ts';
 import type { Writer } from '../rules/requests.ts';
 import { EVICTED_TEXT } from '../../members/rules/view-change.ts';

@@ -8,7 +8,7 @@ import type { LockDescriptor } from '../../../base/ports/locks.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { mayBeTransient } from '../../../base/errors/file-failure.ts';
 import type { LedgerContext } from '../types.ts';
-import { isTransientStoreError } from '../../../base/ports/retry-policy.ts';
+import { isTransientStoreError } from '../../../base/async/retry-policy.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 export const LOCK_TIMEOUT_MS = 1_000;

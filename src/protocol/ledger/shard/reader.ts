@@ -5,7 +5,7 @@
  * An unreadable transaction is reported (E_RECORD), never skipped. A number is read only once it is
  * known to exist: from a listing, from a peer's published position, or because linking it failed.
  */
-import { pacer } from '../../../base/ports/pacer.ts';
+import { pacer } from '../../../base/async/pacer.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { EMPTY, openRecord } from '../../../base/records/envelope.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -15,7 +15,7 @@ import { BINARY } from '../../../base/records/items/snapshot-forms.ts';
 import { DAMAGE_TIMEOUT_MS, TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
 import { TRANSACTION, type Transaction } from '../../../base/records/record-kinds.ts';
 import type { ReaderContext } from '../types.ts';
-import { withRetry } from '../../../base/ports/retry-policy.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
 import { loadImage } from './images.ts';
 import { damagedTransaction, MISSING_TRANSACTION } from './errors.ts';
 import { isSequentialTooSlow } from '../../members/parallel-reads.ts';

@@ -20,7 +20,7 @@ import { isFlockstepError } from '../../../base/errors/errors.ts';
 import type { CreateOnceOutcome } from '../../../base/ports/directory.ts';
 import { TRANSACTION_BYTES_MAX } from '../../../base/records/limits.ts';
 import type { LedgerContext } from '../types.ts';
-import { wasRetried, withRetry } from '../../../base/ports/retry-policy.ts';
+import { wasRetried, withRetry } from '../../../base/async/retry-policy.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const ATTEMPTS_MAX = 3;

@@ -21,11 +21,11 @@ import {
   isProgrammingError,
 } from '../errors/errors.ts';
 import { isMomentary, mayBeTransient, verdictOn } from '../errors/file-failure.ts';
-import type { Clock } from './clock.ts';
-import type { CorpusPort } from './corpus.ts';
-import type { SharedDirectory } from './directory.ts';
-import type { Log } from './log.ts';
-import type { MasterPorts } from './master.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { CorpusPort } from '../ports/corpus.ts';
+import type { SharedDirectory } from '../ports/directory.ts';
+import type { Log } from '../ports/log.ts';
+import type { MasterPorts } from '../ports/master.ts';
 
 const DELAY_MS = 20;
 const DELAY_MS_MAX = 1_000;

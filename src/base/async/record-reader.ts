@@ -12,8 +12,8 @@ import {
   type RecordKind,
 } from '../records/envelope.ts';
 import { DAMAGE_TIMEOUT_MS, RECORD_BYTES_MAX, VISIBILITY_TIMEOUT_MS } from '../records/limits.ts';
-import type { Clock } from './clock.ts';
-import type { SharedDirectory } from './directory.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { SharedDirectory } from '../ports/directory.ts';
 import { withRetry } from './retry-policy.ts';
 
 const RETRY_MS = 20;

@@ -5,7 +5,7 @@
  * only a timeout. Interruptions and programming errors are not ordinary, and always propagate.
  */
 import { boundedText, errnoOf, FlockstepError, isProgrammingError } from '../errors/errors.ts';
-import type { Clock } from './clock.ts';
+import type { Clock } from '../ports/clock.ts';
 import { BEGAN_LATE, NOT_RETURNED } from '../records/timeout-texts.ts';
 import { ignoreFailure, callForeign } from '../errors/expected-failures.ts';
 

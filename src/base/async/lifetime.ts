@@ -10,8 +10,8 @@
  * of its parts first.
  */
 import { setMaxListeners } from 'node:events';
-import type { Clock } from './clock.ts';
-import type { Wakeup } from './wakeup.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { Wakeup } from '../ports/wakeup.ts';
 
 const untilAborted = (signal?: AbortSignal): Promise<void> =>
   new Promise((resolve) => signal?.addEventListener('abort', () => resolve(), { once: true }));

@@ -1,0 +1,50 @@
+/** Waits that an event, a signal or a time limit ends. */
+import { setMaxListeners } from 'node:events';
+import type { Clock } from '../ports/clock.ts';
+import { deferred } from './queues.ts';
+
+/** Settles as `work` does, or rejects with the signal's reason before that. */
+export const unlessAborted = async <T>(work: Promise<T>, signal?: AbortSignal): Promise<T> => {
+  const aborted = deferred<never>();
+  const abort = (): void => aborted.reject(signal?.reason);
+  if (signal?.aborted === true) abort();
+  signal?.addEventListener('abort', abort);
+  try {
+    return await Promise.race([aborted.promise, work]);
+  } finally {
+    signal?.removeEventListener('abort', abort);
+  }
+};
+
+/** A condition variable, on which a procedure holds a call. */
+export class Condition {
+  private readonly waiters = new Set<() => void>();
+
+  /** Resolves on `notifyAll` or on abort. */
+  wait(signal?: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        signal?.removeEventListener('abort', wake);
+        this.waiters.delete(wake);
+        resolve();
+      };
+      this.waiters.add(wake);
+      // Root holds a call of every member on one signal.
+      if (signal !== undefined) setMaxListeners(0, signal);
+      signal?.addEventListener('abort', wake);
+      if (signal?.aborted === true) wake();
+    });
+  }
+
+  /** Like `wait`, but also resolves after `timeoutMs`. */
+  async waitUpTo(clock: Clock, timeoutMs: number): Promise<void> {
+    const timer = new AbortController();
+    const notified = this.wait(timer.signal);
+    await Promise.race([notified, clock.sleep(timeoutMs, timer.signal)]);
+    timer.abort('ended');
+  }
+
+  notifyAll(): void {
+    for (const wake of this.waiters) wake();
+  }
+}
