@@ -9,7 +9,7 @@ import {
 } from '../../src/testing/sim/index.ts';
 import type { MasterEvent } from '../../src/protocol/members/events.ts';
 import { inspect } from '../../src/display/text/inspect/inspect.ts';
-import { configurationFingerprint } from '../../src/base/records/digest.ts';
+import { configurationFingerprint } from '../../src/protocol/proof/rules/digest.ts';
 import { openRecord, sealRecord } from '../../src/base/records/envelope.ts';
 import { EVIDENCE } from '../../src/base/records/record-kinds.ts';
 import { verifyEvidence } from '../../src/protocol/proof/rules/evidence.ts';

@@ -2111,7 +2111,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'devices-fill-one-after-another',
-    file: 'base/records/items/device-shares.ts',
+    file: 'protocol/scheduler/rules/device-shares.ts',
     text: '([, a], [, b]) => a - b',
     replacement: '([, a], [, b]) => b - a',
     tests: ['unit/device-shares'],

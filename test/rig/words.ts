@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineProcedure, openHost, runMaster } from 'flockstep';
 import { silentLog } from '../../src/base/ports/log.ts';
-import { envelopeToken, exchangeToken, lockIdentity } from '../../src/base/records/digest.ts';
+import { envelopeToken, exchangeToken, lockIdentity } from '../../src/protocol/proof/rules/digest.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { HEARTBEAT_MS, registerCapacityBytes } from '../../src/base/records/limits.ts';
 import { CarrierControl } from '../../src/protocol/members/carrier.ts';

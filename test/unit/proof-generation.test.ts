@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { lockRecord, proofTranscript } from '../../src/base/records/digest.ts';
+import { lockRecord, proofTranscript } from '../../src/protocol/proof/rules/digest.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { noFiles } from '../../src/protocol/proof/descriptors.ts';
 import type { ProofInput } from '../../src/protocol/proof/prove.ts';

@@ -7,7 +7,7 @@ import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
 import { FileLocks } from '../../src/host/fs/locks/locks.ts';
 import { RealClock } from '../../src/host/process/clock.ts';
 import { realRandom } from '../../src/host/process/random.ts';
-import { exchangeToken, lockIdentity, lockRecord } from '../../src/base/records/digest.ts';
+import { exchangeToken, lockIdentity, lockRecord } from '../../src/protocol/proof/rules/digest.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { observeInputs } from '../../src/protocol/proof/inputs.ts';
 import { prove, type ProofInput } from '../../src/protocol/proof/prove.ts';

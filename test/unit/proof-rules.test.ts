@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { proofTranscript, type ProofFacts } from '../../src/base/records/digest.ts';
+import { proofTranscript, type ProofFacts } from '../../src/protocol/proof/rules/digest.ts';
 import {
   failedMessage,
   membershipMessage,

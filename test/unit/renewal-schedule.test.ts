@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { scheduledDelaySeconds } from '../../src/base/records/digest.ts';
+import { scheduledDelaySeconds } from '../../src/protocol/proof/rules/digest.ts';
 import { isDue, renewalOf, renewed } from '../../src/protocol/proof/rules/renewal.ts';
 
 const EPOCH = 'ab'.repeat(32);

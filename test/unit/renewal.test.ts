@@ -1,7 +1,7 @@
 /** The renewals of several masters over one disk, from root's request to everybody's count. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { exchangeToken, lockIdentity } from '../../src/base/records/digest.ts';
+import { exchangeToken, lockIdentity } from '../../src/protocol/proof/rules/digest.ts';
 import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import { layout } from '../../src/base/records/layout.ts';

@@ -62,3 +62,9 @@ export const openText = (count: number, isIncomplete = false): string => {
   if (!isIncomplete) return `${count} left`;
   return count === 0 ? 'more may come' : `at least ${count} left`;
 };
+
+const NAMES_SHOWN = 3;
+
+export const fewNames = (names: readonly string[]): string =>
+  printable(names.slice(0, NAMES_SHOWN).join(', ')) +
+  (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '');

@@ -16,7 +16,7 @@ import { printData, printJson, printMessage, printWarning } from '../terminal/ou
 import type { Settings } from '../../library/options/settings.ts';
 import { withLostRemedy } from '../../protocol/ledger/selection/lost-items.ts';
 import { NEVER_RUN } from '../../library/api/preview-reasons.ts';
-import { doubtsTexts } from '../../base/records/items/doubts.ts';
+import { doubtsTexts } from '../../protocol/ledger/rules/doubts.ts';
 import { kindOf, reasonText, type Standing } from '../../base/records/items/standing.ts';
 import { pathLines, standingsIn } from './dry-run-paths.ts';
 import { NOT_RUN } from '../../base/ports/store.ts';

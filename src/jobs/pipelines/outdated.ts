@@ -13,7 +13,7 @@ import { mayBeStep, readStep, type Problem } from '../reader/step-record.ts';
 import { readItemStates } from '../reader/store/item-states.ts';
 import { editText } from '../../protocol/ledger/rules/finished.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
-import { doubtsTexts } from '../../base/records/items/doubts.ts';
+import { doubtsTexts } from '../../protocol/ledger/rules/doubts.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { plural, printable } from '../../base/strings/words.ts';
 import { goesOn, readActivity } from './activity.ts';

@@ -46,7 +46,7 @@ import { CorrectedInputs } from '../../protocol/ledger/selection/corrected-input
 import type { MasterOptions } from '../../protocol/master/options.ts';
 import { previewRound } from '../../protocol/ledger/selection/rounds.ts';
 import { PathComparison } from '../../host/inputs/path-states.ts';
-import type { Doubts } from '../../base/records/items/doubts.ts';
+import type { Doubts } from '../../protocol/ledger/rules/doubts.ts';
 import {
   checkContinued,
   lastSelection,

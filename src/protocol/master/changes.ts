@@ -7,7 +7,7 @@ import type { JobRound } from '../ledger/rules/rounds.ts';
 import { changesIn, doubtsIn } from '../ledger/rules/counts.ts';
 import type { Verdict } from '../ledger/rules/dependencies.ts';
 import { isMarked, markDependencies, readVerdicts } from '../ledger/selection/verdicts.ts';
-import { doubtsTexts } from '../../base/records/items/doubts.ts';
+import { doubtsTexts } from '../ledger/rules/doubts.ts';
 import { newerNeighbours } from './newer-neighbours.ts';
 import { messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Program } from '../../base/records/record-kinds.ts';

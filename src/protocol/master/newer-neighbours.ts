@@ -3,7 +3,7 @@ import type { ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';
 import { visitEndings } from '../ledger/selection/verdicts.ts';
 import type { Neighbour } from '../../base/ports/inputs.ts';
-import { fewNames } from '../../base/records/items/doubts.ts';
+import { fewNames } from '../../base/strings/words.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 
 /** The time of a command's last write may be this much after the end that its record gives. */

@@ -20,7 +20,7 @@ import {
   raisedResult,
   type ProofResult,
 } from './rules/result.ts';
-import type { Generation } from '../../base/records/digest.ts';
+import type { Generation } from './rules/digest.ts';
 import type { Member } from './rules/phases.ts';
 import { describe, mustPropagate, type Bounded } from '../../base/async/containment.ts';
 import type { Clock } from '../../base/ports/clock.ts';

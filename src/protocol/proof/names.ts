@@ -3,7 +3,7 @@
  * the ledger makes for a transaction and, like the ledger, never uses a name twice.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
-import { lockRecord, type Generation } from '../../base/records/digest.ts';
+import { lockRecord, type Generation } from './rules/digest.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Bounded } from '../../base/async/containment.ts';
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';

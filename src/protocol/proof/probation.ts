@@ -5,7 +5,7 @@
  * Guarantee: it shares no lock file, exchange or evidence with the proofs of the view, so its
  * failure says nothing about the members. It never rejects, and ends soon after `signal` aborts.
  */
-import { envelopeToken, exchangeToken, lockIdentity } from '../../base/records/digest.ts';
+import { envelopeToken, exchangeToken, lockIdentity } from './rules/digest.ts';
 import { describe } from '../../base/async/containment.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import type { LocalObservation } from '../../base/ports/identity.ts';

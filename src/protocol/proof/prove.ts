@@ -10,7 +10,7 @@
  */
 import type { RootObserver } from '../../base/ports/locks.ts';
 import type { Log } from '../../base/ports/log.ts';
-import { proofTranscript } from '../../base/records/digest.ts';
+import { proofTranscript } from './rules/digest.ts';
 import type { Exchange, ExchangeResult } from '../../base/ports/exchange.ts';
 import {
   admitMembership,

@@ -13,7 +13,7 @@ import {
   lockIdentity,
   type Generation,
   type RenewalTiming,
-} from '../../base/records/digest.ts';
+} from './rules/digest.ts';
 import { isTimeoutText } from '../../base/records/timeout-texts.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import { layout } from '../../base/records/layout.ts';

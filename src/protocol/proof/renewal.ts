@@ -8,7 +8,7 @@
  * generations is seen, because a proof is a sample.
  */
 import { boundedText, FlockstepError } from '../../base/errors/errors.ts';
-import type { Generation, RenewalTiming } from '../../base/records/digest.ts';
+import type { Generation, RenewalTiming } from './rules/digest.ts';
 import { isTimeoutText } from '../../base/records/timeout-texts.ts';
 import type { Exchange } from '../../base/ports/exchange.ts';
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';

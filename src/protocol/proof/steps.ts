@@ -17,7 +17,7 @@ import {
   type LockPort,
 } from '../../base/ports/locks.ts';
 import type { Random } from '../../base/ports/random.ts';
-import { lockRecord, type Generation } from '../../base/records/digest.ts';
+import { lockRecord, type Generation } from './rules/digest.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
   freeLockOwnersOf,

@@ -10,7 +10,7 @@
  */
 import type { ClaimLimits } from '../ledger/claims.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';
-import { loadOf, takeDevices } from '../../base/records/items/device-shares.ts';
+import { loadOf, takeDevices } from './rules/device-shares.ts';
 import type { ItemState, Lease, Parameters } from '../../base/records/items/item.ts';
 import {
   NO_RESOURCES,

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { exchangeToken, lockIdentity } from '../../../src/base/records/digest.ts';
+import { exchangeToken, lockIdentity } from '../../../src/protocol/proof/rules/digest.ts';
 import { FlockstepError } from '../../../src/base/errors/errors.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import type { Clock } from '../../../src/base/ports/clock.ts';

@@ -1,5 +1,5 @@
 /** What flockstep does with a path that a line names (docs/reference/identity.md), and its words for that. */
-import { fewNames } from './doubts.ts';
+import { fewNames } from '../../strings/words.ts';
 
 const NOT_COMPARED = {
   'working-directory':

@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { LostAttempts } from '../../../base/ports/store.ts';
-import type { Doubts } from '../../../base/records/items/doubts.ts';
+import type { Doubts } from '../../../protocol/ledger/rules/doubts.ts';
 import { faultOfMade } from '../../../host/inputs/made-paths.ts';
 import { PathComparison } from '../../../host/inputs/path-states.ts';
 import {

@@ -7,7 +7,7 @@ import type { Verdicts } from './dependencies.ts';
 import { whyOutdated, type FinishedFacts } from './finished.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import type { LedgerCounts, CommittingItem } from '../../../base/records/items/item.ts';
-import type { Doubts } from '../../../base/records/items/doubts.ts';
+import type { Doubts } from './doubts.ts';
 import { placeOf } from '../../../base/records/items/values.ts';
 
 /** Omits the count that only masters need. */

@@ -10,7 +10,7 @@
  * `ref.fa` is common to all items and has no place, and the file that `{}` names has one. A path with a
  * place that only one item names is that item's own.
  */
-import type { Doubts } from '../../../base/records/items/doubts.ts';
+import type { Doubts } from './doubts.ts';
 import {
   ABSENT_PROGRAM,
   SETUP_PROGRAM,

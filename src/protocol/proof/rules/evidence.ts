@@ -8,7 +8,7 @@
  * only, and are not part of the transcript.
  */
 import { check } from '../../../base/errors/assert.ts';
-import { GENERATION_MAX, proofTranscript } from '../../../base/records/digest.ts';
+import { GENERATION_MAX, proofTranscript } from './digest.ts';
 import { sealRecord } from '../../../base/records/envelope.ts';
 import type { Evidence } from '../../../base/records/generated/evidence.ts';
 import type { PayloadFacts } from '../../../base/records/generated/payload-facts.ts';

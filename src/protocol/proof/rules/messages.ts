@@ -1,6 +1,6 @@
 /** The messages that a master sends in the phases of a proof, and the texts of its failures. */
 import { check } from '../../../base/errors/assert.ts';
-import type { Generation } from '../../../base/records/digest.ts';
+import type { Generation } from './digest.ts';
 import type { PayloadMembership } from '../../../base/records/generated/payload-membership.ts';
 import type { PayloadPhase } from '../../../base/records/generated/payload-phase.ts';
 import type { PayloadTranscript } from '../../../base/records/generated/payload-transcript.ts';

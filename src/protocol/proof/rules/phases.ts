@@ -24,7 +24,7 @@ import {
   isPayloadTranscript,
   type PayloadTranscript,
 } from '../../../base/records/generated/payload-transcript.ts';
-import type { Generation } from '../../../base/records/digest.ts';
+import type { Generation } from './digest.ts';
 import { INCOMPLETE_RESPONSE } from '../../members/rules/exchange.ts';
 import type { Token } from '../../../base/records/ids.ts';
 import { LOCK_HOLDERS_MAX } from '../../../base/records/limits.ts';

@@ -16,7 +16,7 @@ import {
   scheduledDelaySeconds,
   type Generation,
   type RenewalTiming,
-} from '../../../base/records/digest.ts';
+} from './digest.ts';
 import type { RenewalMetrics } from '../../../base/records/generated/renewal-metrics.ts';
 import {
   isRenewalRequest,

@@ -6,7 +6,7 @@
  * that.
  */
 import { check } from '../../../base/errors/assert.ts';
-import { isGeneration, type Generation } from '../../../base/records/digest.ts';
+import { isGeneration, type Generation } from './digest.ts';
 import { isToken, type Token } from '../../../base/records/ids.ts';
 import {
   areHoldersOf,

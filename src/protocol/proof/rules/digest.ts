@@ -12,9 +12,9 @@
  * master needs them to report the error.
  */
 import { hash } from 'node:crypto';
-import { check } from '../errors/assert.ts';
-import { isToken, type Token } from './ids.ts';
-import type { LockKind } from './lock-kinds.ts';
+import { check } from '../../../base/errors/assert.ts';
+import { isToken, type Token } from '../../../base/records/ids.ts';
+import type { LockKind } from '../../../base/records/lock-kinds.ts';
 
 /** The number of a proof within a view: 0 for the first, then one more for each renewal. */
 export type Generation = bigint;

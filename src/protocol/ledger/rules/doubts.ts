@@ -1,6 +1,6 @@
 /** Says what the results of a job do not vouch for. */
-import { printable } from '../../strings/words.ts';
-import { DIRECTORY_NAMES_MAX } from '../limits.ts';
+import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
+import { fewNames } from '../../../base/strings/words.ts';
 
 /** What a result does not vouch for. None of these causes a rerun. */
 export interface Doubts {
@@ -11,12 +11,6 @@ export interface Doubts {
   /** The paths that a command has read, and that no longer exist. */
   readonly gone: readonly string[];
 }
-
-const NAMES_SHOWN = 3;
-
-export const fewNames = (names: readonly string[]): string =>
-  printable(names.slice(0, NAMES_SHOWN).join(', ')) +
-  (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '');
 
 /** `line` names the command line of the job. */
 export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the line'): string[] =>

@@ -1,5 +1,5 @@
 /** Finds the results for contents that their file no longer has. */
-import type { Sources } from '../record-kinds.ts';
+import type { Sources } from '../../../base/records/record-kinds.ts';
 
 export interface FileVersion {
   /** The origin of the file, or its name in a job that identifies files by name. */
