@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { parse } from '../../src/library/options/parse.ts';
 import { settingsOf } from '../../src/library/options/settings.ts';
 import { masterOptionsOf, qualificationOptionsOf } from '../../src/library/api/defaults.ts';
-import { configurationDigest } from '../../src/protocol/members/rules/configuration.ts';
+import { configurationDigest } from '../../src/protocol/master/configuration.ts';
 import { FLAGS, type FlagSpec } from '../../src/library/options/flags.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../src/protocol/master/options.ts';
 

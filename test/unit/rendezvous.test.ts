@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  configurationDigest,
-  qualificationDigest,
-  timingDigest,
-} from '../../src/protocol/members/rules/configuration.ts';
+import { timingDigest } from '../../src/protocol/members/rules/configuration.ts';
+import { configurationDigest, qualificationDigest } from '../../src/protocol/master/configuration.ts';
 import type { Roster } from '../../src/base/records/generated/roster.ts';
 import type { View } from '../../src/base/records/generated/view.ts';
 import {

@@ -1,5 +1,5 @@
 /** Root's part in opening a job in a view: the job record, the round, the selection and the requests. */
-import { configurationDigest } from '../members/rules/configuration.ts';
+import { configurationDigest } from './configuration.ts';
 import { layout } from '../../base/records/layout.ts';
 import { SHARDS_MAX, shardsFor } from '../../base/records/limits.ts';
 import { roundRequest } from '../ledger/rules/rounds.ts';

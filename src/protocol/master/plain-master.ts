@@ -1,6 +1,6 @@
 /** Runs a master without the code of an exploration, unless `control` brings it. See master.ts. */
 import { keyFingerprint } from '../rpc/index.ts';
-import { configurationDigest } from '../members/rules/configuration.ts';
+import { configurationDigest } from './configuration.ts';
 import { RequestFollower } from '../steering/follower.ts';
 import { withTimeLimit } from './deadline.ts';
 import type { MasterControl } from './membership.ts';

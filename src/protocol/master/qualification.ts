@@ -13,7 +13,7 @@ import {
   isFlockstepError,
   messageOf,
 } from '../../base/errors/errors.ts';
-import { qualificationDigest } from '../members/rules/configuration.ts';
+import { qualificationDigest } from './configuration.ts';
 import type { HostFacts } from '../../base/mounts/mount-diagnoses.ts';
 import type { ProofResult } from '../proof/rules/result.ts';
 import type { Visibility } from '../proof/rules/visibility.ts';

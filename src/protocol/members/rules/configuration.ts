@@ -8,27 +8,6 @@
  * mistakes.
  */
 import { createHash } from 'node:crypto';
-import type { ExploreOptions } from '../../../base/records/exploration/options.ts';
-import type { AcceptedEnds } from '../../../base/records/items/accepted-ends.ts';
-import { commandIdentity, type CommandSource } from '../../../base/template/template.ts';
-
-export interface SharedConfiguration extends CommandSource {
-  readonly feedback: boolean;
-  readonly explore?: ExploreOptions;
-  readonly timeoutMs: number;
-  readonly needs?: { readonly timeoutColumn?: string };
-  readonly laterTimeoutsMs?: readonly number[];
-  readonly memoryPerItemBytes?: readonly number[];
-  readonly enforceMemory?: boolean;
-  readonly maxAttempts: number;
-  readonly retryOn?: readonly (number | string)[];
-  readonly retryDelaysMs?: readonly number[];
-  readonly acceptExit: AcceptedEnds;
-  readonly clean?: boolean;
-  readonly shards: number | null;
-  readonly memberTtlMs: number;
-  readonly clusterTimeoutMs: number;
-}
 
 /** The names that users know, in the order of their digits. */
 const OPTIONS = [
@@ -42,7 +21,7 @@ const OPTIONS = [
   '--cluster-timeout',
   '--renew',
   'the options for retries and memory',
-];
+] as const;
 const TIMING = ['--renew-interval', '--renew-jitter', '--renew-whole'];
 const DIGEST_DIGITS = 64;
 
@@ -55,64 +34,9 @@ const digestOf = (options: readonly string[], values: readonly unknown[]): strin
     .join('')
     .padEnd(DIGEST_DIGITS, '0');
 
-/** Keeps only the last component of an absolute path, because mount points differ between hosts. */
-const withoutMountPoint = (argument: string): string =>
-  argument.startsWith('/') ? argument.slice(argument.lastIndexOf('/')) : argument;
-
-/** These count as words of the command. Features of two coverage builds must never share a map. */
-const explorationWords = ({ explore }: SharedConfiguration): string[] =>
-  explore === undefined
-    ? []
-    : [
-        explore.engine,
-        explore.coverage?.digest ?? '',
-        explore.keep,
-        `${explore.readsStdin}`,
-        ...(explore.extension === undefined ? [] : [`.${explore.extension}`]),
-        // Any master may become the root, which syncs.
-        ...(explore.hybrid === undefined ? [] : ['afl-sync']),
-      ];
-
-/** One value of memory may differ between hosts. The ledger stores positions in a list. */
-const retriesOf = (configuration: Partial<SharedConfiguration>): unknown[] => {
-  const { retryOn, retryDelaysMs = [], enforceMemory = false } = configuration;
-  const { memoryPerItemBytes: memory = [] } = configuration;
-  return [retryOn?.toSorted(), retryDelaysMs, enforceMemory, memory.length > 1 ? memory : []];
-};
-
-export const configurationDigest = (configuration: SharedConfiguration): string => {
-  const shared = Object.keys(configuration.shared ?? {}).toSorted();
-  const command = [
-    ...commandIdentity(configuration),
-    ...explorationWords(configuration),
-    ...shared,
-    ...(configuration.makes ?? []).flatMap((path) => ['--makes', path]),
-    ...(configuration.clean === true ? ['--clean'] : []),
-  ];
-  const { feedback, timeoutMs, maxAttempts, acceptExit, shards } = configuration;
-  const { memberTtlMs, clusterTimeoutMs, laterTimeoutsMs = [] } = configuration;
-  const timeout = configuration.needs?.timeoutColumn ?? [timeoutMs, ...laterTimeoutsMs];
-  const judging = [command.map(withoutMountPoint), feedback, timeout, maxAttempts, acceptExit];
-  return digestOf(OPTIONS, [
-    ...judging,
-    shards,
-    memberTtlMs,
-    clusterTimeoutMs,
-    null,
-    retriesOf(configuration),
-  ]);
-};
-
-/** The digest for masters that only prove the lock. It never matches that of a job's masters. */
-export const qualificationDigest = (configuration: {
-  readonly renewals: number;
-  readonly memberTtlMs: number;
-  readonly clusterTimeoutMs: number;
-}): string => {
-  const { renewals, memberTtlMs, clusterTimeoutMs } = configuration;
-  const ofWork = Array<null>(6).fill(null);
-  return digestOf(OPTIONS, [...ofWork, memberTtlMs, clusterTimeoutMs, renewals, retriesOf({})]);
-};
+/** An option that is left out counts as null. */
+export const optionsDigest = (values: Partial<Record<(typeof OPTIONS)[number], unknown>>): string =>
+  digestOf(OPTIONS, OPTIONS.map((name) => values[name] ?? null));
 
 /** The digest of the options that schedule renewals of the proof. */
 export const timingDigest = (timing: {
