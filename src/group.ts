@@ -28,13 +28,13 @@ export type {
   ResultOf,
   ServedProcedure,
 } from './library/agent/procedures.ts';
-export { NdArray, type ElementType, type NumericArray } from './library/agent/values/nd-array.ts';
+export { NdArray, type ElementType, type NumericArray } from './coordinator/wire/values/nd-array.ts';
 export {
   Communicator,
   type MessageFilter,
   type ReceivedMessage,
 } from './library/agent/communicator.ts';
-export type { FailureReason, WaitOptions } from './library/agent/wait.ts';
+export type { FailureReason, WaitOptions } from './coordinator/wire/wait.ts';
 export type { CompletionOptions, Item } from './library/agent/item.ts';
 export type {
   IterateOptions,

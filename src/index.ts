@@ -40,13 +40,13 @@ export type {
   Procedure,
   ProcedureOutcome,
   ProcedureSpec,
-} from './protocol/rpc/index.ts';
+} from './coordinator/rpc/index.ts';
 export type {
   MasterEvent,
   MasterOutcome,
   QuiescenceProof,
   RunSummary,
-} from './protocol/members/events.ts';
+} from './coordinator/members/events.ts';
 export type { Settlement } from './base/ports/workers.ts';
 export type { MasterCounters, RenewalCounters } from './protocol/master/counters.ts';
 export type { MasterPorts } from './base/ports/master.ts';

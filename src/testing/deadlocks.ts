@@ -5,7 +5,7 @@
  * Members are in a deadlock if some wait, no line has passed between any of them and its agent for
  * longer than every timeout, and neither the test nor the real world has anything pending.
  */
-import type { AgentMessage, AgentRequest } from '../library/agent/messages.ts';
+import type { AgentMessage, AgentRequest } from '../coordinator/wire/messages.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../base/records/limits.ts';
 import type { SimulatedWorld } from './sim/index.ts';
 

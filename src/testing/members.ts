@@ -1,18 +1,18 @@
 /** The types and member setup that in-memory and real test clusters share. */
 import { FlockstepError } from '../base/errors/errors.ts';
 import { Agent, type AgentWorld } from '../library/agent/agent.ts';
-import type { ItemFiles, AgentChannel } from '../library/agent/channel.ts';
+import type { ItemFiles, AgentChannel } from '../coordinator/wire/channel.ts';
 import { Cluster, type MemberOptions } from '../library/agent/cluster.ts';
 import type { Clock } from '../base/ports/clock.ts';
 import type { MasterControl } from '../protocol/master/membership.ts';
 import { runMaster } from '../protocol/master/master.ts';
 import type { MasterOptions } from '../protocol/master/options.ts';
-import type { MasterOutcome } from '../protocol/members/events.ts';
+import type { MasterOutcome } from '../coordinator/members/events.ts';
 import type { MasterPorts } from '../base/ports/master.ts';
 import type { WorkerPool } from '../base/ports/workers.ts';
 import type { FaultBounds, FaultPlan, SimulatedWorld } from './sim/index.ts';
 import { masterOptionsOf, type AcceptedMasterOptions } from '../library/api/defaults.ts';
-import type { AgentMessage } from '../library/agent/messages.ts';
+import type { AgentMessage } from '../coordinator/wire/messages.ts';
 import type { Procedures } from '../library/agent/procedures.ts';
 import type { LineWatcher } from './deadlocks.ts';
 

@@ -17,7 +17,7 @@ import {
   signed,
   VERIFIER,
   type Credential,
-} from '../../src/protocol/rpc/rules/authentication.ts';
+} from '../../src/coordinator/rpc/rules/authentication.ts';
 import {
   openCall,
   openReply,
@@ -28,8 +28,8 @@ import {
   sealCall,
   sealReply,
   workDigestOf,
-} from '../../src/protocol/rpc/rules/envelope.ts';
-import { AUTH } from '../../src/protocol/rpc/rules/status.ts';
+} from '../../src/coordinator/rpc/rules/envelope.ts';
+import { AUTH } from '../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../src/base/records/generated/call.ts';
 import type { Reply } from '../../src/base/records/generated/reply.ts';
 import { goldenError } from '../support/golden.ts';

@@ -9,7 +9,7 @@ import {
   readBells,
   inlineEnvelope,
   type WaitingMail,
-} from '../../src/protocol/rpc/rules/bells.ts';
+} from '../../src/coordinator/rpc/rules/bells.ts';
 import { sealText } from '../../src/base/records/envelope.ts';
 import {
   newFrameState,
@@ -19,7 +19,7 @@ import {
   frameText,
   withCallsText,
   type FrameBody,
-} from '../../src/protocol/members/rules/register.ts';
+} from '../../src/coordinator/members/rules/register.ts';
 
 fc.configureGlobal({ seed: 1 });
 

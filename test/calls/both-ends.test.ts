@@ -4,16 +4,16 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Journal } from '../../src/protocol/rpc/journal.ts';
-import { Requester } from '../../src/protocol/rpc/requester.ts';
+import { Journal } from '../../src/coordinator/rpc/journal.ts';
+import { Requester } from '../../src/coordinator/rpc/requester.ts';
 import {
   PROCEDURE_STEPS,
   PROGRAM,
   PROGRAM_VERSION,
   workDigestOf,
   type CallStep,
-} from '../../src/protocol/rpc/rules/envelope.ts';
-import type { CallOutcome } from '../../src/protocol/rpc/rules/requester/state.ts';
+} from '../../src/coordinator/rpc/rules/envelope.ts';
+import type { CallOutcome } from '../../src/coordinator/rpc/rules/requester/state.ts';
 import { ListingMail } from '../support/listing-mail.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { FolderWorld } from './folder-world.ts';

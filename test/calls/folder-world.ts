@@ -4,13 +4,13 @@
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { Journal, type JournalPoint } from '../../src/protocol/rpc/journal.ts';
-import type { ReplierPoint } from '../../src/protocol/rpc/replier-options.ts';
-import type { ReplierStatistics } from '../../src/protocol/rpc/replier-statistics.ts';
-import { Replier } from '../../src/protocol/rpc/replier.ts';
-import { openReply } from '../../src/protocol/rpc/rules/envelope.ts';
-import type { ReplierState } from '../../src/protocol/rpc/rules/replier/state.ts';
-import { applyChange, type Change } from '../../src/protocol/rpc/rules/replier/table.ts';
+import { Journal, type JournalPoint } from '../../src/coordinator/rpc/journal.ts';
+import type { ReplierPoint } from '../../src/coordinator/rpc/replier-options.ts';
+import type { ReplierStatistics } from '../../src/coordinator/rpc/replier-statistics.ts';
+import { Replier } from '../../src/coordinator/rpc/replier.ts';
+import { openReply } from '../../src/coordinator/rpc/rules/envelope.ts';
+import type { ReplierState } from '../../src/coordinator/rpc/rules/replier/state.ts';
+import { applyChange, type Change } from '../../src/coordinator/rpc/rules/replier/table.ts';
 import type { Clock } from '../../src/base/ports/clock.ts';
 import { ListingMail } from '../support/listing-mail.ts';
 import {

@@ -1,13 +1,13 @@
 /** Records and random histories of changes for tests of the journal. */
 import * as fc from 'fast-check';
-import type { SlotRecord } from '../../src/protocol/rpc/rules/replier/judge.ts';
+import type { SlotRecord } from '../../src/coordinator/rpc/rules/replier/judge.ts';
 import type {
   Change,
   ClientRecord,
   PendingEffect,
   Reducer,
   SessionRecord,
-} from '../../src/protocol/rpc/rules/replier/table.ts';
+} from '../../src/coordinator/rpc/rules/replier/table.ts';
 
 const hex = (value: number, length: number): string => value.toString(16).padStart(length, '0');
 

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FlockstepError } from '../../src/base/errors/errors.ts';
 import type { JournalFiles } from '../../src/base/ports/journal.ts';
-import { Journal, type JournalPoint } from '../../src/protocol/rpc/journal.ts';
+import { Journal, type JournalPoint } from '../../src/coordinator/rpc/journal.ts';
 
 export interface JournalSubject {
   /** Files of one journal, as another process on the same host would open them. */

@@ -1,7 +1,7 @@
 /** A journal whose process is killed, or whose host loses power, at every named act in turn. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Journal, JOURNAL_POINTS } from '../../src/protocol/rpc/journal.ts';
+import { Journal, JOURNAL_POINTS } from '../../src/coordinator/rpc/journal.ts';
 import { SimulatedCrash, simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 
 const PATH = 'epochs/e/call-journals/rank-0';

@@ -7,14 +7,14 @@ import {
   commitLine,
   snapshotLine,
   type JournalPosition,
-} from '../../src/protocol/rpc/rules/replier/journal.ts';
-import { recover, type Recovery } from '../../src/protocol/rpc/rules/replier/recovery.ts';
+} from '../../src/coordinator/rpc/rules/replier/journal.ts';
+import { recover, type Recovery } from '../../src/coordinator/rpc/rules/replier/recovery.ts';
 import {
   applyChanges,
   emptyTable,
   type CallTable,
   type Change,
-} from '../../src/protocol/rpc/rules/replier/table.ts';
+} from '../../src/coordinator/rpc/rules/replier/table.ts';
 import { golden } from '../support/golden.ts';
 import { changesArbitrary, clientOf, reduceSum, sessionOf, slotOf } from './journal-changes.ts';
 

@@ -1,7 +1,7 @@
 /** What the rows are written with: one who asks, his sessions, and the standard observations. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { credentialOf, signed, principalOf } from '../../src/protocol/rpc/rules/authentication.ts';
+import { credentialOf, signed, principalOf } from '../../src/coordinator/rpc/rules/authentication.ts';
 import {
   PROCEDURE_STEPS,
   PROGRAM,
@@ -10,8 +10,8 @@ import {
   sealCall,
   workDigestOf,
   type CallStep,
-} from '../../src/protocol/rpc/rules/envelope.ts';
-import { ACCEPT, statusName, STATUS, type Status } from '../../src/protocol/rpc/rules/status.ts';
+} from '../../src/coordinator/rpc/rules/envelope.ts';
+import { ACCEPT, statusName, STATUS, type Status } from '../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../src/base/records/generated/call.ts';
 import type { ReplyBody } from '../../src/base/records/generated/reply-body.ts';
 import { REPLIER, type RowWorld, type Told } from './world.ts';

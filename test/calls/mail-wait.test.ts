@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
-import { MailWait } from '../../src/protocol/rpc/mail-wait.ts';
+import { MailWait } from '../../src/coordinator/rpc/mail-wait.ts';
 
 /** One that looks in virtual time. A look that takes time asks a server. */
 const worldOf = ({ hasCalls = false, lookMs = 0 } = {}) => {

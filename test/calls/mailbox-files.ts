@@ -1,5 +1,5 @@
 /** The mailboxes of a replier in simulated files, as an administrator sees and changes them: at once. */
-import { parseMailName } from '../../src/protocol/rpc/rules/envelope.ts';
+import { parseMailName } from '../../src/coordinator/rpc/rules/envelope.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { SHARED_ROOT, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { REPLIER, type Told } from './world.ts';

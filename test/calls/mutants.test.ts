@@ -4,24 +4,24 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openCall, RPC_VERSION, sealCall } from '../../src/protocol/rpc/rules/envelope.ts';
-import { headerRefused } from '../../src/protocol/rpc/rules/replier/answers.ts';
-import { endClient } from '../../src/protocol/rpc/rules/replier/clients.ts';
-import { FREE_SLOT, type SlotRecord } from '../../src/protocol/rpc/rules/replier/judge.ts';
+import { openCall, RPC_VERSION, sealCall } from '../../src/coordinator/rpc/rules/envelope.ts';
+import { headerRefused } from '../../src/coordinator/rpc/rules/replier/answers.ts';
+import { endClient } from '../../src/coordinator/rpc/rules/replier/clients.ts';
+import { FREE_SLOT, type SlotRecord } from '../../src/coordinator/rpc/rules/replier/judge.ts';
 import type {
   Admission,
   ReplierRules,
   ReplierState,
   Run,
-} from '../../src/protocol/rpc/rules/replier/state.ts';
+} from '../../src/coordinator/rpc/rules/replier/state.ts';
 import type {
   Change,
   ClientRecord,
   SessionEntry,
-} from '../../src/protocol/rpc/rules/replier/table.ts';
-import { stepRequester } from '../../src/protocol/rpc/rules/requester/requester.ts';
-import { successor, U32_MAX } from '../../src/protocol/rpc/rules/sequence.ts';
-import { STATUS, type Status } from '../../src/protocol/rpc/rules/status.ts';
+} from '../../src/coordinator/rpc/rules/replier/table.ts';
+import { stepRequester } from '../../src/coordinator/rpc/rules/requester/requester.ts';
+import { successor, U32_MAX } from '../../src/coordinator/rpc/rules/sequence.ts';
+import { STATUS, type Status } from '../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../src/base/records/generated/call.ts';
 import {
   isStepSequence,

@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FlockstepError } from '../../src/base/errors/errors.ts';
-import { openCall } from '../../src/protocol/rpc/rules/envelope.ts';
+import { openCall } from '../../src/coordinator/rpc/rules/envelope.ts';
 import {
   postedLine,
   recoverOutbox,
   settledLine,
-} from '../../src/protocol/rpc/rules/requester/outbox.ts';
+} from '../../src/coordinator/rpc/rules/requester/outbox.ts';
 import { did, headerOf, inSession, latest, placesOf } from './requester-row.ts';
 import { EPOCH, work } from './requester-world.ts';
 import { MemoryWorld } from './requester-world-memory.ts';

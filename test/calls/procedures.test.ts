@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { defineProcedure } from '../../src/library/api/master.ts';
-import { registryOf, type ProcedureSpec } from '../../src/protocol/rpc/procedures.ts';
+import { registryOf, type ProcedureSpec } from '../../src/coordinator/rpc/procedures.ts';
 import { goldenError } from '../support/golden.ts';
 
 const TEXT = {

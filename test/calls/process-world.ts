@@ -24,7 +24,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { MailKind } from '../../src/base/ports/mail.ts';
-import { openReply } from '../../src/protocol/rpc/rules/envelope.ts';
+import { openReply } from '../../src/coordinator/rpc/rules/envelope.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { ChildLink } from './child-link.ts';
 import { toldIn } from './mailbox-files.ts';

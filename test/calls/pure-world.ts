@@ -4,17 +4,17 @@
  */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
-import { authenticate, signed } from '../../src/protocol/rpc/rules/authentication.ts';
-import { openReply, parseMailName, sealReply } from '../../src/protocol/rpc/rules/envelope.ts';
-import type { Procedure } from '../../src/protocol/rpc/rules/procedure.ts';
+import { authenticate, signed } from '../../src/coordinator/rpc/rules/authentication.ts';
+import { openReply, parseMailName, sealReply } from '../../src/coordinator/rpc/rules/envelope.ts';
+import type { Procedure } from '../../src/coordinator/rpc/rules/procedure.ts';
 import type {
   Answer,
   ReplierRules,
   ReplierState,
   Run,
   StepToRun,
-} from '../../src/protocol/rpc/rules/replier/state.ts';
-import type { Change } from '../../src/protocol/rpc/rules/replier/table.ts';
+} from '../../src/coordinator/rpc/rules/replier/state.ts';
+import type { Change } from '../../src/coordinator/rpc/rules/replier/table.ts';
 import type * as Replier from './replier-functions.ts';
 import { journalEffects, testProcedures } from './procedures.ts';
 import {

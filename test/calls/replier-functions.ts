@@ -1,8 +1,8 @@
 /** The pure functions of the replier in one namespace, so that a mutant can replace one of them. */
-export * from '../../src/protocol/rpc/rules/replier/admission.ts';
-export * from '../../src/protocol/rpc/rules/replier/execution.ts';
-export * from '../../src/protocol/rpc/rules/replier/leases.ts';
-export * from '../../src/protocol/rpc/rules/replier/resize.ts';
-export * from '../../src/protocol/rpc/rules/replier/restart.ts';
-export * from '../../src/protocol/rpc/rules/replier/state.ts';
-export * from '../../src/protocol/rpc/rules/replier/table.ts';
+export * from '../../src/coordinator/rpc/rules/replier/admission.ts';
+export * from '../../src/coordinator/rpc/rules/replier/execution.ts';
+export * from '../../src/coordinator/rpc/rules/replier/leases.ts';
+export * from '../../src/coordinator/rpc/rules/replier/resize.ts';
+export * from '../../src/coordinator/rpc/rules/replier/restart.ts';
+export * from '../../src/coordinator/rpc/rules/replier/state.ts';
+export * from '../../src/coordinator/rpc/rules/replier/table.ts';

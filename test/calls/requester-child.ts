@@ -6,14 +6,14 @@
 import { RealDirectory } from '../../src/host/fs/directory.ts';
 import { DirectoryJournalFiles } from '../../src/host/fs/journal.ts';
 import { realRandom } from '../../src/host/process/random.ts';
-import { Journal } from '../../src/protocol/rpc/journal.ts';
-import { Requester } from '../../src/protocol/rpc/requester.ts';
-import type { CallStep } from '../../src/protocol/rpc/rules/envelope.ts';
+import { Journal } from '../../src/coordinator/rpc/journal.ts';
+import { Requester } from '../../src/coordinator/rpc/requester.ts';
+import type { CallStep } from '../../src/coordinator/rpc/rules/envelope.ts';
 import type {
   CallOutcome,
   RequesterCounters,
   RequesterTiming,
-} from '../../src/protocol/rpc/rules/requester/state.ts';
+} from '../../src/coordinator/rpc/rules/requester/state.ts';
 import { ChildClock, rest } from './child-clock.ts';
 import { serve } from './child-link.ts';
 import { PRINCIPAL, type CallWish } from './requester-world.ts';

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ACCEPT, STATUS } from '../../src/protocol/rpc/rules/status.ts';
+import { ACCEPT, STATUS } from '../../src/coordinator/rpc/rules/status.ts';
 import { did } from './requester-row.ts';
 import type { Injection } from './scripted-replier.ts';
 import { work, type Handle } from './requester-world.ts';

@@ -7,8 +7,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { openCall } from '../../src/protocol/rpc/rules/envelope.ts';
-import { STATUS } from '../../src/protocol/rpc/rules/status.ts';
+import { openCall } from '../../src/coordinator/rpc/rules/envelope.ts';
+import { STATUS } from '../../src/coordinator/rpc/rules/status.ts';
 import { did } from './requester-row.ts';
 import { work, type Handle, type RequesterWorld, type WorldWish } from './requester-world.ts';
 import { openWorld } from './requester-worlds.ts';

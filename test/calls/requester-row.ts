@@ -1,8 +1,8 @@
 /** What rows about the requester are made of. */
 import assert from 'node:assert/strict';
-import { openReply, sealReply } from '../../src/protocol/rpc/rules/envelope.ts';
-import type { CallOutcome } from '../../src/protocol/rpc/rules/requester/state.ts';
-import { STATUS } from '../../src/protocol/rpc/rules/status.ts';
+import { openReply, sealReply } from '../../src/coordinator/rpc/rules/envelope.ts';
+import type { CallOutcome } from '../../src/coordinator/rpc/rules/requester/state.ts';
+import { STATUS } from '../../src/coordinator/rpc/rules/status.ts';
 import type { Reply } from '../../src/base/records/generated/reply.ts';
 import {
   work,

@@ -4,12 +4,12 @@ import { setImmediate } from 'node:timers/promises';
 import type { Clock } from '../../src/base/ports/clock.ts';
 import type { JournalContents, JournalPort } from '../../src/base/ports/journal.ts';
 import type { Announcement, MailKind, MailPort, MailReading } from '../../src/base/ports/mail.ts';
-import { Requester } from '../../src/protocol/rpc/requester.ts';
-import type { CallStep } from '../../src/protocol/rpc/rules/envelope.ts';
+import { Requester } from '../../src/coordinator/rpc/requester.ts';
+import type { CallStep } from '../../src/coordinator/rpc/rules/envelope.ts';
 import type {
   CallOutcome,
   RequesterCounters,
-} from '../../src/protocol/rpc/rules/requester/state.ts';
+} from '../../src/coordinator/rpc/rules/requester/state.ts';
 import {
   EPOCH,
   hex,

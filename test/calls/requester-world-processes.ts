@@ -17,12 +17,12 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { stemOf } from '../../src/protocol/rpc/folders.ts';
-import type { CallStep } from '../../src/protocol/rpc/rules/envelope.ts';
+import { stemOf } from '../../src/coordinator/rpc/folders.ts';
+import type { CallStep } from '../../src/coordinator/rpc/rules/envelope.ts';
 import type {
   CallOutcome,
   RequesterCounters,
-} from '../../src/protocol/rpc/rules/requester/state.ts';
+} from '../../src/coordinator/rpc/rules/requester/state.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { ChildLink } from './child-link.ts';
 import type { RequesterPlan, Rested } from './requester-child.ts';

@@ -1,9 +1,9 @@
 /** The world of requester-world.ts around the state machine alone. */
 import assert from 'node:assert/strict';
-import type { CallStep } from '../../src/protocol/rpc/rules/envelope.ts';
-import { recoverOutbox } from '../../src/protocol/rpc/rules/requester/outbox.ts';
-import { stepRequester } from '../../src/protocol/rpc/rules/requester/requester.ts';
-import { resumeRequester } from '../../src/protocol/rpc/rules/requester/resume.ts';
+import type { CallStep } from '../../src/coordinator/rpc/rules/envelope.ts';
+import { recoverOutbox } from '../../src/coordinator/rpc/rules/requester/outbox.ts';
+import { stepRequester } from '../../src/coordinator/rpc/rules/requester/requester.ts';
+import { resumeRequester } from '../../src/coordinator/rpc/rules/requester/resume.ts';
 import {
   REQUESTED_LIMITS,
   type CallOutcome,
@@ -11,7 +11,7 @@ import {
   type RequesterCounters,
   type RequesterEvent,
   type RequesterState,
-} from '../../src/protocol/rpc/rules/requester/state.ts';
+} from '../../src/coordinator/rpc/rules/requester/state.ts';
 import {
   EPOCH,
   hex,

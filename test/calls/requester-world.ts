@@ -4,15 +4,15 @@
  * ports in memory (memory), and a process of its own on real files (processes).
  */
 import assert from 'node:assert/strict';
-import { openCall, openReply, type CallStep } from '../../src/protocol/rpc/rules/envelope.ts';
-import type { stepRequester } from '../../src/protocol/rpc/rules/requester/requester.ts';
+import { openCall, openReply, type CallStep } from '../../src/coordinator/rpc/rules/envelope.ts';
+import type { stepRequester } from '../../src/coordinator/rpc/rules/requester/requester.ts';
 import type {
   CallOutcome,
   RequesterConfig,
   RequesterCounters,
   RequesterTiming,
-} from '../../src/protocol/rpc/rules/requester/state.ts';
-import { STATUS } from '../../src/protocol/rpc/rules/status.ts';
+} from '../../src/coordinator/rpc/rules/requester/state.ts';
+import { STATUS } from '../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../src/base/records/generated/call.ts';
 import { ScriptedReplier, workOf } from './scripted-replier.ts';
 

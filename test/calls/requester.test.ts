@@ -1,7 +1,7 @@
 /** Rows about the requester, at the levels pure (functions) and memory (the driver over ports in memory). */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { STATUS } from '../../src/protocol/rpc/rules/status.ts';
+import { STATUS } from '../../src/coordinator/rpc/rules/status.ts';
 import { rows } from './rows/requester.ts';
 import { halves } from './rows/requester-halves.ts';
 import type { RequesterRow } from './requester-row.ts';

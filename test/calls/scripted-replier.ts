@@ -7,8 +7,8 @@ import {
   sealReply,
   type CallStep,
   type StepResult,
-} from '../../src/protocol/rpc/rules/envelope.ts';
-import { ACCEPT, REJECT, STATUS } from '../../src/protocol/rpc/rules/status.ts';
+} from '../../src/coordinator/rpc/rules/envelope.ts';
+import { ACCEPT, REJECT, STATUS } from '../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../src/base/records/generated/call.ts';
 import type { Reply } from '../../src/base/records/generated/reply.ts';
 

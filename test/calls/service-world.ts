@@ -1,11 +1,11 @@
 /** Whole masters in the simulated world that call each other while an item keeps their job open. */
-import { procedureOf } from '../../src/protocol/rpc/procedures.ts';
-import type { Procedure } from '../../src/protocol/rpc/rules/procedure.ts';
-import { loadSchemaCompiler } from '../../src/protocol/rpc/schema.ts';
-import type { Calls } from '../../src/protocol/rpc/service.ts';
+import { procedureOf } from '../../src/coordinator/rpc/procedures.ts';
+import type { Procedure } from '../../src/coordinator/rpc/rules/procedure.ts';
+import { loadSchemaCompiler } from '../../src/coordinator/rpc/schema.ts';
+import type { Calls } from '../../src/coordinator/rpc/service.ts';
 import type { Clock } from '../../src/base/ports/clock.ts';
 import { runMaster } from '../../src/protocol/master/master.ts';
-import type { MasterEvent, MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterEvent, MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { MasterOptions } from '../../src/protocol/master/options.ts';
 import {
   INPUT_ROOT,

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import { isPayloadStatistics } from '../../src/base/records/generated/payload-statistics.ts';
-import type { CallResult, Calls } from '../../src/protocol/rpc/service.ts';
+import type { CallResult, Calls } from '../../src/coordinator/rpc/service.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { outcomeOf } from '../model/cluster.ts';
 import { startCallers, type Caller } from './service-world.ts';

@@ -6,14 +6,14 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Journal } from '../../src/protocol/rpc/journal.ts';
-import { procedureOf } from '../../src/protocol/rpc/procedures.ts';
-import { REPLIER_SETTINGS } from '../../src/protocol/rpc/replier-options.ts';
-import { Replier } from '../../src/protocol/rpc/replier.ts';
-import { Requester } from '../../src/protocol/rpc/requester.ts';
-import { compactionBound } from '../../src/protocol/rpc/rules/replier/journal.ts';
-import { cachedBytesOf } from '../../src/protocol/rpc/rules/replier/table.ts';
-import { loadSchemaCompiler } from '../../src/protocol/rpc/schema.ts';
+import { Journal } from '../../src/coordinator/rpc/journal.ts';
+import { procedureOf } from '../../src/coordinator/rpc/procedures.ts';
+import { REPLIER_SETTINGS } from '../../src/coordinator/rpc/replier-options.ts';
+import { Replier } from '../../src/coordinator/rpc/replier.ts';
+import { Requester } from '../../src/coordinator/rpc/requester.ts';
+import { compactionBound } from '../../src/coordinator/rpc/rules/replier/journal.ts';
+import { cachedBytesOf } from '../../src/coordinator/rpc/rules/replier/table.ts';
+import { loadSchemaCompiler } from '../../src/coordinator/rpc/schema.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import {
   simulate,

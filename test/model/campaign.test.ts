@@ -11,7 +11,7 @@ import {
   type SimulatedCommand,
   type SimulatedWorld,
 } from '../../src/testing/sim/index.ts';
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import { amount } from '../support/long.ts';
 import {
   assertTokensGrow,

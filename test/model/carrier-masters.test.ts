@@ -9,8 +9,8 @@ import { FRAME_FILES_KEPT } from '../../src/base/records/limits.ts';
 import type { Frame } from '../../src/base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
-import { PeerRegister } from '../../src/protocol/members/peers.ts';
-import type { CarrierOption } from '../../src/protocol/members/rules/carrier.ts';
+import { PeerRegister } from '../../src/coordinator/members/peers.ts';
+import type { CarrierOption } from '../../src/coordinator/members/rules/carrier.ts';
 import {
   NO_FAULTS,
   simulate,

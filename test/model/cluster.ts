@@ -1,6 +1,6 @@
 /** Whole masters in the simulated world: what several tests share. */
 import assert from 'node:assert/strict';
-import type { MasterOutcome, MasterEvent } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome, MasterEvent } from '../../src/coordinator/members/events.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../src/protocol/master/options.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { runMaster } from '../../src/protocol/master/master.ts';

@@ -1,7 +1,7 @@
 /** The way out after the lock's proof was lost: bounded, told once, and nothing becomes visible on it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterEvent } from '../../src/protocol/members/events.ts';
+import type { MasterEvent } from '../../src/coordinator/members/events.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { layout } from '../../src/base/records/layout.ts';

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import type { CollectionOptions } from '../../src/jobs/gc/collection.ts';
 import type { CollectionPorts } from '../../src/jobs/gc/plan.ts';
 import { auditDirectory } from '../../src/jobs/reader/audit.ts';
-import { latestView } from '../../src/protocol/members/stored-view.ts';
+import { latestView } from '../../src/coordinator/members/stored-view.ts';
 import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { openResult } from '../../src/base/records/result.ts';

@@ -1,7 +1,7 @@
 /** P-307: rank 0 reduces large values for all, and each member gets what its own reducer would give. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { Transfer } from '../../src/library/agent/values/transfer.ts';
+import { Transfer } from '../../src/coordinator/wire/values/transfer.ts';
 import { startCluster, type TestMember } from '../../src/testing/index.ts';
 
 const SIZE = 4;

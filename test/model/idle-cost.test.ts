@@ -10,7 +10,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { paceFor } from '../../src/protocol/members/rules/pace.ts';
+import { paceFor } from '../../src/coordinator/members/rules/pace.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { outcomeOf, startMaster } from './cluster.ts';
 import { counting, noCounts, type Counts } from './counting.ts';

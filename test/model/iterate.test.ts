@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cluster, IterationError } from '../../src/group.ts';
-import { verdictOf } from '../../src/library/agent/iterate/meeting.ts';
+import { verdictOf } from '../../src/coordinator/group/iterate/meeting.ts';
 import { amount } from '../support/long.ts';
 import { ROUNDS, withTrial, type Outcome, type State, type Trial } from './iterate/program.ts';
 

@@ -10,7 +10,7 @@ import {
   simulate,
   type SimulatedWorld,
 } from '../../src/testing/sim/index.ts';
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { outcomeOf, startMasters, treeCommand, type Started, startMaster } from './cluster.ts';
 import { outcomesOf } from '../support/simulated.ts';

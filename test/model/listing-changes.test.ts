@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { contentDigest } from '../../src/base/records/content.ts';
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { Listings } from '../support/listings.ts';
 import { isLong } from '../support/long.ts';

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runMaster } from '../../src/protocol/master/master.ts';
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../src/protocol/master/options.ts';
-import { auditEvidence } from '../../src/protocol/proof/evidence.ts';
-import { verifyEvidence } from '../../src/protocol/proof/rules/evidence.ts';
+import { auditEvidence } from '../../src/coordinator/proof/evidence.ts';
+import { verifyEvidence } from '../../src/coordinator/proof/rules/evidence.ts';
 import { LOCK_KINDS, type LockKind, type LockOption } from '../../src/base/records/lock-kinds.ts';
 import { simulate, type FaultPlan, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { GRANTED_TWICE, NAME_WON_TWICE } from '../support/lock-failures.ts';

@@ -1,7 +1,7 @@
 /** Root's overview of a job, as somebody reads it who is no master. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { latestView } from '../../src/protocol/members/stored-view.ts';
+import { latestView } from '../../src/coordinator/members/stored-view.ts';
 import { readOverview } from '../../src/protocol/master/overview.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { startMasters, startMaster } from './cluster.ts';

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import { SeededRandom, simulate, type MasterExit } from '../../src/testing/sim/index.ts';
 import { stormFault } from '../support/storm-judge.ts';
 import { Storm } from '../support/storm-world.ts';

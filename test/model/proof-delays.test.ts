@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { auditDirectory } from '../../src/jobs/reader/audit.ts';
 import { slowClientsOf } from '../../src/jobs/reader/rules/slow-clients.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
-import { recentDelays } from '../../src/protocol/proof/delays.ts';
+import { recentDelays } from '../../src/coordinator/proof/delays.ts';
 import { EVIDENCE_KEPT_MAX } from '../../src/base/records/limits.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { inspect } from '../../src/display/text/inspect/inspect.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { layout } from '../../src/base/records/layout.ts';
 import { auditDirectory } from '../../src/jobs/reader/audit.ts';
-import type { MasterEvent } from '../../src/protocol/members/events.ts';
+import type { MasterEvent } from '../../src/coordinator/members/events.ts';
 import {
   runQualification,
   type QualificationOptions,

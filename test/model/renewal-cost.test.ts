@@ -15,7 +15,7 @@ import { test } from 'node:test';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import type { DirectoryAnchor, LockDescriptor, LockPort } from '../../src/base/ports/locks.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
-import { PHASE_NAMES } from '../../src/protocol/proof/rules/phases.ts';
+import { PHASE_NAMES } from '../../src/coordinator/proof/rules/phases.ts';
 import { runMaster } from '../../src/protocol/master/master.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { defaults, outcomeOf } from './cluster.ts';

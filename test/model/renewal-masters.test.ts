@@ -7,12 +7,12 @@ import {
   type LockMode,
   type SimulatedCommand,
 } from '../../src/testing/sim/index.ts';
-import type { MasterEvent } from '../../src/protocol/members/events.ts';
+import type { MasterEvent } from '../../src/coordinator/members/events.ts';
 import { inspect } from '../../src/display/text/inspect/inspect.ts';
-import { configurationFingerprint } from '../../src/protocol/proof/rules/digest.ts';
+import { configurationFingerprint } from '../../src/coordinator/proof/rules/digest.ts';
 import { openRecord, sealRecord } from '../../src/base/records/envelope.ts';
 import { EVIDENCE } from '../../src/base/records/record-kinds.ts';
-import { verifyEvidence } from '../../src/protocol/proof/rules/evidence.ts';
+import { verifyEvidence } from '../../src/coordinator/proof/rules/evidence.ts';
 import { auditDirectory } from '../../src/jobs/reader/audit.ts';
 import { GRANTED_TWICE, LOCK_HANGS } from '../support/lock-failures.ts';
 import { outcomeOf, startMasters, type Started } from './cluster.ts';

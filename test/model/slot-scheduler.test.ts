@@ -8,15 +8,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { Replier } from '../../src/protocol/rpc/replier.ts';
+import { Replier } from '../../src/coordinator/rpc/replier.ts';
 import {
   bodyText,
   mailNameText,
   openReply,
   parseMailName,
   sealCall,
-} from '../../src/protocol/rpc/rules/envelope.ts';
-import type { Procedure } from '../../src/protocol/rpc/rules/procedure.ts';
+} from '../../src/coordinator/rpc/rules/envelope.ts';
+import type { Procedure } from '../../src/coordinator/rpc/rules/procedure.ts';
 import type { Call } from '../../src/base/records/generated/call.ts';
 import type { ReplyBody } from '../../src/base/records/generated/reply-body.ts';
 import type { Reply } from '../../src/base/records/generated/reply.ts';

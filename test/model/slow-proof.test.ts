@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate, type FaultPlan } from '../../src/testing/sim/index.ts';
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import { startMasters } from './cluster.ts';
 import { outcomesOf } from '../support/simulated.ts';
 

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { latestView } from '../../src/protocol/members/stored-view.ts';
+import { latestView } from '../../src/coordinator/members/stored-view.ts';
 import type { MasterOptions } from '../../src/protocol/master/options.ts';
 import { simulate, type SimulatedPorts, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { confirmRequest, type Confirmation } from '../../src/protocol/steering/confirm.ts';

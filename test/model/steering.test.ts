@@ -1,9 +1,9 @@
 /** Requests of a user to simulated masters: lost replies, a dying root, pauses, and the idle cost afterwards. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { callRoot } from '../../src/protocol/rpc/outside.ts';
-import type { CallResult } from '../../src/protocol/rpc/service.ts';
-import { latestView } from '../../src/protocol/members/stored-view.ts';
+import { callRoot } from '../../src/coordinator/rpc/outside.ts';
+import type { CallResult } from '../../src/coordinator/rpc/service.ts';
+import { latestView } from '../../src/coordinator/members/stored-view.ts';
 import { readLedger } from '../../src/protocol/ledger/reader.ts';
 import { storeAddition } from '../../src/protocol/steering/additions.ts';
 import type { MasterOptions } from '../../src/protocol/master/options.ts';

@@ -10,7 +10,7 @@ import {
   NO_FAULTS,
   type MasterExit,
 } from '../../src/testing/sim/index.ts';
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import { Storm, type StormMaster } from '../support/storm-world.ts';
 
 const TTL_MS = 6_000;

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
-import { paceFor } from '../../src/protocol/members/rules/pace.ts';
+import { paceFor } from '../../src/coordinator/members/rules/pace.ts';
 import { SeededRandom, simulate } from '../../src/testing/sim/index.ts';
 import { Storm } from '../support/storm-world.ts';
 import { isLong } from '../support/long.ts';

@@ -8,7 +8,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { View } from '../../src/base/records/generated/view.ts';
-import { neededChange, transitionFault } from '../../src/protocol/members/rules/view-change.ts';
+import { neededChange, transitionFault } from '../../src/coordinator/members/rules/view-change.ts';
 
 type Variant =
   'right' | 'overwrites' | 'claims first' | 'ledger admits anybody' | 'proposes blindly';

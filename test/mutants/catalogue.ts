@@ -89,7 +89,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'agent-rounds-large-integers',
-    file: 'library/agent/exact-json.ts',
+    file: 'coordinator/wire/exact-json.ts',
     text: 'value === 0 || String(value) === literal',
     replacement: 'Number.isFinite(value)',
     tests: ['process/agent'],
@@ -249,7 +249,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'call-is-withdrawn-only-after-its-first-delay',
     reverts: 'e419d864',
-    file: 'protocol/rpc/rules/requester/slots.ts',
+    file: 'coordinator/rpc/rules/requester/slots.ts',
     text: 'isBackingOff: false,\n    retryAt: work.backOff(out.retries + 1),',
     replacement: 'retryAt: work.backOff(out.retries + 1),',
     tests: ['calls/requester'],
@@ -1162,7 +1162,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'root-cannot-leave-while-renewals-time-out',
     reverts: 'ca9ed96a',
-    file: 'protocol/members/view-change.ts',
+    file: 'coordinator/members/view-change.ts',
     text: 'if (joined.length + left.length + evicted.length === 0) return false;',
     replacement: '',
     tests: ['model/storm-findings'],
@@ -1202,7 +1202,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'full-disk-refuses-a-joining-master',
     reverts: 'e108be12',
-    file: 'protocol/proof/rules/probation.ts',
+    file: 'coordinator/proof/rules/probation.ts',
     text: ' || isFullDisk(error)',
     replacement: '',
     tests: ['model/requests'],
@@ -1605,7 +1605,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'value-with-another-digest-is-delivered',
-    file: 'library/agent/values/transfer.ts',
+    file: 'coordinator/wire/values/transfer.ts',
     text: "if (hash.digest('hex') !== sha256)",
     replacement: "if (hash.digest('hex') === '')",
     tests: ['model/groups'],
@@ -1613,7 +1613,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'recovery-keeps-the-messages-of-the-failed-round',
-    file: 'library/agent/group/inbox.ts',
+    file: 'coordinator/group/inbox.ts',
     text: ' || filter.recovery >= message.oldSince',
     replacement: '',
     tests: ['model/groups'],
@@ -1637,7 +1637,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'long-wait-for-an-answer-polls-at-full-speed',
-    file: 'protocol/rpc/mail-wait.ts',
+    file: 'coordinator/rpc/mail-wait.ts',
     text: 'nextPollMs(waitedMs,',
     replacement: 'nextPollMs(0 * waitedMs,',
     tests: ['model/group-cost'],
@@ -1661,7 +1661,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'group-goes-on-with-fewer-members-untold',
-    file: 'library/agent/group/collectives.ts',
+    file: 'coordinator/group/collectives.ts',
     text: 'rosters.at(expectedView)',
     replacement: 'rosters.current',
     tests: ['model/group-histories'],
@@ -1669,7 +1669,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'group-pairs-a-failed-round-with-a-later-one',
-    file: 'library/agent/group/collectives.ts',
+    file: 'coordinator/group/collectives.ts',
     text: 'await this.giveUp(error).catch(ignoreRefusal);',
     replacement: '',
     tests: ['model/group-histories'],
@@ -1677,7 +1677,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'first-collective-counts-a-newcomer',
-    file: 'library/agent/group/collectives.ts',
+    file: 'coordinator/group/collectives.ts',
     text: 'Math.min(view ?? Infinity, grown.view)',
     replacement: 'grown.view',
     tests: ['model/group-histories'],
@@ -1685,7 +1685,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'finished-member-that-owes-an-answer-fails-a-receive-at-once',
-    file: 'library/agent/group/inbox.ts',
+    file: 'coordinator/group/inbox.ts',
     text: 'await this.senders.failureOfReceive(filter)',
     replacement:
       '(await this.senders.failureOfReceive(filter)) ?? this.senders.failureIfAllIdle(filter)',
@@ -1702,7 +1702,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'all-senders-share-the-room-of-an-inbox',
-    file: 'library/agent/group/inbox.ts',
+    file: 'coordinator/group/inbox.ts',
     text: 'state.messages >= ROOM.messages',
     replacement: 'this.stored.length >= ROOM.messages',
     tests: ['model/group-histories'],
@@ -1710,7 +1710,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'every-member-follows-all',
-    file: 'protocol/rpc/partners.ts',
+    file: 'coordinator/rpc/partners.ts',
     text: '...partners.keys(), ...named]',
     replacement: '...peers.ranks.map((rank) => peers.get(rank)), ...named]',
     tests: ['model/group-size'],
@@ -1718,7 +1718,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'partner-is-never-forgotten',
-    file: 'protocol/rpc/partners.ts',
+    file: 'coordinator/rpc/partners.ts',
     text: 'if (untilMs <= now) partners.delete(register)',
     replacement: 'if (untilMs < 0 * now) partners.delete(register)',
     tests: ['model/group-size'],
@@ -1726,7 +1726,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'root-names-no-caller',
-    file: 'protocol/rpc/caller-list.ts',
+    file: 'coordinator/rpc/caller-list.ts',
     text: "if (paired.length === 0) return '';",
     replacement: "if (paired.length >= 0) return '';",
     tests: ['model/group-size'],
@@ -1734,7 +1734,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'scan-ignores-slow-reads',
-    file: 'protocol/rpc/partners.ts',
+    file: 'coordinator/rpc/partners.ts',
     text: '(count * root.readMs) / SCAN_SHARE',
     replacement: '0 * SCAN_SHARE',
     tests: ['model/group-size'],
@@ -1742,7 +1742,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'barrier-lists-all-parts',
-    file: 'library/agent/group/round-keeper.ts',
+    file: 'coordinator/group/round-keeper.ts',
     text: 'parts.every(isPlainBarrier) ? [] : parts',
     replacement: 'parts.every(isPlainBarrier) ? [...parts] : parts',
     tests: ['model/group-size'],
@@ -1750,7 +1750,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'first-call-depends-on-root',
-    file: 'protocol/rpc/partners.ts',
+    file: 'coordinator/rpc/partners.ts',
     text: '{ usually: 1, withoutRoot: MASTERS_INLINE_MAX }',
     replacement: '{ usually: 0, withoutRoot: 0 * MASTERS_INLINE_MAX }',
     tests: ['model/group-size'],
@@ -1758,7 +1758,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'batch-passes-a-refused-message',
-    file: 'library/agent/group/inbox.ts',
+    file: 'coordinator/group/inbox.ts',
     text: 'refused < 0 ? messages.length : refused',
     replacement: 'refused < 0 ? messages.length : refused + 1',
     tests: ['model/group-size'],
@@ -1766,7 +1766,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'first-leaver-causes-a-view',
-    file: 'protocol/members/view-change.ts',
+    file: 'coordinator/members/view-change.ts',
     text: 'this.context.isGroup && now',
     replacement: '!this.context.isGroup && now',
     tests: ['model/group-size'],
@@ -1774,7 +1774,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'given-up-send-removes-its-file',
-    file: 'library/agent/group/send-queue.ts',
+    file: 'coordinator/group/send-queue.ts',
     text: 'first.mayHaveArrived = true',
     replacement: 'first.mayHaveArrived = false',
     tests: ['model/group-size'],
@@ -1782,7 +1782,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'result-of-a-closure-is-shared',
-    file: 'library/agent/values/reduction.ts',
+    file: 'coordinator/wire/values/reduction.ts',
     text: 'hasAsked = true;',
     replacement: 'hasAsked = false;',
     tests: ['model/group-reductions'],
@@ -1790,7 +1790,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'changed-result-is-shared',
-    file: 'library/agent/values/reduction.ts',
+    file: 'coordinator/wire/values/reduction.ts',
     text: 'isDeepStrictEqual(copy, result)',
     replacement: 'isDeepStrictEqual(copy, copy)',
     tests: ['model/group-reductions'],
@@ -1798,7 +1798,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'result-of-another-reducer-is-shared',
-    file: 'library/agent/group/reductions.ts',
+    file: 'coordinator/group/reductions.ts',
     text: 'reducers.size === 1',
     replacement: 'reducers.size >= 1',
     tests: ['model/group-reductions'],
@@ -1806,7 +1806,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-begins-without-time-for-it',
-    file: 'protocol/proof/renewal.ts',
+    file: 'coordinator/proof/renewal.ts',
     text: '!safe || !this.hasTime ||',
     replacement: '!safe ||',
     tests: ['model/renewal-reports'],
@@ -1822,7 +1822,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-counts-omit-a-failed-first-proof',
-    file: 'protocol/proof/prover.ts',
+    file: 'coordinator/proof/prover.ts',
     text: "this.first?.clean === false && error.code === 'E_CONTROL'",
     replacement: 'false',
     tests: ['model/renewal-reports'],
@@ -1846,7 +1846,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-metrics-miss-repeated-replies',
-    file: 'protocol/rpc/replier.ts',
+    file: 'coordinator/rpc/replier.ts',
     text: 'if (this.publisher.repeat(from, name)) context.onReplayed?.();',
     replacement: 'this.publisher.repeat(from, name);',
     tests: ['model/renewal-reports'],
@@ -1854,7 +1854,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-delay-of-one-client-counts-for-all',
-    file: 'protocol/members/exchange.ts',
+    file: 'coordinator/members/exchange.ts',
     text: 'receivedAtMs[rank] = context.clock.now();',
     replacement: 'receivedAtMs.fill(context.clock.now(), 1);',
     tests: ['model/proof-delays'],
@@ -1902,7 +1902,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'demonstrated-proof-accepts-a-lock-granted-twice',
-    file: 'protocol/proof/steps.ts',
+    file: 'coordinator/proof/steps.ts',
     text: 'throw lockError(LOCK_FAILURES.granted(lock.holder));',
     replacement: 'continue;',
     tests: ['process/demonstration'],
@@ -1910,7 +1910,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'demonstrated-proof-accepts-an-earlier-generation',
-    file: 'protocol/members/rules/exchange.ts',
+    file: 'coordinator/members/rules/exchange.ts',
     text: 'contribution?.token !== key.token || contribution.phase',
     replacement: 'contribution?.phase',
     tests: ['process/demonstration'],
@@ -1918,7 +1918,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'demonstrated-slot-runs-a-repeated-call',
-    file: 'protocol/rpc/rules/replier/judge.ts',
+    file: 'coordinator/rpc/rules/replier/judge.ts',
     text: "return { kind: 'replay', body: record.body };",
     replacement: "return { kind: 'new', next: { ...record, state: 'running', body: '' } };",
     tests: ['process/demonstration'],
@@ -1926,7 +1926,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'demonstrated-slot-forgets-its-reply',
-    file: 'protocol/rpc/rules/replier/judge.ts',
+    file: 'coordinator/rpc/rules/replier/judge.ts',
     text: "return { kind: 'replay', body: record.body };",
     replacement: "return { kind: 'uncached' };",
     tests: ['process/demonstration'],
@@ -2062,7 +2062,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'register-of-an-evicted-master-is-removed',
-    file: 'protocol/members/rendezvous.ts',
+    file: 'coordinator/members/rendezvous.ts',
     text: '!isStopAnnounced(reader.frameOf(incarnation))',
     replacement: 'true',
     tests: ['model/time-limits'],
@@ -2078,7 +2078,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'group-ends-calls-at-a-view-change',
-    file: 'library/agent/group/caller.ts',
+    file: 'coordinator/group/caller.ts',
     text: 'await this.sendInTurn(member, args, request, signal)',
     replacement:
       "await Promise.race([this.sendInTurn(member, args, request, signal), rosters.changed.wait().then(() => ({ kind: 'unknown', text: 'view' }))])",
@@ -2087,7 +2087,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'group-drops-messages-at-a-view-change',
-    file: 'library/agent/group/inbox.ts',
+    file: 'coordinator/group/inbox.ts',
     text: 'onView(): void {',
     replacement: 'onView(): void { this.stored.length = 0;',
     tests: ['model/group-histories'],
@@ -2095,7 +2095,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'group-root-does-not-ask-for-the-last-outcome',
-    file: 'library/agent/group/round-keeper.ts',
+    file: 'coordinator/group/round-keeper.ts',
     text: 'this.roster.ids.map((id) => this.ask(id))',
     replacement: '[]',
     tests: ['model/group-histories'],
@@ -2167,7 +2167,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'older-client-gets-a-rounded-integer',
-    file: 'library/agent/group/value-store.ts',
+    file: 'coordinator/group/value-store.ts',
     text: '!header.marks.every(survivesJson)',
     replacement: 'false',
     tests: ['process/python-group'],
@@ -2191,7 +2191,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'computing-program-counts-as-idle',
-    file: 'library/agent/group/activity.ts',
+    file: 'coordinator/group/activity.ts',
     text: 'use.usedMs - before.usedMs >',
     replacement: '0 >',
     tests: ['process/group-endings'],
@@ -2199,7 +2199,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'idle-members-leave-a-receive-waiting',
-    file: 'library/agent/group/inbox.ts',
+    file: 'coordinator/group/inbox.ts',
     text: 'if (!this.isWatchingIdle) await this.failOnceAllAreIdle();',
     replacement: '',
     tests: ['model/group-programs'],
@@ -2207,7 +2207,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'errors-call-a-killed-member-finished',
-    file: 'library/agent/group/departures.ts',
+    file: 'coordinator/group/departures.ts',
     text: "ids.every((id) => this.known.get(id) === 'finished')",
     replacement: 'true',
     tests: ['model/group-programs'],
@@ -2215,7 +2215,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'errors-do-not-list-the-finished-members',
-    file: 'library/agent/group/departures.ts',
+    file: 'coordinator/group/departures.ts',
     text: 'unknown.length > 0',
     replacement: 'false',
     tests: ['model/group-programs'],
@@ -2223,7 +2223,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'calls-take-the-slots-of-collectives',
-    file: 'library/agent/group/caller.ts',
+    file: 'coordinator/group/caller.ts',
     text: 'limitTo(PROGRAM_CALLS_MAX)',
     replacement: 'limitTo(Infinity)',
     tests: ['model/group-programs'],
@@ -2314,7 +2314,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'iterate-does-not-sync-a-state',
-    file: 'protocol/iteration/state-store.ts',
+    file: 'coordinator/group/iterate/state-store.ts',
     text: 'file !== undefined) await this.context.directory.makeDurable',
     replacement: 'file === "") await this.context.directory.makeDurable',
     tests: ['model/iterate-sweep'],
@@ -2322,7 +2322,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'iterate-does-not-sync-a-record',
-    file: 'protocol/iteration/state-store.ts',
+    file: 'coordinator/group/iterate/state-store.ts',
     text: 'createOnce(path, bytes)',
     replacement: 'createOnce(path, bytes, { durable: false })',
     tests: ['model/iterate-sweep'],
@@ -2330,7 +2330,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'iterate-does-not-fence-a-dropped-member',
-    file: 'protocol/iteration/state-store.ts',
+    file: 'coordinator/group/iterate/state-store.ts',
     text: '!(await store.append(store.stored[0] ?? first))',
     replacement: 'store.number < 0',
     tests: ['model/iterate-sweep'],
@@ -2338,7 +2338,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'iterate-repeats-a-round-that-has-thrown',
-    file: 'library/agent/iterate/meeting.ts',
+    file: 'coordinator/group/iterate/meeting.ts',
     text: 'failed !== undefined)',
     replacement: 'failed?.rank === 0)',
     tests: ['model/iterate'],

@@ -16,8 +16,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
-import { capacityOf, decodeLine } from '../../src/protocol/members/rules/register.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
+import { capacityOf, decodeLine } from '../../src/coordinator/members/rules/register.ts';
 import {
   assertComplete,
   assertExecutedOnce,

@@ -12,7 +12,7 @@
  */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { STATUS } from '../../src/protocol/rpc/rules/status.ts';
+import { STATUS } from '../../src/coordinator/rpc/rules/status.ts';
 import { add, headerSays, Peer } from '../calls/kit.ts';
 import { ProcessWorld } from '../calls/process-world.ts';
 import { shimForSuite, shimMissing } from '../fault/shim.ts';

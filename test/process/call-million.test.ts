@@ -8,7 +8,7 @@ import { execFile } from 'node:child_process';
 import { resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
-import { COMPACTION_BYTES_MIN } from '../../src/protocol/rpc/rules/replier/journal.ts';
+import { COMPACTION_BYTES_MIN } from '../../src/coordinator/rpc/rules/replier/journal.ts';
 import type { MillionPlan, MillionTold } from './call-million-child.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { isLong } from '../support/long.ts';

@@ -6,7 +6,7 @@ import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { defineProcedure, openHost, runMaster } from 'flockstep';
 import { silentLog } from '../../src/base/ports/log.ts';
-import type { Calls } from '../../src/protocol/rpc/service.ts';
+import type { Calls } from '../../src/coordinator/rpc/service.ts';
 import { MASTER_DEFAULTS } from '../../src/protocol/master/options.ts';
 
 export interface CallsPlan {

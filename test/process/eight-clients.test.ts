@@ -21,7 +21,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { openCountingMount, type CountingMount } from '../../bench/counting-mount.ts';
-import { paceFor } from '../../src/protocol/members/rules/pace.ts';
+import { paceFor } from '../../src/coordinator/members/rules/pace.ts';
 import { bindfsMissing } from '../support/mounts.ts';
 import { cliArgv, publishedResults, start, type Started } from './targets/support.ts';
 import { SerialQueue } from '../../src/base/async/queues.ts';

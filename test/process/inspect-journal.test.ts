@@ -7,9 +7,9 @@ import {
   commitLine,
   JOURNAL_START,
   snapshotLine,
-} from '../../src/protocol/rpc/rules/replier/journal.ts';
-import { emptyTable, type Change } from '../../src/protocol/rpc/rules/replier/table.ts';
-import { postedLine, settledLine } from '../../src/protocol/rpc/rules/requester/outbox.ts';
+} from '../../src/coordinator/rpc/rules/replier/journal.ts';
+import { emptyTable, type Change } from '../../src/coordinator/rpc/rules/replier/table.ts';
+import { postedLine, settledLine } from '../../src/coordinator/rpc/rules/requester/outbox.ts';
 import { sealRecord, sealText } from '../../src/base/records/envelope.ts';
 import { CALL_LIFE } from '../../src/base/records/generated/call-life.ts';
 import { clientOf, sessionOf, slotOf } from '../calls/journal-changes.ts';

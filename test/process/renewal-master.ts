@@ -8,7 +8,7 @@
  * machine after every so many generations.
  */
 import { readdirSync } from 'node:fs';
-import type { MasterEvent, MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterEvent, MasterOutcome } from '../../src/coordinator/members/events.ts';
 import { runAsClient, type Places } from '../support/synthetic-client.ts';
 
 export interface RenewalPlan extends Places {

@@ -9,7 +9,7 @@ import {
   type RenewalRequest,
 } from '../../src/base/records/generated/renewal-request.ts';
 import type { Frame } from '../../src/base/records/record-kinds.ts';
-import { capacityOf, encodeLine } from '../../src/protocol/members/rules/register.ts';
+import { capacityOf, encodeLine } from '../../src/coordinator/members/rules/register.ts';
 import { readRegister } from '../support/read-register.ts';
 import { Job } from '../support/renewal-job.ts';
 import { waitUntil } from '../support/wait.ts';

@@ -7,7 +7,7 @@
  */
 import assert from 'node:assert/strict';
 import { silenceMsOf } from '../../src/frontends/run/guard.ts';
-import { MEMBERSHIP_DEFAULTS } from '../../src/protocol/members/options.ts';
+import { MEMBERSHIP_DEFAULTS } from '../../src/coordinator/members/options.ts';
 import { lastWords, slowJob, startMasters, viewsOf, witnessed, type Job } from './jobs.ts';
 import { resume, untilUnderWay } from './scenarios.ts';
 import { sleep, type Ended, type Fault, type FaultName, type Rig, type Running } from './rig.ts';

@@ -11,7 +11,7 @@ import {
   type ErrorRule,
   type SimulatedWorld,
 } from '../../src/testing/sim/index.ts';
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import { outcomeOf, startMaster, type Started } from '../model/cluster.ts';
 
 const TTL_MS = 4_000;

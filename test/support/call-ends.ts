@@ -15,11 +15,11 @@ import {
   registerCapacityBytes,
   shardsFor,
 } from '../../src/base/records/limits.ts';
-import { PeerRegister, Peers } from '../../src/protocol/members/peers.ts';
-import { OwnRegister } from '../../src/protocol/members/register.ts';
-import { newFrameState, type FrameState } from '../../src/protocol/members/rules/register.ts';
-import { CallService } from '../../src/protocol/rpc/service.ts';
-import { CallTally } from '../../src/protocol/rpc/tally.ts';
+import { PeerRegister, Peers } from '../../src/coordinator/members/peers.ts';
+import { OwnRegister } from '../../src/coordinator/members/register.ts';
+import { newFrameState, type FrameState } from '../../src/coordinator/members/rules/register.ts';
+import { CallService } from '../../src/coordinator/rpc/service.ts';
+import { CallTally } from '../../src/coordinator/rpc/tally.ts';
 import { procedures } from './call-procedures.ts';
 
 const SIZE = 2;

@@ -9,9 +9,9 @@ import { RealDirectory } from '../../src/host/fs/directory.ts';
 import { DirectoryJournalFiles } from '../../src/host/fs/journal.ts';
 import { RealClock } from '../../src/host/process/clock.ts';
 import { realRandom } from '../../src/host/process/random.ts';
-import { Journal } from '../../src/protocol/rpc/journal.ts';
-import { Requester, type RequesterOutbox } from '../../src/protocol/rpc/requester.ts';
-import type { CallOutcome, RequesterTiming } from '../../src/protocol/rpc/rules/requester/state.ts';
+import { Journal } from '../../src/coordinator/rpc/journal.ts';
+import { Requester, type RequesterOutbox } from '../../src/coordinator/rpc/requester.ts';
+import type { CallOutcome, RequesterTiming } from '../../src/coordinator/rpc/rules/requester/state.ts';
 import { ListingMail } from './listing-mail.ts';
 import { serve } from '../calls/child-link.ts';
 import {

@@ -5,7 +5,7 @@ import {
   PROGRAM_VERSION,
   workDigestOf,
   type CallStep,
-} from '../../src/protocol/rpc/rules/envelope.ts';
+} from '../../src/coordinator/rpc/rules/envelope.ts';
 
 export const REPLIER = 'rank-0';
 export const REQUESTER = 'rank-1';

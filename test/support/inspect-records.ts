@@ -1,5 +1,5 @@
 /** Records for tests of `inspect`: whole ones, made as their writers make them. */
-import { signed } from '../../src/protocol/rpc/rules/authentication.ts';
+import { signed } from '../../src/coordinator/rpc/rules/authentication.ts';
 import {
   PROGRAM,
   PROGRAM_VERSION,
@@ -7,14 +7,14 @@ import {
   sealCall,
   sealReply,
   workDigestOf,
-} from '../../src/protocol/rpc/rules/envelope.ts';
+} from '../../src/coordinator/rpc/rules/envelope.ts';
 import type { Call } from '../../src/base/records/generated/call.ts';
 import type { Reply } from '../../src/base/records/generated/reply.ts';
 import {
   newFrameState,
   encodeLine,
   type FrameBody,
-} from '../../src/protocol/members/rules/register.ts';
+} from '../../src/coordinator/members/rules/register.ts';
 
 export const EPOCH = 'a'.repeat(64);
 export const INCARNATION = 'b'.repeat(32);

@@ -1,6 +1,6 @@
 /**
  * Mail by listings alone, as a process outside a view has it: the same files as those of masters
- * (src/protocol/rpc/mail.ts), found by looking at folders again and again instead of at registers.
+ * (src/coordinator/rpc/mail.ts), found by looking at folders again and again instead of at registers.
  *
  * Not guaranteed: quickness, nor that a mount shows a new name soon (docs/internals/protocol.md).
  */
@@ -19,7 +19,7 @@ import {
   stemOf,
   fileOf,
   type FoldersContext,
-} from '../../src/protocol/rpc/folders.ts';
+} from '../../src/coordinator/rpc/folders.ts';
 
 const POLL_MS_DEFAULT = 20;
 

@@ -1,9 +1,9 @@
 /** Members of a made-up view, each with its register and mail, on whatever ports a test has. */
 import { randomBytes } from 'node:crypto';
-import { RegisterMail, sendersByRank } from '../../src/protocol/rpc/mail.ts';
-import { PeerRegister, Peers } from '../../src/protocol/members/peers.ts';
-import { OwnRegister } from '../../src/protocol/members/register.ts';
-import { type FrameState, newFrameState } from '../../src/protocol/members/rules/register.ts';
+import { RegisterMail, sendersByRank } from '../../src/coordinator/rpc/mail.ts';
+import { PeerRegister, Peers } from '../../src/coordinator/members/peers.ts';
+import { OwnRegister } from '../../src/coordinator/members/register.ts';
+import { type FrameState, newFrameState } from '../../src/coordinator/members/rules/register.ts';
 import type { Clock } from '../../src/base/ports/clock.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import { silentLog } from '../../src/base/ports/log.ts';

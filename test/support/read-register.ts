@@ -4,7 +4,7 @@ import {
   choose,
   decodeLine,
   type RegisterReading,
-} from '../../src/protocol/members/rules/register.ts';
+} from '../../src/coordinator/members/rules/register.ts';
 
 export const readRegister = (bytes: Uint8Array): RegisterReading => {
   const capacity = capacityOf(bytes.length);

@@ -19,7 +19,7 @@ import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { RenewalMetrics } from '../../src/base/records/generated/renewal-metrics.ts';
 import { layout } from '../../src/base/records/layout.ts';
-import type { MasterEvent, MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterEvent, MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { RenewalPlan, Said, Usage } from '../process/renewal-master.ts';
 import { waitUntil } from './wait.ts';
 import { processesWith, signalEach } from './processes.ts';

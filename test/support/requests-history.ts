@@ -2,7 +2,7 @@
  * What happened in a simulation of requests. Records are read as plain JSON at the moment when the
  * server creates their names, so that the history depends on none of the product's rules.
  */
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { SimulatedWorld } from '../../src/testing/sim/index.ts';
 
 /** What the user has asked for. `items` are keys. */

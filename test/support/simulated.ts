@@ -1,5 +1,5 @@
 /** The beginning and the end of a simulated job; model/cluster.ts starts its masters. */
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { outcomeOf, type Started } from '../model/cluster.ts';
 

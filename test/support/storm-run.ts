@@ -4,7 +4,7 @@
  * All of it is drawn from one seed; whatever must not happen is thrown.
  */
 import assert from 'node:assert/strict';
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import {
   drawFaultPlan,
   NO_SKEW,

@@ -4,7 +4,7 @@ import { openRecord } from '../../src/base/records/envelope.ts';
 import { TRANSACTION, VIEW } from '../../src/base/records/record-kinds.ts';
 import { auditDirectory, type Audit, type Readable } from '../../src/jobs/reader/audit.ts';
 import { runMaster } from '../../src/protocol/master/master.ts';
-import type { MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { MasterOptions } from '../../src/protocol/master/options.ts';
 import {
   OUTPUT_ROOT,

@@ -8,7 +8,8 @@ import { projectFiles, projectRoot } from './files.ts';
 /** A file imports only from its own folder and from folders that stand before it here. */
 const GROUPS: Readonly<Record<string, string>> = {
   base: 'strings errors records ports async mounts template',
-  protocol: 'commit members proof ledger explore scheduler rpc steering iteration master',
+  coordinator: 'members proof rpc wire group',
+  protocol: 'commit ledger explore scheduler steering master',
   host: 'process fs inputs workers doctor fuzzing',
   jobs: 'reader batch site pipelines gc',
   display: 'text html monitoring',
@@ -26,7 +27,7 @@ const ORDER = Object.entries(GROUPS).flatMap(([group, folders]) => [
 ]);
 
 /** This code also runs in the simulation, so it reaches the host through ports alone. */
-const PORTABLE = /^src\/(base|protocol|testing\/sim|library\/agent|display\/(text|html))\//;
+const PORTABLE = /^src\/(base|coordinator|protocol|testing\/sim|library\/agent|display\/(text|html))\//;
 const PORTABLE_MODULES = /^node:(async_hooks|crypto|events|os|path|util|vm|zlib)$/;
 
 /** The clock, the timers and the randomness of the host, which one seed would not repeat. */
@@ -39,7 +40,7 @@ const UNSEEDED = new RegExp(
     .map(({ source }) => source)
     .join('|'),
 );
-const SEEDED_FILE = /^src\/(base|protocol)\//;
+const SEEDED_FILE = /^src\/(base|coordinator|protocol)\//;
 
 /** Pure code does not wait either. */
 const PURE_FILE = /^src\/base\/(?!ports\/|async\/)|\/rules\//;
@@ -47,7 +48,7 @@ const WAITING = /\b(await|async)\b/;
 
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'src/base/strings/': ['string-width'],
-  'src/protocol/rpc/': ['ajv/dist/2020.js'],
+  'src/coordinator/rpc/': ['ajv/dist/2020.js'],
   'src/host/fs/': ['fs-ext', 'proper-lockfile', 'chokidar'],
   'src/host/inputs/': ['chokidar', 'fflate', 'picomatch', 'saxen'],
   'src/display/html/': ['uplot'],
@@ -56,7 +57,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'src/pack/': ['fflate'],
 };
 
-const RPC = 'src/protocol/rpc/';
+const RPC = 'src/coordinator/rpc/';
 
 const IMPORT =
   /(?:^|\n)\s*(?:import|export)\b[^'"`;]*?\bfrom\s*['"]([^'"]+)['"]|(?:^|\n)\s*import\s*['"]([^'"]+)['"]|\bimport\(\s*['"`]([^'"`]+)['"`]/g;
@@ -165,7 +166,7 @@ test('the library imports nothing from the command line', () => {
 
 test('only a folder with a fixed interface has an index', () => {
   assert.deepEqual(sources.filter((path) => path === `${folderOf(path)}index.ts`).sort(), [
-    'src/protocol/rpc/index.ts',
+    'src/coordinator/rpc/index.ts',
     'src/testing/faults/index.ts',
     'src/testing/index.ts',
     'src/testing/sim/index.ts',

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { parseRequest } from '../../src/library/agent/messages.ts';
+import { parseRequest } from '../../src/coordinator/wire/messages.ts';
 import { isAgentMessage } from '../../src/base/records/generated/agent-message.ts';
 import { JSON_DEPTH_MAX, repeatedKey } from '../../src/base/strings/wire-text.ts';
 import { golden } from '../support/golden.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { AgentMessage } from '../../src/library/agent/messages.ts';
+import type { AgentMessage } from '../../src/coordinator/wire/messages.ts';
 import { ClientPool } from '../../src/library/agent/pool.ts';
 import type { CommandResult } from '../../src/base/ports/workers.ts';
 import { VirtualClock } from './support/barrier.ts';

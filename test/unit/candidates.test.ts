@@ -6,10 +6,10 @@ import { storeError } from '../../src/base/errors/errors.ts';
 import type { View } from '../../src/base/records/generated/view.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
-import { Candidates } from '../../src/protocol/members/candidates.ts';
-import { PastMembers } from '../../src/protocol/members/past-members.ts';
-import type { OwnRegister } from '../../src/protocol/members/register.ts';
-import { encodeLine, newFrameState } from '../../src/protocol/members/rules/register.ts';
+import { Candidates } from '../../src/coordinator/members/candidates.ts';
+import { PastMembers } from '../../src/coordinator/members/past-members.ts';
+import type { OwnRegister } from '../../src/coordinator/members/register.ts';
+import { encodeLine, newFrameState } from '../../src/coordinator/members/rules/register.ts';
 
 const [root, joiner] = ['0'.repeat(31) + '1', '0'.repeat(31) + '2'];
 const RUN = 'a-run';

@@ -11,7 +11,7 @@ import {
   type Carrier,
   type CarrierMeasurement,
   type CarrierWay,
-} from '../../src/protocol/members/rules/carrier.ts';
+} from '../../src/coordinator/members/rules/carrier.ts';
 
 /** A look that took no time. */
 const look = (

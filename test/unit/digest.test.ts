@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import * as digest from '../../src/protocol/proof/rules/digest.ts';
+import * as digest from '../../src/coordinator/proof/rules/digest.ts';
 import { sha256 } from '../support/fs.ts';
 
 interface Timing {

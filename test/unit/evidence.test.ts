@@ -15,8 +15,8 @@ import {
   serverOf,
   verifyEvidence,
   verifySeries,
-} from '../../src/protocol/proof/rules/evidence.ts';
-import type { ProofResult } from '../../src/protocol/proof/rules/result.ts';
+} from '../../src/coordinator/proof/rules/evidence.ts';
+import type { ProofResult } from '../../src/coordinator/proof/rules/result.ts';
 import { golden } from '../support/golden.ts';
 import { EPOCH, runGeneration, type Scenario } from './support/proof-world.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
-import { contributionOf, decisionOf } from '../../src/protocol/members/rules/exchange.ts';
+import { contributionOf, decisionOf } from '../../src/coordinator/members/rules/exchange.ts';
 import type { Frame } from '../../src/base/records/record-kinds.ts';
 import { openExchangeMasters, TOKEN } from './support/exchange-masters.ts';
 

@@ -7,7 +7,7 @@ import {
   type ProgressEvent,
 } from '../../src/frontends/run/idle.ts';
 import type { MasterOptions } from '../../src/protocol/master/options.ts';
-import type { MasterEvent, MasterOutcome } from '../../src/protocol/members/events.ts';
+import type { MasterEvent, MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 
 /** Another master runs the last item. */

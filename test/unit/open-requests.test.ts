@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RealClock } from '../../src/host/process/clock.ts';
 import { OPEN_REQUESTS_MAX, OpenRequests } from '../../src/library/agent/open-requests.ts';
-import { Wait } from '../../src/library/agent/wait.ts';
+import { Wait } from '../../src/coordinator/wire/wait.ts';
 
 const wait = new Wait('a request', new RealClock(), undefined);
 

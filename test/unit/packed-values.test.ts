@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { NdArray } from '../../src/library/agent/values/nd-array.ts';
+import { NdArray } from '../../src/coordinator/wire/values/nd-array.ts';
 import {
   pack,
   sizeOf,
   unpack,
   Unpacker,
   VALUE_BYTES_MAX,
-} from '../../src/library/agent/values/pack.ts';
+} from '../../src/coordinator/wire/values/pack.ts';
 
 const bytesOf = (value: unknown): Buffer => Buffer.concat(pack(value));
 

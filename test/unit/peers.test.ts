@@ -3,13 +3,13 @@ import { describe, it } from 'node:test';
 import type { Clock } from '../../src/base/ports/clock.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import { REGISTER_PAGE_BYTES } from '../../src/base/records/limits.ts';
-import { PeerRegister } from '../../src/protocol/members/peers.ts';
+import { PeerRegister } from '../../src/coordinator/members/peers.ts';
 import {
   encodeLine,
   frameBytesOf,
   newFrameState,
   type FrameBody,
-} from '../../src/protocol/members/rules/register.ts';
+} from '../../src/coordinator/members/rules/register.ts';
 
 const INCARNATION = '0'.repeat(31) + '7';
 const CAPACITY = REGISTER_PAGE_BYTES;

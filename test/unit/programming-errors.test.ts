@@ -13,7 +13,7 @@ import { jsonTextOf } from '../../src/base/strings/json.ts';
 import { RealClock } from '../../src/host/process/clock.ts';
 import { withSourcePositions } from '../../src/host/process/stack-traces.ts';
 import { controlOf } from '../../src/library/api/defaults.ts';
-import { FirstError, shutdownStep } from '../../src/protocol/members/membership.ts';
+import { FirstError, shutdownStep } from '../../src/coordinator/members/membership.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const BUG = new TypeError('x is not a function');

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { layout } from '../../src/base/records/layout.ts';
-import { containProof, observeInputs } from '../../src/protocol/proof/inputs.ts';
-import type { ProofInput } from '../../src/protocol/proof/prove.ts';
-import type { ProofResult } from '../../src/protocol/proof/rules/result.ts';
+import { containProof, observeInputs } from '../../src/coordinator/proof/inputs.ts';
+import type { ProofInput } from '../../src/coordinator/proof/prove.ts';
+import type { ProofResult } from '../../src/coordinator/proof/rules/result.ts';
 import type { Capability } from '../../src/base/ports/identity.ts';
 import { golden } from '../support/golden.ts';
 import {

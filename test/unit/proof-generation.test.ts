@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { lockRecord, proofTranscript } from '../../src/protocol/proof/rules/digest.ts';
+import { lockRecord, proofTranscript } from '../../src/coordinator/proof/rules/digest.ts';
 import { layout } from '../../src/base/records/layout.ts';
-import { noFiles } from '../../src/protocol/proof/descriptors.ts';
-import type { ProofInput } from '../../src/protocol/proof/prove.ts';
-import { PHASE_NAMES } from '../../src/protocol/proof/rules/phases.ts';
+import { noFiles } from '../../src/coordinator/proof/descriptors.ts';
+import type { ProofInput } from '../../src/coordinator/proof/prove.ts';
+import { PHASE_NAMES } from '../../src/coordinator/proof/rules/phases.ts';
 import { golden } from '../support/golden.ts';
 import { Disk, EPOCH, LOCK_PATH, runGeneration, VirtualClock } from './support/proof-world.ts';
 

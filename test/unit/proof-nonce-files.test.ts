@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { layout } from '../../src/base/records/layout.ts';
-import { createNonceFiles } from '../../src/protocol/proof/nonce-files.ts';
-import type { ProofInput } from '../../src/protocol/proof/prove.ts';
+import { createNonceFiles } from '../../src/coordinator/proof/nonce-files.ts';
+import type { ProofInput } from '../../src/coordinator/proof/prove.ts';
 import {
   Client,
   Disk,

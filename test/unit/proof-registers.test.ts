@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import type { Wakeup } from '../../src/base/ports/wakeup.ts';
-import { noFiles } from '../../src/protocol/proof/descriptors.ts';
-import type { ProofResult } from '../../src/protocol/proof/rules/result.ts';
+import { noFiles } from '../../src/coordinator/proof/descriptors.ts';
+import type { ProofResult } from '../../src/coordinator/proof/rules/result.ts';
 import { openExchangeMasters } from './support/exchange-masters.ts';
 import {
   Disk,

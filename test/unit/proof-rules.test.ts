@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { proofTranscript, type ProofFacts } from '../../src/protocol/proof/rules/digest.ts';
+import { proofTranscript, type ProofFacts } from '../../src/coordinator/proof/rules/digest.ts';
 import {
   failedMessage,
   membershipMessage,
   passedMessage,
   transcriptMessage,
-} from '../../src/protocol/proof/rules/messages.ts';
+} from '../../src/coordinator/proof/rules/messages.ts';
 import {
   admitMembership,
   admitPhase,
@@ -22,7 +22,7 @@ import {
   type Member,
   type Phase,
   type Progress,
-} from '../../src/protocol/proof/rules/phases.ts';
+} from '../../src/coordinator/proof/rules/phases.ts';
 import {
   bindingError,
   failedResult,
@@ -31,7 +31,7 @@ import {
   verificationRefusal,
   verifiedResult,
   type Evidence,
-} from '../../src/protocol/proof/rules/result.ts';
+} from '../../src/coordinator/proof/rules/result.ts';
 import { LOCAL_OPERATIONS } from '../../src/base/ports/identity.ts';
 import { golden } from '../support/golden.ts';
 

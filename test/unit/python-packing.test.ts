@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { NdArray } from '../../src/library/agent/values/nd-array.ts';
-import { pack, unpack } from '../../src/library/agent/values/pack.ts';
+import { NdArray } from '../../src/coordinator/wire/values/nd-array.ts';
+import { pack, unpack } from '../../src/coordinator/wire/values/pack.ts';
 import { repository } from '../process/targets/support.ts';
 import { missingCloudpickle, missingNumpy, PACKAGE_PATH, PYTHON } from '../support/python.ts';
 

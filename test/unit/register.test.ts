@@ -7,7 +7,7 @@ import {
   decodeLine,
   encodeLine,
   type FrameBody,
-} from '../../src/protocol/members/rules/register.ts';
+} from '../../src/coordinator/members/rules/register.ts';
 import { golden } from '../support/golden.ts';
 import { readRegister } from '../support/read-register.ts';
 

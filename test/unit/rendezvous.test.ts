@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { timingDigest } from '../../src/protocol/members/rules/configuration.ts';
+import { timingDigest } from '../../src/coordinator/members/rules/configuration.ts';
 import { configurationDigest, qualificationDigest } from '../../src/protocol/master/configuration.ts';
 import type { Roster } from '../../src/base/records/generated/roster.ts';
 import type { View } from '../../src/base/records/generated/view.ts';
@@ -10,8 +10,8 @@ import {
   type Candidate,
   type PreviousMember,
   type RendezvousSnapshot,
-} from '../../src/protocol/members/rules/rendezvous.ts';
-import { latestViewNumber, viewFault } from '../../src/protocol/members/rules/view.ts';
+} from '../../src/coordinator/members/rules/rendezvous.ts';
+import { latestViewNumber, viewFault } from '../../src/coordinator/members/rules/view.ts';
 import { golden } from '../support/golden.ts';
 
 const id = (index: number): string => String(index).padStart(32, '0');

@@ -5,7 +5,7 @@ import {
   isRenewalMetrics,
   whyRenewalMetrics,
 } from '../../src/base/records/generated/renewal-metrics.ts';
-import { expectedCounts, topologyOf } from '../../src/protocol/proof/rules/phases.ts';
+import { expectedCounts, topologyOf } from '../../src/coordinator/proof/rules/phases.ts';
 import {
   begun,
   conceded,
@@ -21,14 +21,14 @@ import {
   requestRefusal,
   resultRefusal,
   type RenewalState,
-} from '../../src/protocol/proof/rules/renewal.ts';
+} from '../../src/coordinator/proof/rules/renewal.ts';
 import {
   bindingError,
   failedResult,
   unverifiedResult,
   verifiedResult,
   type ProofResult,
-} from '../../src/protocol/proof/rules/result.ts';
+} from '../../src/coordinator/proof/rules/result.ts';
 import { LOCAL_OPERATIONS } from '../../src/base/ports/identity.ts';
 import { golden } from '../support/golden.ts';
 

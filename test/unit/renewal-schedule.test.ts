@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { scheduledDelaySeconds } from '../../src/protocol/proof/rules/digest.ts';
-import { isDue, renewalOf, renewed } from '../../src/protocol/proof/rules/renewal.ts';
+import { scheduledDelaySeconds } from '../../src/coordinator/proof/rules/digest.ts';
+import { isDue, renewalOf, renewed } from '../../src/coordinator/proof/rules/renewal.ts';
 
 const EPOCH = 'ab'.repeat(32);
 

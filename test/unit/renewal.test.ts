@@ -1,15 +1,15 @@
 /** The renewals of several masters over one disk, from root's request to everybody's count. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { exchangeToken, lockIdentity } from '../../src/protocol/proof/rules/digest.ts';
+import { exchangeToken, lockIdentity } from '../../src/coordinator/proof/rules/digest.ts';
 import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import { layout } from '../../src/base/records/layout.ts';
-import { createNonceFiles } from '../../src/protocol/proof/nonce-files.ts';
-import { Renewal, type RenewalContext } from '../../src/protocol/proof/renewal.ts';
-import { renewalTiming } from '../../src/protocol/proof/rules/renewal.ts';
-import type { ProofResult } from '../../src/protocol/proof/rules/result.ts';
-import type { ViewMembership } from '../../src/protocol/members/membership.ts';
+import { createNonceFiles } from '../../src/coordinator/proof/nonce-files.ts';
+import { Renewal, type RenewalContext } from '../../src/coordinator/proof/renewal.ts';
+import { renewalTiming } from '../../src/coordinator/proof/rules/renewal.ts';
+import type { ProofResult } from '../../src/coordinator/proof/rules/result.ts';
+import type { ViewMembership } from '../../src/coordinator/members/membership.ts';
 import { golden } from '../support/golden.ts';
 import {
   Bus,

@@ -6,8 +6,8 @@ import { shortened } from '../../src/base/strings/error-text.ts';
 import { isFrame, whyFrame } from '../../src/base/records/generated/frame.ts';
 import { registerCapacityBytes } from '../../src/base/records/limits.ts';
 import { FRAME, type Frame } from '../../src/base/records/record-kinds.ts';
-import { OwnRegister } from '../../src/protocol/members/register.ts';
-import { latestIn, newFrameState } from '../../src/protocol/members/rules/register.ts';
+import { OwnRegister } from '../../src/coordinator/members/register.ts';
+import { latestIn, newFrameState } from '../../src/coordinator/members/rules/register.ts';
 import { LatestFailures } from '../../src/protocol/master/latest-failures.ts';
 import { busyOfAll, WorkStatus } from '../../src/protocol/scheduler/work-status.ts';
 

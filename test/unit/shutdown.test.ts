@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { shutdownToken } from '../../src/protocol/proof/rules/digest.ts';
+import { shutdownToken } from '../../src/coordinator/proof/rules/digest.ts';
 import {
   beginShutdown,
   classifyAck,

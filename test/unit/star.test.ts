@@ -10,9 +10,9 @@ import {
   type WorkReport,
 } from '../../src/protocol/ledger/rules/shard-owners.ts';
 import { REGISTER_PAGE_BYTES } from '../../src/base/records/limits.ts';
-import { PeerRegister, Peers } from '../../src/protocol/members/peers.ts';
-import { nextPollMs, paceFor } from '../../src/protocol/members/rules/pace.ts';
-import { encodeLine, newFrameState } from '../../src/protocol/members/rules/register.ts';
+import { PeerRegister, Peers } from '../../src/coordinator/members/peers.ts';
+import { nextPollMs, paceFor } from '../../src/coordinator/members/rules/pace.ts';
+import { encodeLine, newFrameState } from '../../src/coordinator/members/rules/register.ts';
 
 const SILENT_MS = 1_000;
 const TTL_MS = 4 * SILENT_MS;

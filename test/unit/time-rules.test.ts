@@ -10,7 +10,7 @@ import {
 import type { MasterControl } from '../../src/protocol/master/membership.ts';
 import { reserveMs, DurationEstimate } from '../../src/protocol/master/rules/deadline.ts';
 import { timeText } from '../../src/base/strings/error-text.ts';
-import { stoppedEarly } from '../../src/protocol/members/events.ts';
+import { stoppedEarly } from '../../src/coordinator/members/events.ts';
 
 const MINUTE = 60_000;
 

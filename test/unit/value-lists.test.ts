@@ -5,7 +5,7 @@ import { masterOptionsOf, type GivenMasterOptions } from '../../src/library/api/
 import { FLAGS } from '../../src/library/options/flags.ts';
 import { parse } from '../../src/library/options/parse.ts';
 import { settingsOf } from '../../src/library/options/settings.ts';
-import { differingOptions } from '../../src/protocol/members/rules/configuration.ts';
+import { differingOptions } from '../../src/coordinator/members/rules/configuration.ts';
 import { configurationDigest } from '../../src/protocol/master/configuration.ts';
 import { MemoryWarnings } from '../../src/host/workers/command/memory-warnings.ts';
 

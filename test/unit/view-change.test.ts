@@ -11,7 +11,7 @@ import {
   turnOf,
   type MemberStatus,
   type MemberState,
-} from '../../src/protocol/members/rules/view-change.ts';
+} from '../../src/coordinator/members/rules/view-change.ts';
 import { golden } from '../support/golden.ts';
 
 const name = (index: number): string => index.toString(16).padStart(32, '0');

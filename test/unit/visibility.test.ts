@@ -12,7 +12,7 @@ import {
   type Visibility,
   type VisibilityProgress,
   type VisibilityStep,
-} from '../../src/protocol/proof/rules/visibility.ts';
+} from '../../src/coordinator/proof/rules/visibility.ts';
 import { golden } from '../support/golden.ts';
 
 type Word = Parameters<typeof visibilityMessage>[1];

@@ -13,7 +13,7 @@ export type FailureVerdict = 'again' | 'give up';
 
 /**
  * The fraction of the member TTL for which a failing step is retried. It is below the fraction at
- * which a silent master evicts itself (protocol/members/register.ts), so that the master exits with the
+ * which a silent master evicts itself (coordinator/members/register.ts), so that the master exits with the
  * errno as its cause.
  */
 const RETRY_SHARE_OF_TTL = 0.8;

@@ -82,7 +82,7 @@ export interface SharedDirectory {
     maxBytes: number,
   ): Promise<ReadonlyMap<SharedPath, Uint8Array>>;
   /**
-   * Decodes one line of a register as protocol/members/rules/register.ts does. Lets several masters in one
+   * Decodes one line of a register as coordinator/members/rules/register.ts does. Lets several masters in one
    * process share the decoding of the same bytes.
    */
   decodeLine?(line: Uint8Array): LineReading;

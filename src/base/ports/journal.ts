@@ -58,7 +58,7 @@ export interface SegmentHandle {
 }
 
 /**
- * The file operations of one journal, real or simulated. protocol/rpc/journal.ts calls them in the order
+ * The file operations of one journal, real or simulated. coordinator/rpc/journal.ts calls them in the order
  * that gives the guarantees of JournalPort. Failures are store errors.
  */
 export interface JournalFiles {

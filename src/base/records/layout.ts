@@ -168,11 +168,11 @@ export const layout = {
   /** A stored input that keeps its file name, in a directory of its own. */
   namedInput: (epoch: string, id: string, name: { digest: string; leaf: string }): SharedPath =>
     `epochs/${epoch}/inputs/${id.slice(0, 2)}/${id}-${name.digest}/${name.leaf}`,
-  /** See library/agent/group/state-file.ts. */
+  /** See coordinator/group/state-file.ts. */
   memberStates: (epoch: string): SharedPath => `epochs/${epoch}/members`,
   memberState: (epoch: string, id: string, number: number): SharedPath =>
     `epochs/${epoch}/members/${id}.${number}.json`,
-  /** See protocol/iteration/records.ts. */
+  /** See coordinator/group/iterate/records.ts. */
   iterations: (epoch: string): SharedPath => `epochs/${epoch}/iterations`,
   iteration: (epoch: string, key: string, number: number): SharedPath =>
     `epochs/${epoch}/iterations/${key}.${number}.json`,

@@ -21,7 +21,7 @@ import type {
 } from '../../base/ports/workers.ts';
 import type { Told } from '../../base/records/generated/told.ts';
 import { outputLayout, PRINT_DIRECTORY } from '../../base/records/output-layout.ts';
-import type { MasterEvent } from '../../protocol/members/events.ts';
+import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { createMarkers, type MasterId, type OutputFlag } from './output-gaps.ts';
 import { lineIn, shellLine } from '../../base/template/expansion.ts';
 import { hasRawBytes } from '../../base/strings/bytes.ts';

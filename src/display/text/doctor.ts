@@ -5,7 +5,7 @@
  * Guarantee: the record fits its schema. The worst diagnosis alone decides verdict and exit status.
  */
 import { invariant } from '../../base/errors/assert.ts';
-import { serverOf } from '../../protocol/proof/rules/evidence.ts';
+import { serverOf } from '../../coordinator/proof/rules/evidence.ts';
 import { type HostFacts, optionsThatMatter, versionOf } from '../../base/mounts/mount-diagnoses.ts';
 import {
   DIAGNOSES,

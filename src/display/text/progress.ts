@@ -7,7 +7,7 @@
  * removed from untrusted text such as names and reasons.
  */
 import { endedBetween, leftText, TimeLeft } from '../../protocol/master/rules/time-left.ts';
-import type { MasterEvent } from '../../protocol/members/events.ts';
+import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { campaignBrief, newBugsText } from './campaign.ts';
 import { withinSelection } from './selection-text.ts';
 import { paint } from './format.ts';

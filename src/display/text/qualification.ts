@@ -6,13 +6,13 @@
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { ERRORS, remedyOf, type ErrorCode } from '../../base/errors/errors.ts';
-import { serverOf } from '../../protocol/proof/rules/evidence.ts';
+import { serverOf } from '../../coordinator/proof/rules/evidence.ts';
 import {
   isQualification,
   whyQualification,
   type Qualification,
 } from '../../base/records/generated/qualification.ts';
-import { NO_COUNTS } from '../../protocol/proof/rules/phases.ts';
+import { NO_COUNTS } from '../../coordinator/proof/rules/phases.ts';
 import type { QualificationOutcome } from '../../protocol/master/qualification.ts';
 import { paint } from './format.ts';
 import { duration, plural, printable } from '../../base/strings/words.ts';

@@ -17,7 +17,7 @@ import { LedgerFollower } from '../../protocol/ledger/follower.ts';
 import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
 import { lastCommand } from '../../protocol/ledger/selection/rounds.ts';
 import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
-import { nextPollMs } from '../../protocol/members/rules/pace.ts';
+import { nextPollMs } from '../../coordinator/members/rules/pace.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';

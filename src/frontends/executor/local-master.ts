@@ -2,7 +2,7 @@
 import { unlinkQuietlySync } from '../../host/fs/durable.ts';
 import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
 import type { MasterControl } from '../../protocol/master/membership.ts';
-import type { MasterOutcome } from '../../protocol/members/events.ts';
+import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { StoredRequest } from '../../base/records/record-kinds.ts';

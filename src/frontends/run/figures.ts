@@ -6,7 +6,7 @@
 import { NO_FIGURES, type Figures } from '../../display/text/metrics.ts';
 import type { Told } from '../../base/records/generated/told.ts';
 import type { MasterCounters } from '../../protocol/master/counters.ts';
-import type { MasterEvent } from '../../protocol/members/events.ts';
+import type { MasterEvent } from '../../coordinator/members/events.ts';
 
 const PUBLISH_INTERVAL_MS = 5_000;
 const SCHEMA = 'flockstep-told-v1';

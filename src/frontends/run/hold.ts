@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { isResident } from '../../base/template/resident.ts';
 import { freshStatus } from '../../host/fs/file-stamp.ts';
-import type { MasterEvent } from '../../protocol/members/events.ts';
+import type { MasterEvent } from '../../coordinator/members/events.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import type { FlagValues } from '../../library/options/flags.ts';

@@ -7,7 +7,7 @@
  * do, because that would stop the job.
  */
 import type { runMaster } from '../../protocol/master/master.ts';
-import type { MasterEvent } from '../../protocol/members/events.ts';
+import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { timeText } from '../../base/strings/error-text.ts';
 import type { FlagValues } from '../../library/options/flags.ts';
 

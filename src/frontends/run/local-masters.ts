@@ -16,7 +16,7 @@ import { spawnSelf } from '../../host/process/spawn-self.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 import { poolVariables } from '../../host/process/thread-pool.ts';
 import { printable } from '../../base/strings/words.ts';
-import { stoppedEarly } from '../../protocol/members/events.ts';
+import { stoppedEarly } from '../../coordinator/members/events.ts';
 import { CLEAR_LINE, type ProgressMode } from '../../display/text/progress.ts';
 import type { Outputs } from './outputs.ts';
 import { masterArguments, type Settings } from '../../library/options/settings.ts';

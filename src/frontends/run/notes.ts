@@ -14,7 +14,7 @@ import type { Log } from '../../base/ports/log.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import type { Note } from '../../base/records/generated/note.ts';
 import { layout } from '../../base/records/layout.ts';
-import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
+import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
 import { LogWriter } from '../../host/workers/log-writer.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';

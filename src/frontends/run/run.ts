@@ -14,7 +14,7 @@ import {
   type ErrorCode,
 } from '../../base/errors/errors.ts';
 import type { Told } from '../../base/records/generated/told.ts';
-import { stoppedEarly, type MasterOutcome } from '../../protocol/members/events.ts';
+import { stoppedEarly, type MasterOutcome } from '../../coordinator/members/events.ts';
 import { openHost } from '../../library/api/master.ts';
 import type { HostOptions } from '../../library/options/host-options.ts';
 import { runMaster } from '../../protocol/master/master.ts';

@@ -3,7 +3,7 @@ import { startLaterSteps } from '../../jobs/batch/later-steps.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { RealClock } from '../../host/process/clock.ts';
-import type { MasterOutcome } from '../../protocol/members/events.ts';
+import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import { silentLog } from '../../base/ports/log.ts';
 import { RetryPolicy } from '../../base/async/retry-policy.ts';
 import { errorOf, problemsBefore } from '../../jobs/pipelines/problems.ts';

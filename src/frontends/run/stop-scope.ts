@@ -3,7 +3,7 @@
  * signal to `run` stops the job, unless the job has masters that this `run` has not started.
  */
 import type { Settings } from '../../library/options/settings.ts';
-import type { MasterEvent } from '../../protocol/members/events.ts';
+import type { MasterEvent } from '../../coordinator/members/events.ts';
 
 export interface StopScope {
   readonly drain: AbortSignal;

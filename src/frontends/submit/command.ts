@@ -7,7 +7,7 @@ import { previewOrder, submitOrder } from './submit.ts';
 import { storeCommandLine } from '../../library/api/status/command-line.ts';
 import { layout } from '../../base/records/layout.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
-import { latestView } from '../../protocol/members/stored-view.ts';
+import { latestView } from '../../coordinator/members/stored-view.ts';
 
 const SCHEMA = 'flockstep-submit-v1';
 

@@ -13,7 +13,7 @@ import { OwnTicket } from '../../jobs/batch/own-ticket.ts';
 import { reconcile } from '../../jobs/batch/reconcile.ts';
 import type { End, StoredSubmission } from '../../jobs/batch/submission.ts';
 import { placeOfJob } from '../../jobs/reader/locate.ts';
-import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
+import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
 import type { MasterOptions } from '../../protocol/master/options.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import { ERRORS, messageOf } from '../../base/errors/errors.ts';

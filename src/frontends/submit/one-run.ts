@@ -4,7 +4,7 @@
  */
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { RealClock } from '../../host/process/clock.ts';
-import { latestView } from '../../protocol/members/stored-view.ts';
+import { latestView } from '../../coordinator/members/stored-view.ts';
 import type { MasterOptions } from '../../protocol/master/options.ts';
 import { jobEndHere, type JobEnd } from '../../jobs/site/job-end.ts';
 

@@ -23,7 +23,7 @@ import {
   openCoordinationForReading,
   openOutputDirectory,
 } from '../../host/fs/open.ts';
-import { latestView } from '../../protocol/members/stored-view.ts';
+import { latestView } from '../../coordinator/members/stored-view.ts';
 import { readLogEnd } from '../../protocol/steering/log.ts';
 import { stuckText } from '../../display/text/allocations.ts';
 import { checkOrder, storeChecked, type Checked } from './check.ts';

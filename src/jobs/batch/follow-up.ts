@@ -2,7 +2,7 @@
  * Work that comes after a submission has done all of its own. The end of a submission is final, so a
  * follow-up takes its place, with the same script and another name for its batch jobs.
  */
-import { latestView } from '../../protocol/members/stored-view.ts';
+import { latestView } from '../../coordinator/members/stored-view.ts';
 import { redrawName } from './names.ts';
 import { StoredSubmission } from './submission.ts';
 

@@ -25,7 +25,7 @@ import { dirname } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { inodeOf } from '../../host/fs/file-stamp.ts';
 import { RealClock } from '../../host/process/clock.ts';
-import { latestView } from '../../protocol/members/stored-view.ts';
+import { latestView } from '../../coordinator/members/stored-view.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { readRecord, readRecordOnce } from '../../base/async/record-reader.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';

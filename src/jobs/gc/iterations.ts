@@ -1,6 +1,6 @@
 /** Plans the removal of the stored states of `iterate`. */
 import { layout } from '../../base/records/layout.ts';
-import { keyOf, listIterations, newestRecords } from '../../protocol/iteration/records.ts';
+import { keyOf, listIterations, newestRecords } from '../../coordinator/group/iterate/records.ts';
 import type { Plan } from './plan.ts';
 
 /** Removes the computations in whose place another program has computed since. No member may be alive. */

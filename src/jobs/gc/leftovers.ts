@@ -7,10 +7,10 @@
  * them at once.
  */
 import { incarnationsIn } from '../reader/liveness.ts';
-import { hasEnded } from '../../protocol/members/rules/register.ts';
-import { incarnationOfBell, isBell } from '../../protocol/members/bell.ts';
-import { invitationPath, invitationsIn } from '../../protocol/members/invitation.ts';
-import { memberOf } from '../../protocol/members/rules/view.ts';
+import { hasEnded } from '../../coordinator/members/rules/register.ts';
+import { incarnationOfBell, isBell } from '../../coordinator/members/bell.ts';
+import { invitationPath, invitationsIn } from '../../coordinator/members/invitation.ts';
+import { memberOf } from '../../coordinator/members/rules/view.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { layout } from '../../base/records/layout.ts';
 import { ROSTER, type View } from '../../base/records/record-kinds.ts';

@@ -21,7 +21,7 @@ import { StoredSubmission } from '../batch/submission.ts';
 import type { CollectionBudget } from '../../host/fs/collect.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { fsyncDirectory, writeNewFile } from '../../host/fs/durable.ts';
-import { hasEnded } from '../../protocol/members/rules/register.ts';
+import { hasEnded } from '../../coordinator/members/rules/register.ts';
 import type { JobPorts } from '../reader/open.ts';
 import { readFreedLines } from '../reader/store/freed.ts';
 import { endRemoval, IN_BIN } from '../reader/store/removal-fence.ts';

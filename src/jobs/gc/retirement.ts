@@ -13,10 +13,10 @@
  * later collection continues after step 2.
  */
 import { closedSubmissions } from '../batch/submission.ts';
-import { latestView } from '../../protocol/members/stored-view.ts';
+import { latestView } from '../../coordinator/members/stored-view.ts';
 import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
 import { countsOf } from '../../protocol/ledger/rules/counts.ts';
-import { isRetirement, retirementAfter, type ViewBody } from '../../protocol/members/rules/view.ts';
+import { isRetirement, retirementAfter, type ViewBody } from '../../coordinator/members/rules/view.ts';
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';

@@ -12,7 +12,7 @@
  * as one release makes them, goes after the last stage in it.
  */
 import { basename, dirname } from 'node:path';
-import { hasEnded } from '../../protocol/members/rules/register.ts';
+import { hasEnded } from '../../coordinator/members/rules/register.ts';
 import { revokeLeases } from '../../protocol/ledger/leases.ts';
 import type { TakenLease } from '../../protocol/ledger/rules/lease.ts';
 import { shardOf } from '../../protocol/ledger/rules/ledger.ts';

@@ -7,7 +7,7 @@ import { readState, type JobState } from '../reader/state.ts';
 import { followLink } from '../reader/step-record.ts';
 import { arrivedMasters } from '../reader/why/masters.ts';
 import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
-import { hasEnded } from '../../protocol/members/rules/register.ts';
+import { hasEnded } from '../../coordinator/members/rules/register.ts';
 
 export interface Activity {
   /** `stuck`: its batch jobs never start. `missing`: the directory holds no job. */

@@ -13,7 +13,7 @@ import { RECORD_BYTES_MAX } from '../../base/records/limits.ts';
 import { FRAME, ROSTER, VIEW, type View } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
-import { latestIn } from '../../protocol/members/rules/register.ts';
+import { latestIn } from '../../coordinator/members/rules/register.ts';
 import type { AbsentHost } from './rules/why.ts';
 
 const VIEWS_MAX = 32;

@@ -36,9 +36,9 @@ import {
 } from '../../base/records/record-kinds.ts';
 import { RESULT, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
 import { atOnce, decodeSnapshot } from '../../protocol/ledger/rules/snapshot.ts';
-import { latestViewNumber } from '../../protocol/members/rules/view.ts';
+import { latestViewNumber } from '../../coordinator/members/rules/view.ts';
 import { damagedEndings, isEndingsName } from '../../protocol/ledger/endings.ts';
-import { auditEvidence } from '../../protocol/proof/evidence.ts';
+import { auditEvidence } from '../../coordinator/proof/evidence.ts';
 import { auditCoverage, type KeptFiles } from '../../protocol/explore/audit.ts';
 import { COVERAGE_BYTES_MAX } from '../../base/records/exploration/entry.ts';
 import { COVERAGE } from '../../base/records/generated/coverage.ts';

@@ -16,8 +16,8 @@
  */
 import { campaignOf, type CoverageTotals } from '../../base/records/exploration/entry.ts';
 import { layout } from '../../base/records/layout.ts';
-import { latestViewNumber } from '../../protocol/members/rules/view.ts';
-import { PeerRegister, pollQuietly } from '../../protocol/members/peers.ts';
+import { latestViewNumber } from '../../coordinator/members/rules/view.ts';
+import { PeerRegister, pollQuietly } from '../../coordinator/members/peers.ts';
 import {
   overviewPauseMs,
   readOverview,
@@ -26,7 +26,7 @@ import {
 } from '../../protocol/master/overview.ts';
 import { absentHosts } from './absent-hosts.ts';
 import { livenessFromOverview } from './liveness.ts';
-import { hasEnded } from '../../protocol/members/rules/register.ts';
+import { hasEnded } from '../../coordinator/members/rules/register.ts';
 import { MemberStateReader, type MemberStates } from './member-states.ts';
 import { openJob, type JobReader } from './open.ts';
 import { readState, stateFromOverview, type JobState } from './state.ts';

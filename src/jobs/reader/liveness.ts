@@ -8,7 +8,7 @@
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
-import { BEAT_MS_MAX } from '../../protocol/members/rules/pace.ts';
+import { BEAT_MS_MAX } from '../../coordinator/members/rules/pace.ts';
 import type { Frame, Overview, View } from '../../base/records/record-kinds.ts';
 import {
   overviewPauseMs,
@@ -16,7 +16,7 @@ import {
   readOverviewAgain,
   type SeenOverview,
 } from '../../protocol/master/overview.ts';
-import { pollQuietly, type PeerRegister } from '../../protocol/members/peers.ts';
+import { pollQuietly, type PeerRegister } from '../../coordinator/members/peers.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import {
   BUSY_MS,
@@ -24,7 +24,7 @@ import {
   watchUntil,
   type LivenessPorts,
 } from '../../protocol/steering/register-watch.ts';
-import { hasEnded } from '../../protocol/members/rules/register.ts';
+import { hasEnded } from '../../coordinator/members/rules/register.ts';
 
 /** With heartbeats at least this frequent, the reader waits for the next one. */
 const FREQUENT_BEAT_MS = 500;

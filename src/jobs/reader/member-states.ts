@@ -1,4 +1,4 @@
-/** Reads what the programs of a group have published of themselves (library/agent/group/state-file.ts). */
+/** Reads what the programs of a group have published of themselves (coordinator/group/state-file.ts). */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { isMemberState, type MemberState } from '../../base/records/generated/member-state.ts';
 import { layout } from '../../base/records/layout.ts';

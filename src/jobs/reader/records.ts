@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { isExpectedFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
-import { evidenceName } from '../../protocol/proof/rules/evidence.ts';
+import { evidenceName } from '../../coordinator/proof/rules/evidence.ts';
 import { layout } from '../../base/records/layout.ts';
 import {
   ABORT,
@@ -13,7 +13,7 @@ import {
   type View,
 } from '../../base/records/record-kinds.ts';
 import type { RecordKind } from '../../base/records/envelope.ts';
-import { auditEvidence } from '../../protocol/proof/evidence.ts';
+import { auditEvidence } from '../../coordinator/proof/evidence.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 
 /** Records have no timestamps, so this uses the file's, which is by the file system's clock. */

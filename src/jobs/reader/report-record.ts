@@ -7,7 +7,7 @@
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { REFUSED_INPUTS_LISTED } from '../../base/records/limits.ts';
-import type { MasterOutcome, RunSummary } from '../../protocol/members/events.ts';
+import type { MasterOutcome, RunSummary } from '../../coordinator/members/events.ts';
 import { isReport, whyReport, type Report } from '../../base/records/generated/report.ts';
 import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
 

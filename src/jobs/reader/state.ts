@@ -14,7 +14,7 @@ import type { LedgerCounts } from '../../base/records/items/item.ts';
 import type { Abort, Evidence, Frame, Overview, View } from '../../base/records/record-kinds.ts';
 import { diedWhileListing } from '../../protocol/ledger/rules/shard-owners.ts';
 import { countsOf, publicCounts } from '../../protocol/ledger/rules/counts.ts';
-import type { Iteration } from '../../protocol/iteration/records.ts';
+import type { Iteration } from '../../coordinator/group/iterate/records.ts';
 import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
 import { absentHosts } from './absent-hosts.ts';
 import { latestFailures, type Failure } from './latest-failures.ts';

@@ -6,7 +6,7 @@ import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { listNames } from '../../host/fs/read.ts';
 import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
-import { latestView } from '../../protocol/members/stored-view.ts';
+import { latestView } from '../../coordinator/members/stored-view.ts';
 import { readRecord } from '../../base/async/record-reader.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';
 import { sealRecord } from '../../base/records/envelope.ts';

@@ -19,17 +19,17 @@ import {
   isFlockstepError,
   messageOf,
 } from '../../base/errors/errors.ts';
-import type { Calls } from '../../protocol/rpc/index.ts';
+import type { Calls } from '../../coordinator/rpc/index.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';
 import { Lifetime } from '../../base/async/lifetime.ts';
-import type { MemberHooks } from '../../protocol/master/member-link.ts';
+import type { MemberHooks } from '../../coordinator/group/member-link.ts';
 import type { MasterControl } from '../../protocol/master/membership.ts';
-import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
+import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
 import { failedRenewalOf, failFastNoticeOf, messageOfEvent } from './events.ts';
-import type { GroupOperation, ProcessUse } from './group/activity.ts';
-import { Group } from './group/group.ts';
-import { Served } from './group/served.ts';
+import type { GroupOperation, ProcessUse } from '../../coordinator/group/activity.ts';
+import { Group } from '../../coordinator/group/group.ts';
+import { Served } from '../../coordinator/group/served.ts';
 import { OpenMaps } from './map/open-maps.ts';
 import {
   AGENT_VERSION,
@@ -40,13 +40,13 @@ import {
   type AgentMessageOf,
   type AgentRequest,
   type AgentRequestOf,
-} from './messages.ts';
+} from '../../coordinator/wire/messages.ts';
 import { OpenRequests } from './open-requests.ts';
 import { ClientPool } from './pool.ts';
 import { deferred, limitTo } from '../../base/async/queues.ts';
 import type { WriteFile } from './completion.ts';
-import { whyInexact } from './exact-json.ts';
-import { Wait, ignoreRefusal, type FailureReason } from './wait.ts';
+import { whyInexact } from '../../coordinator/wire/exact-json.ts';
+import { Wait, ignoreRefusal, type FailureReason } from '../../coordinator/wire/wait.ts';
 
 export interface AgentWorld {
   readonly clock: Clock;

@@ -3,14 +3,14 @@
  * `AgentChannel`.
  */
 import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
-import type { CallOptions, CallResult } from '../../protocol/rpc/index.ts';
+import type { CallOptions, CallResult } from '../../coordinator/rpc/index.ts';
 import { CallSite } from './call-site.ts';
-import type { AgentChannel, ItemFiles } from './channel.ts';
+import type { AgentChannel, ItemFiles } from '../../coordinator/wire/channel.ts';
 import { Communicator } from './communicator.ts';
 import { GroupClient } from './group-client.ts';
 import { IterationClient, type IterateOptions, type Step } from './iterate/client.ts';
 import { RoundCommunicator } from './iterate/round-communicator.ts';
-import { FAIL_FAST, ITERATION_NOTICE, type AgentMessage, type AgentMessageOf } from './messages.ts';
+import { FAIL_FAST, ITERATION_NOTICE, type AgentMessage, type AgentMessageOf } from '../../coordinator/wire/messages.ts';
 import { Item } from './item.ts';
 import { Lines, errorOfEnd } from './lines.ts';
 import { Maps, type MapOptions } from './map/maps.ts';
@@ -19,8 +19,8 @@ import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { Place } from './place.ts';
 import { checkProcedureName, serve } from './procedures.ts';
 import type { ArgumentsOf, Procedures, ResultOf } from './procedures.ts';
-import { Transfer } from './values/transfer.ts';
-import { ignoreRefusal, type WaitOptions } from './wait.ts';
+import { Transfer } from '../../coordinator/wire/values/transfer.ts';
+import { ignoreRefusal, type WaitOptions } from '../../coordinator/wire/wait.ts';
 
 const EVENTS = [
   'waiting',

@@ -1,10 +1,10 @@
 /** The client's interface for point-to-point messages. */
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { GroupClient } from './group-client.ts';
-import type { AgentRequestOf } from './messages.ts';
+import type { AgentRequestOf } from '../../coordinator/wire/messages.ts';
 import { checkFilter, checkPeer, checkTag } from './operands.ts';
 import type { Ranks } from './place.ts';
-import { noSuchRank, type WaitOptions } from './wait.ts';
+import { noSuchRank, type WaitOptions } from '../../coordinator/wire/wait.ts';
 
 /** A message that `Communicator.receive` has taken. */
 export interface ReceivedMessage<Data = unknown> {

@@ -5,7 +5,7 @@ import { boundedText, errnoOf, messageOf } from '../../base/errors/errors.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
 import { RESULT_TAIL_BYTES, STDOUT_KEPT_BYTES } from '../../base/records/limits.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { REASON_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
+import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
 
 export interface Completion {
   readonly exitStatus: number;

@@ -1,30 +1,10 @@
-/** Converts the outcome of a call to the `answer` message for the client. */
+/** Converts the events of a master to the messages for its client. */
 import { boundedText } from '../../base/errors/errors.ts';
 import { assertNever } from '../../base/errors/assert.ts';
-import type { CallResult } from '../../protocol/rpc/index.ts';
-import type { MasterEvent, MasterOutcome } from '../../protocol/members/events.ts';
-import { FAIL_FAST, type AgentMessage, type AgentMessageOf } from './messages.ts';
+import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
+import { FAIL_FAST, type AgentMessage, type AgentMessageOf } from '../../coordinator/wire/messages.ts';
 
-export const answerOf = (id: number, result: CallResult): AgentMessageOf<'answer'> => {
-  const answer = { type: 'answer', id, outcome: result.kind } as const;
-  if (result.kind === 'replied' && result.ok)
-    return {
-      ...answer,
-      ok: true,
-      status: 'OK',
-      text: '',
-      result: result.result,
-    } as AgentMessageOf<'answer'>;
-  const status = result.kind === 'unknown' ? '' : result.status;
-  const value = result.kind === 'replied' ? result.result : null;
-  return {
-    ...answer,
-    ok: false,
-    status,
-    text: boundedText(result.text),
-    result: value,
-  } as AgentMessageOf<'answer'>;
-};
+
 
 /** The field of `ended` for a master whose last proof of the lock has failed. */
 export const failedRenewalOf = ({

@@ -5,7 +5,7 @@
  * A request without a large value goes to the agent within the program's call, because the program may
  * block its event loop before it awaits the answer.
  */
-import type { CallOptions, CallResult } from '../../protocol/rpc/index.ts';
+import type { CallOptions, CallResult } from '../../coordinator/rpc/index.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import {
   boundedText,
@@ -20,24 +20,24 @@ import {
   type AgentMessage,
   type AgentMessageOf,
   type AgentRequestOf,
-} from './messages.ts';
+} from '../../coordinator/wire/messages.ts';
 import type { Place } from './place.ts';
 import { checkProcedureName } from './procedures.ts';
-import { withoutMiddle, REASON_CHARACTERS_MAX } from './reasons.ts';
+import { withoutMiddle, REASON_CHARACTERS_MAX } from '../../coordinator/wire/reasons.ts';
 import {
   INLINE_BYTES_MAX,
   type LineValue,
   type Outgoing,
   type Transfer,
-} from './values/transfer.ts';
+} from '../../coordinator/wire/values/transfer.ts';
 import {
   reduce,
   reduceInIsolation,
   reducerDigest,
   sharedResult,
   type Reducer,
-} from './values/reduction.ts';
-import { ignoreRefusal, type WaitOptions } from './wait.ts';
+} from '../../coordinator/wire/values/reduction.ts';
+import { ignoreRefusal, type WaitOptions } from '../../coordinator/wire/wait.ts';
 
 export interface Collective {
   readonly kind: string;

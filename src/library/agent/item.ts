@@ -6,11 +6,11 @@
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { Settlement } from '../../base/ports/workers.ts';
 import { CallSite } from './call-site.ts';
-import type { ItemFiles } from './channel.ts';
+import type { ItemFiles } from '../../coordinator/wire/channel.ts';
 import type { Lines } from './lines.ts';
-import type { AgentMessageOf, AgentRequest } from './messages.ts';
+import type { AgentMessageOf, AgentRequest } from '../../coordinator/wire/messages.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
-import { DETAILS_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
+import { DETAILS_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
 
 /** What `Item.complete` stores beside the files in `out`. */
 export interface CompletionOptions {

@@ -7,7 +7,7 @@
 import { FlockstepError, isFlockstepError, knownCode } from '../../base/errors/errors.ts';
 import { isAgentMessage, whyAgentMessage } from '../../base/records/generated/agent-message.ts';
 import { CallSite } from './call-site.ts';
-import type { AgentChannel } from './channel.ts';
+import type { AgentChannel } from '../../coordinator/wire/channel.ts';
 import { isAgentRequest, whyAgentRequest } from '../../base/records/generated/agent-request.ts';
 import { whyUnparsable } from '../../base/strings/wire-text.ts';
 import {
@@ -17,10 +17,10 @@ import {
   type AgentMessage,
   type AgentMessageOf,
   type AgentRequest,
-} from './messages.ts';
+} from '../../coordinator/wire/messages.ts';
 import { deferred, type Deferred } from '../../base/async/queues.ts';
-import type { WaitOptions } from './wait.ts';
-import { exactJson } from './exact-json.ts';
+import type { WaitOptions } from '../../coordinator/wire/wait.ts';
+import { exactJson } from '../../coordinator/wire/exact-json.ts';
 
 type WithId = Extract<AgentRequest, { id: number }>;
 type WithoutId<R> = R extends unknown ? Omit<R, 'id'> : never;

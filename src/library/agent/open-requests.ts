@@ -6,7 +6,7 @@
  * anybody's help, so too many of those only make the client wait.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
-import type { Wait } from './wait.ts';
+import type { Wait } from '../../coordinator/wire/wait.ts';
 
 export const OPEN_REQUESTS_MAX = 100_000;
 /** The files of large values do not count. */

@@ -5,7 +5,7 @@
 import { inspect } from 'node:util';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
-import { noSuchRank } from './wait.ts';
+import { noSuchRank } from '../../coordinator/wire/wait.ts';
 
 /** A filter may be the result of `probe` or `receive`. */
 const FILTER_KEYS = new Set(['from', 'tag', 'bytes', 'data']);

@@ -25,7 +25,7 @@ import type {
   WorkerEvents,
   WorkerPool,
 } from '../../base/ports/workers.ts';
-import type { AgentMessage } from './messages.ts';
+import type { AgentMessage } from '../../coordinator/wire/messages.ts';
 import { digestOf, resultOfCompletion, type Completion, type WriteFile } from './completion.ts';
 
 interface Held {

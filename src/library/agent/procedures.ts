@@ -1,10 +1,10 @@
 /** The procedures that a member's program serves: their types, and how a request runs one. */
 import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import type { Lines } from './lines.ts';
-import type { AgentMessageOf, AgentRequestOf } from './messages.ts';
-import { REASON_CHARACTERS_MAX, withoutMiddle } from './reasons.ts';
-import { partsOf, placeOf } from './values/pack.ts';
-import type { Transfer } from './values/transfer.ts';
+import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/messages.ts';
+import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
+import { partsOf, placeOf } from '../../coordinator/wire/values/pack.ts';
+import type { Transfer } from '../../coordinator/wire/values/transfer.ts';
 
 /**
  * A procedure that this member serves to other members. Its arguments and its result may be any value

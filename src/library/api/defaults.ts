@@ -4,7 +4,7 @@ import { isFlockstepError, isProgrammingError, messageOf } from '../../base/erro
 import type { MasterControl } from '../../protocol/master/membership.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../protocol/master/options.ts';
 import type { QualificationOptions } from '../../protocol/master/qualification.ts';
-import { MEMBERSHIP_DEFAULTS } from '../../protocol/members/options.ts';
+import { MEMBERSHIP_DEFAULTS } from '../../coordinator/members/options.ts';
 import { memoryHere } from '../../jobs/site/memory.ts';
 
 /** A value of undefined counts as left out. */

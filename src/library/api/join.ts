@@ -9,7 +9,7 @@
 import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
 import { Cluster, type ClusterEvent, type MemberOptions } from '../agent/cluster.ts';
-import type { AgentChannel } from '../agent/channel.ts';
+import type { AgentChannel } from '../../coordinator/wire/channel.ts';
 import { warnOfIgnored } from '../agent/operands.ts';
 import type { Procedures } from '../agent/procedures.ts';
 import { memberFiles } from '../../host/fs/member-files.ts';

@@ -21,9 +21,9 @@ import {
   procedureOf,
   type ProcedureSpec,
   loadSchemaCompiler,
-} from '../../protocol/rpc/index.ts';
+} from '../../coordinator/rpc/index.ts';
 import { runMaster as runWholeMaster } from '../../protocol/master/master.ts';
-import type { MasterOutcome } from '../../protocol/members/events.ts';
+import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import {
   runQualification as runWholeQualification,
   type QualificationOutcome,

@@ -3,7 +3,7 @@
  * accepted by `run`, `master` and `agent`, and appears in help, the reference and completion.
  */
 import { MASTER_DEFAULTS, type MasterOptions } from '../../protocol/master/options.ts';
-import { CARRIER_OPTIONS } from '../../protocol/members/rules/carrier.ts';
+import { CARRIER_OPTIONS } from '../../coordinator/members/rules/carrier.ts';
 import {
   CLUSTER_TIMEOUT_MS_MAX,
   HEARTBEAT_MS,

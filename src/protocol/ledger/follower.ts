@@ -8,7 +8,7 @@
  * The first poll loads each shard's newest snapshot. A later poll costs one listing for each shard,
  * a few requests for the job, and the new transactions.
  */
-import { latestView } from '../members/stored-view.ts';
+import { latestView } from '../../coordinator/members/stored-view.ts';
 import { pacer } from '../../base/async/pacer.ts';
 import { readUnlessRemoved } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';

@@ -2,7 +2,7 @@
 import type { ExploreOptions } from '../../base/records/exploration/options.ts';
 import type { AcceptedEnds } from '../../base/records/items/accepted-ends.ts';
 import { commandIdentity, type CommandSource } from '../../base/template/template.ts';
-import { optionsDigest } from '../members/rules/configuration.ts';
+import { optionsDigest } from '../../coordinator/members/rules/configuration.ts';
 
 export interface SharedConfiguration extends CommandSource {
   readonly feedback: boolean;

@@ -11,7 +11,7 @@ import type { FlockstepError } from '../../base/errors/errors.ts';
 import { graceWithin, reserveMs, DurationEstimate } from './rules/deadline.ts';
 import type { MasterControl } from './membership.ts';
 import type { MasterOptions } from './options.ts';
-import type { MasterOutcome } from '../members/events.ts';
+import type { MasterOutcome } from '../../coordinator/members/events.ts';
 
 const CHECK_MS = 1_000;
 

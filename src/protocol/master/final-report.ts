@@ -4,13 +4,13 @@ import type { PayloadStatistics } from '../../base/records/generated/payload-sta
 import type { RenewalMetrics } from '../../base/records/generated/renewal-metrics.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import type { View } from '../../base/records/record-kinds.ts';
-import type { ProofResult } from '../proof/rules/result.ts';
+import type { ProofResult } from '../../coordinator/proof/rules/result.ts';
 import type { Ledger } from '../ledger/ledger.ts';
-import type { ViewMembership } from '../members/membership.ts';
+import type { ViewMembership } from '../../coordinator/members/membership.ts';
 import type { Membership } from './membership.ts';
-import type { QuiescenceProof, RunSummary } from '../members/events.ts';
+import type { QuiescenceProof, RunSummary } from '../../coordinator/members/events.ts';
 import type { WorkCounters } from '../scheduler/attempt.ts';
-import type { OwnRegister } from '../members/register.ts';
+import type { OwnRegister } from '../../coordinator/members/register.ts';
 
 /** Maximum number of failed items that a final report names. The ledger has all of them. */
 export const FAILED_ITEMS_LISTED = 100;

@@ -3,7 +3,7 @@ import { configurationDigest } from './configuration.ts';
 import { layout } from '../../base/records/layout.ts';
 import { SHARDS_MAX, shardsFor } from '../../base/records/limits.ts';
 import { roundRequest } from '../ledger/rules/rounds.ts';
-import type { RootValues } from '../members/agreement.ts';
+import type { RootValues } from '../../coordinator/members/agreement.ts';
 import { ensureJobRecord, warnOfUnusedIdentity } from '../ledger/selection/job-record.ts';
 import type { Membership } from './membership.ts';
 import type { Steering } from './steering.ts';

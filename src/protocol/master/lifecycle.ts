@@ -22,13 +22,13 @@ import {
 } from './rules/lifecycle.ts';
 import { isAskedToStop } from './enter.ts';
 import { JobWork } from './job-work.ts';
-import { noFiles, type ProvedFiles } from '../proof/descriptors.ts';
-import type { FirstError } from '../members/membership.ts';
-import { CallTally, Partners, type MemberCallService } from '../rpc/index.ts';
-import { linkMember } from './member-link.ts';
+import { noFiles, type ProvedFiles } from '../../coordinator/proof/descriptors.ts';
+import type { FirstError } from '../../coordinator/members/membership.ts';
+import { CallTally, Partners, type MemberCallService } from '../../coordinator/rpc/index.ts';
+import { linkMember } from '../../coordinator/group/member-link.ts';
 import type { Membership } from './membership.ts';
 import { Steering } from './steering.ts';
-import { PastMembers } from '../members/past-members.ts';
+import { PastMembers } from '../../coordinator/members/past-members.ts';
 
 /** The view under whose proof the master currently works. */
 export interface ProvedView {

@@ -2,11 +2,11 @@
 import type { MasterOptions } from './options.ts';
 import type { ShardState } from '../ledger/rules/ledger.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
-import type { MemberControl, ViewMembership } from '../members/membership.ts';
+import type { MemberControl, ViewMembership } from '../../coordinator/members/membership.ts';
 import type { MasterCounters } from './counters.ts';
 import type { Exploring } from './exploring.ts';
-import type { CallsControl } from '../rpc/index.ts';
-import type { MemberHooks } from './member-link.ts';
+import type { CallsControl } from '../../coordinator/rpc/index.ts';
+import type { MemberHooks } from '../../coordinator/group/member-link.ts';
 import type { RequestFollower } from '../steering/follower.ts';
 
 export interface Membership extends ViewMembership {

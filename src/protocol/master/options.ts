@@ -2,7 +2,7 @@
  * The options that say how a run opens and ends its job, with their defaults, and all options of a
  * master.
  */
-import { MEMBERSHIP_DEFAULTS, type MembershipOptions } from '../members/options.ts';
+import { MEMBERSHIP_DEFAULTS, type MembershipOptions } from '../../coordinator/members/options.ts';
 import { SNAPSHOT_EVERY_DEFAULT } from '../../base/records/limits.ts';
 import { TASK_DEFAULTS, type TaskOptions } from '../scheduler/options.ts';
 

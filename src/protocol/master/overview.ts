@@ -10,15 +10,15 @@ import type { RegisterWriter, SharedDirectory } from '../../base/ports/directory
 import type { StatusReport } from '../ledger/rules/shard-owners.ts';
 import { layout } from '../../base/records/layout.ts';
 import { RECORD_BYTES_MAX, REGISTER_PAGE_BYTES } from '../../base/records/limits.ts';
-import { BEAT_MS_MAX } from '../members/rules/pace.ts';
+import { BEAT_MS_MAX } from '../../coordinator/members/rules/pace.ts';
 import { OVERVIEW, type Overview, type View } from '../../base/records/record-kinds.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { encodeText, latestIn } from '../members/rules/register.ts';
+import { encodeText, latestIn } from '../../coordinator/members/rules/register.ts';
 import { TimeLeft } from './rules/time-left.ts';
 import type { LatestFailures } from './latest-failures.ts';
 import type { Ledger } from '../ledger/ledger.ts';
-import type { ViewMembership } from '../members/membership.ts';
-import { paceOf } from '../members/pace.ts';
+import type { ViewMembership } from '../../coordinator/members/membership.ts';
+import { paceOf } from '../../coordinator/members/pace.ts';
 import { displayHost } from '../scheduler/work-status.ts';
 
 /** Space reserved for the fixed part, including shards and failures, and for each member. */

@@ -1,11 +1,11 @@
 /** Runs a master without the code of an exploration, unless `control` brings it. See master.ts. */
-import { keyFingerprint } from '../rpc/index.ts';
+import { keyFingerprint } from '../../coordinator/rpc/index.ts';
 import { configurationDigest } from './configuration.ts';
 import { RequestFollower } from '../steering/follower.ts';
 import { withTimeLimit } from './deadline.ts';
 import type { MasterControl } from './membership.ts';
 import type { MasterOptions } from './options.ts';
-import type { MasterOutcome } from '../members/events.ts';
+import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import { runIncarnations } from './rejoin.ts';
 

@@ -15,24 +15,24 @@ import {
 } from '../../base/errors/errors.ts';
 import { qualificationDigest } from './configuration.ts';
 import type { HostFacts } from '../../base/mounts/mount-diagnoses.ts';
-import type { ProofResult } from '../proof/rules/result.ts';
-import type { Visibility } from '../proof/rules/visibility.ts';
-import { agree } from '../members/agreement.ts';
+import type { ProofResult } from '../../coordinator/proof/rules/result.ts';
+import type { Visibility } from '../../coordinator/proof/rules/visibility.ts';
+import { agree } from '../../coordinator/members/agreement.ts';
 import { enterView } from './enter.ts';
-import { failedProof } from '../proof/failed-proof.ts';
+import { failedProof } from '../../coordinator/proof/failed-proof.ts';
 import {
   shutdownStep,
   recordAbort,
   type FirstError,
   type ViewMembership,
-} from '../members/membership.ts';
+} from '../../coordinator/members/membership.ts';
 import type { MasterControl } from './membership.ts';
-import type { MembershipOptions } from '../members/options.ts';
-import type { MasterOutcome } from '../members/events.ts';
+import type { MembershipOptions } from '../../coordinator/members/options.ts';
+import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { Prover } from '../proof/prover.ts';
+import { Prover } from '../../coordinator/proof/prover.ts';
 import { elapsedMs } from './final-report.ts';
-import { ViewMonitor } from '../members/view-monitor.ts';
+import { ViewMonitor } from '../../coordinator/members/view-monitor.ts';
 
 export interface QualificationOptions extends Pick<
   MembershipOptions,

@@ -18,22 +18,22 @@ import { shareOf } from '../../base/records/items/input-share.ts';
 import type { PayloadStatistics } from '../../base/records/generated/payload-statistics.ts';
 import type { Frame, View } from '../../base/records/record-kinds.ts';
 import { plural } from '../../base/strings/words.ts';
-import { endsJob } from '../members/rules/view-change.ts';
-import { describeMember, rankIn } from '../members/rules/view.ts';
+import { endsJob } from '../../coordinator/members/rules/view-change.ts';
+import { describeMember, rankIn } from '../../coordinator/members/rules/view.ts';
 import { renewalCountersOf, type MasterCounters } from './counters.ts';
 import { timeLimitReason, outcomeErrorOf } from './deadline.ts';
 import { isAskedToStop } from './enter.ts';
 import { MasterLifecycle } from './lifecycle.ts';
-import { observeInputs } from '../proof/inputs.ts';
-import { shutdownStep, recordAbort, type FirstError } from '../members/membership.ts';
+import { observeInputs } from '../../coordinator/proof/inputs.ts';
+import { shutdownStep, recordAbort, type FirstError } from '../../coordinator/members/membership.ts';
 import type { Membership } from './membership.ts';
 import {
   stoppedEarly,
   type MasterOutcome,
   type QuiescenceProof,
   type RunSummary,
-} from '../members/events.ts';
-import { PeerRegister, peersOf } from '../members/peers.ts';
+} from '../../coordinator/members/events.ts';
+import { PeerRegister, peersOf } from '../../coordinator/members/peers.ts';
 import { isSeenEviction } from '../ledger/shard/errors.ts';
 import { statisticsOf, finalReportOf, withRefusedInputs } from './final-report.ts';
 import { ViewRun } from './view-run.ts';

@@ -39,7 +39,7 @@ import {
 } from '../../base/records/generated/control-request.ts';
 import { whyUnreadable } from '../../base/records/items/needs.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { checker, type Procedure, type ProcedureOutcome } from '../rpc/index.ts';
+import { checker, type Procedure, type ProcedureOutcome } from '../../coordinator/rpc/index.ts';
 import { readAddition } from '../steering/additions.ts';
 import { REQUEST_PROCEDURE } from '../steering/confirm.ts';
 import { listedPosition, type Appended } from '../steering/log.ts';

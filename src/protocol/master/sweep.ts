@@ -15,8 +15,8 @@ import type { Frame, View } from '../../base/records/record-kinds.ts';
 import type { LostLeases } from '../ledger/lost-leases.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { PeerRegister } from '../members/peers.ts';
-import { removeFrameFiles } from '../members/frame-files.ts';
+import { PeerRegister } from '../../coordinator/members/peers.ts';
+import { removeFrameFiles } from '../../coordinator/members/frame-files.ts';
 
 /** Maximum number of removals in one pass. */
 export const SWEEP_NAMES_MAX = 256;

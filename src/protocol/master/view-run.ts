@@ -14,37 +14,37 @@ import {
   messageOf,
 } from '../../base/errors/errors.ts';
 import { isFollower, shareOf } from '../../base/records/items/input-share.ts';
-import { largeViewBeatMs } from '../members/rules/pace.ts';
+import { largeViewBeatMs } from '../../coordinator/members/rules/pace.ts';
 import type { View } from '../../base/records/record-kinds.ts';
 import { isLeaving, stopOf } from './rules/lifecycle.ts';
-import { endsJob } from '../members/rules/view-change.ts';
+import { endsJob } from '../../coordinator/members/rules/view-change.ts';
 import {
   isPayloadStatistics,
   type PayloadStatistics,
 } from '../../base/records/generated/payload-statistics.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
-import { agree, exchangeError } from '../members/agreement.ts';
-import { controlProcedures, type MailPace, CallService } from '../rpc/index.ts';
-import { RootBell } from '../members/bell.ts';
+import { agree, exchangeError } from '../../coordinator/members/agreement.ts';
+import { controlProcedures, type MailPace, CallService } from '../../coordinator/rpc/index.ts';
+import { RootBell } from '../../coordinator/members/bell.ts';
 import { openAsRoot } from './job-opening.ts';
 import { readRound } from '../ledger/selection/rounds.ts';
-import { Examiner } from '../proof/examiner.ts';
-import { failedProof } from '../proof/failed-proof.ts';
+import { Examiner } from '../../coordinator/proof/examiner.ts';
+import { failedProof } from '../../coordinator/proof/failed-proof.ts';
 import type { MasterLifecycle, ProvedView } from './lifecycle.ts';
 import { MainLoop, type LoopEnd } from './main-loop.ts';
-import { shutdownStep } from '../members/membership.ts';
+import { shutdownStep } from '../../coordinator/members/membership.ts';
 import type { Membership } from './membership.ts';
 import { OverviewWriter } from './overview.ts';
-import { paceOf } from '../members/pace.ts';
-import { Prover } from '../proof/prover.ts';
-import { isObservedChange, rootChange } from '../proof/root-change.ts';
+import { paceOf } from '../../coordinator/members/pace.ts';
+import { Prover } from '../../coordinator/proof/prover.ts';
+import { isObservedChange, rootChange } from '../../coordinator/proof/root-change.ts';
 import { isSeenEviction } from '../ledger/shard/errors.ts';
-import { prefetchRegisters } from '../members/parallel-reads.ts';
+import { prefetchRegisters } from '../../coordinator/members/parallel-reads.ts';
 import { FAILED_ITEMS_LISTED, statisticsOf } from './final-report.ts';
 import { steeringProcedures } from './steering-procedures.ts';
 import { Sweep } from './sweep.ts';
-import { ViewChange } from '../members/view-change.ts';
-import { ViewMonitor } from '../members/view-monitor.ts';
+import { ViewChange } from '../../coordinator/members/view-change.ts';
+import { ViewMonitor } from '../../coordinator/members/view-monitor.ts';
 
 export type ViewRunEnd =
   | LoopEnd

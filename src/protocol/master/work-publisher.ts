@@ -4,11 +4,11 @@
  */
 import { isSameReport, type WorkReport } from '../ledger/rules/shard-owners.ts';
 import { stopOf } from './rules/lifecycle.ts';
-import { BUSY_POLL_MS } from '../members/rules/pace.ts';
+import { BUSY_POLL_MS } from '../../coordinator/members/rules/pace.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
 import type { Membership } from './membership.ts';
-import { largeViewPollMsOf, paceOf } from '../members/pace.ts';
+import { largeViewPollMsOf, paceOf } from '../../coordinator/members/pace.ts';
 import type { Work } from '../scheduler/work.ts';
 
 /** After this many missed heartbeats, root no longer relies on an owner's report of its shards. */

@@ -4,8 +4,8 @@ import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type { AttemptListener, WorkerPool } from '../../base/ports/workers.ts';
 import type { Ledger } from '../ledger/ledger.ts';
 import type { TaskOptions } from './options.ts';
-import type { MembershipOptions } from '../members/options.ts';
-import type { MasterEvent } from '../members/events.ts';
+import type { MembershipOptions } from '../../coordinator/members/options.ts';
+import type { MasterEvent } from '../../coordinator/members/events.ts';
 import type { DependenciesContext } from './attempt-dependencies.ts';
 import type { Workload } from './workload.ts';
 

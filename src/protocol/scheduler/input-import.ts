@@ -40,7 +40,7 @@ import { CorrectedInputs } from '../ledger/selection/corrected-inputs.ts';
 import type { TakenLease } from '../ledger/rules/lease.ts';
 import type { DependenciesContext } from './attempt-dependencies.ts';
 import { RewrittenInputs } from './rewritten-inputs.ts';
-import type { MasterEvent } from '../members/events.ts';
+import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import {
   NEW_IMPORT,

@@ -5,7 +5,7 @@
 import type { StatusReport } from '../ledger/rules/shard-owners.ts';
 import { shortened } from '../../base/strings/error-text.ts';
 import type { Lease } from '../ledger/ledger.ts';
-import type { Peers } from '../members/peers.ts';
+import type { Peers } from '../../coordinator/members/peers.ts';
 import type { WorkContext } from './context.ts';
 
 const ITEM_CHARACTERS = 12;

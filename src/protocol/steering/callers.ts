@@ -3,8 +3,8 @@ import type { ClusterKey } from '../../base/records/cluster-key.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { ROSTER, type View } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
-import { rosterOf } from '../members/stored-view.ts';
-import { keyFingerprint } from '../rpc/index.ts';
+import { rosterOf } from '../../coordinator/members/stored-view.ts';
+import { keyFingerprint } from '../../coordinator/rpc/index.ts';
 import { MemberWatch, type WatchPorts } from './member-watch.ts';
 
 const POLL_MS = 250;

@@ -15,11 +15,11 @@ import {
 } from '../../base/records/record-kinds.ts';
 import { readRecord } from '../../base/async/record-reader.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { bellPath, ring } from '../members/bell.ts';
-import { nextPollMs } from '../members/rules/pace.ts';
-import { isRetirement, latestViewNumber, rankIn } from '../members/rules/view.ts';
+import { bellPath, ring } from '../../coordinator/members/bell.ts';
+import { nextPollMs } from '../../coordinator/members/rules/pace.ts';
+import { isRetirement, latestViewNumber, rankIn } from '../../coordinator/members/rules/view.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
-import { callRoot } from '../rpc/index.ts';
+import { callRoot } from '../../coordinator/rpc/index.ts';
 import { applyRequests, type Effect } from './apply.ts';
 import { cancelOutcomeOf, type CancelOutcome } from './cancel.ts';
 import { MemberWatch, type WatchPorts } from './member-watch.ts';

@@ -10,7 +10,7 @@ import type { Log } from '../../base/ports/log.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
-import { stoppedEarly } from '../members/events.ts';
+import { stoppedEarly } from '../../coordinator/members/events.ts';
 import { EMPTY_LOG, listedPosition, readAt, type LogEnd, type LogPorts } from './log.ts';
 import { stopFor, type Stop } from './rules/state.ts';
 

@@ -23,7 +23,7 @@ import type { Random } from '../../base/ports/random.ts';
 import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { latestView } from '../members/stored-view.ts';
+import { latestView } from '../../coordinator/members/stored-view.ts';
 import {
   nextState,
   NO_REQUESTS,

@@ -1,8 +1,8 @@
 /** Watches the masters of a job through its views, for a command that must know when they are over. */
 import { layout } from '../../base/records/layout.ts';
 import type { Frame, View } from '../../base/records/record-kinds.ts';
-import { paceFor } from '../members/rules/pace.ts';
-import { memberTtlOf } from '../members/stored-view.ts';
+import { paceFor } from '../../coordinator/members/rules/pace.ts';
+import { memberTtlOf } from '../../coordinator/members/stored-view.ts';
 import type { LogPorts } from './log.ts';
 import { RegisterWatch, type LivenessPorts } from './register-watch.ts';
 

@@ -6,10 +6,10 @@
  *
  * Guarantee: the content of a file that a dead master left never counts as a sign of life.
  */
-import { isLost } from '../members/pace.ts';
-import { PeerRegister, pollQuietly, REGISTER_BYTES_MAX } from '../members/peers.ts';
-import { BEAT_MS_MAX, paceFor } from '../members/rules/pace.ts';
-import { hasEnded } from '../members/rules/register.ts';
+import { isLost } from '../../coordinator/members/pace.ts';
+import { PeerRegister, pollQuietly, REGISTER_BYTES_MAX } from '../../coordinator/members/peers.ts';
+import { BEAT_MS_MAX, paceFor } from '../../coordinator/members/rules/pace.ts';
+import { hasEnded } from '../../coordinator/members/rules/register.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { VISIBILITY_DEADLINE_MS } from '../../base/records/limits.ts';

@@ -4,7 +4,7 @@
  * Keying by buffer and offset is safe because the bytes written to a simulated file are never
  * modified, and a torn read gets its own buffer.
  */
-import { decodeLine } from '../../protocol/members/rules/register.ts';
+import { decodeLine } from '../../coordinator/members/rules/register.ts';
 import type { LineReading } from '../../base/ports/directory.ts';
 
 const known = new WeakMap<ArrayBufferLike, Map<number, LineReading>>();

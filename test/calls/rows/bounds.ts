@@ -1,7 +1,7 @@
 /** Bounded memory and files. */
 import assert from 'node:assert/strict';
-import { STRAY_REFUSALS_MAX } from '../../../src/protocol/rpc/rules/replier/admission.ts';
-import { STATUS } from '../../../src/protocol/rpc/rules/status.ts';
+import { STRAY_REFUSALS_MAX } from '../../../src/coordinator/rpc/rules/replier/admission.ts';
+import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import { bodySays, headerSays, okBody, Peer, step, type Session } from '../kit.ts';
 import { isFullSize, type Row, type RowWorld } from '../world.ts';
 import { isLong } from '../../support/long.ts';

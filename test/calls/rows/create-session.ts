@@ -1,6 +1,6 @@
 /** Creating a session: the table of one slot. */
 import assert from 'node:assert/strict';
-import { STATUS } from '../../../src/protocol/rpc/rules/status.ts';
+import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
   bodyOf,
   bodySays,

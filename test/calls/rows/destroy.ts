@@ -1,7 +1,7 @@
 /** Ending sessions and clients. */
 import assert from 'node:assert/strict';
-import { sealReply } from '../../../src/protocol/rpc/rules/envelope.ts';
-import { STATUS, statusName } from '../../../src/protocol/rpc/rules/status.ts';
+import { sealReply } from '../../../src/coordinator/rpc/rules/envelope.ts';
+import { STATUS, statusName } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
   add,
   bodySays,

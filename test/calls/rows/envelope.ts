@@ -1,8 +1,8 @@
 /** Envelope and RPC layer. */
 import assert from 'node:assert/strict';
-import { sealReply } from '../../../src/protocol/rpc/rules/envelope.ts';
-import { matchAnswer } from '../../../src/protocol/rpc/rules/requester/match.ts';
-import { ACCEPT, AUTH, REJECT, STATUS } from '../../../src/protocol/rpc/rules/status.ts';
+import { sealReply } from '../../../src/coordinator/rpc/rules/envelope.ts';
+import { matchAnswer } from '../../../src/coordinator/rpc/rules/requester/match.ts';
+import { ACCEPT, AUTH, REJECT, STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../../src/base/records/generated/call.ts';
 import type { Reply } from '../../../src/base/records/generated/reply.ts';
 import {

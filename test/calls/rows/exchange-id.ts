@@ -1,6 +1,6 @@
 /** Identity: EXCHANGE_ID. */
 import assert from 'node:assert/strict';
-import { STATUS } from '../../../src/protocol/rpc/rules/status.ts';
+import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
   add,
   bodySays,

@@ -1,8 +1,8 @@
 /** False retries: the number of one request with the work of another. */
 import assert from 'node:assert/strict';
-import { openCall, sealCall } from '../../../src/protocol/rpc/rules/envelope.ts';
-import { matchAnswer } from '../../../src/protocol/rpc/rules/requester/match.ts';
-import { STATUS } from '../../../src/protocol/rpc/rules/status.ts';
+import { openCall, sealCall } from '../../../src/coordinator/rpc/rules/envelope.ts';
+import { matchAnswer } from '../../../src/coordinator/rpc/rules/requester/match.ts';
+import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
   add,
   bodySays,

@@ -1,7 +1,7 @@
 /** What only files do. */
 import assert from 'node:assert/strict';
-import { LINGER_MS } from '../../../src/protocol/rpc/inbox.ts';
-import { ACCEPT, STATUS } from '../../../src/protocol/rpc/rules/status.ts';
+import { LINGER_MS } from '../../../src/coordinator/rpc/inbox.ts';
+import { ACCEPT, STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
   acceptSays,
   add,

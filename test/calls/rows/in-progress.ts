@@ -1,6 +1,6 @@
 /** While the original runs. */
 import assert from 'node:assert/strict';
-import { STATUS } from '../../../src/protocol/rpc/rules/status.ts';
+import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import { add, bodySays, headerSays, okBody, Peer, sameBody, step, untouched } from '../kit.ts';
 import type { Row } from '../world.ts';
 

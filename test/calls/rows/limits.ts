@@ -1,6 +1,6 @@
 /** Limits of steps, requests, replies and kept replies, of sessions and clients. */
 import assert from 'node:assert/strict';
-import { STATUS, statusName } from '../../../src/protocol/rpc/rules/status.ts';
+import { STATUS, statusName } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
   add,
   bodyOf,

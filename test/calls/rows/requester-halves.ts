@@ -1,7 +1,7 @@
 /** The requester's half of rows about both sides: against a scripted replier, at two levels. */
 import assert from 'node:assert/strict';
 import type { Reply } from '../../../src/base/records/generated/reply.ts';
-import { STATUS } from '../../../src/protocol/rpc/rules/status.ts';
+import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import { argumentsOf, numberOf, workOf, type Injection } from '../scripted-replier.ts';
 import {
   begin,

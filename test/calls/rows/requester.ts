@@ -1,6 +1,6 @@
 /** Rows CLI-* of the conformance table: against a scripted replier, at two levels (requester-world.ts). */
 import assert from 'node:assert/strict';
-import { ACCEPT, STATUS } from '../../../src/protocol/rpc/rules/status.ts';
+import { ACCEPT, STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import { numberOf, workOf, type Injection } from '../scripted-replier.ts';
 import {
   begin,

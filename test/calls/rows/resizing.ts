@@ -1,6 +1,6 @@
 /** Growing and shrinking. Where a row speaks of the requester, its half is tested with the requester. */
 import assert from 'node:assert/strict';
-import { STATUS } from '../../../src/protocol/rpc/rules/status.ts';
+import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
   add,
   bodySays,

@@ -1,6 +1,6 @@
 /** The sequence check. */
 import assert from 'node:assert/strict';
-import { STATUS, statusName, type Status } from '../../../src/protocol/rpc/rules/status.ts';
+import { STATUS, statusName, type Status } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
   add,
   bodySays,

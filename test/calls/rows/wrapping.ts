@@ -1,7 +1,7 @@
 /** Numbers of 32 bits: where they wrap, and how they may be written. */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
-import { ACCEPT, STATUS } from '../../../src/protocol/rpc/rules/status.ts';
+import { ACCEPT, STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import { acceptSays, add, bodySays, headerSays, Peer, sameBody, step, untouched } from '../kit.ts';
 import type { Row } from '../world.ts';
 

@@ -3,10 +3,10 @@
  * what may lie there, judged after every single change.
  */
 import assert from 'node:assert/strict';
-import { stemOf } from '../../../src/protocol/rpc/folders.ts';
-import { OPENING_REPLIES_MAX } from '../../../src/protocol/rpc/publisher.ts';
-import { parseMailName } from '../../../src/protocol/rpc/rules/envelope.ts';
-import { STRAY_REFUSALS_MAX } from '../../../src/protocol/rpc/rules/replier/admission.ts';
+import { stemOf } from '../../../src/coordinator/rpc/folders.ts';
+import { OPENING_REPLIES_MAX } from '../../../src/coordinator/rpc/publisher.ts';
+import { parseMailName } from '../../../src/coordinator/rpc/rules/envelope.ts';
+import { STRAY_REFUSALS_MAX } from '../../../src/coordinator/rpc/rules/replier/admission.ts';
 import type { Clock } from '../../../src/base/ports/clock.ts';
 import type {
   Announcement,

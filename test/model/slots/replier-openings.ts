@@ -9,11 +9,11 @@ import {
   mailNameText,
   sealCall,
   workDigestOf,
-} from '../../../src/protocol/rpc/rules/envelope.ts';
-import { refusalWithdrawn } from '../../../src/protocol/rpc/rules/replier/admission.ts';
-import type { Answer } from '../../../src/protocol/rpc/rules/replier/state.ts';
-import { applyChanges, type Change } from '../../../src/protocol/rpc/rules/replier/table.ts';
-import { statusName } from '../../../src/protocol/rpc/rules/status.ts';
+} from '../../../src/coordinator/rpc/rules/envelope.ts';
+import { refusalWithdrawn } from '../../../src/coordinator/rpc/rules/replier/admission.ts';
+import type { Answer } from '../../../src/coordinator/rpc/rules/replier/state.ts';
+import { applyChanges, type Change } from '../../../src/coordinator/rpc/rules/replier/table.ts';
+import { statusName } from '../../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../../src/base/records/generated/call.ts';
 import { EPOCH, LIMITS, REPLIER, REQUESTER, reduce } from './replier-rules.ts';
 import type { ReplierWorld } from './replier-world.ts';

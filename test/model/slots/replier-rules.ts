@@ -3,12 +3,12 @@
  * them. Every effect is counted under the mark of its request, so that the places where effects live
  * are themselves the log of what was executed.
  */
-import type { ProcedureOutcome } from '../../../src/protocol/rpc/rules/procedure.ts';
+import type { ProcedureOutcome } from '../../../src/coordinator/rpc/rules/procedure.ts';
 import type {
   ProcedureShape,
   ReplierRules,
   StepToRun,
-} from '../../../src/protocol/rpc/rules/replier/state.ts';
+} from '../../../src/coordinator/rpc/rules/replier/state.ts';
 
 export const PROCEDURES = ['count', 'mark', 'act', 'read', 'refuse', 'big'] as const;
 export type ProcedureName = (typeof PROCEDURES)[number];

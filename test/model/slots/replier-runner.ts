@@ -3,12 +3,12 @@
  * invariants are checked from where the effects live.
  */
 import assert from 'node:assert/strict';
-import { bodyText, mailNameText, sealCall } from '../../../src/protocol/rpc/rules/envelope.ts';
-import { STRAY_REFUSALS_MAX } from '../../../src/protocol/rpc/rules/replier/admission.ts';
-import { expire } from '../../../src/protocol/rpc/rules/replier/leases.ts';
-import { enforce, setTarget } from '../../../src/protocol/rpc/rules/replier/resize.ts';
-import type { Answer } from '../../../src/protocol/rpc/rules/replier/state.ts';
-import { STATUS, statusName } from '../../../src/protocol/rpc/rules/status.ts';
+import { bodyText, mailNameText, sealCall } from '../../../src/coordinator/rpc/rules/envelope.ts';
+import { STRAY_REFUSALS_MAX } from '../../../src/coordinator/rpc/rules/replier/admission.ts';
+import { expire } from '../../../src/coordinator/rpc/rules/replier/leases.ts';
+import { enforce, setTarget } from '../../../src/coordinator/rpc/rules/replier/resize.ts';
+import type { Answer } from '../../../src/coordinator/rpc/rules/replier/state.ts';
+import { STATUS, statusName } from '../../../src/coordinator/rpc/rules/status.ts';
 import type { Call } from '../../../src/base/records/generated/call.ts';
 import {
   Oracle,

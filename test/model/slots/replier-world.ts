@@ -4,20 +4,20 @@
  * Requests may pause between their steps, so that others are judged meanwhile.
  */
 import assert from 'node:assert/strict';
-import { admit } from '../../../src/protocol/rpc/rules/replier/admission.ts';
+import { admit } from '../../../src/coordinator/rpc/rules/replier/admission.ts';
 import {
   applied,
   feed,
   finish,
   nextStep,
-} from '../../../src/protocol/rpc/rules/replier/execution.ts';
+} from '../../../src/coordinator/rpc/rules/replier/execution.ts';
 import {
   commitLine,
   JOURNAL_START,
   snapshotLine,
-} from '../../../src/protocol/rpc/rules/replier/journal.ts';
-import { recover } from '../../../src/protocol/rpc/rules/replier/recovery.ts';
-import { restarted } from '../../../src/protocol/rpc/rules/replier/restart.ts';
+} from '../../../src/coordinator/rpc/rules/replier/journal.ts';
+import { recover } from '../../../src/coordinator/rpc/rules/replier/recovery.ts';
+import { restarted } from '../../../src/coordinator/rpc/rules/replier/restart.ts';
 import {
   type Admission,
   type Answer,
@@ -25,13 +25,13 @@ import {
   type ReplierState,
   type StepToRun,
   newReplierState,
-} from '../../../src/protocol/rpc/rules/replier/state.ts';
+} from '../../../src/coordinator/rpc/rules/replier/state.ts';
 import {
   applyChanges,
   emptyTable,
   type CallTable,
   type Change,
-} from '../../../src/protocol/rpc/rules/replier/table.ts';
+} from '../../../src/coordinator/rpc/rules/replier/table.ts';
 import { outcomeOf, REQUESTER, reduce, type Counts } from './replier-rules.ts';
 
 export const POINTS = [

@@ -7,8 +7,8 @@ import {
   FREE_SLOT,
   judge,
   type SlotRecord,
-} from '../../../src/protocol/rpc/rules/replier/judge.ts';
-import { statusName } from '../../../src/protocol/rpc/rules/status.ts';
+} from '../../../src/coordinator/rpc/rules/replier/judge.ts';
+import { statusName } from '../../../src/coordinator/rpc/rules/status.ts';
 import type { Model, Move } from './search.ts';
 import { LIMITS } from './restart-world.ts';
 

@@ -3,8 +3,8 @@
  * its poster is told, what is appended is durable before its writer is told.
  */
 import type * as fc from 'fast-check';
-import { recover } from '../../../src/protocol/rpc/rules/replier/recovery.ts';
-import type { CallTable, Reducer } from '../../../src/protocol/rpc/rules/replier/table.ts';
+import { recover } from '../../../src/coordinator/rpc/rules/replier/recovery.ts';
+import type { CallTable, Reducer } from '../../../src/coordinator/rpc/rules/replier/table.ts';
 import type { JournalPort } from '../../../src/base/ports/journal.ts';
 import type {
   Announcement,

@@ -29,7 +29,7 @@ import type {
 import { contentDigest } from '../../../src/base/records/content.ts';
 import { commandExpander } from '../../../src/base/template/expansion.ts';
 import { noResult } from '../../../src/protocol/scheduler/attempt.ts';
-import type { MasterOutcome } from '../../../src/protocol/members/events.ts';
+import type { MasterOutcome } from '../../../src/coordinator/members/events.ts';
 import { programsOf } from '../../../src/host/workers/command/programs.ts';
 import { isListed } from '../listed.ts';
 import { fails, inputOf, leftBy, versionIn } from './solver.ts';

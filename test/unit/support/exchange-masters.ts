@@ -8,10 +8,10 @@ import type { Exchange } from '../../../src/base/ports/exchange.ts';
 import type { Wakeup } from '../../../src/base/ports/wakeup.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import { registerCapacityBytes } from '../../../src/base/records/limits.ts';
-import { makeExchange } from '../../../src/protocol/members/exchange.ts';
-import { PeerRegister, Peers } from '../../../src/protocol/members/peers.ts';
-import { OwnRegister } from '../../../src/protocol/members/register.ts';
-import { newFrameState } from '../../../src/protocol/members/rules/register.ts';
+import { makeExchange } from '../../../src/coordinator/members/exchange.ts';
+import { PeerRegister, Peers } from '../../../src/coordinator/members/peers.ts';
+import { OwnRegister } from '../../../src/coordinator/members/register.ts';
+import { newFrameState } from '../../../src/coordinator/members/rules/register.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 export const TOKEN = 'a1'.repeat(32);

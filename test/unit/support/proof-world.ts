@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { exchangeToken, lockIdentity } from '../../../src/protocol/proof/rules/digest.ts';
+import { exchangeToken, lockIdentity } from '../../../src/coordinator/proof/rules/digest.ts';
 import { FlockstepError } from '../../../src/base/errors/errors.ts';
 import { layout } from '../../../src/base/records/layout.ts';
 import type { Clock } from '../../../src/base/ports/clock.ts';
@@ -23,8 +23,8 @@ import type {
   LockPort,
   RootObserver,
 } from '../../../src/base/ports/locks.ts';
-import { prove, type ProofInput } from '../../../src/protocol/proof/prove.ts';
-import type { ProofResult } from '../../../src/protocol/proof/rules/result.ts';
+import { prove, type ProofInput } from '../../../src/coordinator/proof/prove.ts';
+import type { ProofResult } from '../../../src/coordinator/proof/rules/result.ts';
 import { Bus, VirtualClock } from './barrier.ts';
 
 export { Bus, VirtualClock };

@@ -54,7 +54,7 @@ import {
   describeJournal,
   describeLife,
   describeOutbox,
-} from '../../../protocol/rpc/index.ts';
+} from '../../../coordinator/rpc/index.ts';
 import {
   describeAbort,
   describeCoverage,

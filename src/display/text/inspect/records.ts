@@ -3,14 +3,14 @@
  * Each record is checked in isolation; `verify` checks them against each other.
  */
 import type { CoverageEntry } from '../../../base/records/exploration/entry.ts';
-import { verifyEvidence } from '../../../protocol/proof/rules/evidence.ts';
+import { verifyEvidence } from '../../../coordinator/proof/rules/evidence.ts';
 import {
   capacityOf,
   choose,
   decodeLine,
   latestIn,
   type RegisterReading,
-} from '../../../protocol/members/rules/register.ts';
+} from '../../../coordinator/members/rules/register.ts';
 import type { LineReading } from '../../../base/ports/directory.ts';
 import {
   OVERVIEW,
@@ -32,8 +32,8 @@ import {
 import type { Nonce } from '../../../base/records/generated/nonce.ts';
 import type { ProofDelays } from '../../../base/records/generated/proof-delays.ts';
 import type { Result } from '../../../base/records/result.ts';
-import { viewFault } from '../../../protocol/members/rules/view.ts';
-import { bellFacts } from '../../../protocol/rpc/index.ts';
+import { viewFault } from '../../../coordinator/members/rules/view.ts';
+import { bellFacts } from '../../../coordinator/rpc/index.ts';
 import {
   fact,
   short,

@@ -1,5 +1,5 @@
 /** The failed start of `agent`, whose command line may be refused before its code is loaded. */
-import type { AgentMessage } from '../../../library/agent/messages.ts';
+import type { AgentMessage } from '../../../coordinator/wire/messages.ts';
 import { boundedText, type FlockstepError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { printJson } from '../../terminal/output.ts';

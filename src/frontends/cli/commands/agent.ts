@@ -12,12 +12,12 @@ import { randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent } from '../../../library/agent/agent.ts';
-import type { ProcessUse } from '../../../library/agent/group/activity.ts';
+import type { ProcessUse } from '../../../coordinator/group/activity.ts';
 import {
   AGENT_LINE_BYTES_MAX,
   FAIL_FAST,
   type AgentMessage,
-} from '../../../library/agent/messages.ts';
+} from '../../../coordinator/wire/messages.ts';
 import { processState, TICK_MS } from '../../../host/process/process-table.ts';
 import { FlockstepError, type ErrorCode } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';

@@ -15,7 +15,7 @@ import { plural, printable } from '../../../base/strings/words.ts';
 import { isLeases, whyLeases, type Leases } from '../../../base/records/generated/leases.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { revokeLeases, type HeldLease, type Released } from '../../../protocol/ledger/leases.ts';
-import { PeerRegister, pollQuietly } from '../../../protocol/members/peers.ts';
+import { PeerRegister, pollQuietly } from '../../../coordinator/members/peers.ts';
 import { NO_REGISTER, type MemberLiveness } from '../../../jobs/reader/liveness.ts';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
@@ -25,7 +25,7 @@ import { placeAmong } from '../../../jobs/reader/locate.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedPlace } from '../place.ts';
 import { printRecord } from '../../terminal/output.ts';
-import { hasEnded } from '../../../protocol/members/rules/register.ts';
+import { hasEnded } from '../../../coordinator/members/rules/register.ts';
 
 const LEASES_MAX = 100_000;
 const LEASES_SHOWN = 200;

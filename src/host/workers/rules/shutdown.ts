@@ -9,7 +9,7 @@
  * Not guaranteed: that a pending worker has ended. The pool kills its process groups.
  */
 import { check } from '../../../base/errors/assert.ts';
-import { shutdownToken } from '../../../protocol/proof/rules/digest.ts';
+import { shutdownToken } from '../../../coordinator/proof/rules/digest.ts';
 
 export type WorkerPhase = 'busy' | 'ready' | 'stopping' | 'stopped';
 

@@ -6,7 +6,7 @@
  * use up the replacements of the others. They are checked at the end of a start and again at the
  * beginning of the next, because the batch system restarts a lost allocation without asking.
  */
-import { endsJob } from '../../../protocol/members/rules/view-change.ts';
+import { endsJob } from '../../../coordinator/members/rules/view-change.ts';
 import { plural } from '../../../base/strings/words.ts';
 
 export interface Start {

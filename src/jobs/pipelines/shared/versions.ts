@@ -18,7 +18,7 @@ import type { EnteredJob, FoundInput } from '../../../base/ports/inputs.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
 import { RealClock } from '../../../host/process/clock.ts';
-import { latestView } from '../../../protocol/members/stored-view.ts';
+import { latestView } from '../../../coordinator/members/stored-view.ts';
 import { goesOn } from '../activity.ts';
 import { EarlierResults, type Conclusion } from '../earlier-results.ts';
 import { follow, type ScanContext } from '../following.ts';

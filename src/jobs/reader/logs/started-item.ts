@@ -7,7 +7,7 @@ import { layout } from '../../../base/records/layout.ts';
 import { VIEW } from '../../../base/records/record-kinds.ts';
 import { readRecordOnce } from '../../../base/async/record-reader.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
-import { latestViewNumber } from '../../../protocol/members/rules/view.ts';
+import { latestViewNumber } from '../../../coordinator/members/rules/view.ts';
 import { isSelected } from '../../../protocol/ledger/rules/selection.ts';
 import { lastSelection } from '../../../protocol/ledger/selection/selections.ts';
 import { findAmong } from '../results/item-query.ts';

@@ -17,8 +17,8 @@ import {
 } from '../../../protocol/ledger/rules/ledger.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { difference } from '../../../protocol/ledger/rules/snapshot.ts';
-import { transitionFault } from '../../../protocol/members/rules/view-change.ts';
-import { isRetirement, viewFault } from '../../../protocol/members/rules/view.ts';
+import { transitionFault } from '../../../coordinator/members/rules/view-change.ts';
+import { isRetirement, viewFault } from '../../../coordinator/members/rules/view.ts';
 
 /** Returns the record with a number, the reason why it is invalid, or null if it is absent. */
 export type Numbered<T> = (number: number) => T | string | null;

@@ -8,7 +8,7 @@ import type { MemberState } from '../../../base/records/generated/member-state.t
 import type { Status } from '../../../base/records/generated/status.ts';
 import { isRound } from '../../../base/records/member-state.ts';
 import { printable } from '../../../base/strings/words.ts';
-import { hasEnded } from '../../../protocol/members/rules/register.ts';
+import { hasEnded } from '../../../coordinator/members/rules/register.ts';
 
 export type Group = NonNullable<Status['group']>;
 export type Member = Group['members'][number];

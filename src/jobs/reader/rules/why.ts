@@ -11,7 +11,7 @@ import { ERRORS, knownCode } from '../../../base/errors/errors.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import type { Group } from './group.ts';
 import { slowClientsOf, type MeasuredDelays, type SlowClients } from './slow-clients.ts';
-import { hasEnded } from '../../../protocol/members/rules/register.ts';
+import { hasEnded } from '../../../coordinator/members/rules/register.ts';
 
 /** State of a master's process; `unknown` if it runs on another host or may not be inspected. */
 export type ProcessState = 'absent' | 'stopped' | 'in-call' | 'there' | 'unknown';

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RealDirectory } from '../../../host/fs/directory.ts';
-import { latestViewNumber } from '../../../protocol/members/rules/view.ts';
+import { latestViewNumber } from '../../../coordinator/members/rules/view.ts';
 import { PURGE_REMEDY, readRecordOnce } from '../../../base/async/record-reader.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';

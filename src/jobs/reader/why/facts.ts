@@ -28,8 +28,8 @@ import { findJobOver, portsOf, type JobReader } from '../open.ts';
 import type { JobPlace } from '../locate.ts';
 import { commandsOf, notesOf, type RecentCommands } from './logs.ts';
 import { arrivedMasters, isGoneHere, masterFacts, watchMembers } from './masters.ts';
-import { recentDelays } from '../../../protocol/proof/delays.ts';
-import { evidenceName } from '../../../protocol/proof/rules/evidence.ts';
+import { recentDelays } from '../../../coordinator/proof/delays.ts';
+import { evidenceName } from '../../../coordinator/proof/rules/evidence.ts';
 import { readState, type JobState } from '../state.ts';
 import { groupIn } from '../status-record.ts';
 

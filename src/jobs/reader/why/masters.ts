@@ -13,12 +13,12 @@ import {
 import type { MasterFacts, WhyFacts } from '../rules/why.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { RealClock } from '../../../host/process/clock.ts';
-import { PeerRegister, pollQuietly } from '../../../protocol/members/peers.ts';
+import { PeerRegister, pollQuietly } from '../../../coordinator/members/peers.ts';
 import { readRecordOnce } from '../../../base/async/record-reader.ts';
 import { isAlive, watchForLife, incarnationsIn } from '../liveness.ts';
 import type { JobReader } from '../open.ts';
 import type { JobState } from '../state.ts';
-import { hasEnded } from '../../../protocol/members/rules/register.ts';
+import { hasEnded } from '../../../coordinator/members/rules/register.ts';
 import { BUSY_MS } from '../../../protocol/steering/register-watch.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 

@@ -2,7 +2,7 @@
 import type { FollowedMap, MapCall } from '../../../base/ports/map-calls.ts';
 import { FlockstepError, boundedText } from '../../../base/errors/errors.ts';
 import { isMapCall } from '../../../base/records/items/map-call.ts';
-import type { AgentMessage, AgentRequestOf } from '../messages.ts';
+import type { AgentMessage, AgentRequestOf } from '../../../coordinator/wire/messages.ts';
 import type { ClientPool } from '../pool.ts';
 
 interface OpenMap {

@@ -2,7 +2,7 @@
 import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
-import { callRoot } from '../../../protocol/rpc/index.ts';
+import { callRoot } from '../../../coordinator/rpc/index.ts';
 import { awaitEnd, hasEarlierMasters } from '../../../protocol/steering/callers.ts';
 import type { Confirmation } from '../../../protocol/steering/confirm.ts';
 import { storeStop } from '../../../protocol/steering/store.ts';

@@ -4,7 +4,7 @@
  * Such a helper must first read the shard's log. If all idle masters did so for the last few items,
  * their reads would occupy the server for longer than the items take.
  */
-import { pollMsForViewSize } from '../../members/rules/pace.ts';
+import { pollMsForViewSize } from '../../../coordinator/members/rules/pace.ts';
 import { spreadOf } from './shard-owners.ts';
 
 /** Helpers spread over this part of the shards, because all of them act on the same report. */

@@ -2,7 +2,7 @@
 import { PURGE_REMEDY, withRemedy } from '../../../base/async/record-reader.ts';
 import { FlockstepError, boundedText } from '../../../base/errors/errors.ts';
 import type { Writer } from '../rules/requests.ts';
-import { EVICTED_TEXT } from '../../members/rules/view-change.ts';
+import { EVICTED_TEXT } from '../../../coordinator/members/rules/view-change.ts';
 
 export const evictedError = (shard: number, view: number, writer: Writer): FlockstepError =>
   new FlockstepError('E_EVICTED', EVICTED_TEXT, { details: { shard, view, ownView: writer.view } });

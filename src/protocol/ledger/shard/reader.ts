@@ -18,7 +18,7 @@ import type { ReaderContext } from '../types.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { loadImage } from './images.ts';
 import { damagedTransaction, MISSING_TRANSACTION } from './errors.ts';
-import { isSequentialTooSlow } from '../../members/parallel-reads.ts';
+import { isSequentialTooSlow } from '../../../coordinator/members/parallel-reads.ts';
 import { Snapshots } from './snapshots.ts';
 import { applyDelta, listDeltas } from './deltas.ts';
 import { highestNumber, TRANSACTION_NAME } from '../../../base/records/segment.ts';

@@ -1,6 +1,6 @@
 /** Finds the masters that were killed after they had been asked to stop, as in an eviction [P-136]. */
-import { PeerRegister, pollQuietly } from '../../members/peers.ts';
-import { isStopAnnounced } from '../../members/rules/register.ts';
+import { PeerRegister, pollQuietly } from '../../../coordinator/members/peers.ts';
+import { isStopAnnounced } from '../../../coordinator/members/rules/register.ts';
 import { layout } from '../../../base/records/layout.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import type { LedgerPorts } from '../types.ts';

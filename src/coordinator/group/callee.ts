@@ -1,0 +1,133 @@
+/**
+ * Answers `flockstep.call`, which carries every call of a program's procedure. Its slot makes the call
+ * run once. The procedure's own name, arguments and result are values within it, so they may have any
+ * size and need not be objects.
+ */
+import { setMaxListeners } from 'node:events';
+import {
+  OWN_PREFIX,
+  type CallContext,
+  type CallResult,
+  type Procedure,
+} from '../rpc/index.ts';
+import { boundedText, messageOf } from '../../base/errors/errors.ts';
+import {
+  isMemberCall,
+  whyMemberCall,
+  type MemberCall,
+} from '../../base/records/generated/member-call.ts';
+import type { MemberReply } from '../../base/records/generated/member-reply.ts';
+import { procedureOf, type GroupContext } from './context.ts';
+import { KeptProcedures } from './kept-procedures.ts';
+import type { Declared, Question, Response, Served } from './served.ts';
+
+export const CALL = 'flockstep.call';
+/** As often as a replier tries a procedure that misses its deadline. */
+const ATTEMPTS_MAX = 3;
+
+/** Calls one of the procedures that every master serves, on this master. */
+export type CallBuiltIn = (procedure: string, args: object) => Promise<CallResult>;
+
+const failure = (outcome: MemberReply['outcome'], status: string, text: string): MemberReply => ({
+  outcome,
+  status,
+  text: boundedText(text),
+  value: null,
+});
+
+export class Callee {
+  readonly procedure: Procedure;
+  private readonly context: GroupContext;
+  private readonly served: Served;
+  private readonly kept: KeptProcedures;
+  private readonly callBuiltIn: CallBuiltIn;
+
+  constructor(context: GroupContext, served: Served, callBuiltIn: CallBuiltIn) {
+    this.context = context;
+    this.served = served;
+    this.kept = new KeptProcedures(context, served);
+    this.callBuiltIn = callBuiltIn;
+    // A throw would make the replier run the call again.
+    this.procedure = procedureOf(CALL, [isMemberCall, whyMemberCall], (call, callContext) =>
+      this.answer(call, callContext).catch((error: unknown) =>
+        failure('replied', 'SERVERFAULT', messageOf(error)),
+      ),
+    );
+  }
+
+  close(): Promise<void> {
+    return this.kept.close();
+  }
+
+  private async answer({ procedure, value }: MemberCall, call: CallContext): Promise<MemberReply> {
+    const { rosters, store } = this.context;
+    setMaxListeners(0, call.signal);
+    if (procedure.startsWith(OWN_PREFIX))
+      return this.replyOfResult(
+        await this.callBuiltIn(procedure, (await store.readJson(value)) as object),
+      );
+    const declared = this.served.procedures.get(procedure);
+    if (declared === undefined)
+      return failure('replied', 'OP_ILLEGAL', `no such procedure: ${procedure}`);
+    const from = `rank-${rosters.current.ids.indexOf(call.from)}`;
+    const { json, packed } = await store.deliver(value);
+    const args = (json ?? {}) as Question['arguments'];
+    const question = {
+      procedure,
+      arguments: args,
+      from,
+      caller: call.from,
+      ...(packed && { packed }),
+    };
+    const ask = (more: Partial<Question>): Promise<Response | null> =>
+      this.ask(declared, { ...question, ...more }, call.signal);
+    const { effect } = declared;
+    const ended =
+      effect === 'journal' || effect === 'marked'
+        ? await this.kept.run(declared, call.mark, ask)
+        : await ask({});
+    if (ended === null)
+      return failure(
+        'unknown',
+        '',
+        `${procedure} has not returned in time, or its member has left`,
+      );
+    return 'kind' in ended ? this.replyOfResult(ended) : this.replyOfResponse(ended);
+  }
+
+  /** Null if the member leaves, or an `outside` procedure misses its deadline. Other misses throw. */
+  private async ask(
+    { procedure, effect, deadlineMs }: Declared,
+    question: Question,
+    leaving: AbortSignal,
+  ): Promise<Response | null> {
+    if (deadlineMs === undefined) return this.served.ask(question, leaving);
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
+      const over = new AbortController();
+      const stop = (): void => over.abort('ended');
+      leaving.addEventListener('abort', stop);
+      void this.context.clock.sleep(deadlineMs, over.signal).then(stop);
+      const response = await this.served.ask(question, over.signal);
+      leaving.removeEventListener('abort', stop);
+      stop();
+      if (response !== null || leaving.aborted || effect === 'outside') return response;
+    }
+    throw new Error(`${procedure} did not return within ${deadlineMs} ms`);
+  }
+
+  private async replyOfResponse(response: Response): Promise<MemberReply> {
+    const { ok, result, packed, thrown = false, text = 'the procedure says no' } = response;
+    const hasValue = ok || result !== undefined || packed !== undefined;
+    const value = hasValue ? await this.context.store.carry({ json: result ?? {}, packed }) : null;
+    if (ok) return { outcome: 'replied', status: 'OK', text: '', value };
+    return { ...failure('replied', thrown ? 'SERVERFAULT' : 'REFUSED_BY_PROCEDURE', text), value };
+  }
+
+  private async replyOfResult(result: CallResult): Promise<MemberReply> {
+    if (result.kind === 'unknown') return failure('unknown', '', result.text);
+    if (result.kind === 'refused') return failure('refused', result.status, result.text);
+    const value = result.result && (await this.context.store.carry({ json: result.result }));
+    if (result.ok) return { outcome: 'replied', status: 'OK', text: '', value };
+    return { ...failure('replied', result.status, result.text), value };
+  }
+}

@@ -1,0 +1,95 @@
+/** Makes the client's calls of other members' procedures. */
+import { PROGRAM_CALLS_MAX, type CallResult } from '../rpc/index.ts';
+import { deferred, limitTo, type Limit } from '../../base/async/queues.ts';
+import { isFlockstepError, messageOf } from '../../base/errors/errors.ts';
+import { isMemberReply } from '../../base/records/generated/member-reply.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { answerOf } from './answer.ts';
+import { VIEW_STATUS, type AgentMessageOf, type AgentRequestOf } from '../wire/messages.ts';
+import { CALL } from './callee.ts';
+import type { GroupContext } from './context.ts';
+
+type Answer = AgentMessageOf<'answer'>;
+type Call = AgentRequestOf<'call'>;
+
+const FIXED_IDS = 'the id of a member never changes';
+
+export class Caller {
+  private readonly context: GroupContext;
+  /** Keeps the calls to each member from taking the slots that messages and collectives need. */
+  private readonly limits = new Map<string, Limit>();
+
+  constructor(context: GroupContext) {
+    this.context = context;
+  }
+
+  onView(): void {
+    for (const id of this.limits.keys()) if (!this.context.rosters.has(id)) this.limits.delete(id);
+  }
+
+  /** Throws E_USAGE if there is no such member. Every other failure is an answer. */
+  async call(request: Call, signal: AbortSignal): Promise<Answer> {
+    const { rosters, store } = this.context;
+    const { id, peer, procedure, toldView } = request;
+    const given = { json: request.arguments, packed: request.packed };
+    let member: string;
+    try {
+      member = rosters.recipient(procedure, peer, { toldView }, FIXED_IDS);
+    } catch (error) {
+      store.discard([given]);
+      if (!isFlockstepError(error) || error.code !== 'E_EXCHANGE') throw error;
+      return answerOf(id, { kind: 'refused', status: VIEW_STATUS, text: error.message });
+    }
+    const args = { procedure, value: await store.carry(given) };
+    const result = await this.sendInTurn(member, args, request, signal);
+    // After `unknown`, the procedure may yet read its arguments.
+    if (result.kind !== 'unknown' || !rosters.has(member)) void store.release(args.value);
+    if (result.kind !== 'replied' || !result.ok) return answerOf(id, result);
+    if (!isMemberReply(result.result))
+      return answerOf(id, { kind: 'unknown', text: 'the reply is invalid', known: null });
+    const { outcome, status, text, value } = result.result;
+    const answer = { type: 'answer', id, outcome, ok: status === 'OK', status, text } as const;
+    if (value === null) return { ...answer, result: null };
+    try {
+      const { json, ...fields } = await store.deliverOnce(value);
+      return { ...answer, result: json as Answer['result'], ...fields };
+    } catch (error) {
+      ignoreFailure(error);
+      const text = `the procedure has run, but its result is lost: ${messageOf(error)}`;
+      return answerOf(id, { kind: 'unknown', text, known: null });
+    }
+  }
+
+  /** The deadline and the signal also end a call that waits for its turn. */
+  private sendInTurn(
+    member: string,
+    args: object,
+    { guarded = false, deadlineMs = Infinity }: Call,
+    signal: AbortSignal,
+  ): Promise<CallResult> {
+    const { link, clock } = this.context;
+    const result = deferred<CallResult>();
+    const untilMs = clock.now() + deadlineMs;
+    const waiting = new AbortController();
+    const endWait = (outcome: () => CallResult | Promise<CallResult>): Promise<unknown> => {
+      if (waiting.signal.aborted) return Promise.resolve();
+      waiting.abort('ended');
+      return Promise.resolve(outcome()).then(result.resolve, result.reject);
+    };
+    const giveUp = (status: string, text: string): void =>
+      void endWait(() => ({ kind: 'refused', status, text: `${text} before it was sent` }));
+    const send = (): Promise<CallResult> =>
+      link.calls.call(member, CALL, args, { guarded, signal, deadlineMs: untilMs - clock.now() });
+    const cancel = (): void => giveUp('CANCELLED', 'cancelled');
+    if (signal.aborted) cancel();
+    const limit = this.limits.get(member) ?? limitTo(PROGRAM_CALLS_MAX);
+    this.limits.set(member, limit);
+    void limit(() => endWait(send));
+    signal.addEventListener('abort', cancel, { once: true });
+    if (deadlineMs < Infinity && !waiting.signal.aborted)
+      void clock
+        .sleep(deadlineMs, waiting.signal)
+        .then(() => giveUp('DEADLINE', 'its deadline has passed'));
+    return result.promise;
+  }
+}

@@ -1,0 +1,411 @@
+/**
+ * A member's side of the collectives [P-290 to P-294]. They run one at a time, in the order of the
+ * requests, and each is one round.
+ *
+ * A round that fails because the members have changed fails for every survivor, so the next one may
+ * follow at once. After any other failure the members no longer agree on where they are, and this
+ * member contributes to no round until all have recovered.
+ */
+import { deferred, SerialQueue, type Deferred } from '../../base/async/queues.ts';
+import {
+  FlockstepError,
+  boundedText,
+  messageOf,
+  refuseUsage,
+} from '../../base/errors/errors.ts';
+import type { GroupReply } from '../../base/records/generated/group-reply.ts';
+import type { GroupRequest, Position } from '../../base/records/generated/group-request.ts';
+import type { AgentMessageOf, AgentRequestOf } from '../wire/messages.ts';
+import type { LineValue } from '../wire/values/transfer.ts';
+import { groupFailure, ignoreRefusal, noSuchRank, type Wait } from '../wire/wait.ts';
+import { Condition } from '../../base/async/waiting.ts';
+import { callMember, type GroupContext } from './context.ts';
+import type { Delivery } from './delivery.ts';
+import { reducerValue } from './reductions.ts';
+import { nameIn, type Roster } from './rosters.ts';
+import { GROUP, PLAIN_BARRIER, replyOf } from './round-keeper.ts';
+import type { Fault, Known, Outcome, Part, Regrouping } from './round-keeper.ts';
+import { CARRIED_BYTES_MAX } from './value-store.ts';
+
+type Exchange = AgentRequestOf<'exchange'>;
+type Exchanged = AgentMessageOf<'exchanged'>;
+type Recovered = AgentMessageOf<'recovered'>;
+type Meeting = Regrouping & Pick<Outcome, 'view' | 'number'>;
+
+/**
+ * How long a member keeps its own failure from the others, unless it begins another operation. A
+ * program that ends because of the failure is then gone, which is a failure that they can repeat.
+ */
+const LINGER_MS = 2_000;
+export const RECOVER = 'all members must call recover() before the next collective';
+
+const lineValuesOf = ({ kind, payload, packed, shares = [] }: Exchange): LineValue[] =>
+  (kind === 'scatter' && shares.length > 0 ? shares : [{ payload, packed }]).map((share) => ({
+    json: share.payload,
+    packed: share.packed,
+  }));
+
+/** Throws E_USAGE. */
+const checkRoot = ({ kind, root, shares }: Exchange, size: number, rank: number): void => {
+  if (root === undefined) return;
+  if (!['broadcast', 'gather', 'scatter'].includes(kind)) refuseUsage(`${kind} has no root`);
+  if (root >= size) refuseUsage(`${kind}: ${noSuchRank(root, size)}`);
+  if (kind === 'scatter' && root === rank && shares?.length !== size)
+    refuseUsage(
+      `scatter needs one value for each of the ${size} members, not ${shares?.length ?? 0}`,
+    );
+};
+
+export class Collectives {
+  private readonly context: GroupContext;
+  private readonly delivery: Delivery;
+  private readonly isLeaving: () => boolean;
+  private readonly queue = new SerialQueue();
+  private readonly asked = new Condition();
+  private queued = 0;
+  /** The wait of a round that is delivered even if its deadline passes. */
+  private certain: Wait | null = null;
+  private serial = 0;
+  private last: Outcome | null = null;
+  /** The rounds that have failed with `view` since the last outcome. Null before the first round. */
+  private attempt: number | null = null;
+  private fault: Fault | null = null;
+  /** Whether root has learnt of the fault. */
+  private isFaultKnown = false;
+  /** Whether the program has missed a value that the others got. Null before the first outcome. */
+  private hasMissed: boolean | null = null;
+  /** The view whose members the program expected in its first operation. */
+  private firstExpected: number | null = null;
+  /** The last view that a failure or a recovery has told the program of. */
+  private toldView = 0;
+  /** The members with which the program has last completed an operation. */
+  private agreed: Roster | null = null;
+  /**
+   * A recovery that the others completed just as this program gave it up. The program's next `recover`
+   * gets it as its answer.
+   */
+  private untold: Meeting | null = null;
+
+  constructor(context: GroupContext, delivery: Delivery, isLeaving: () => boolean) {
+    this.context = context;
+    this.delivery = delivery;
+    this.isLeaving = isLeaving;
+  }
+
+  /** What a new root needs. */
+  get knowledge(): Known {
+    return { state: 'known', last: this.last, fault: this.isFaultKnown ? this.fault : null };
+  }
+
+  get former(): Roster {
+    return this.agreed ?? this.context.rosters.at(this.firstExpected ?? 0);
+  }
+
+  exchange(request: Exchange, wait: Wait): Promise<Exchanged> {
+    const expectedView = this.expectedView(request);
+    return this.enqueue(wait, (answer) => this.runRound(request, expectedView, wait, answer));
+  }
+
+  recover(id: number, wait: Wait): Promise<Recovered> {
+    this.expectedView({});
+    return this.enqueue(wait, (answer) => this.runRecovery(id, wait, answer));
+  }
+
+  /**
+   * The view whose members the program expects in this operation. Before its first operation, a program
+   * expects the members that had joined in the `view` that it has seen, and that none of them is gone.
+   */
+  private expectedView({ view, toldView = Infinity }: Partial<Exchange>): number {
+    const { rosters } = this.context;
+    const grown = rosters.first.growth.latest ?? rosters.first;
+    this.firstExpected ??= Math.min(view ?? Infinity, grown.view);
+    return Math.min(toldView, this.toldView) || this.firstExpected;
+  }
+
+  /** The task may go on after its answer, and the next one waits for it. */
+  private enqueue<T>(wait: Wait, task: (answer: Deferred<T>) => Promise<void>): Promise<T> {
+    const answer = deferred<T>();
+    const giveUp = (): void => {
+      if (wait !== this.certain) answer.reject(wait.signal.reason);
+    };
+    if (wait.signal.aborted) giveUp();
+    wait.signal.addEventListener('abort', giveUp, { once: true });
+    this.queued += 1;
+    this.asked.notifyAll();
+    void this.queue.run(async () => {
+      this.queued -= 1;
+      try {
+        await task(answer);
+      } catch (error) {
+        answer.reject(error);
+        // The others learn of the fault at the latest when this member recovers or leaves.
+        await this.giveUp(error).catch(ignoreRefusal);
+      }
+    });
+    return answer.promise;
+  }
+
+  // --- Rounds ---
+
+  /** What this throws breaks the group. */
+  private async runRound(
+    request: Exchange,
+    expectedView: number,
+    wait: Wait,
+    answer: Deferred<Exchanged>,
+  ): Promise<void> {
+    const { rosters, store } = this.context;
+    const { kind } = request;
+    const expected = rosters.at(expectedView);
+    const isStale = expected !== rosters.current;
+    const isGivenUp = request.refused !== undefined || wait.signal.aborted;
+    if (this.fault !== null || (isStale && !isGivenUp)) {
+      store.discard(lineValuesOf(request));
+      if (this.fault === null) return this.failWithView(kind, expected, answer);
+      return answer.reject(
+        groupFailure('broken', `${kind}: ${RECOVER}, because ${this.fault.text}`),
+      );
+    }
+    let part: Part;
+    try {
+      wait.signal.throwIfAborted();
+      part = await this.partOf(request, expected);
+    } catch (error) {
+      store.discard(lineValuesOf(request));
+      answer.reject(error);
+      return this.refuseRound(kind, expected, error);
+    }
+    const removeOwn = (): void => part.values.forEach((value) => void store.release(value));
+    const reply =
+      (await this.give(part, expected, wait.signal)) ?? (await this.withdraw({ fault: null }));
+    if (reply.state === 'done')
+      return this.deliver(request.id, reply.outcome, expected, wait, answer);
+    removeOwn();
+    if (reply.state === 'view') await rosters.reach(reply.view);
+    if (reply.state === 'fault') {
+      this.noteFault(reply.fault);
+      const { reason, text } = reply.fault;
+      return answer.reject(groupFailure(reason, `${kind}: ${text}; ${RECOVER}`));
+    }
+    wait.signal.throwIfAborted();
+    this.failWithView(kind, expected, answer);
+  }
+
+  private async partOf(request: Exchange, roster: Roster): Promise<Part> {
+    const { rosters, store } = this.context;
+    const { kind, root = null, refused, reducer } = request;
+    if (refused !== undefined) throw new FlockstepError('E_USAGE', refused);
+    checkRoot(request, roster.ids.length, roster.ids.indexOf(rosters.ownId));
+    const given = lineValuesOf(request);
+    const isEmpty = ({ json, packed }: LineValue): boolean => (json ?? packed ?? null) === null;
+    if (kind === 'barrier' && given.every(isEmpty)) return PLAIN_BARRIER;
+    const carry = (value: LineValue) => store.carry(value, CARRIED_BYTES_MAX / given.length);
+    const values = await Promise.all(given.map(carry));
+    if (kind === 'allreduce' && reducer !== undefined) values.push(reducerValue(reducer));
+    return { kind, root, values };
+  }
+
+  private failWithView(kind: string, expected: Roster, answer: Deferred<Exchanged>): void {
+    const { rosters } = this.context;
+    this.attempt = (this.attempt ?? 0) + 1;
+    this.toldView = rosters.view;
+    answer.reject(rosters.viewFailure(kind, expected, 'call recover() to go on with the others'));
+  }
+
+  /**
+   * Tells root that this member cannot contribute to the round. If every member refuses the same round,
+   * the members still agree on which round is next, and need no recovery.
+   */
+  private async refuseRound(kind: string, expected: Roster, error: unknown): Promise<void> {
+    if (!(await this.lingers())) return void (this.fault ??= this.ownFault(error));
+    const refused = boundedText(messageOf(error));
+    const reply = await this.give({ kind, root: null, values: [], refused }, expected);
+    if (reply?.state === 'done') this.learn(reply.outcome);
+    else if (reply?.state === 'fault') this.noteFault(reply.fault);
+    else throw error;
+  }
+
+  private give(part: Part, expected: Roster, signal?: AbortSignal): Promise<GroupReply | null> {
+    const { attempt } = this;
+    const give = (): GroupRequest => ({
+      type: 'give',
+      position: this.position(expected),
+      attempt,
+      part,
+    });
+    return this.askRoot(give, signal);
+  }
+
+  /** Passes the values on, and waits until the client has read them. */
+  private async deliver(
+    id: number,
+    outcome: Outcome,
+    roster: Roster,
+    wait: Wait,
+    answer: Deferred<Exchanged>,
+  ): Promise<void> {
+    this.learn(outcome);
+    this.hasMissed = true;
+    const parts = (await this.readOutcome(outcome, roster.ids.length)) as Part[];
+    await this.delivery.deliver({
+      round: outcome.number,
+      parts: parts.length > 0 ? parts : roster.ids.map(() => PLAIN_BARRIER),
+      roster,
+      signal: wait.signal,
+      commit: () => (this.certain = wait),
+      answer: (fields) => answer.resolve({ type: 'exchanged', id, ...fields }),
+    });
+    this.hasMissed = false;
+    this.agreed = roster;
+  }
+
+  /** Root has written the JSON, and the digest of the envelope or the file was checked. */
+  private async readOutcome({ value }: Outcome, readers: number): Promise<unknown> {
+    const { store } = this.context;
+    const json = await store.readJson(value);
+    void store.release(value, readers);
+    return json;
+  }
+
+  // --- Recovery ---
+
+  private async runRecovery(id: number, wait: Wait, answer: Deferred<Recovered>): Promise<void> {
+    this.untold ??= await this.meet(wait);
+    wait.signal.throwIfAborted();
+    const { survivors, former, view, number } = this.untold;
+    this.untold = null;
+    const flags = survivors.map((survivor) => survivor.hasMissed);
+    if (flags.includes(true) && flags.includes(false)) {
+      const text =
+        `member ${flags.indexOf(true)} has missed the result of a collective that member ` +
+        `${flags.indexOf(false)} has completed`;
+      this.fault = { reason: 'broken', text };
+      const remedy = 'call recover() again, and then let all members go on from the state of one';
+      return answer.reject(groupFailure('mismatch', `recover: ${text}; ${remedy}`));
+    }
+    const members = survivors.map((survivor) => survivor.id);
+    const group = this.regroup(members, view, former);
+    this.context.recoveries.complete(number, members);
+    answer.resolve({ type: 'recovered', id, group, recovery: number });
+  }
+
+  /**
+   * Waits for the outcome of a recovery. Throws if the wait is aborted and root confirms that this
+   * member has withdrawn before the recovery was complete.
+   */
+  private async meet({ signal }: Wait): Promise<Meeting> {
+    const { rosters } = this.context;
+    const request = (): GroupRequest => ({
+      type: 'recover',
+      position: this.position(),
+      hasMissed: this.hasMissed,
+    });
+    for (;;) {
+      const reply = (await this.askRoot(request, signal)) ?? (await this.withdraw({ fault: null }));
+      if (reply.state === 'withdrawn') throw signal.reason as Error;
+      if (reply.state === 'view') await rosters.reach(reply.view, signal);
+      if (reply.state !== 'done') continue;
+      const { outcome } = reply;
+      this.learn(outcome);
+      // Any other outcome is a round that has completed after this member's call for it had failed.
+      this.hasMissed = outcome.kind !== 'recovery';
+      if (this.hasMissed) continue;
+      const size = rosters.at(outcome.view).ids.length;
+      const { view, number } = outcome;
+      return { ...((await this.readOutcome(outcome, size)) as Regrouping), view, number };
+    }
+  }
+
+  private regroup(
+    members: string[],
+    view: number,
+    former: Regrouping['former'],
+  ): Recovered['group'] {
+    const { rosters } = this.context;
+    const { ids, hosts } = this.agreed ?? former;
+    this.agreed = rosters.at(view);
+    this.toldView = view;
+    rosters.tell(view);
+    return {
+      rank: members.indexOf(rosters.ownId),
+      size: members.length,
+      members,
+      gone: ids
+        .map((id, rank) => ({ id, rank, host: hosts[rank] ?? '' }))
+        .filter(({ id }) => !members.includes(id)),
+      joined: members.filter((id) => !ids.includes(id)),
+    };
+  }
+
+  // --- Failures ---
+
+  private ownFault(error: unknown): Fault {
+    const { current, ownId } = this.context.rosters;
+    const text = `an operation has failed on ${nameIn(current, ownId)}: ${messageOf(error)}`;
+    return { reason: 'broken', text: boundedText(text) };
+  }
+
+  private noteFault(fault: Fault): void {
+    this.fault = fault;
+    this.isFaultKnown = true;
+  }
+
+  private async giveUp(error: unknown): Promise<void> {
+    const fault = (this.fault ??= this.ownFault(error));
+    if (!(await this.lingers())) return;
+    this.isFaultKnown = true;
+    await this.withdraw({ fault });
+  }
+
+  /** Resolves to false if this member is leaving, so that the others need not learn of its failure. */
+  private async lingers(): Promise<boolean> {
+    if (this.queued === 0) await this.asked.waitUpTo(this.context.clock, LINGER_MS);
+    return this.queued > 0 || !this.isLeaving();
+  }
+
+  // --- Calls to root ---
+
+  private learn(outcome: Outcome): void {
+    this.last = outcome;
+    this.attempt = 0;
+    if (outcome.kind !== 'recovery') return;
+    this.context.recoveries.noteOutcome(outcome.number);
+    this.fault = null;
+    this.isFaultKnown = false;
+  }
+
+  private position(roster = this.context.rosters.current): Position {
+    const { current, view } = this.context.rosters;
+    this.serial += 1;
+    return {
+      serial: this.serial,
+      view: roster === current ? view : roster.view,
+      members: roster.digest,
+      firstView: this.context.rosters.at(this.firstExpected ?? 0).view,
+      after: this.last?.number ?? 0,
+    };
+  }
+
+  private async withdraw({ fault }: { readonly fault: Fault | null }): Promise<GroupReply> {
+    const reply = await this.askRoot(() => ({
+      type: 'withdraw',
+      position: this.position(),
+      fault,
+    }));
+    return reply ?? { state: 'withdrawn' };
+  }
+
+  /** Asks each root in turn until one answers. Null if `signal` aborts first. */
+  private async askRoot(
+    request: () => GroupRequest,
+    signal?: AbortSignal,
+  ): Promise<GroupReply | null> {
+    while (signal?.aborted !== true) {
+      const call = { procedure: GROUP, args: request(), ...(signal && { signal }) };
+      const result = await callMember(this.context, this.context.rosters.rootId, call);
+      const reply = result === null ? null : replyOf(result);
+      if (reply !== null && reply.state !== 'again') return reply;
+    }
+    return null;
+  }
+}

@@ -1,0 +1,51 @@
+/** What the collectives, messages and calls of one agent share. */
+import type { CallContext, ReadingProcedure } from '../rpc/index.ts';
+import type { MemberLink } from './member-link.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import { groupFailure } from '../wire/wait.ts';
+import type { Recoveries } from './recoveries.ts';
+import type { Rosters } from './rosters.ts';
+import type { ValueStore } from './value-store.ts';
+
+export interface GroupContext {
+  readonly link: MemberLink;
+  readonly clock: Clock;
+  readonly rosters: Rosters;
+  readonly recoveries: Recoveries;
+  readonly store: ValueStore;
+}
+
+/** The validator of a schema, with the function that explains its last refusal. */
+export type Check<T> = readonly [is: (value: unknown) => value is T, why: () => string];
+
+/** Its callers must tolerate that it runs again. */
+export const procedureOf = <Arguments>(
+  name: string,
+  [is, why]: Check<Arguments>,
+  run: (args: Arguments, context: CallContext) => Promise<object>,
+): ReadingProcedure => ({
+  name,
+  effect: 'none',
+  checkArguments: (value) => (is(value) ? '' : why()),
+  checkResult: () => '',
+  run: async (args, context) => ({ ok: true, result: await run(args as Arguments, context) }),
+});
+
+/**
+ * Calls a procedure that is safe to repeat. Resolves to null if the member is gone or `signal` aborts.
+ * Any other failure throws E_EXCHANGE. If this member ends first, the promise stays pending, and the
+ * agent refuses the request.
+ */
+export const callMember = async (
+  { link, rosters }: GroupContext,
+  id: string,
+  call: { readonly procedure: string; readonly args: object; readonly signal?: AbortSignal },
+): Promise<object | null> => {
+  const { procedure, args, signal } = call;
+  const result = await link.calls.call(id, procedure, args, { guarded: true, signal });
+  if (result.kind === 'replied' && result.ok) return result.result;
+  if (!rosters.has(id) || signal?.aborted === true) return null;
+  if (link.calls.isClosed) return new Promise(() => {});
+  const text = result.kind === 'unknown' ? result.text : `${result.status} ${result.text}`;
+  throw groupFailure('unknown', `${procedure} has got no answer: ${text}`);
+};

@@ -1,0 +1,106 @@
+/** Passes the values of a completed round on to the client, and releases their files. */
+import type { AgentMessageOf } from '../wire/messages.ts';
+import type { LineValue } from '../wire/values/transfer.ts';
+import type { GroupContext } from './context.ts';
+import { inputsOf, isReducedOnce, type Reductions } from './reductions.ts';
+import type { Roster } from './rosters.ts';
+import type { Part } from './round-keeper.ts';
+import { filesToRelease, valuesFor } from './shares.ts';
+import type { Carried, Receipt } from './value-store.ts';
+
+export type Answer = Omit<AgentMessageOf<'exchanged'>, 'type' | 'id'>;
+
+export interface CompletedRound {
+  /** The number of its outcome. */
+  readonly round: number;
+  readonly parts: readonly Part[];
+  readonly roster: Roster;
+  readonly signal: AbortSignal;
+  /** From then on, an abort of `signal` does not fail the round. */
+  readonly commit: () => void;
+  readonly answer: (answer: Answer) => void;
+}
+
+export class Delivery {
+  private readonly context: GroupContext;
+  private readonly reductions: Reductions;
+
+  constructor(context: GroupContext, reductions: Reductions) {
+    this.context = context;
+    this.reductions = reductions;
+  }
+
+  /** Resolves when the client has read the values. Rejects if it could not, or has given the round up. */
+  async deliver(completed: CompletedRound): Promise<void> {
+    const { rosters, store } = this.context;
+    const { parts, roster, signal } = completed;
+    const rank = roster.ids.indexOf(rosters.ownId);
+    if (isReducedOnce(parts))
+      return rank === 0 ? this.askForResult(completed) : this.deliverResult(completed);
+    try {
+      signal.throwIfAborted();
+      const values = await this.prepare(valuesFor(parts, rank));
+      signal.throwIfAborted();
+      await this.pass(values, completed.answer);
+    } finally {
+      for (const { value, readers } of filesToRelease(parts, rank))
+        void store.release(value, readers);
+    }
+  }
+
+  private async askForResult({ round, parts, signal, answer }: CompletedRound): Promise<void> {
+    let result: Carried | null = null;
+    try {
+      signal.throwIfAborted();
+      const values = await this.prepare(inputsOf(parts));
+      signal.throwIfAborted();
+      const receipt = await this.pass(values, (fields) =>
+        answer({ ...fields, reduction: 'wanted' }),
+      );
+      result = await this.context.store.carryResult(receipt);
+    } finally {
+      this.reductions.publish(round, result);
+      this.releaseAll(parts, result);
+    }
+  }
+
+  /** The round is complete, so a deadline ends only the wait for rank 0, and does not fail it. */
+  private async deliverResult(completed: CompletedRound): Promise<void> {
+    const { parts, roster, signal, answer } = completed;
+    let result: Carried | null = null;
+    try {
+      signal.throwIfAborted();
+      completed.commit();
+      result = await this.reductions.fetch(roster.ids[0] ?? '', completed, signal);
+      if (result === null) await this.pass(await this.prepare(inputsOf(parts)), answer);
+      else
+        await this.pass(await this.prepare([result]), (fields) =>
+          answer({ ...fields, reduction: 'done' }),
+        );
+    } finally {
+      this.releaseAll(parts, result);
+    }
+  }
+
+  private releaseAll(parts: readonly Part[], result: Carried | null): void {
+    const values = result === null ? inputsOf(parts) : [...inputsOf(parts), result];
+    void this.context.store.releaseTogether(values, parts.length);
+  }
+
+  private prepare(values: readonly (Carried | undefined)[]): Promise<LineValue[]> {
+    const { store } = this.context;
+    return Promise.all(
+      values.map(async (value) => (value === undefined ? { json: null } : store.deliver(value))),
+    );
+  }
+
+  private async pass(values: LineValue[], answer: (answer: Answer) => void): Promise<Receipt> {
+    const { fields, read } = this.context.store.receiptFor(values);
+    const payloads = values.map(({ json }) => json) as Answer['payloads'];
+    const packed = 'receipt' in fields && { packed: values.map((each) => each.packed ?? null) };
+    answer({ payloads, ...packed, ...fields });
+    const receipt = await read;
+    if (!receipt.ok) throw new Error('it could not read a value');
+    return receipt;
+  }
+}

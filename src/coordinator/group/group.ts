@@ -1,0 +1,142 @@
+/** Everything that one agent has with the other members: collectives, messages and calls. */
+import type { Procedure } from '../rpc/index.ts';
+import type { MemberLink } from './member-link.ts';
+import type { Clock } from '../../base/ports/clock.ts';
+import { assertNever } from '../../base/errors/assert.ts';
+import { isGroupRequest, whyGroupRequest } from '../../base/records/generated/group-request.ts';
+import type { View } from '../../base/records/record-kinds.ts';
+import { Iterations } from './iterate/iterations.ts';
+import type { AgentMessage } from '../wire/messages.ts';
+import type { Wait } from '../wire/wait.ts';
+import { Activity, type GroupOperation, type ProgramWatch } from './activity.ts';
+import { Callee, type CallBuiltIn } from './callee.ts';
+import { Caller } from './caller.ts';
+import { Collectives } from './collectives.ts';
+import { procedureOf, type GroupContext } from './context.ts';
+import { Delivery } from './delivery.ts';
+import { Departures } from './departures.ts';
+import { IdleMembers } from './idle-members.ts';
+import { Inbox } from './inbox.ts';
+import { Outbox } from './outbox.ts';
+import { Recoveries } from './recoveries.ts';
+import { Reductions } from './reductions.ts';
+import { Rosters } from './rosters.ts';
+import { GROUP, RoundKeeper } from './round-keeper.ts';
+import { Senders } from './senders.ts';
+import type { Served } from './served.ts';
+import { StateFile } from './state-file.ts';
+import { ValueStore } from './value-store.ts';
+
+export interface GroupOptions {
+  readonly clock: Clock;
+  readonly served: Served;
+  readonly readsPacked: boolean;
+  readonly isLeaving: () => boolean;
+  readonly callBuiltIn: CallBuiltIn;
+  readonly program: ProgramWatch;
+  /** Tells the user from which state a computation goes on. */
+  readonly notify: (text: string) => void;
+  readonly leave: () => void;
+}
+
+export class Group implements GroupContext {
+  readonly link: MemberLink;
+  readonly clock: Clock;
+  readonly rosters: Rosters;
+  readonly recoveries = new Recoveries();
+  readonly store: ValueStore;
+  readonly departures: Departures;
+  readonly idle: IdleMembers;
+  readonly activity: Activity;
+  readonly iterations: Iterations;
+  /** What this agent serves to the others. */
+  readonly procedures: readonly Procedure[];
+  private readonly collectives: Collectives;
+  private readonly keeper: RoundKeeper;
+  private readonly inbox: Inbox;
+  private readonly outbox: Outbox;
+  private readonly caller: Caller;
+  private readonly callee: Callee;
+  readonly stateFile: StateFile;
+
+  constructor(link: MemberLink, view: View, options: GroupOptions) {
+    const { clock, served, readsPacked, isLeaving, callBuiltIn, program, notify, leave } = options;
+    const { id, directory } = link;
+    this.link = link;
+    this.clock = clock;
+    this.departures = new Departures(directory, clock);
+    this.rosters = new Rosters(id, view, this.departures);
+    this.store = new ValueStore({ directory, clock, id, readsPacked });
+    this.activity = new Activity(clock, program);
+    const reductions = new Reductions(this);
+    this.collectives = new Collectives(this, new Delivery(this, reductions), isLeaving);
+    this.keeper = new RoundKeeper(this, this.collectives);
+    const senders = new Senders(this, this.departures);
+    this.idle = new IdleMembers(this, this.activity);
+    this.inbox = new Inbox(this, senders, this.idle);
+    this.outbox = new Outbox(this, senders);
+    this.caller = new Caller(this);
+    this.callee = new Callee(this, served, callBuiltIn);
+    this.procedures = [
+      procedureOf(GROUP, [isGroupRequest, whyGroupRequest], (request, { from, signal }) =>
+        this.keeper.answer(request, from, signal),
+      ),
+      reductions.procedure,
+      ...this.inbox.procedures,
+      this.callee.procedure,
+      this.idle.procedure,
+    ];
+    const { rosters, recoveries, store, collectives, activity, inbox } = this;
+    const context = { link, clock, rosters, recoveries, store, collectives, notify, leave };
+    this.iterations = new Iterations({ ...context, isFounder: view.cause.kind === 'founded' });
+    this.stateFile = new StateFile(this, view, { activity, inbox, iterations: this.iterations });
+  }
+
+  enter(view: View): void {
+    this.rosters.enter(view);
+    this.keeper.onView();
+    this.inbox.onView();
+    this.outbox.onView();
+    this.caller.onView();
+  }
+
+  async answer(request: GroupOperation, wait: Wait): Promise<AgentMessage> {
+    let answer: AgentMessage | null = null;
+    this.activity.begin(request);
+    try {
+      answer = await this.iterations.beside(request, wait, () => this.perform(request, wait));
+      return answer;
+    } finally {
+      const hasFoundNothing = answer?.type === 'probed' && answer.message === null;
+      this.activity.end(request, answer === null ? wait.signal.aborted : hasFoundNothing);
+    }
+  }
+
+  async close(how: { readonly isInterrupted: boolean }): Promise<void> {
+    const { callee, inbox, store, stateFile } = this;
+    await Promise.all([callee.close(), inbox.discardAll(), store.idle(), stateFile.close(how)]);
+  }
+
+  private async perform(request: GroupOperation, wait: Wait): Promise<AgentMessage> {
+    const { id } = request;
+    switch (request.type) {
+      case 'call':
+        return this.caller.call(request, wait.signal);
+      case 'exchange':
+        return this.collectives.exchange(request, wait);
+      case 'recover':
+        return this.recoveries.during(this.collectives.recover(id, wait));
+      case 'iterate':
+        return this.iterations.answer(request, wait);
+      case 'send':
+        await this.outbox.send(request, wait);
+        return { type: 'sent', id };
+      case 'receive':
+        return this.inbox.receive(request, wait);
+      case 'probe':
+        return { type: 'probed', id, message: await this.inbox.probe(request) };
+      default:
+        return assertNever(request, 'request');
+    }
+  }
+}

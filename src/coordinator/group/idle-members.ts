@@ -1,0 +1,70 @@
+/**
+ * Finds out whether all members do nothing but wait, so that none of them can send a message [P-301].
+ * It asks them, because their published states are not of one moment.
+ */
+import type { Procedure } from '../rpc/index.ts';
+import { ignoreRefusal } from '../wire/wait.ts';
+import type { Activity } from './activity.ts';
+import { callMember, procedureOf, type GroupContext } from './context.ts';
+
+const IDLE = 'flockstep.idle';
+/** For how long all members must have been idle together. */
+export const ALL_IDLE_MS = 5_000;
+/** The interval at which a member asks for that, while its answer matters. */
+export const IDLE_CHECK_MS = 1_000;
+
+const isEmpty = (value: unknown): value is object =>
+  typeof value === 'object' && value !== null && Object.keys(value).length === 0;
+
+export class IdleMembers {
+  readonly procedure: Procedure;
+  private readonly context: GroupContext;
+  private readonly activity: Activity;
+  /** The member that was busy the last time. While it still is, no other one need be asked. */
+  private busy: string | undefined;
+
+  constructor(context: GroupContext, activity: Activity) {
+    this.context = context;
+    this.activity = activity;
+    this.procedure = procedureOf(IDLE, [isEmpty, () => 'it has no arguments'], async () => ({
+      idleMs: Math.floor(activity.idleMs),
+      pollingMs: Math.floor(activity.pollingMs),
+    }));
+  }
+
+  /** Resolves once all members are idle. */
+  async awaitAll(): Promise<void> {
+    do await this.context.clock.sleep(IDLE_CHECK_MS);
+    while (!(await this.includeAll(() => false)));
+  }
+
+  /** `isPollIdle` says whether a member counts as idle while it does nothing but poll. */
+  async includeAll(isPollIdle: (id: string) => boolean): Promise<boolean> {
+    const { rosters, clock } = this.context;
+    const { current, ownId } = rosters;
+    if (this.activity.idleMs < ALL_IDLE_MS) return false;
+    if (this.busy !== undefined && rosters.has(this.busy))
+      if ((await this.ask(this.busy, isPollIdle(this.busy))) < ALL_IDLE_MS) return false;
+    const others = current.ids.filter((id) => id !== ownId);
+    const sinceMs = clock.now();
+    const answers = await Promise.all(others.map((id) => this.ask(id, isPollIdle(id))));
+    // Each answer is of some moment since then, so this leaves a time that all the waits have in common.
+    const leastMs = ALL_IDLE_MS + clock.now() - sinceMs;
+    this.busy = others.find((_, index) => (answers[index] ?? 0) < leastMs);
+    return (
+      this.busy === undefined && this.activity.idleMs >= leastMs && current === rosters.current
+    );
+  }
+
+  /** The agent of an earlier release cannot answer. It counts as idle, so that no receive waits for ever. */
+  private async ask(id: string, isPollIdle: boolean): Promise<number> {
+    try {
+      const result = await callMember(this.context, id, { procedure: IDLE, args: {} });
+      const { idleMs = 0, pollingMs = 0 }: { idleMs?: number; pollingMs?: number } = result ?? {};
+      return Math.max(idleMs, isPollIdle ? pollingMs : 0);
+    } catch (error) {
+      ignoreRefusal(error);
+      return Infinity;
+    }
+  }
+}

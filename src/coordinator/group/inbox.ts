@@ -1,0 +1,327 @@
+/**
+ * Receives point-to-point messages. The sender calls `flockstep.message`, which puts the message into the
+ * receiver's inbox. `receive` selects from it by sender and tag.
+ *
+ * Messages from one sender to one receiver arrive in order, each at most once. They are kept by the
+ * sender's id, so they stay when anybody joins or leaves, the sender included. Each sender has room of its
+ * own, and waits while that is full.
+ *
+ * A recovery separates messages, as a new communicator does in MPI: a program that repeats a round must not
+ * take what was sent for the failed one. Only a communicator from before the recovery still gets those.
+ */
+import type { Procedure } from '../rpc/index.ts';
+import { deferred, type Deferred } from '../../base/async/queues.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
+import {
+  isGroupMessage,
+  whyGroupMessage,
+  type GroupMessage,
+} from '../../base/records/generated/group-message.ts';
+import {
+  isGroupMessages,
+  whyGroupMessages,
+} from '../../base/records/generated/group-messages.ts';
+import type { MemberState } from '../../base/records/generated/member-state.ts';
+import type { AgentMessageOf, AgentRequestOf } from '../wire/messages.ts';
+import { type Wait } from '../wire/wait.ts';
+import { Condition } from '../../base/async/waiting.ts';
+import { procedureOf, type GroupContext } from './context.ts';
+import { IDLE_CHECK_MS, type IdleMembers } from './idle-members.ts';
+import type { Failure, Senders, Wanted } from './senders.ts';
+import { carriedBytes, type Carried } from './value-store.ts';
+
+export const MESSAGE = 'flockstep.message';
+export const MESSAGES = 'flockstep.messages';
+/** The room of one sender. The files of large values do not count. */
+const ROOM = { messages: 1024, bytes: 8 * 1024 * 1024 };
+/** A full inbox holds a call for at most this long, so that a sender that has given up frees its slot. */
+const HELD_MS_MAX = 1_000;
+const UNRECEIVED_SHOWN = 3;
+
+interface Stored {
+  readonly sender: string;
+  /** The sender's rank when the message arrived. */
+  readonly rank: number;
+  readonly tag: number;
+  /** Null if it was dropped to make room. */
+  value: Carried | null;
+  /** The sender's last recovery. */
+  readonly recovery: number;
+  /** The recovery that has made the message old, or Infinity. */
+  oldSince: number;
+}
+
+interface Filter extends Wanted {
+  readonly recovery: number;
+}
+
+/** What the inbox knows of one sender. */
+interface SenderState {
+  /** The highest sequence number that has arrived. */
+  sequence: number;
+  messages: number;
+  bytes: number;
+}
+
+/** The sender of a call, as it was when the call arrived. It may leave while the call is held. */
+interface Origin extends Pick<Stored, 'sender' | 'rank'> {
+  readonly state: SenderState;
+}
+
+const sizeOf = (value: Carried): number => {
+  if ('file' in value) return value.bytes;
+  return 'text' in value
+    ? Buffer.byteLength(value.text)
+    : Buffer.byteLength(value.base64, 'base64');
+};
+
+export class Inbox {
+  readonly procedures: readonly Procedure[];
+  private readonly context: GroupContext;
+  private readonly senders: Senders;
+  private readonly idle: IdleMembers;
+  private readonly stored: Stored[] = [];
+  private readonly senderStates = new Map<string, SenderState>();
+  private readonly receivers = new Map<Filter, Deferred<Stored>>();
+  private readonly roomMade = new Condition();
+  private markedRecovery = 0;
+  private isWatchingIdle = false;
+
+  constructor(context: GroupContext, senders: Senders, idle: IdleMembers) {
+    this.context = context;
+    this.senders = senders;
+    this.idle = idle;
+    context.recoveries.onChange = () => this.onRecovery();
+    this.procedures = [
+      procedureOf(MESSAGE, [isGroupMessage, whyGroupMessage], async (message, { from }) => ({
+        isAccepted: await this.accept(message, this.originOf(from)),
+      })),
+      procedureOf(MESSAGES, [isGroupMessages, whyGroupMessages], async ({ messages }, { from }) => {
+        const origin = this.originOf(from);
+        const refused = messages.findIndex((message) => !this.tryAccept(message, origin));
+        return { accepted: refused < 0 ? messages.length : refused };
+      }),
+    ];
+  }
+
+  /** The first messages that the program has not received, by sender and tag. */
+  get unreceived(): MemberState['unreceived'] {
+    const kinds = new Map<string, MemberState['unreceived'][number]>();
+    for (const { sender, tag, oldSince } of this.stored) {
+      if (oldSince < Infinity) continue;
+      const { count = 0 } = kinds.get(`${sender} ${tag}`) ?? {};
+      kinds.set(`${sender} ${tag}`, { sender, tag, count: count + 1 });
+    }
+    return [...kinds.values()].slice(0, UNRECEIVED_SHOWN);
+  }
+
+  onView(): void {
+    const { rosters } = this.context;
+    for (const id of this.senderStates.keys()) if (!rosters.has(id)) this.senderStates.delete(id);
+    for (const filter of this.receivers.keys()) void this.failIfHopeless(filter);
+  }
+
+  private onRecovery(): void {
+    const { number } = this.context.recoveries.last;
+    if (number > this.markedRecovery) for (const message of this.stored) this.markIfOld(message);
+    this.markedRecovery = number;
+    for (const filter of this.receivers.keys()) void this.failIfHopeless(filter);
+  }
+
+  /**
+   * Marks a message that was sent before the last recovery. A member that has joined since then has
+   * taken part in no recovery, so the number in its messages is low although they are new.
+   */
+  private markIfOld(message: Stored): void {
+    const { recoveries, rosters } = this.context;
+    const { number, members } = recoveries.last;
+    const isOfBefore = members.includes(message.sender) || !rosters.has(message.sender);
+    if (isOfBefore && message.recovery < number)
+      message.oldSince = Math.min(message.oldSince, number);
+  }
+
+  async receive(
+    request: AgentRequestOf<'receive'>,
+    wait: Wait,
+  ): Promise<AgentMessageOf<'received'>> {
+    const { store } = this.context;
+    const filter = this.filterOf(request);
+    const message = this.take(filter) ?? (await this.awaitMessage(filter, wait));
+    this.senders.forgetProbes();
+    const { sender, tag, value } = message;
+    const from = this.rankOf(message, filter) ?? -1;
+    if (value === null)
+      throw new FlockstepError(
+        'E_RECORD',
+        `receive: a message from member ${from} with tag ${tag} was sent before a recovery, and ` +
+          'was dropped to make room for newer ones; a new communicator gets only those',
+      );
+    const { json, ...fields } = await store.deliverOnce(value);
+    const data = json as AgentMessageOf<'received'>['data'];
+    return { type: 'received', id: request.id, from, sender, tag, data, ...fields };
+  }
+
+  async probe(request: AgentRequestOf<'probe'>): Promise<AgentMessageOf<'probed'>['message']> {
+    const filter = this.filterOf(request);
+    const failure =
+      this.find(filter) === undefined ? await this.senders.failureOfProbe(filter) : null;
+    // A message may have arrived meanwhile.
+    const found = this.find(filter);
+    if (found === undefined && failure !== null) throw failure();
+    if (found === undefined) return null;
+    this.senders.forgetProbes();
+    const { tag, value } = found;
+    const bytes = value === null ? 0 : sizeOf(value);
+    return { from: this.rankOf(found, filter) ?? -1, tag, bytes };
+  }
+
+  /** Removes the files of the messages that the program has not received. */
+  async discardAll(): Promise<void> {
+    const values = this.stored.flatMap(({ value }) => value ?? []);
+    await Promise.all(values.map((value) => this.context.store.release(value)));
+  }
+
+  private filterOf(request: AgentRequestOf<'receive' | 'probe'>): Filter {
+    const { rosters, recoveries } = this.context;
+    const { view, from, member, tag, recovery = recoveries.last.number } = request;
+    const roster = rosters.meant(view);
+    return { roster, isFixed: view !== undefined, from: member ?? from, tag, recovery };
+  }
+
+  /**
+   * The sender's rank in the receiver's roster, or null if the sender has joined after that roster was
+   * made. A sender that had left before gets its last rank if the roster has no such rank, and otherwise
+   * -1.
+   */
+  private rankOf({ sender, rank }: Stored, { roster }: Filter): number | null {
+    const known = roster.ids.indexOf(sender);
+    if (known >= 0) return known;
+    if (this.context.rosters.has(sender)) return null;
+    return rank >= roster.ids.length ? rank : -1;
+  }
+
+  private matches(filter: Filter, message: Stored): boolean {
+    const { from, tag = message.tag } = filter;
+    if (tag !== message.tag || filter.recovery >= message.oldSince) return false;
+    if (typeof from === 'string') return from === message.sender;
+    const rank = this.rankOf(message, filter);
+    return rank !== null && (from ?? rank) === rank;
+  }
+
+  private find(filter: Filter): Stored | undefined {
+    return this.stored.find((message) => this.matches(filter, message));
+  }
+
+  private take(filter: Filter): Stored | undefined {
+    const message = this.find(filter);
+    if (message === undefined) return undefined;
+    this.stored.splice(this.stored.indexOf(message), 1);
+    this.freeRoom(message);
+    return message;
+  }
+
+  private freeRoom({ sender, value }: Stored): void {
+    const state = this.senderStates.get(sender);
+    if (state === undefined || value === null) return;
+    state.messages -= 1;
+    state.bytes -= carriedBytes(value);
+    this.roomMade.notifyAll();
+  }
+
+  private async awaitMessage(filter: Filter, wait: Wait): Promise<Stored> {
+    wait.signal.throwIfAborted();
+    const arrival = deferred<Stored>();
+    const giveUp = (): void => this.fail(filter, () => wait.signal.reason as Error);
+    wait.signal.addEventListener('abort', giveUp, { once: true });
+    this.receivers.set(filter, arrival);
+    this.roomMade.notifyAll();
+    void this.failIfHopeless(filter);
+    return arrival.promise;
+  }
+
+  /** Does nothing if the receive has ended meanwhile, or if there is no failure. */
+  private fail(filter: Filter, failure: Failure | null): void {
+    if (failure === null) return;
+    this.receivers.get(filter)?.reject(failure());
+    this.receivers.delete(filter);
+  }
+
+  private async failIfHopeless(filter: Filter): Promise<void> {
+    this.fail(filter, await this.senders.failureOfReceive(filter));
+    if (!this.isWatchingIdle) await this.failOnceAllAreIdle();
+  }
+
+  private async failOnceAllAreIdle(): Promise<void> {
+    const { senders, receivers } = this;
+    const { rosters, clock } = this.context;
+    const mayFail = (filter: Filter): boolean => senders.failureIfAllIdle(filter) !== null;
+    // A member that polls may be working on a task, unless it has answered the last message to it.
+    const hasAnswered = (id: string): boolean => !senders.owes(id);
+    if (rosters.current === rosters.first) return;
+    this.isWatchingIdle = true;
+    do {
+      await clock.sleep(IDLE_CHECK_MS);
+      if ([...receivers.keys()].some(mayFail) && (await this.idle.includeAll(hasAnswered)))
+        for (const filter of receivers.keys()) this.fail(filter, senders.failureIfAllIdle(filter));
+    } while (receivers.size > 0);
+    this.isWatchingIdle = false;
+  }
+
+  private async accept(message: GroupMessage, origin: Origin): Promise<boolean> {
+    const { clock } = this.context;
+    if (this.tryAccept(message, origin)) return true;
+    this.dropOld(origin.sender);
+    // The room of another sender is no reason to answer.
+    const untilMs = clock.now() + HELD_MS_MAX;
+    while (!this.tryAccept(message, origin)) {
+      if (clock.now() >= untilMs) return false;
+      await this.roomMade.waitUpTo(clock, Math.ceil(untilMs - clock.now()));
+    }
+    return true;
+  }
+
+  private tryAccept({ sequence, ...sent }: GroupMessage, { sender, rank, state }: Origin): boolean {
+    if (sequence <= state.sequence) return true;
+    if (!this.tryPlace({ ...sent, sender, rank, oldSince: Infinity }, state)) return false;
+    state.sequence = sequence;
+    this.senders.noteArrived(sender);
+    return true;
+  }
+
+  private originOf(sender: string): Origin {
+    const state = this.senderStates.get(sender) ?? { sequence: 0, messages: 0, bytes: 0 };
+    this.senderStates.set(sender, state);
+    return { sender, rank: this.context.rosters.current.ids.indexOf(sender), state };
+  }
+
+  /**
+   * A program that never asks for the messages from before a recovery must not lose a sender's room to
+   * them. Their entries stay, so that an older communicator learns of the loss instead of waiting.
+   */
+  private dropOld(sender: string): void {
+    for (const message of this.stored) {
+      if (message.sender !== sender || message.oldSince === Infinity || message.value === null)
+        continue;
+      this.freeRoom(message);
+      void this.context.store.release(message.value);
+      message.value = null;
+    }
+  }
+
+  /** False if the sender's room is full and no receive waits for this message. */
+  private tryPlace(message: Stored & { readonly value: Carried }, state: SenderState): boolean {
+    this.markIfOld(message);
+    for (const [filter, arrival] of this.receivers) {
+      if (!this.matches(filter, message)) continue;
+      this.receivers.delete(filter);
+      arrival.resolve(message);
+      return true;
+    }
+    const bytes = state.bytes + carriedBytes(message.value);
+    if (state.messages >= ROOM.messages || bytes > ROOM.bytes) return false;
+    this.stored.push(message);
+    state.messages += 1;
+    state.bytes = bytes;
+    return true;
+  }
+}

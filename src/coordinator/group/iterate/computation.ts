@@ -1,0 +1,315 @@
+/**
+ * One call of `iterate`, on the agent's side [P-310]. The client only runs `until` and `step`.
+ *
+ *   meet         all recover, and tell each other their program and their failure
+ *   ┌─ share     rank 0 names the state; this collective also says that every step has returned
+ *   │  until     each client reads the state; rank 0 then stores it
+ *   │  decide    rank 0 says whether it is the last; this collective also says that it is stored
+ *   └─ step
+ *
+ * After any failure a member goes back to the meeting, where its recovery fails the others' operations.
+ */
+import {
+  FlockstepError,
+  boundedText,
+  isFlockstepError,
+  knownCode,
+} from '../../../base/errors/errors.ts';
+import { contentDigest } from '../../../base/records/content.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { isIterationMessage } from '../../../base/records/generated/iteration-message.ts';
+import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { HEARTBEAT_MS, VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
+import { keyOf, newestRecords } from './records.ts';
+import type { Program, State } from './records.ts';
+import { fileOf } from './state-store.ts';
+import { RECOVER, type Collectives } from '../collectives.ts';
+import type { GroupContext } from '../context.ts';
+import { nameIn, type Roster } from '../rosters.ts';
+import type { AgentMessageOf, AgentRequestOf } from '../../wire/messages.ts';
+import { groupFailure, type Wait } from '../../wire/wait.ts';
+import { finishedNotice, Leader, type Begun } from './leader.ts';
+import { verdictOf, type Failure, type Standing, type Verdict } from './meeting.ts';
+
+export type Instruction = AgentMessageOf<'iterated'>['instruction'];
+export type Report = AgentRequestOf<'iterate'>;
+/** Yields what the client must do, and gets its report. */
+type Dialogue<T> = AsyncGenerator<Instruction, T, Report>;
+type Payload = AgentRequestOf<'exchange'>['payload'];
+type MessageOf<T> = Extract<IterationMessage, { type: T }>;
+
+/** With its quotes escaped once more, a state of this size still fits the envelope of a collective. */
+const INLINE_BYTES_MAX = 16 * 1024;
+
+export interface ComputationContext extends GroupContext {
+  readonly collectives: Collectives;
+  /** Whether this member is one of those that began the run. */
+  readonly isFounder: boolean;
+  readonly notify: (text: string) => void;
+  readonly leave: () => void;
+}
+
+/** Why a member has gone back to the meeting. */
+interface Setback {
+  /** The members of the round. If they have changed by the meeting, the failure does not count. */
+  readonly roster: Roster;
+  readonly failure?: Failure;
+  /** The file of a state that an earlier round had made, and that cannot be read. */
+  readonly damaged?: string;
+  /** Whether this member's `until` has said that the current state is the last. */
+  readonly isAfterLast?: boolean;
+}
+
+const isExchangeFailure = (error: unknown): error is FlockstepError =>
+  isFlockstepError(error) && error.code === 'E_EXCHANGE';
+
+const isConsequence = (error: unknown): boolean =>
+  isExchangeFailure(error) && ['view', 'broken'].includes(String(error.details.reason));
+
+const failureOf = (error: unknown): Failure => {
+  if (!isFlockstepError(error) || error.code === 'E_INVARIANT') throw error;
+  const message = boundedText(error.message);
+  return { message, code: error.code, isConsequence: isConsequence(error) };
+};
+
+export class Computation {
+  /** The wait of the client's open request. */
+  wait: Wait;
+  /** The state of the current round, and in the end the last one. */
+  state: State = { round: 0 };
+  readonly leader: Leader;
+  private readonly context: ComputationContext;
+  private readonly program: Program;
+  /** The open operations that steps have begun. */
+  private readonly operations = new Set<Wait>();
+  /** Whether one of them has failed because of another member, since the last meeting. */
+  private isDisturbed = false;
+  private recovery = 0;
+
+  constructor(context: ComputationContext, begun: Begun, wait: Wait) {
+    this.context = context;
+    this.program = begun.program;
+    this.wait = wait;
+    this.leader = new Leader(context, begun);
+  }
+
+  /** Returns the last instruction. */
+  async *run(): Dialogue<Instruction> {
+    const { link, rosters, isFounder } = this.context;
+    const { directory, epoch } = link;
+    await directory.makeDirectory(layout.iterations(epoch));
+    let setback: Setback | null = null;
+    // Members that were started together meet, so that the answer of rank 0 to `until` counts.
+    const isOnItsOwn = !isFounder || rosters.first.ids.length === 1;
+    let isOver = isOnItsOwn && (yield* this.takeFinished(0));
+    while (!isOver) {
+      const { roster, standings, verdict } = await this.meet(setback);
+      setback = null;
+      if (verdict.kind === 'failed') return this.failWith(verdict, roster);
+      if (verdict.kind === 'refused') this.refuse(verdict.difference);
+      if (verdict.kind === 'behind') {
+        isOver = yield* this.takeFinished(VISIBILITY_TIMEOUT_MS);
+        if (!isOver) this.refuse('not finished a computation that they have left behind');
+      } else if (verdict.kind === 'compute') {
+        const damaged = standings.flatMap((each) => each.damaged ?? []);
+        setback = yield* this.compute(roster, damaged);
+        if (setback !== null) this.cancelOperations();
+        isOver = setback === null || this.holdsLastState(setback);
+      }
+    }
+    return { action: 'return', digest: digestOf(this.program, this.state) };
+  }
+
+  async inStep<T>(wait: Wait, perform: () => Promise<T>): Promise<T> {
+    this.operations.add(wait);
+    try {
+      return await perform();
+    } catch (error) {
+      this.isDisturbed ||= isConsequence(error);
+      throw error;
+    } finally {
+      this.operations.delete(wait);
+    }
+  }
+
+  /** An open collective would hold up the meeting, and a receive take a message of the repeated round. */
+  cancelOperations(): void {
+    for (const wait of this.operations) wait.cancel();
+  }
+
+  /**
+   * A member that finds the computation finished needs no other one, and holds up none. `until` is asked
+   * again, because the program may want more rounds than before.
+   */
+  private async *takeFinished(patienceMs: number): Dialogue<boolean> {
+    const { clock, notify } = this.context;
+    for (const untilMs = clock.now() + patienceMs; ; await clock.sleep(HEARTBEAT_MS)) {
+      const state = this.finishedState();
+      if (state === null && clock.now() < untilMs) continue;
+      if (state === null || (yield* this.offer(state)).isLast !== true) return false;
+      notify(finishedNotice(state.round));
+      return true;
+    }
+  }
+
+  /** A member that joins once the last state is stored takes that state, and comes to no meeting. */
+  private holdsLastState({ isAfterLast = false }: Setback): boolean {
+    return isAfterLast && this.finishedState()?.round === this.state.round;
+  }
+
+  private finishedState(): State | null {
+    const { directory, epoch } = this.context.link;
+    try {
+      const [newest] = newestRecords(directory, epoch, this.program.position);
+      const isOwn = newest !== undefined && keyOf(newest.program) === keyOf(this.program);
+      return isOwn && newest.isLast ? newest.state : null;
+    } catch (error) {
+      // Rank 0 reads the records again after the meeting, and reports what is wrong with them.
+      ignoreFailure(error);
+      return null;
+    }
+  }
+
+  private async meet(
+    setback: Setback | null,
+  ): Promise<{ roster: Roster; standings: Standing[]; verdict: Verdict }> {
+    const { collectives } = this.context;
+    const { failure, damaged } = setback ?? {};
+    for (;;) {
+      this.wait.signal.throwIfAborted();
+      try {
+        this.recovery = (await collectives.recover(0, this.wait)).recovery;
+      } catch (error) {
+        // The members may be a collective apart, which does no harm, because all take the state of rank 0.
+        if (isExchangeFailure(error) && error.details.reason === 'mismatch') continue;
+        throw error;
+      }
+      const roster = collectives.former;
+      const own: Standing = {
+        type: 'standing',
+        program: this.program,
+        ...(failure !== undefined && roster === setback?.roster && { failure }),
+        ...(damaged !== undefined && { damaged }),
+      };
+      try {
+        const payloads = await this.exchange('iterate', own, roster);
+        const standings = payloads.map((payload) => checked(payload, 'standing'));
+        this.isDisturbed = false;
+        return { roster, standings, verdict: verdictOf(standings, own) };
+      } catch (error) {
+        if (!isConsequence(error)) throw error;
+      }
+    }
+  }
+
+  /** Runs rounds with these members. Returns null after the last one. */
+  private async *compute(roster: Roster, damaged: readonly string[]): Dialogue<Setback | null> {
+    const { rosters, store } = this.context;
+    const rank = roster.ids.indexOf(rosters.ownId);
+    const leader = rank === 0 ? this.leader : null;
+    const place = { rank, members: [...roster.ids], view: roster.view, recovery: this.recovery };
+    let isAfterLast = false;
+    try {
+      let next = await leader?.resume(roster, this.state, damaged);
+      for (let isResumed = true; ; isResumed = false) {
+        const shared = next === undefined ? null : ({ type: 'state', state: next } as const);
+        const { state } = checked((await this.exchange('end-of-step', shared, roster))[0], 'state');
+        const judged = yield* this.offer(state);
+        const file = fileOf(state);
+        if (judged.isUnreadable === true && isResumed && file !== undefined)
+          return { roster, damaged: file };
+        if (judged.error !== undefined) return this.thrown(roster, judged.error);
+
+        const verdict = { type: 'verdict', isLast: judged.isLast === true } as const;
+        isAfterLast = verdict.isLast;
+        await leader?.storeIfDue(state, verdict.isLast);
+        const verdicts = await this.exchange('end-of-until', leader && verdict, roster);
+        await leader?.sweep(state);
+        if (checked(verdicts[0], 'verdict').isLast) return null;
+        isAfterLast = false;
+
+        const { error, payload, packed } = yield { action: 'step', ...place };
+        if (error !== undefined) return this.thrown(roster, error);
+        if (leader === null) continue;
+        const value = await store.carry({ json: payload, packed }, INLINE_BYTES_MAX);
+        next = await leader.adopt({ round: state.round + 1, value });
+      }
+    } catch (error) {
+      this.wait.signal.throwIfAborted();
+      return {
+        roster,
+        failure: failureOf(error),
+        isAfterLast: isAfterLast && isConsequence(error),
+      };
+    }
+  }
+
+  /** Lets the client read a state, and pass it to `until`. */
+  private async *offer(state: State): Dialogue<Pick<Report, 'isLast' | 'error' | 'isUnreadable'>> {
+    const { link, store, rosters } = this.context;
+    const until = { action: 'until', rank: rosters.rank } as const;
+    const pathOf = (file: string): string =>
+      layout.iterationValue(link.epoch, keyOf(this.program), file);
+    this.state = state;
+    if (state.value === undefined) return yield until;
+    let instruction: Instruction;
+    try {
+      const { json, packed } = await store.deliver(state.value, pathOf);
+      instruction = { ...until, state: { payload: json as Payload, ...(packed && { packed }) } };
+    } catch (error) {
+      if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
+      const { name, code, message } = error;
+      return { error: { name, code, message: boundedText(message) }, isUnreadable: true };
+    }
+    return yield instruction;
+  }
+
+  /** Fails with the reason `view` unless the members are still those of `roster`. */
+  private async exchange(
+    kind: string,
+    payload: IterationMessage | null,
+    roster: Roster,
+  ): Promise<unknown[]> {
+    const head = { type: 'exchange', id: 0, kind, toldView: roster.view } as const;
+    const request = { ...head, payload: payload as Payload };
+    return (await this.context.collectives.exchange(request, this.wait)).payloads;
+  }
+
+  private thrown(roster: Roster, error: NonNullable<Report['error']>): Setback {
+    return { roster, failure: { ...error, isConsequence: this.isDisturbed } };
+  }
+
+  /** A failure without a name is the agent's own, and no exception of the program. */
+  private failWith({ rank, failure }: Verdict & { kind: 'failed' }, roster: Roster): Instruction {
+    const { name, code } = failure;
+    // A step must not follow the advice of a failed collective.
+    const message = failure.message.replace(`; ${RECOVER}`, '');
+    const who = nameIn(roster, roster.ids[rank] ?? '');
+    if (name === undefined)
+      throw new FlockstepError(knownCode(code ?? ''), `iterate has failed on ${who}: ${message}`);
+    const error = { name, message, ...(code !== undefined && { code }) };
+    return { action: 'throw', rank, host: roster.hosts[rank] ?? '', error };
+  }
+
+  /** The others wait for every member, so this one must leave, whatever its program does with the error. */
+  private refuse(difference: string): never {
+    this.context.leave();
+    const remedy = 'start it with the same, or in another directory';
+    throw new FlockstepError(
+      'E_IN_USE',
+      `iterate: other members run another program here, because this one has ${difference}; ${remedy}`,
+    );
+  }
+}
+
+/** Identifies a finished computation with its last state. */
+const digestOf = (program: Program, { value }: State): string => {
+  const content = value !== undefined && 'file' in value ? value.sha256 : JSON.stringify(value);
+  return contentDigest(Buffer.from(`${keyOf(program)} ${content}`));
+};
+
+const checked = <T extends IterationMessage['type']>(payload: unknown, type: T): MessageOf<T> => {
+  if (isIterationMessage(payload) && payload.type === type) return payload as MessageOf<T>;
+  throw groupFailure('mismatch', 'iterate: another member has sent an invalid message');
+};

@@ -1,0 +1,96 @@
+/** Passes a client's `iterate` requests to its computation, and keeps other operations out of its way. */
+import { contentDigest } from '../../../base/records/content.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
+import type { MemberState } from '../../../base/records/generated/member-state.ts';
+import type { GroupOperation } from '../activity.ts';
+import type { AgentMessageOf } from '../../wire/messages.ts';
+import type { Wait } from '../../wire/wait.ts';
+import { Computation } from './computation.ts';
+import type { ComputationContext, Instruction, Report } from './computation.ts';
+
+interface Running {
+  readonly computation: Computation;
+  readonly dialogue: AsyncGenerator<Instruction, Instruction, Report>;
+  /** What the client does. Null while it waits for an instruction. */
+  action: Instruction['action'] | null;
+}
+
+export class Iterations {
+  private readonly context: ComputationContext;
+  private running: Running | null = null;
+  /** The computations that this program has finished. A later one may use their last states. */
+  private finished = { count: 0, digest: '' };
+  private calls = 0;
+
+  constructor(context: ComputationContext) {
+    this.context = context;
+  }
+
+  /** What `status` shows. Only rank 0 has it. */
+  get progress(): MemberState['iteration'] {
+    if (this.running === null) return undefined;
+    const { leader, state } = this.running.computation;
+    if (leader.newest === undefined) return undefined;
+    const { state: stored, at } = leader.newest;
+    return { round: state.round + 1, members: leader.members, storedRound: stored.round, at };
+  }
+
+  async answer(request: Report, wait: Wait): Promise<AgentMessageOf<'iterated'>> {
+    const { program, storeIntervalMs = 0 } = request;
+    const running = program ? this.begin(program, storeIntervalMs, wait) : this.running;
+    if (running === null || (program === undefined && running.action === null))
+      return refuseUsage('iterate: a request without a program must answer an instruction');
+    running.action = null;
+    running.computation.wait = wait;
+    try {
+      const { value: instruction, done } = await running.dialogue.next(request);
+      running.action = instruction.action;
+      if (done === true) this.end(running);
+      if (instruction.action === 'return')
+        this.finished = { count: this.finished.count + 1, digest: instruction.digest };
+      return { type: 'iterated', id: request.id, instruction };
+    } catch (error) {
+      this.end(running);
+      throw error;
+    }
+  }
+
+  /** The program has left `iterate` without a last instruction, as after Ctrl-C. */
+  abandon(): void {
+    this.running?.computation.cancelOperations();
+    this.running = null;
+  }
+
+  /** Runs an operation between members. Throws E_USAGE for one that would disturb the rounds. */
+  async beside<T>({ type }: GroupOperation, wait: Wait, perform: () => Promise<T>): Promise<T> {
+    const { running } = this;
+    if (running === null || type === 'iterate') return perform();
+    if (type === 'recover') refuseUsage('recover: iterate recovers by itself; let the step throw');
+    if (running.action !== 'step')
+      return type === 'exchange'
+        ? refuseUsage('during iterate, only its step may begin a collective')
+        : perform();
+    return running.computation.inStep(wait, perform);
+  }
+
+  private begin(
+    given: NonNullable<Report['program']>,
+    storeIntervalMs: number,
+    wait: Wait,
+  ): Running {
+    if (this.running !== null) refuseUsage('iterate: this member is in another call of iterate');
+    const { count, digest } = this.finished;
+    const earlier = contentDigest(Buffer.from(`${digest} ${given.earlier ?? ''}`));
+    const { first, step, version } = given;
+    const program = { position: count + 1, first, step, version, earlier };
+    this.calls += 1;
+    const begun = { program, storeIntervalMs, call: this.calls };
+    const computation = new Computation(this.context, begun, wait);
+    this.running = { computation, dialogue: computation.run(), action: null };
+    return this.running;
+  }
+
+  private end(running: Running): void {
+    if (this.running === running) this.running = null;
+  }
+}

@@ -1,0 +1,34 @@
+/** What a member does after the members of `iterate` have told each other where they are [P-310]. */
+import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
+import { differenceOf, keyOf } from './records.ts';
+
+export type Standing = Extract<IterationMessage, { type: 'standing' }>;
+export type Failure = NonNullable<Standing['failure']>;
+
+export type Verdict =
+  /** All run the same program, and compute the next round. */
+  | { readonly kind: 'compute' }
+  /** Another member must leave or catch up first. */
+  | { readonly kind: 'meet-again' }
+  /** The others are in a later call of `iterate`, so this one is over if it is theirs. */
+  | { readonly kind: 'behind' }
+  | { readonly kind: 'refused'; readonly difference: string }
+  | { readonly kind: 'failed'; readonly rank: number; readonly failure: Failure };
+
+/** `standings` are by rank. The oldest member has the lowest rank, so a running program prevails. */
+export const verdictOf = (standings: readonly Standing[], own: Standing): Verdict => {
+  const failures = standings.flatMap(({ failure }, rank) => (failure ? { rank, failure } : []));
+  // A member that cannot read the state fails the others' collective, and all go back to an earlier state.
+  const isDamaged = standings.some(({ damaged }) => damaged !== undefined);
+  const cause = failures.find(({ failure }) => !failure.isConsequence);
+  const failed = isDamaged ? cause : (cause ?? failures[0]);
+  if (failed !== undefined) return { kind: 'failed', ...failed };
+  const latest = Math.max(...standings.map(({ program }) => program.position));
+  if (own.program.position < latest) return { kind: 'behind' };
+  const leading = standings.find(({ program }) => program.position === latest) ?? own;
+  const difference = differenceOf(own.program, leading.program);
+  if (difference !== '') return { kind: 'refused', difference };
+  const key = keyOf(own.program);
+  const areAlike = standings.every(({ program }) => keyOf(program) === key);
+  return { kind: areAlike ? 'compute' : 'meet-again' };
+};

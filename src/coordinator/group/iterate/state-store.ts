@@ -1,0 +1,184 @@
+/**
+ * Stores the states of one computation [P-311, P-312].
+ *
+ * Each record is created once, under the next number. A new rank 0 takes that number with a copy of the
+ * newest record. So it learns from the server what was stored last, and a dropped rank 0 finds its own
+ * next number taken. A state's file is durable before a record names it.
+ */
+import type { Clock } from '../../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../../base/ports/directory.ts';
+import { readRecord } from '../../../base/async/record-reader.ts';
+import { withRetry } from '../../../base/async/retry-policy.ts';
+import { sealRecord, UNKNOWN_VERSION } from '../../../base/records/envelope.ts';
+import { FlockstepError, isFlockstepError } from '../../../base/errors/errors.ts';
+import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { ITERATION } from '../../../base/records/generated/iteration.ts';
+import { layout } from '../../../base/records/layout.ts';
+import { keyOf, listIterations, type Iteration, type Program, type State } from './records.ts';
+
+/** More than the states, so that a listing which is some rounds old still leads to the newest record. */
+const RECORDS_KEPT = 8;
+/** The newest one, and one to fall back to. */
+const STATES_KEPT = 2;
+
+export type Stored = Pick<Iteration, 'state' | 'isLast' | 'members' | 'at'>;
+
+export interface StoreContext {
+  readonly directory: SharedDirectory;
+  readonly clock: Clock;
+  readonly epoch: string;
+  readonly id: string;
+  /** A view in which this member is rank 0. */
+  readonly view: number;
+  readonly call: number;
+  readonly program: Program;
+  readonly notify: (text: string) => void;
+}
+
+export const fileOf = ({ value }: State): string | undefined =>
+  value !== undefined && 'file' in value ? value.file : undefined;
+
+const superseded = (): FlockstepError =>
+  new FlockstepError('E_EVICTED', 'another member has taken over the stored state');
+
+export class StateStore {
+  /** The newest first. Empty only if all were found damaged. */
+  stored: readonly Stored[] = [];
+  private readonly context: StoreContext;
+  private readonly key: string;
+  private readonly values = new Set<string>();
+  private number = 0;
+
+  private constructor(context: StoreContext) {
+    this.context = context;
+    this.key = keyOf(context.program);
+  }
+
+  /** From then on, no earlier rank 0 can store a state. Throws E_RECORD if all records are damaged. */
+  static async open(context: StoreContext): Promise<StateStore> {
+    const store = new StateStore(context);
+    const first = { state: { round: 0 }, isLast: false, members: 0, at: 0 };
+    do {
+      const [highest = 0] = await store.list();
+      store.number = Math.max(store.number, highest);
+      store.stored = store.number === 0 ? [first] : await store.read();
+    } while (!(await store.append(store.stored[0] ?? first)));
+    return store;
+  }
+
+  /**
+   * Resolves when the state is durable. Throws E_EVICTED if another rank 0 has taken over. After any
+   * other failure the store must be opened anew, because the record may or may not exist.
+   */
+  async save(stored: Stored): Promise<void> {
+    const file = fileOf(stored.state);
+    if (file !== undefined) await this.context.directory.makeDurable(this.valuePath(file));
+    if (!(await this.append(stored))) {
+      this.number -= 1;
+      throw superseded();
+    }
+    const earlier = this.stored.filter(({ state }) => state.round < stored.state.round);
+    this.stored = [stored, ...earlier].slice(0, STATES_KEPT);
+  }
+
+  /** Moves the file of a new state out of `payloads/`, which `gc` empties. */
+  async adopt(state: State): Promise<void> {
+    const file = fileOf(state);
+    if (file === undefined) return;
+    this.values.add(file);
+    await this.context.directory.move(`${layout.payloads}/${file}`, this.valuePath(file));
+  }
+
+  forget(file: string): void {
+    this.stored = this.stored.filter(({ state }) => fileOf(state) !== file);
+  }
+
+  /** Removes the files of other states. All members must have read `current`. */
+  async sweep(current: State): Promise<void> {
+    const kept = [current, ...this.stored.map(({ state }) => state)].map(fileOf);
+    for (const file of this.values) {
+      if (kept.includes(file)) continue;
+      this.values.delete(file);
+      await this.remove(this.valuePath(file));
+    }
+  }
+
+  /** Tries the next number. Resolves to false if another member has used it, or a higher one. */
+  private async append({ state, isLast, members, at }: Stored): Promise<boolean> {
+    const { directory, id, view, call, program } = this.context;
+    const head = { schema: 'flockstep-iteration-v1', program, incarnation: id, view, call };
+    const bytes = sealRecord({ ...head, state, isLast, members, at });
+    this.number += 1;
+    const path = this.recordPath(this.number);
+    const { outcome } = await directory.createOnce(path, bytes);
+    if (outcome !== 'created') return false;
+    // A number is also free once its record has been removed.
+    const numbers = await this.list();
+    if (numbers.some((number) => number > this.number)) {
+      await this.remove(path);
+      return false;
+    }
+    for (const number of numbers)
+      if (number <= this.number - RECORDS_KEPT) await this.remove(this.recordPath(number));
+    return true;
+  }
+
+  /** The newest states that the records up to this store's number name. */
+  private async read(): Promise<Stored[]> {
+    const { directory, view, notify } = this.context;
+    const older = (await this.list()).filter((number) => number < this.number);
+    const found: Iteration[] = [];
+    for (const number of [this.number, ...older]) {
+      const record = await this.readUnlessDamaged(number);
+      const path = directory.hostPath(this.recordPath(number));
+      if (record === null && found.length === 0) notify(`the record ${path} is damaged`);
+      if (record === null) continue;
+      if (record.view > view) throw superseded();
+      if (record.state.round < (found.at(-1)?.state.round ?? Infinity)) found.push(record);
+      if (found.length === STATES_KEPT) break;
+    }
+    if (found.length === 0) throw this.allDamaged();
+    return found;
+  }
+
+  allDamaged(): FlockstepError {
+    const files = this.context.directory.hostPath(this.valuePath('*'));
+    return new FlockstepError(
+      'E_RECORD',
+      `every stored state is damaged; put ${files} back from a copy, or remove these files to begin anew`,
+    );
+  }
+
+  private async readUnlessDamaged(number: number): Promise<Iteration | null> {
+    try {
+      const record = await readRecord(this.context, this.recordPath(number), ITERATION);
+      return keyOf(record.program) === this.key ? record : null;
+    } catch (error) {
+      const isRefused = isFlockstepError(error) && error.code === 'E_RECORD';
+      if (isRefused && !String(error.details.reason).startsWith(UNKNOWN_VERSION)) return null;
+      throw error;
+    }
+  }
+
+  /** Resolves to the numbers of the records, the highest first. */
+  private async list(): Promise<readonly number[]> {
+    const { directory, epoch } = this.context;
+    const listed = await withRetry(directory, () => listIterations(directory, epoch));
+    const { numbers = [], values = [] } = listed.get(this.key) ?? {};
+    for (const file of values) this.values.add(file);
+    return numbers;
+  }
+
+  /** A file that stays is listed again, and removed then. */
+  private remove(path: string): Promise<void> {
+    return this.context.directory.remove(path).catch(ignoreFailure);
+  }
+
+  private recordPath(number: number): string {
+    return layout.iteration(this.context.epoch, this.key, number);
+  }
+
+  private valuePath(file: string): string {
+    return layout.iterationValue(this.context.epoch, this.key, file);
+  }
+}

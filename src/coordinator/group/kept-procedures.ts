@@ -1,0 +1,96 @@
+/**
+ * Runs the client's procedures of the classes `journal` and `marked`. The client computes the outcome
+ * and the effect, and the reply waits until the effect is durable in the journal of this member's rank.
+ */
+import type { CallResult, KeptState } from '../rpc/index.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
+import { FlockstepError } from '../../base/errors/errors.ts';
+import type { GroupContext } from './context.ts';
+import type { Declared, Question, Response, Served } from './served.ts';
+
+/** Limit on a state or an effect, as a text within JSON. It leaves room for the envelope in 1 MiB. */
+const KEPT_BYTES_MAX = 1_000_000;
+
+type Ask = (more: Partial<Question>) => Promise<Response | null>;
+/**
+ * The client's response, or the result of a commit that has not succeeded. Null if the call was aborted.
+ */
+type Ended = Response | CallResult | null;
+
+interface Tenure {
+  readonly rank: number;
+  readonly state: KeptState;
+  readonly running: Set<Promise<unknown>>;
+}
+
+export class KeptProcedures {
+  private readonly context: GroupContext;
+  private readonly served: Served;
+  /** A `journal` procedure decides on the state that the call before it has left. */
+  private readonly byName = new SerialQueue();
+  private readonly closing = new AbortController();
+  private tenure: Tenure | null = null;
+
+  constructor(context: GroupContext, served: Served) {
+    this.context = context;
+    this.served = served;
+  }
+
+  async run({ procedure, effect }: Declared, mark: string, ask: Ask): Promise<Ended> {
+    const { state, running } = this.currentTenure();
+    const decide = async (): Promise<Ended> => {
+      const json = await state.stateOf(procedure);
+      const before = json === null ? {} : { state: JSON.parse(json) as unknown };
+      const response = await ask({ step: 'decide', mark, ...before });
+      return this.commit(state, 'state', { procedure, mark }, response);
+    };
+    const prepare = async (): Promise<Ended> =>
+      this.commit(state, 'effect', { procedure, mark }, await ask({ step: 'prepare', mark }));
+    const ended = effect === 'journal' ? this.byName.run(decide, procedure) : prepare();
+    running.add(ended);
+    return ended.finally(() => running.delete(ended));
+  }
+
+  async close(): Promise<void> {
+    this.closing.abort();
+    await this.tenure?.state.close();
+  }
+
+  /** The calls that have begun under an earlier rank end in that rank's journal. */
+  private currentTenure(): Tenure {
+    const { link, rosters } = this.context;
+    const before = this.tenure;
+    if (before?.rank === rosters.rank && before.state.isOpen) return before;
+    if (before !== null) void Promise.allSettled(before.running).then(() => before.state.close());
+    const state = link.openKept(rosters.rank, (entry) => this.apply(entry));
+    this.tenure = { rank: rosters.rank, state, running: new Set() };
+    return this.tenure;
+  }
+
+  private async commit(
+    state: KeptState,
+    kind: 'state' | 'effect',
+    call: { readonly procedure: string; readonly mark: string },
+    response: Response | null,
+  ): Promise<Ended> {
+    if (response?.[kind] === undefined) return response;
+    const json = JSON.stringify(response[kind]);
+    const bytes = Buffer.byteLength(JSON.stringify(json));
+    if (bytes > KEPT_BYTES_MAX)
+      throw new FlockstepError(
+        'E_BUDGET',
+        `the ${kind} of ${call.procedure} has ${bytes} bytes, and the limit is ${KEPT_BYTES_MAX}`,
+      );
+    const result = await state.commit(kind, { ...call, json });
+    return result.kind === 'replied' && result.ok ? response : result;
+  }
+
+  private async apply(entry: { procedure: string; json: string; mark: string }): Promise<void> {
+    const { procedure, json, mark } = entry;
+    const effect: unknown = JSON.parse(json);
+    const from = `rank-${this.context.rosters.rank}`;
+    const question = { procedure, arguments: {}, from, step: 'apply', effect, mark } as const;
+    const response = await this.served.ask(question, this.closing.signal);
+    if (response?.ok !== true) throw new Error(response?.text ?? 'the member has left');
+  }
+}

@@ -1,0 +1,57 @@
+/** Sends point-to-point messages. inbox.ts is the receiver's side, and has the rules. */
+import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import type { AgentRequestOf } from '../wire/messages.ts';
+import { groupFailure, type Wait } from '../wire/wait.ts';
+import { unlessAborted } from '../../base/async/waiting.ts';
+import type { GroupContext } from './context.ts';
+import { SendQueue } from './send-queue.ts';
+import { recoveringFailure, type Senders } from './senders.ts';
+
+const FIXED_RANKS = 'send with a communicator(), whose ranks do not shift';
+
+export class Outbox {
+  private readonly context: GroupContext;
+  private readonly senders: Senders;
+  /** By the receiver's id. */
+  private readonly queues = new Map<string, SendQueue>();
+
+  constructor(context: GroupContext, senders: Senders) {
+    this.context = context;
+    this.senders = senders;
+  }
+
+  onView(): void {
+    for (const id of this.queues.keys()) if (!this.context.rosters.has(id)) this.queues.delete(id);
+  }
+
+  /** Resolves when the message is in the receiver's inbox. */
+  async send(request: AgentRequestOf<'send'>, wait: Wait): Promise<void> {
+    const { rosters, store, recoveries } = this.context;
+    const { tag, view } = request;
+    const to = request.member ?? request.to ?? refuseUsage('send needs `to` or `member`');
+    const given = { json: request.data, packed: request.packed };
+    const what = `message to ${to}`;
+    const known = rosters.meant(view);
+    let id: string;
+    try {
+      id = rosters.recipient(what, to, { view }, FIXED_RANKS);
+    } catch (error) {
+      store.discard([given]);
+      ignoreFailure(error);
+      // The member may have left before, or may be yet to join.
+      throw view === undefined ? groupFailure('view', messageOf(error)) : error;
+    }
+    this.senders.noteSent(id);
+    const queue = this.queues.get(id) ?? new SendQueue(this.context, id);
+    this.queues.set(id, queue);
+    const { signal } = wait;
+    const sent = queue.add({ recovery: recoveries.last.number, tag, given, signal });
+    const end = await unlessAborted(sent, signal);
+    if (end === 'accepted') return;
+    if (end === 'recovering') throw recoveringFailure(what, rosters.current, id);
+    signal.throwIfAborted();
+    const ranks = { roster: known, isFixed: view !== undefined };
+    throw rosters.lossFailure(what, ranks, id, rosters.departureOf(id));
+  }
+}

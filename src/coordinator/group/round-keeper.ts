@@ -1,0 +1,301 @@
+/**
+ * Root's side of the collectives: it collects one contribution from every member, and decides each
+ * round [P-290 to P-294].
+ *
+ * A round has an outcome only if all members of root's view have contributed to it, expecting exactly
+ * these members, after the same number of failed rounds. No member contributes before it knows the
+ * last outcome, so root keeps only that one. A new root first asks all members for theirs, which is
+ * why a round that one survivor has completed completes for all.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { boundedText, messageOf } from '../../base/errors/errors.ts';
+import { isGroupReply, type GroupReply } from '../../base/records/generated/group-reply.ts';
+import type { GroupRequest, Position } from '../../base/records/generated/group-request.ts';
+import { groupFailure } from '../wire/wait.ts';
+import { Condition } from '../../base/async/waiting.ts';
+import { callMember, type GroupContext } from './context.ts';
+import { nameIn, type Roster } from './rosters.ts';
+
+export const GROUP = 'flockstep.group';
+const RETRY_MS = 1_000;
+/** A recovery that is complete within this time needs no notices. */
+const NOTICE_MS = 200;
+
+export type Outcome = Extract<GroupReply, { state: 'done' }>['outcome'];
+export type Fault = Extract<GroupReply, { state: 'fault' }>['fault'];
+export type Known = Extract<GroupReply, { state: 'known' }>;
+type Give = Extract<GroupRequest, { type: 'give' }>;
+type Recover = Extract<GroupRequest, { type: 'recover' }>;
+type ToRoot = Exclude<GroupRequest, { type: 'ask' | 'recovering' }>;
+export type Part = Give['part'];
+
+interface Survivor {
+  readonly id: string;
+  readonly hasMissed: boolean | null;
+}
+
+/** The value of a recovery's outcome. */
+export interface Regrouping {
+  /** By rank. */
+  readonly survivors: readonly Survivor[];
+  /** The group before, as root's program knew it. A member that has completed nothing takes this one. */
+  readonly former: Pick<Roster, 'ids' | 'hosts'>;
+}
+
+/** Root's own side of the collectives. */
+interface OwnSide {
+  readonly knowledge: Known;
+  readonly former: Roster;
+}
+
+/**
+ * The contribution to a barrier without a payload. Earlier releases read it as null, and never give it.
+ * If all members give it, the outcome lists no parts, so that its size does not grow with the group.
+ */
+export const PLAIN_BARRIER: Part = { kind: 'barrier', root: null, values: [] };
+
+const isPlainBarrier = (part: Part | undefined): boolean => isDeepStrictEqual(part, PLAIN_BARRIER);
+
+export const replyOf = (result: object): GroupReply => {
+  if (!isGroupReply(result)) throw groupFailure('unknown', `${GROUP} has got an invalid answer`);
+  return result;
+};
+
+/** Whether the member has contributed to this outcome, and does not know it yet. */
+const isNewsTo = ({ after, firstView }: Position, outcome: Outcome): boolean =>
+  outcome.number > after && outcome.view >= firstView;
+
+const describe = ({ kind, root }: Part): string =>
+  root === null ? kind : `${kind} with root ${root}`;
+
+/** A released client names no root, and fits any. */
+const areAlike = (a: Part, b: Part): boolean =>
+  a.kind === b.kind && (a.root ?? b.root) === (b.root ?? a.root);
+
+/** Why these contributions cannot be one round, or null. */
+const faultOf = (roster: Roster, gives: ReadonlyMap<string, Give>): Fault | null => {
+  const parts = [...gives].map(([id, { part }]) => ({ id, part }));
+  const refusing = parts.find(({ part }) => part.refused !== undefined);
+  if (refusing !== undefined) {
+    if (parts.every(({ part }) => part.refused !== undefined)) return null;
+    const { id, part } = refusing;
+    const text = `${nameIn(roster, id)} could not take part in ${part.kind}: ${part.refused}`;
+    return { reason: 'broken', text: boundedText(text) };
+  }
+  const first = parts.find(({ part }) => part.root !== null) ?? parts[0];
+  const other = parts.find(({ part }) => !areAlike(first?.part ?? part, part));
+  if (first === undefined || other === undefined) return null;
+  const [one, another] = [first, other].map(
+    ({ id, part }) => `${nameIn(roster, id)} began ${describe(part)}`,
+  );
+  return { reason: 'mismatch', text: boundedText(`${one}, and ${another}`) };
+};
+
+export class RoundKeeper {
+  private readonly context: GroupContext;
+  private readonly own: OwnSide;
+  private readonly changed = new Condition();
+  private readonly gives = new Map<string, Give>();
+  private readonly recoveries = new Map<string, Recover>();
+  /** The newest request of each member. Its older ones, which may still be held, count no more. */
+  private readonly serials = new Map<string, number>();
+  /** Those that a member with a failed round had expected from its start. They are no newcomers. */
+  private readonly expected = new Set<string>();
+  private roster: Roster;
+  private last: Outcome | null = null;
+  private fault: Fault | null = null;
+  /** The most rounds that a member has failed since the last outcome. */
+  private attempt = 0;
+  private hasTakenOver: boolean;
+  /** True while the takeover or an outcome is under way. Nothing else is decided meanwhile. */
+  private isBusy = false;
+  private isNoticeDue = false;
+
+  constructor(context: GroupContext, own: OwnSide) {
+    this.context = context;
+    this.own = own;
+    this.roster = context.rosters.current;
+    this.hasTakenOver = context.rosters.rank === 0;
+  }
+
+  onView(): void {
+    const { rosters } = this.context;
+    if (rosters.current !== this.roster) {
+      this.roster = rosters.current;
+      this.gives.clear();
+      this.recoveries.clear();
+      for (const id of this.serials.keys()) if (!rosters.has(id)) this.serials.delete(id);
+      for (const id of this.expected) if (!rosters.has(id)) this.expected.delete(id);
+    }
+    this.changed.notifyAll();
+  }
+
+  /** Holds the call until there is something to say. */
+  async answer(request: GroupRequest, from: string, signal: AbortSignal): Promise<GroupReply> {
+    const { rosters } = this.context;
+    if (request.type === 'recovering') {
+      this.context.recoveries.noteWaiting(request);
+      return { state: 'again' };
+    }
+    if (request.type === 'ask') {
+      // From that view on, this member takes no outcome from the former root.
+      await rosters.reach(request.view, signal);
+      return signal.aborted ? { state: 'again' } : this.own.knowledge;
+    }
+    const { serial, view } = request.position;
+    if (serial > (this.serials.get(from) ?? 0)) this.serials.set(from, serial);
+    // Only a withdrawal or a recovery can follow a request that is still held.
+    if (request.type !== 'give') this.changed.notifyAll();
+    while (this.serials.get(from) === serial) {
+      if (rosters.rank === 0 && rosters.view >= view && !this.isBusy) {
+        if (!this.hasTakenOver) this.whileBusy(() => this.takeOver());
+        const reply = this.hasTakenOver ? this.decide(request, from) : null;
+        if (reply !== null) return reply;
+      }
+      if (signal.aborted) break;
+      await this.changed.wait(signal);
+    }
+    return { state: 'again' };
+  }
+
+  /** Null while the request must wait. It is called again with the same request after each change. */
+  private decide(request: ToRoot, from: string): GroupReply | null {
+    const { position } = request;
+    if (request.type === 'withdraw') {
+      this.gives.delete(from);
+      this.recoveries.delete(from);
+      if (request.fault !== null) this.fail(request.fault);
+    }
+    if (this.last !== null && isNewsTo(position, this.last))
+      return { state: 'done', outcome: this.last };
+    if (request.type === 'withdraw') return { state: 'withdrawn' };
+    if (position.members !== this.roster.digest)
+      return { state: 'view', view: this.context.rosters.view };
+    return request.type === 'give' ? this.give(request, from) : this.recover(request, from);
+  }
+
+  private give(give: Give, from: string): GroupReply | null {
+    if (this.fault !== null) return { state: 'fault', fault: this.fault };
+    if ((give.attempt ?? 0) > 0) this.noteExpected(give.position);
+    const attempt = give.attempt ?? (this.expected.has(from) ? 0 : this.attempt);
+    if (attempt < this.attempt) return { state: 'view', view: this.context.rosters.view };
+    if (attempt > this.attempt) {
+      this.attempt = attempt;
+      for (const [id, each] of this.gives) if (each.attempt !== null) this.gives.delete(id);
+      this.changed.notifyAll();
+    }
+    if (this.gives.get(from) === give) return null;
+    this.gives.set(from, give);
+    const fault = faultOf(this.roster, this.gives);
+    if (fault !== null) {
+      this.fail(fault);
+      return { state: 'fault', fault };
+    }
+    if (this.gives.size === this.roster.ids.length) {
+      const parts = this.roster.ids.map((id) => this.gives.get(id)?.part);
+      if (give.part.refused !== undefined) this.complete('refused', null);
+      else this.complete('values', parts.every(isPlainBarrier) ? [] : parts);
+    }
+    return null;
+  }
+
+  /** The failed round was also the first one of these members, so it must fail for them too. */
+  private noteExpected({ firstView }: Position): void {
+    for (const id of this.context.rosters.at(firstView).ids) {
+      this.expected.add(id);
+      if (this.gives.get(id)?.attempt !== null) continue;
+      this.gives.delete(id);
+      this.changed.notifyAll();
+    }
+  }
+
+  private recover(recover: Recover, from: string): null {
+    this.fail({
+      reason: 'broken',
+      text: boundedText(`${nameIn(this.roster, from)} is recovering`),
+    });
+    if (!this.recoveries.has(from)) void this.noticeSoon();
+    this.recoveries.set(from, recover);
+    if (this.recoveries.size === this.roster.ids.length) {
+      const survivors = this.roster.ids.map((id): Survivor => ({
+        id,
+        hasMissed: this.recoveries.get(id)?.hasMissed ?? null,
+      }));
+      const { ids, hosts } = this.own.former;
+      this.complete('recovery', { survivors, former: { ids, hosts } } satisfies Regrouping);
+    }
+    return null;
+  }
+
+  /** Tells the members that have not begun to recover who has, because they may wait for its messages. */
+  private async noticeSoon(): Promise<void> {
+    if (this.isNoticeDue) return;
+    this.isNoticeDue = true;
+    const { clock, link } = this.context;
+    await clock.sleep(NOTICE_MS);
+    this.isNoticeDue = false;
+    const members = [...this.recoveries.keys()];
+    if (members.length === 0) return;
+    const notice: GroupRequest = { type: 'recovering', after: this.last?.number ?? 0, members };
+    for (const id of this.roster.ids)
+      if (!this.recoveries.has(id)) void link.calls.call(id, GROUP, notice, { guarded: true });
+  }
+
+  private fail(fault: Fault): void {
+    if (this.fault !== null) return;
+    this.fault = fault;
+    this.gives.clear();
+    this.changed.notifyAll();
+  }
+
+  private complete(kind: Outcome['kind'], json: unknown): void {
+    const { rosters, store } = this.context;
+    const { view } = rosters;
+    this.gives.clear();
+    this.recoveries.clear();
+    this.whileBusy(async () => {
+      const value = await store.carry({ json });
+      this.last = { number: (this.last?.number ?? 0) + 1, view, kind, value };
+      this.attempt = 0;
+      if (kind === 'recovery') this.fault = null;
+    });
+  }
+
+  private whileBusy(task: () => Promise<void>): void {
+    this.isBusy = true;
+    void task()
+      .catch(async (error: unknown) => {
+        this.fail({ reason: 'broken', text: boundedText(`root has failed: ${messageOf(error)}`) });
+        // A recovery or the takeover is tried again.
+        await this.context.clock.sleep(RETRY_MS);
+      })
+      .finally(() => {
+        this.isBusy = false;
+        this.changed.notifyAll();
+      });
+  }
+
+  private async takeOver(): Promise<void> {
+    const answers = await Promise.all(this.roster.ids.map((id) => this.ask(id)));
+    const known = answers.filter((answer) => answer !== null);
+    for (const { last } of known)
+      if (last !== null && last.number > (this.last?.number ?? 0)) this.last = last;
+    // Ignore the fault of a member that has not yet learnt of the last recovery, which has ended that
+    // fault.
+    const counts = ({ last }: Known): boolean =>
+      this.last?.kind !== 'recovery' || last?.number === this.last.number;
+    this.fault ??= known.find((each) => each.fault !== null && counts(each))?.fault ?? null;
+    this.hasTakenOver = true;
+  }
+
+  /** Null if the member is gone. */
+  private async ask(id: string): Promise<Known | null> {
+    const args = { type: 'ask', view: this.context.rosters.view };
+    for (;;) {
+      const result = await callMember(this.context, id, { procedure: GROUP, args });
+      if (result === null) return null;
+      const reply = replyOf(result);
+      if (reply.state === 'known') return reply;
+    }
+  }
+}

@@ -1,0 +1,71 @@
+/**
+ * The procedures that the client serves, and its open requests. Each request is forwarded to the client
+ * once and answered once. At most REQUESTS_MAX are open; further ones fail with a text that says so.
+ */
+import { CONTROL_STEPS, OWN_PREFIX } from '../rpc/index.ts';
+import { deferred, type Deferred } from '../../base/async/queues.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
+import type { AgentMessage, AgentMessageOf, AgentRequestOf } from '../wire/messages.ts';
+
+const REQUESTS_MAX = 256;
+const PROCEDURES_MAX = 256;
+
+export type Declared = AgentRequestOf<'serve'>;
+export type Response = AgentRequestOf<'respond'>;
+export type Question = Omit<AgentMessageOf<'request'>, 'type' | 'id' | 'state' | 'effect'> & {
+  readonly state?: unknown;
+  readonly effect?: unknown;
+};
+
+export class Served {
+  readonly procedures = new Map<string, Declared>();
+  private readonly send: (message: AgentMessage) => void;
+  private readonly openRequests = new Map<number, Deferred<Response | null>>();
+  private lastId = 0;
+
+  constructor(send: (message: AgentMessage) => void) {
+    this.send = send;
+  }
+
+  /** Whether the client owes a response. */
+  get isAwaited(): boolean {
+    return this.openRequests.size > 0;
+  }
+
+  /** Throws E_USAGE for a reserved or duplicate name, or too many procedures. */
+  declare(declared: Declared): void {
+    const { procedure: name } = declared;
+    if (name.startsWith(OWN_PREFIX) || name === 'sequence' || CONTROL_STEPS.has(name))
+      refuseUsage(`serve ${name}: the name is taken`);
+    if (this.procedures.has(name)) refuseUsage(`serve ${name}: it is served already`);
+    if (this.procedures.size >= PROCEDURES_MAX)
+      refuseUsage(`serve ${name}: there are ${PROCEDURES_MAX} already`);
+    this.procedures.set(name, declared);
+  }
+
+  /** Resolves to the client's response, or to null if `signal` aborts first. */
+  async ask(question: Question, signal: AbortSignal): Promise<Response | null> {
+    if (signal.aborted) return null;
+    this.lastId += 1;
+    const id = this.lastId;
+    if (this.openRequests.size >= REQUESTS_MAX)
+      return { type: 'respond', id, ok: false, text: `${REQUESTS_MAX} requests are open already` };
+    const response = deferred<Response | null>();
+    const stop = (): void => response.resolve(null);
+    this.openRequests.set(id, response);
+    signal.addEventListener('abort', stop, { once: true });
+    this.send({ type: 'request', id, ...question } as AgentMessage);
+    try {
+      return await response.promise;
+    } finally {
+      this.openRequests.delete(id);
+      signal.removeEventListener('abort', stop);
+    }
+  }
+
+  /** Returns false if the request is no longer open. */
+  respond(response: Response): boolean {
+    this.openRequests.get(response.id)?.resolve(response);
+    return this.openRequests.has(response.id);
+  }
+}

@@ -1,0 +1,199 @@
+/**
+ * Publishes what a member's program does, for `status`, `top` and `why` [P-302]. It samples once a second,
+ * and writes only after a change, so a quick operation costs no file call.
+ *
+ * Each state is a new file, because not every file system shows another host a rewritten one in time. The
+ * last file stays unless the program has ended in good order, or another one has learnt of its loss and
+ * has then ended in good order. So the files that a run leaves say that its group was interrupted.
+ */
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import type { MemberState } from '../../base/records/generated/member-state.ts';
+import { layout } from '../../base/records/layout.ts';
+import { isRound, stateFileOf } from '../../base/records/member-state.ts';
+import type { View } from '../../base/records/record-kinds.ts';
+import type { Iterations } from './iterate/iterations.ts';
+import { LASTING_MS, type Activity, type GroupOperation, type Lasting } from './activity.ts';
+import type { GroupContext } from './context.ts';
+import type { Inbox } from './inbox.ts';
+import type { Rosters } from './rosters.ts';
+
+const SAMPLE_MS = 1_000;
+
+/** It has `sinceMs` in place of `waitedMs`, so it stays equal while a wait goes on. */
+type OpenWait = Omit<MemberState['waits'][number], 'waitedMs'> & { readonly sinceMs: number };
+type State = Omit<MemberState, 'schema' | 'at' | 'waits'> & { readonly waits: readonly OpenWait[] };
+
+/** The id of the member that an operation names. */
+const partnerOf = (rosters: Rosters, request: GroupOperation): string | undefined => {
+  if (request.type === 'exchange' || request.type === 'recover' || request.type === 'iterate')
+    return undefined;
+  if (request.type === 'call') return rosters.idOf(request.peer, rosters.told(request.toldView));
+  const peer = request.member ?? (request.type === 'send' ? request.to : request.from);
+  return peer === undefined ? undefined : rosters.idOf(peer, rosters.meant(request.view));
+};
+
+const waitOf = (rosters: Rosters, { request, sinceMs }: Lasting): OpenWait => {
+  const partner = partnerOf(rosters, request);
+  return {
+    type: request.type === 'exchange' || request.type === 'iterate' ? 'collective' : request.type,
+    ...(request.type === 'iterate' && { name: request.type }),
+    ...(request.type === 'exchange' && { name: request.kind }),
+    ...(request.type === 'call' && { name: request.procedure }),
+    members: partner === undefined ? [] : [partner],
+    ...('tag' in request && request.tag !== undefined && { tag: request.tag }),
+    count: 1,
+    sinceMs,
+  };
+};
+
+/** One entry for waits of the same type. It keeps a name or a tag only if all have it. */
+const merged = (first: OpenWait, others: readonly OpenWait[]): OpenWait => {
+  const { name, tag, ...rest } = first;
+  return {
+    ...rest,
+    ...(name !== undefined && others.every((each) => each.name === name) && { name }),
+    ...(tag !== undefined && others.every((each) => each.tag === tag) && { tag }),
+    members: [...new Set([first, ...others].flatMap(({ members }) => members))],
+    count: 1 + others.length,
+  };
+};
+
+const summaryOf = (waits: readonly OpenWait[]): OpenWait[] => {
+  const alike = new Map<string, { first: OpenWait; others: OpenWait[] }>();
+  for (const wait of waits.toSorted((a, b) => a.sinceMs - b.sinceMs)) {
+    // Rounds run one at a time, so only the first one waits for other members.
+    const key = isRound(wait) ? 'round' : `${wait.type} ${wait.members.length}`;
+    const known = alike.get(key);
+    if (known === undefined) alike.set(key, { first: wait, others: [] });
+    else if (!isRound(wait)) known.others.push(wait);
+  }
+  return Array.from(alike.values(), ({ first, others }) => merged(first, others));
+};
+
+export class StateFile {
+  private readonly context: GroupContext;
+  private readonly activity: Activity;
+  private readonly inbox: Inbox;
+  private readonly iterations: Iterations;
+  private readonly own: Pick<MemberState, 'host' | 'pid'>;
+  private readonly closed = new AbortController();
+  private readonly running: Promise<void>;
+  private number = 0;
+  private written: { readonly path: string; readonly content: string } | null = null;
+
+  constructor(
+    context: GroupContext,
+    view: View,
+    sources: { activity: Activity; inbox: Inbox; iterations: Iterations },
+  ) {
+    const { host = '', pid = 0 } = view.members[context.rosters.rank] ?? {};
+    this.context = context;
+    this.activity = sources.activity;
+    this.inbox = sources.inbox;
+    this.iterations = sources.iterations;
+    this.own = { host, pid };
+    this.running = this.run(view);
+  }
+
+  /** Keeps the state as it is. What a program's end does to its operations says nothing of the program. */
+  freeze(): void {
+    this.closed.abort('closed');
+  }
+
+  async close({ isInterrupted }: { readonly isInterrupted: boolean }): Promise<void> {
+    this.freeze();
+    await this.running;
+    if (isInterrupted) return;
+    if (this.written !== null) await this.remove(this.written.path);
+    const lost = this.context.rosters.toldLosses;
+    if (lost.length > 0) await this.removeStatesOf((id) => lost.includes(id));
+  }
+
+  private async removeStatesOf(isOver: (id: string) => boolean): Promise<void> {
+    const { directory, epoch } = this.context.link;
+    try {
+      for (const name of directory.listFresh(layout.memberStates(epoch)) ?? []) {
+        const file = stateFileOf(name);
+        if (file !== null && isOver(file.id))
+          await this.remove(layout.memberState(epoch, file.id, file.number));
+      }
+    } catch (error) {
+      ignoreFailure(error);
+    }
+  }
+
+  private async run({ cause }: View): Promise<void> {
+    const { rosters, clock } = this.context;
+    await this.update();
+    if (cause.kind === 'founded' && rosters.rank === 0)
+      await this.removeStatesOf((id) => !rosters.has(id));
+    for (;;) {
+      await clock.sleep(SAMPLE_MS, this.closed.signal);
+      if (this.closed.signal.aborted) return;
+      await this.update();
+    }
+  }
+
+  /** The next update tries again after a file error, and no operation depends on this file. */
+  private update(): Promise<void> {
+    this.activity.sample();
+    return this.publish().catch(ignoreFailure);
+  }
+
+  private async publish(): Promise<void> {
+    const { link, clock } = this.context;
+    const state = this.state();
+    const content = JSON.stringify(state);
+    if (content === this.written?.content) return;
+    const record: MemberState = {
+      schema: 'flockstep-member-state-v1',
+      at: Math.round(clock.wall()),
+      ...state,
+      waits: state.waits.map(({ sinceMs, ...wait }) => ({
+        ...wait,
+        waitedMs: Math.round(clock.now() - sinceMs),
+      })),
+    };
+    if (this.written === null) await link.directory.makeDirectory(layout.memberStates(link.epoch));
+    this.number += 1;
+    const path = layout.memberState(link.epoch, link.id, this.number);
+    const bytes = Buffer.from(`${JSON.stringify(record)}\n`);
+    try {
+      await link.directory.createOnce(path, bytes, { durable: false, alone: true });
+    } catch (error) {
+      await this.remove(path);
+      throw error;
+    }
+    const before = this.written;
+    this.written = { path, content };
+    if (before !== null) await this.remove(before.path);
+  }
+
+  private remove(path: string): Promise<void> {
+    return this.context.link.directory.remove(path).catch(ignoreFailure);
+  }
+
+  private state(): State {
+    const { rosters } = this.context;
+    const { lasting, claimSinceMs, idleMs, isStopped } = this.activity;
+    const waits = lasting.map((each) => waitOf(rosters, each));
+    if (claimSinceMs !== null)
+      waits.push({ type: 'claim', members: [], count: 1, sinceMs: claimSinceMs });
+    const isWaiting = idleMs >= LASTING_MS && waits.length > 0;
+    const [roster = rosters.told()] = lasting.flatMap(({ request }) =>
+      request.type === 'send' || request.type === 'receive' || request.type === 'probe'
+        ? rosters.meant(request.view)
+        : [],
+    );
+    const iteration = this.iterations.progress;
+    return {
+      ...this.own,
+      rank: roster.ids.indexOf(rosters.ownId),
+      program: isStopped ? 'stopped' : isWaiting ? 'waits' : 'computes',
+      waits: summaryOf(waits),
+      unreceived: isWaiting ? this.inbox.unreceived : [],
+      ...(iteration && { iteration }),
+      ...(waits.length > 0 && { ranks: [...roster.ids] }),
+    };
+  }
+}

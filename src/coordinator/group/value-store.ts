@@ -1,0 +1,247 @@
+/**
+ * Converts values between the client's lines and envelopes, and keeps the files of large ones.
+ *
+ * A value that does not fit an envelope is a file in `payloads/`, which the envelope names with its
+ * digest. Clients write and read such files themselves, so that large arrays never pass through the
+ * agent. The last reader removes a file. `gc` removes those whose readers have died.
+ */
+import type { Clock } from '../../base/ports/clock.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { deferred, SerialQueue, type Deferred } from '../../base/async/queues.ts';
+import { withRetry } from '../../base/async/retry-policy.ts';
+import { contentDigest } from '../../base/records/content.ts';
+import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
+import type { Packed } from '../../base/records/generated/agent-request.ts';
+import type { Value as Carried } from '../../base/records/generated/group-request.ts';
+import { layout } from '../../base/records/layout.ts';
+import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { nextPollMs } from '../members/rules/pace.ts';
+import type { AgentRequestOf } from '../wire/messages.ts';
+import { damagedValue, parseHeader, survivesJson } from '../wire/values/pack.ts';
+import type { LineValue } from '../wire/values/transfer.ts';
+
+export type { Carried };
+export type Receipt = Pick<AgentRequestOf<'read'>, 'ok' | 'result'>;
+type ValueFile = Extract<Carried, { file: string }>;
+
+/** Limit on a value within an envelope, so that every reply fits its slot's cache. */
+export const CARRIED_BYTES_MAX = 48 * 1024;
+/** The largest file that the agent unpacks for a client that cannot. */
+const UNPACKED_BYTES_MAX = 4 * 1024 * 1024;
+const CLIENT_NAME = /^[0-9]{1,16}\.value$/;
+const POLL = { leastMs: 5, mostMs: 500 };
+
+export const carriedBytes = (value: Carried): number => Buffer.byteLength(JSON.stringify(value));
+
+const pathOf = (file: string): string => `${layout.payloads}/${file}`;
+
+export class ValueStore {
+  /** The beginning of the paths that the client writes. */
+  readonly prefix: string;
+  private readonly directory: SharedDirectory;
+  private readonly clock: Clock;
+  private readonly id: string;
+  private readonly readsPacked: boolean;
+  private readonly receipts = new Map<number, Deferred<Receipt>>();
+  private readonly releases = new SerialQueue();
+  private lastNumber = 0;
+
+  constructor(parts: {
+    directory: SharedDirectory;
+    clock: Clock;
+    id: string;
+    readsPacked: boolean;
+  }) {
+    this.directory = parts.directory;
+    this.clock = parts.clock;
+    this.id = parts.id;
+    this.readsPacked = parts.readsPacked;
+    this.prefix = parts.directory.hostPath(pathOf(`${parts.id}.`));
+  }
+
+  /** Takes a value from the client. Throws E_USAGE for a file that is not the client's. */
+  async carry({ json, packed }: LineValue, bytesMax = CARRIED_BYTES_MAX): Promise<Carried> {
+    if (packed !== undefined && 'path' in packed) return this.fileOf(packed);
+    const carried = packed ?? { text: JSON.stringify(json ?? null) };
+    if (carriedBytes(carried) <= bytesMax) return carried;
+    const bytes =
+      'text' in carried
+        ? Buffer.from(`{"value":${carried.text},"marks":[]}\n`)
+        : Buffer.from(carried.base64, 'base64');
+    this.lastNumber += 1;
+    const file = `${this.id}.a${this.lastNumber}.value`;
+    const options = { durable: false, alone: true, maxBytes: bytes.length };
+    await this.directory.createOnce(pathOf(file), bytes, options);
+    return { file, bytes: bytes.length, sha256: contentDigest(bytes) };
+  }
+
+  /** Prepares a value for the client. Throws E_RECORD if its file is missing or cut short. */
+  async deliver(value: Carried, placeOf = pathOf): Promise<LineValue> {
+    if ('text' in value || !this.readsPacked) {
+      if ('file' in value && value.bytes > UNPACKED_BYTES_MAX)
+        refuseUsage(
+          `a value of ${value.bytes} bytes has arrived, for which this client is too old`,
+        );
+      return { json: await this.readJson(value, placeOf) };
+    }
+    if ('base64' in value) return { json: null, packed: value };
+    const { file, bytes, sha256 } = value;
+    await this.awaitWhole(placeOf(file), bytes);
+    return { json: null, packed: { path: this.directory.hostPath(placeOf(file)), bytes, sha256 } };
+  }
+
+  /** Like `deliver`, for a value's only reader. Releases the value once it is read, or if it cannot be. */
+  async deliverOnce(value: Carried): Promise<{ json: unknown; packed?: Packed; receipt?: number }> {
+    try {
+      const { json, packed } = await this.deliver(value);
+      const { fields, read } = this.receiptFor([{ json, packed }]);
+      void read.then(() => this.release(value));
+      return { json, ...(packed && { packed }), ...fields };
+    } catch (error) {
+      void this.release(value);
+      throw error;
+    }
+  }
+
+  /** Throws E_RECORD for a damaged value, and E_USAGE for one that JSON cannot hold. */
+  async readJson(value: Carried, placeOf = pathOf): Promise<unknown> {
+    if ('text' in value) return JSON.parse(value.text);
+    const bytes =
+      'file' in value
+        ? await this.read(placeOf(value.file), value)
+        : Buffer.from(value.base64, 'base64');
+    const header = parseHeader(bytes.subarray(0, bytes.indexOf(0x0a) + 1));
+    if (header.marks.some((mark) => mark.bytes !== undefined))
+      refuseUsage('a value with arrays has arrived, for which this client is too old');
+    if (!header.marks.every(survivesJson))
+      refuseUsage(
+        'a value with NaN, an infinity or a large integer has arrived, for which this client is too old',
+      );
+    return header.value;
+  }
+
+  /**
+   * Asks the client to confirm that it has read these values. `read` resolves to its answer, or at
+   * once if no value is packed.
+   */
+  receiptFor(values: readonly LineValue[]): {
+    fields: { receipt?: number };
+    read: Promise<Receipt>;
+  } {
+    if (values.every(({ packed }) => packed === undefined))
+      return { fields: {}, read: Promise.resolve({ ok: true }) };
+    this.lastNumber += 1;
+    const read = deferred<Receipt>();
+    this.receipts.set(this.lastNumber, read);
+    return { fields: { receipt: this.lastNumber }, read: read.promise };
+  }
+
+  noteRead(read: AgentRequestOf<'read'>): void {
+    this.receipts.get(read.receipt)?.resolve(read);
+    this.receipts.delete(read.receipt);
+  }
+
+  /** Takes the result of an allreduce from the client. Null if it has given none that can be stored. */
+  async carryResult({ result }: Receipt): Promise<Carried | null> {
+    try {
+      return result ? await this.carry({ json: result.payload, packed: result.packed }) : null;
+    } catch (error) {
+      ignoreFailure(error);
+      return null;
+    }
+  }
+
+  /** Removes the files that a client has written for a request that was never sent. */
+  discard(values: readonly LineValue[]): void {
+    for (const { packed } of values)
+      if (packed !== undefined && 'path' in packed && this.isOwn(packed.path))
+        void this.release(this.fileOf(packed));
+  }
+
+  /** Ends one reader's use of a value. The last of its readers removes the file. */
+  release(value: Carried, readers = 1): Promise<void> {
+    return this.releaseTogether([value], readers);
+  }
+
+  /** Like `release`, for values with the same readers. Each must name the same file first. */
+  releaseTogether(values: readonly Carried[], readers: number): Promise<void> {
+    const files = values.flatMap((value) => ('file' in value ? value.file : []));
+    const [file] = files;
+    if (file === undefined) return Promise.resolve();
+    const count = readers > 1 ? readers : 0;
+    const markers = Array.from({ length: count }, (_, index) => `${file}.${index + 1}`);
+    return this.releases.run(async () => {
+      try {
+        if (count > 0 && (await this.addMarker(file)) < count) return;
+        await Promise.all(
+          [...files, ...markers].map((name) => this.directory.remove(pathOf(name))),
+        );
+      } catch (error) {
+        // A file that stays is harmless, and `gc` removes it.
+        ignoreFailure(error);
+      }
+    }, file);
+  }
+
+  /** Resolves when no release is under way. */
+  idle(): Promise<void> {
+    return this.releases.idle();
+  }
+
+  /**
+   * Takes the next free number beside a file, and returns it. Only the server can count the readers: in
+   * a listing, each of the last two may miss the other.
+   */
+  private async addMarker(file: string): Promise<number> {
+    const { directory, id } = this;
+    for (let number = 1; ; number += 1) {
+      const names = directory.listFresh(layout.payloads) ?? [];
+      number = Math.max(number, 1 + names.filter((name) => name.startsWith(`${file}.`)).length);
+      const marker = pathOf(`${file}.${number}`);
+      const { outcome } = await directory.createOnce(marker, Buffer.from(id), { durable: false });
+      if (outcome === 'created') return number;
+    }
+  }
+
+  private isOwn(path: string): boolean {
+    return path.startsWith(this.prefix) && CLIENT_NAME.test(path.slice(this.prefix.length));
+  }
+
+  private fileOf({ path, bytes, sha256 }: Extract<Packed, { path: string }>): ValueFile {
+    if (!this.isOwn(path)) refuseUsage(`the file of a value must be ${this.prefix}N.value`);
+    return { file: `${this.id}.${path.slice(this.prefix.length)}`, bytes, sha256 };
+  }
+
+  private async read(path: string, value: ValueFile): Promise<Uint8Array> {
+    await this.awaitWhole(path, value.bytes);
+    const { directory } = this;
+    const bytes = await withRetry(directory, () => directory.readFresh(path, value.bytes));
+    if (bytes === null || contentDigest(bytes) !== value.sha256)
+      throw damagedValue(`${directory.hostPath(path)} does not have the digest of its sender`);
+    return bytes;
+  }
+
+  /** This host may see a file, or its end, later than the envelope that names it. */
+  private async awaitWhole(path: string, bytes: number): Promise<void> {
+    const { directory, clock } = this;
+    const lastByte = (): Uint8Array | null | undefined =>
+      directory.readPart === undefined
+        ? directory.readFresh(path, bytes)?.subarray(bytes - 1)
+        : directory.readPart(path, bytes - 1, 1);
+    const sinceMs = clock.now();
+    for (;;) {
+      const end = await withRetry(directory, lastByte);
+      if (end?.length === 1) return;
+      const waitedMs = clock.now() - sinceMs;
+      if (waitedMs >= VISIBILITY_TIMEOUT_MS)
+        throw new FlockstepError(
+          'E_RECORD',
+          `a value is ${end ? 'cut short' : 'missing'}: ${directory.hostPath(path)}`,
+        );
+      await clock.sleep(nextPollMs(waitedMs, POLL));
+      // A fresh listing clears a cached absence.
+      await withRetry(directory, () => directory.listFresh(path.slice(0, path.lastIndexOf('/'))));
+    }
+  }
+}

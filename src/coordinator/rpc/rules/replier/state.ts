@@ -1,0 +1,275 @@
+/**
+ * The replier's state, and the types that admission, execution, control steps, leases and resizing
+ * share.
+ *
+ * One replier owns a state, and the functions of this folder modify it in place. They are
+ * deterministic: time, randomness and the results of procedures are arguments. Their driver is
+ * coordinator/rpc/replier.ts, and must follow these rules:
+ *
+ * - Publish an answer only when its changes and those of all earlier answers are durable, in order.
+ *   Even an answer without changes may replay what an earlier one has just decided.
+ * - Commit the changes of one answer atomically. If that fails, discard the state and recover it
+ *   from the journal.
+ * - Apply `marked` effects (`table.pending`) after their commit and before their answer.
+ */
+import type {
+  CallStep,
+  OpenedCall,
+  Principal,
+  Reply,
+  ReplyBody,
+  StepResult,
+  Place,
+} from '../envelope.ts';
+import type { SlotRecord } from './judge.ts';
+import type { Mark, Procedure } from '../procedure.ts';
+import { applyChange, type CallTable, type Change, type Reducer } from './table.ts';
+import type { Authenticated } from '../authentication.ts';
+
+/** The parts of a procedure that admission needs. */
+export type ProcedureShape = Pick<Procedure, 'effect' | 'checkArguments' | 'resultBytesMin'>;
+
+export interface ReplierLimits {
+  /**
+   * This and the next limits cap what a session may negotiate. A request above requestBytesMax is
+   * never read.
+   */
+  readonly slotsMax: number;
+  readonly operationsMax: number;
+  readonly requestBytesMax: number;
+  /** Limit on a reply's body, excluding its envelope. */
+  readonly replyBytesMax: number;
+  readonly cachedReplyBytesMax: number;
+  readonly clientsMax: number;
+  readonly sessionsPerClientMax: number;
+  /** Limit on the slots of all sessions together. Each session keeps at least one. */
+  readonly slotBudget: number;
+  readonly leaseMs: number;
+  /** Extra time after a lease expires, before the client is removed. */
+  readonly graceMs: number;
+  readonly afterRestart: 'reanimate' | 'dead';
+}
+
+export interface ReplierRules extends ReplierLimits {
+  /** The epoch of the job. */
+  readonly epoch: string;
+  readonly endpoint: string;
+  /** Whether there is a journal, so that sessions can be persistent. */
+  readonly persistent: boolean;
+  readonly shape: (procedure: string) => ProcedureShape | null;
+  readonly reduce: Reducer;
+  /** Authenticates a call from the mailbox of `from`. */
+  readonly authenticate: (call: OpenedCall, from: string) => Authenticated;
+  /** Returns 16 random hex digits. */
+  readonly random: () => string;
+}
+
+export interface ReplierCounters {
+  noise: number;
+  garbage: number;
+  denied: number;
+  refused: number;
+  /** Refusals that were suppressed because their sender had too many. */
+  unanswered: number;
+  replayed: number;
+  executed: number;
+  /** Requests whose highest slot is below their own slot. */
+  oddHighest: number;
+  evictedClients: number;
+  evictedSessions: number;
+  expiredClients: number;
+}
+
+/** The part of a session's state that is kept only in memory. */
+export interface LiveSession {
+  usedAtMs: number;
+  /** The target last set by `setTarget`, which growth does not exceed. A restart resets it. */
+  growthCeiling: number;
+  readonly runs: Map<number, Run>;
+}
+
+export interface ReplierState {
+  readonly rules: ReplierRules;
+  readonly table: CallTable;
+  /** The time of each client's last lease renewal, on this process's monotonic clock. */
+  readonly leases: Map<string, number>;
+  readonly live: Map<string, LiveSession>;
+  /** For each sender, the names of published refusals that belong to no slot of its sessions. */
+  readonly strayRefusals: Map<string, Set<string>>;
+  readonly counters: ReplierCounters;
+  /** Set by the driver while it cannot accept new sessions, which then get DELAY. */
+  isDelaying: boolean;
+}
+
+/** The call that an answer is for. */
+export interface Addressee {
+  readonly from: string;
+  /** The call's mail name. */
+  readonly name: string;
+  readonly xid: number;
+  readonly workDigest: string;
+}
+
+/** A request that is executing, either in a slot or as an opening. */
+export interface Run extends Addressee {
+  readonly principal: Principal;
+  /** Null for an opening. */
+  readonly place: Place | null;
+  readonly highest: number;
+  readonly cacheThis: boolean;
+  readonly acknowledgedGeneration: number;
+  /** The steps without the header. */
+  readonly steps: readonly CallStep[];
+  readonly results: StepResult[];
+  /** The changes so far. They are already applied to the table, and are committed with the slot. */
+  readonly changes: Change[];
+  /** The `marked` effects, which enter the table only with the commit. */
+  readonly prepared: Change[];
+  readonly gone: GoneSession[];
+  /** The size of the reply's body so far. */
+  bytes: number;
+  hasEnded: boolean;
+  /** A `journal` or control step has run, so no asynchronous step may follow before the commit. */
+  isDeciding: boolean;
+  /** An `outside` step has begun. */
+  isOutside: boolean;
+  /** The slot's record before the durable intent replaced it. */
+  before: SlotRecord | null;
+}
+
+/** A session that has ended, and whose mail can be removed. */
+export interface GoneSession {
+  readonly session: string;
+  readonly requester: string;
+}
+
+/** A reply without the verifier and digest, which the driver adds. */
+export type ReplyFields = Omit<Reply, 'digest' | 'verifier' | 'body'> & {
+  readonly body: ReplyBody | null;
+};
+
+/**
+ * An answer to publish, but only after its `changes` and those of all earlier answers are durable.
+ */
+export interface Answer {
+  /** A reply completes its request. A refusal does not, and has a separate file name. */
+  readonly as: 'reply' | 'refusal';
+  readonly to: string;
+  /** The mail name of the call that this answers. */
+  readonly name: string;
+  readonly reply: ReplyFields;
+  readonly changes: readonly Change[];
+  readonly gone: readonly GoneSession[];
+  /** The call's file may still be incomplete, so reread it before publishing this refusal. */
+  readonly mayGrow: boolean;
+}
+
+export type Admission =
+  /** Do not answer. Set the mail aside or remove it. */
+  | { readonly kind: 'noise'; readonly reason: string }
+  /** Do not answer yet: the request is executing, or its effect is being applied. */
+  | { readonly kind: 'silent'; readonly reason: string }
+  | { readonly kind: 'answer'; readonly answer: Answer; readonly isCached?: boolean }
+  /** Run the steps with `nextStep`. A non-empty `intent` must be durable before the first. */
+  | { readonly kind: 'execute'; readonly run: Run; readonly intent: readonly Change[] };
+
+export interface Arrival {
+  /** The endpoint whose mailbox held the call. */
+  readonly from: string;
+  readonly name: string;
+  readonly mail:
+    | { readonly kind: 'text'; readonly text: string; readonly bytes: number }
+    | { readonly kind: 'too-large'; readonly bytes: number };
+}
+
+/** A step that the driver has to run. */
+export interface StepToRun {
+  readonly procedure: string;
+  readonly effect: Procedure['effect'];
+  readonly args: object;
+  readonly mark: Mark;
+}
+
+export const newReplierState = (table: CallTable, rules: ReplierRules): ReplierState => ({
+  rules,
+  table,
+  leases: new Map(),
+  live: new Map(),
+  strayRefusals: new Map(),
+  counters: {
+    noise: 0,
+    garbage: 0,
+    denied: 0,
+    refused: 0,
+    unanswered: 0,
+    replayed: 0,
+    executed: 0,
+    oddHighest: 0,
+    evictedClients: 0,
+    evictedSessions: 0,
+    expiredClients: 0,
+  },
+  isDelaying: false,
+});
+
+export const liveSession = (state: ReplierState, session: string): LiveSession => {
+  const known = state.live.get(session);
+  if (known !== undefined) return known;
+  const made: LiveSession = {
+    usedAtMs: 0,
+    growthCeiling: Infinity,
+    runs: new Map(),
+  };
+  state.live.set(session, made);
+  return made;
+};
+
+/**
+ * Applies changes to the table, and returns those that must be made durable. Changes to a session
+ * that is not persistent need not be, but effects always must.
+ */
+export const applyAndCollect = (
+  state: ReplierState,
+  changes: readonly Change[],
+): readonly Change[] => {
+  const durable = state.rules.persistent
+    ? changes.filter((change) => isDurable(state, change))
+    : [];
+  for (const change of changes) applyChange(state.table, change, state.rules.reduce);
+  return durable;
+};
+
+const isDurable = (state: ReplierState, change: Change): boolean => {
+  switch (change.kind) {
+    case 'session':
+      return change.record.persistent;
+    case 'slot':
+    case 'session-gone':
+      return state.table.sessions.get(change.session)?.record.persistent ?? false;
+    default:
+      return true;
+  }
+};
+
+/** Ends a session. Returns the change to apply, and what the driver must clean up. */
+export const endSession = (
+  state: ReplierState,
+  session: string,
+): { readonly change: Change; readonly gone: GoneSession } => {
+  const requester = state.table.sessions.get(session)?.record.requester ?? '';
+  state.live.delete(session);
+  return { change: { kind: 'session-gone', session }, gone: { session, requester } };
+};
+
+export const sessionsOf = (state: ReplierState, clientId: string): string[] =>
+  [...state.table.sessions.values()]
+    .filter(({ record }) => record.clientId === clientId)
+    .map(({ record }) => record.session);
+
+/** Whether one of the session's `marked` effects is committed but not yet applied. */
+export const isApplyingFor = (state: ReplierState, session: string): boolean =>
+  [...state.table.pending.keys()].some((mark) => mark.startsWith(`${session}.`));
+
+/** Whether one of the session's requests is executing. If so, only a forced destroy may end it. */
+export const hasRuns = (state: ReplierState, session: string): boolean =>
+  (state.live.get(session)?.runs.size ?? 0) > 0 || isApplyingFor(state, session);

@@ -1,0 +1,195 @@
+/**
+ * The replier's table of clients, sessions and slots, and the changes that modify it.
+ *
+ * The table is the last snapshot plus all later commits. A request's changes share one commit, so
+ * its sequence id, effect and reply become durable together or not at all. execution.ts decides which
+ * changes a request makes, and coordinator/rpc/journal.ts stores them.
+ *
+ * One replier owns a table and modifies it in place, because a copy per call would be too slow.
+ */
+import { check } from '../../../../base/errors/assert.ts';
+import type { Principal } from '../envelope.ts';
+import { FREE_SLOT, type SlotRecord } from './judge.ts';
+
+/** The limits negotiated when a session is created. They never increase. */
+export interface SessionLimits {
+  readonly slots: number;
+  readonly operationsMax: number;
+  readonly requestBytesMax: number;
+  readonly replyBytesMax: number;
+  readonly cachedReplyBytesMax: number;
+}
+
+export interface ClientRecord {
+  /** 16 hex digits: the life (8) and a counter (8), so that an id is never reused. */
+  readonly clientId: string;
+  readonly owner: string;
+  /** Identifies one life of the owner. */
+  readonly verifier: string;
+  readonly principal: Principal;
+  readonly confirmed: boolean;
+  /** The one-slot table of CREATE_SESSION. */
+  readonly creation: SlotRecord;
+}
+
+export interface SessionRecord {
+  /** 32 hex digits: the life (8), a counter (8) and a random part (16). */
+  readonly session: string;
+  readonly clientId: string;
+  /** The endpoint to whose mailbox the session is bound. */
+  readonly requester: string;
+  readonly persistent: boolean;
+  readonly limits: SessionLimits;
+  /**
+   * The highest slot that new requests may use. `targetHighest` is the one that the replier asks
+   * for.
+   */
+  readonly enforcedHighest: number;
+  readonly targetHighest: number;
+  readonly resizeGeneration: number;
+  readonly acknowledgedGeneration: number;
+  /** In a dead session, retries are answered and new requests get DEADSESSION. */
+  readonly dead: boolean;
+}
+
+export interface SessionEntry {
+  record: SessionRecord;
+  /** One record per slot ever granted, so that no sequence id is forgotten. */
+  readonly slots: SlotRecord[];
+}
+
+/** A `marked` effect that is committed but not yet known to be applied. */
+export interface PendingEffect {
+  readonly mark: string;
+  readonly procedure: string;
+  readonly effect: object;
+}
+
+export interface CallTable {
+  /**
+   * The replier's life number. It increases with each start, and is durable before any mail is
+   * read.
+   */
+  life: number;
+  clientsMade: number;
+  sessionsMade: number;
+  readonly clients: Map<string, ClientRecord>;
+  readonly sessions: Map<string, SessionEntry>;
+  /** The total size of all cached replies. */
+  cachedBytes: number;
+  /** The JSON state of each `journal` procedure, by name. */
+  readonly states: Map<string, unknown>;
+  /**
+   * The pending effects by mark. After a restart they are applied before their requests are
+   * answered.
+   */
+  readonly pending: Map<string, PendingEffect>;
+}
+
+export const emptyTable = (life: number): CallTable => ({
+  life,
+  clientsMade: 0,
+  sessionsMade: 0,
+  clients: new Map(),
+  sessions: new Map(),
+  cachedBytes: 0,
+  states: new Map(),
+  pending: new Map(),
+});
+
+/** Computes the total size of the cached replies. */
+export const cachedBytesOf = (sessions: Iterable<SessionEntry>): number => {
+  let bytes = 0;
+  for (const { slots } of sessions) for (const { body } of slots) bytes += Buffer.byteLength(body);
+  return bytes;
+};
+
+/** One change to the table. The order within a commit matters. */
+export type Change =
+  | { readonly kind: 'client'; readonly client: ClientRecord }
+  | { readonly kind: 'client-gone'; readonly clientId: string }
+  | { readonly kind: 'session'; readonly record: SessionRecord }
+  | { readonly kind: 'session-gone'; readonly session: string }
+  | {
+      readonly kind: 'slot';
+      readonly session: string;
+      readonly slot: number;
+      readonly record: SlotRecord;
+    }
+  /** An effect of a `journal` procedure, which is passed to its reducer. */
+  | { readonly kind: 'effect'; readonly procedure: string; readonly effect: unknown }
+  | { readonly kind: 'pending'; readonly pending: PendingEffect }
+  | { readonly kind: 'applied'; readonly mark: string };
+
+/** Applies an effect to the state of the named `journal` procedure. */
+export type Reducer = (procedure: string, state: unknown, effect: unknown) => unknown;
+
+const putSession = (table: CallTable, record: SessionRecord): void => {
+  const before = table.sessions.get(record.session);
+  if (before === undefined) {
+    table.sessionsMade += 1;
+    const slots = Array.from({ length: record.limits.slots }, () => FREE_SLOT);
+    table.sessions.set(record.session, { record, slots });
+    return;
+  }
+  check(before.slots.length === record.limits.slots, 'negotiated slots stay as they are');
+  before.record = record;
+};
+
+const putSlot = (table: CallTable, change: Extract<Change, { kind: 'slot' }>): void => {
+  const entry = table.sessions.get(change.session);
+  // The session may have been destroyed by force while the request ran.
+  if (entry === undefined) return;
+  check(change.slot < entry.slots.length, 'a slot that was granted');
+  const before = entry.slots[change.slot]?.body ?? '';
+  table.cachedBytes += Buffer.byteLength(change.record.body) - Buffer.byteLength(before);
+  entry.slots[change.slot] = change.record;
+};
+
+const dropSession = (table: CallTable, session: string): void => {
+  const entry = table.sessions.get(session);
+  if (entry === undefined) return;
+  table.cachedBytes -= cachedBytesOf([entry]);
+  table.sessions.delete(session);
+};
+
+export const applyChange = (table: CallTable, change: Change, reduce: Reducer): void => {
+  switch (change.kind) {
+    case 'client':
+      if (!table.clients.has(change.client.clientId)) table.clientsMade += 1;
+      table.clients.set(change.client.clientId, change.client);
+      return;
+    case 'client-gone':
+      table.clients.delete(change.clientId);
+      return;
+    case 'session':
+      putSession(table, change.record);
+      return;
+    case 'session-gone':
+      dropSession(table, change.session);
+      return;
+    case 'slot':
+      putSlot(table, change);
+      return;
+    case 'effect': {
+      const before = table.states.get(change.procedure);
+      table.states.set(change.procedure, reduce(change.procedure, before, change.effect));
+      return;
+    }
+    case 'pending':
+      table.pending.set(change.pending.mark, change.pending);
+      return;
+    case 'applied':
+      table.pending.delete(change.mark);
+  }
+};
+
+/** Modifies `table` in place and returns it. */
+export const applyChanges = (
+  table: CallTable,
+  changes: readonly Change[],
+  reduce: Reducer,
+): CallTable => {
+  for (const change of changes) applyChange(table, change, reduce);
+  return table;
+};

@@ -1,0 +1,246 @@
+/**
+ * A requester's state for one peer: at most one session, its slots, and the queued calls.
+ *
+ * The state is immutable. requester.ts applies events to it, using slots.ts, handshake.ts and
+ * answers.ts. The driver is coordinator/rpc/requester.ts.
+ */
+import type {
+  Call,
+  CallStep,
+  OpenedCall,
+  OpenedReply,
+  Principal,
+  ReplyBody,
+  StepResult,
+  Place,
+} from '../envelope.ts';
+import type { SessionLimits } from '../replier/table.ts';
+
+export interface RequesterTiming {
+  /** The delay before the first retry of an unanswered request. It doubles up to `retryMsMax`. */
+  readonly retryMs: number;
+  readonly retryMsMax: number;
+  /**
+   * A session that has been silent for this long is probed with a lone header before it gets a
+   * call.
+   */
+  readonly trustMs: number;
+  /** How long a draining session waits for its outstanding calls. */
+  readonly drainMs: number;
+  /** How many handshake attempts may fail before the queued calls are refused. */
+  readonly attemptsMax: number;
+}
+
+export const REQUESTER_TIMING: RequesterTiming = {
+  retryMs: 2_000,
+  retryMsMax: 30_000,
+  trustMs: 20_000,
+  drainMs: 5_000,
+  attemptsMax: 8,
+};
+
+/** The limits that a requester asks for by default. */
+export const REQUESTED_LIMITS: SessionLimits = {
+  slots: 16,
+  operationsMax: 16,
+  requestBytesMax: 1024 * 1024,
+  replyBytesMax: 1024 * 1024,
+  cachedReplyBytesMax: 64 * 1024,
+};
+
+export interface RequesterConfig {
+  readonly endpoint: string;
+  readonly peer: string;
+  readonly epoch: string;
+  readonly principal: Principal;
+  readonly credential: Call['credential'];
+  /** Fills in a call's verifier. */
+  readonly sign: (call: OpenedCall) => OpenedCall;
+  readonly isAuthentic: (reply: OpenedReply) => boolean;
+  readonly asked: SessionLimits;
+  readonly persistent: boolean;
+  /** Whether to emit outbox lines. */
+  readonly durable: boolean;
+  readonly timing: RequesterTiming;
+}
+
+/** What is known about a call whose outcome is `unknown`. */
+export interface Known extends Place {
+  /** True if the call was certainly executed, but its reply was not cached. */
+  readonly executed: boolean;
+  /** The results of the steps that are known to have completed. */
+  readonly results: readonly StepResult[];
+}
+
+export type CallOutcome =
+  | { readonly kind: 'replied'; readonly body: ReplyBody }
+  /**
+   * Not executed, and it never will be. `status` is a name from status.ts, or a local one such as
+   * DEADLINE.
+   */
+  | { readonly kind: 'refused'; readonly status: string; readonly text: string }
+  /** The call may have been executed, may be later, or never. */
+  | { readonly kind: 'unknown'; readonly text: string; readonly known: Known | null };
+
+/** A call that has not been settled yet. */
+export interface PendingCall {
+  readonly id: number;
+  /** The remaining steps, without a header. */
+  readonly steps: readonly CallStep[];
+  /** The results of the steps that completed under earlier sequence ids. */
+  readonly results: readonly StepResult[];
+  /** The call is safe to execute twice, so it may be resent in another session. */
+  readonly guarded: boolean;
+  readonly cacheThis: boolean;
+  readonly deadlineAt: number;
+  readonly notBefore: number;
+  /** The call was outstanding in a session that was lost, so it can no longer end `refused`. */
+  readonly mayHaveRun: boolean;
+}
+
+/** The fields that match an answer to the request that was sent. */
+export interface Sent {
+  readonly xid: number;
+  readonly workDigest: string;
+}
+
+/** A sealed call. */
+export interface Sealed {
+  readonly text: string;
+  readonly sent: Sent;
+}
+
+export interface Outstanding extends Sealed {
+  readonly name: string;
+  readonly sequence: number;
+  /** Null for a lone header, which is a request without further steps. */
+  readonly call: PendingCall | null;
+  /** The call was settled as `unknown`. The slot stays in use until an answer arrives. */
+  readonly abandoned: boolean;
+  /** The request is withdrawn, and is posted again at `retryAt`. */
+  readonly isBackingOff: boolean;
+  readonly retryAt: number;
+  readonly retries: number;
+  /** The peer's newest known life when the request was first sent. */
+  readonly life: number;
+  /** The original request, while a lone header probes in its place. */
+  readonly original: Sealed | null;
+  readonly wasProbed: boolean;
+}
+
+export interface Slot {
+  /** The last sequence id that was used up. */
+  readonly sequence: number;
+  readonly out: Outstanding | null;
+}
+
+export interface Session {
+  readonly id: string;
+  readonly limits: SessionLimits;
+  readonly persistent: boolean;
+  readonly slots: readonly Slot[];
+  readonly enforcedHighest: number;
+  readonly targetHighest: number;
+  readonly resizeGeneration: number;
+  /** The newest generation that was acknowledged with a highest slot within its target. */
+  readonly reportedGeneration: number;
+  /** When the peer last accepted one of the session's headers. */
+  readonly lastReplyAt: number;
+  /** Why the session accepts no new calls, or ''. */
+  readonly draining: string;
+  readonly drainUntil: number;
+}
+
+export interface Client {
+  readonly clientId: string;
+  /** The sequence id of the next create-session. */
+  readonly sequence: number;
+}
+
+export interface Opening extends Sealed {
+  readonly step: 'exchange-id' | 'create-session' | 'destroy-session';
+  readonly name: string;
+  readonly isBackingOff: boolean;
+  readonly retryAt: number;
+  readonly retries: number;
+}
+
+export interface RequesterCounters {
+  readonly ignored: number;
+  readonly flagged: number;
+  readonly repeats: number;
+  readonly sessionsMade: number;
+  readonly sessionsLost: number;
+}
+
+export interface RequesterState {
+  /** 32 random hex digits, from which new verifiers are derived. */
+  readonly seed: string;
+  readonly draws: number;
+  /** The state of the jitter's random generator. It is never 0. */
+  readonly jitter: number;
+  /** Identifies this life of the requester in the names of its openings. */
+  readonly tag: string;
+  readonly openings: number;
+  readonly xid: number;
+  readonly verifier: string;
+  readonly client: Client | null;
+  readonly session: Session | null;
+  readonly opening: Opening | null;
+  readonly openAt: number;
+  readonly attempts: number;
+  /** The peer's newest life that an answer has shown. */
+  readonly life: number;
+  readonly queue: readonly PendingCall[];
+  /** A lower bound on the deadlines in `queue`. */
+  readonly queueDeadlineAt: number;
+  /** Calls that got DELAY on a step and wait to continue. */
+  readonly delayed: readonly PendingCall[];
+  readonly counters: RequesterCounters;
+  readonly closed: boolean;
+}
+
+export type RequesterEvent =
+  | {
+      readonly kind: 'call';
+      readonly id: number;
+      readonly steps: readonly CallStep[];
+      readonly guarded: boolean;
+      readonly cacheThis: boolean;
+      readonly deadlineAt: number;
+    }
+  | { readonly kind: 'cancel'; readonly id: number; readonly text: string }
+  | { readonly kind: 'mail'; readonly name: string; readonly text: string }
+  /** A post found other content under the call's name. */
+  | { readonly kind: 'conflict'; readonly name: string }
+  | { readonly kind: 'timer' }
+  | { readonly kind: 'peer-gone'; readonly text: string }
+  | { readonly kind: 'close' };
+
+/** Effects are carried out in order. A recorded line must be durable before any later `post`. */
+export type RequesterEffect =
+  | { readonly kind: 'post'; readonly name: string; readonly text: string }
+  | { readonly kind: 'withdraw'; readonly name: string }
+  | { readonly kind: 'record'; readonly line: string }
+  | { readonly kind: 'settle'; readonly id: number; readonly outcome: CallOutcome };
+
+/** The random values that a new life needs. */
+export type RequesterDraw = Pick<RequesterState, 'seed' | 'tag' | 'verifier' | 'xid' | 'jitter'>;
+
+export const initialRequester = (random: RequesterDraw): RequesterState => ({
+  ...random,
+  draws: 0,
+  jitter: random.jitter === 0 ? 1 : random.jitter,
+  openings: 0,
+  client: null,
+  session: null,
+  opening: null,
+  openAt: 0,
+  attempts: 0,
+  life: -1,
+  queue: [],
+  queueDeadlineAt: Infinity,
+  delayed: [],
+  counters: { ignored: 0, flagged: 0, repeats: 0, sessionsMade: 0, sessionsLost: 0 },
+  closed: false,
+});
