@@ -28,7 +28,7 @@ export type {
   GivenMasterOptions as MasterOptions,
   GivenQualificationOptions as QualificationOptions,
 } from './library/api/defaults.ts';
-export type { QualificationOutcome } from './protocol/master/qualification.ts';
+export type { QualificationOutcome } from './runner/master/qualification.ts';
 export type {
   CallOptions,
   CallOutboxControl,
@@ -48,7 +48,7 @@ export type {
   RunSummary,
 } from './coordinator/members/events.ts';
 export type { Settlement } from './base/ports/workers.ts';
-export type { MasterCounters, RenewalCounters } from './protocol/master/counters.ts';
+export type { MasterCounters, RenewalCounters } from './runner/master/counters.ts';
 export type { MasterPorts } from './base/ports/master.ts';
 export {
   qualificationOf,

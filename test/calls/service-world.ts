@@ -4,9 +4,9 @@ import type { Procedure } from '../../src/coordinator/rpc/rules/procedure.ts';
 import { loadSchemaCompiler } from '../../src/coordinator/rpc/schema.ts';
 import type { Calls } from '../../src/coordinator/rpc/service.ts';
 import type { Clock } from '../../src/base/ports/clock.ts';
-import { runMaster } from '../../src/protocol/master/master.ts';
+import { runMaster } from '../../src/runner/master/master.ts';
 import type { MasterEvent, MasterOutcome } from '../../src/coordinator/members/events.ts';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import {
   INPUT_ROOT,
   type MasterExit,

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { busyShare, longestPauseMs } from '../../bench/busy-figures.ts';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import {
   simulate,
   type SimulatedExecution,

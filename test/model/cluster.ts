@@ -1,9 +1,9 @@
 /** Whole masters in the simulated world: what several tests share. */
 import assert from 'node:assert/strict';
 import type { MasterOutcome, MasterEvent } from '../../src/coordinator/members/events.ts';
-import { MASTER_DEFAULTS, type MasterOptions } from '../../src/protocol/master/options.ts';
+import { MASTER_DEFAULTS, type MasterOptions } from '../../src/runner/master/options.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
-import { runMaster } from '../../src/protocol/master/master.ts';
+import { runMaster } from '../../src/runner/master/master.ts';
 import type {
   MasterExit,
   SimulatedMaster,

@@ -1,7 +1,7 @@
 /** Many masters, each on a host of its own: a file call takes 8 ms, the server answers 20 000 requests a second. */
 import assert from 'node:assert/strict';
 import type { MasterEvent } from '../../src/coordinator/members/events.ts';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import type { SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { ChildrenPort, MeasuredFile } from '../../src/base/ports/children.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { contentDigest } from '../../src/base/records/content.ts';

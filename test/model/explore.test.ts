@@ -4,8 +4,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CoverageLog, lastEntry, SEGMENT_ENTRIES } from '../../src/protocol/explore/log.ts';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import { CoverageLog, lastEntry, SEGMENT_ENTRIES } from '../../src/runner/explore/log.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { ChildrenPort, MeasuredFile } from '../../src/base/ports/children.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { contentDigest } from '../../src/base/records/content.ts';

@@ -19,7 +19,7 @@ import {
   simulate,
   type SimulatedWorld,
 } from '../../src/testing/sim/index.ts';
-import { storeRetry } from '../../src/protocol/steering/store.ts';
+import { storeRetry } from '../../src/runner/steering/store.ts';
 import { amount } from '../support/long.ts';
 import { startGc, type StartedGc } from '../support/simulated-gc.ts';
 import { putInputs } from '../support/simulated.ts';

@@ -1,7 +1,7 @@
 /** Quick items share their transactions, also those that fail. In virtual time, so the counts are exact. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { simulate, type SimulatedCommand } from '../../src/testing/sim/index.ts';
 import { startMaster } from './cluster.ts';

@@ -12,10 +12,10 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import type { Lease } from '../../src/base/records/items/item.ts';
-import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
-import { readLedger } from '../../src/protocol/ledger/reader.ts';
-import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
-import { difference } from '../../src/protocol/ledger/rules/snapshot.ts';
+import type { Ledger } from '../../src/runner/ledger/ledger.ts';
+import { readLedger } from '../../src/runner/ledger/reader.ts';
+import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
+import { difference } from '../../src/runner/ledger/rules/snapshot.ts';
 import {
   EPOCH,
   ORIGIN,

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import type { Transaction } from '../../src/base/records/generated/transaction.ts';
 import type { Lease } from '../../src/base/records/items/item.ts';
-import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
+import type { Ledger } from '../../src/runner/ledger/ledger.ts';
 import {
   World,
   claimSome,

@@ -7,13 +7,13 @@ import { test } from 'node:test';
 import { sealRecord, openRecord } from '../../src/base/records/envelope.ts';
 import type { Transaction } from '../../src/base/records/generated/transaction.ts';
 import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
-import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
+import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
 import {
   applyTransaction,
   emptyShard,
   type ShardState,
-} from '../../src/protocol/ledger/rules/ledger.ts';
-import { prepare, type Outcome, type Request } from '../../src/protocol/ledger/rules/requests.ts';
+} from '../../src/runner/ledger/rules/ledger.ts';
+import { prepare, type Outcome, type Request } from '../../src/runner/ledger/rules/requests.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 
 const epoch = 'e'.repeat(64);

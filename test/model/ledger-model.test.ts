@@ -4,9 +4,9 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { sealRecord, openRecord } from '../../src/base/records/envelope.ts';
 import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
-import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
-import { applyTransaction, emptyShard } from '../../src/protocol/ledger/rules/ledger.ts';
-import { prepare, type Request } from '../../src/protocol/ledger/rules/requests.ts';
+import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
+import { applyTransaction, emptyShard } from '../../src/runner/ledger/rules/ledger.ts';
+import { prepare, type Request } from '../../src/runner/ledger/rules/requests.ts';
 import { checkStep, imageOf } from '../support/ledger-steps.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 

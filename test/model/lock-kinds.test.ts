@@ -1,9 +1,9 @@
 /** The kinds of lock in simulated jobs: which one is chosen, and how each fails. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runMaster } from '../../src/protocol/master/master.ts';
+import { runMaster } from '../../src/runner/master/master.ts';
 import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
-import { MASTER_DEFAULTS, type MasterOptions } from '../../src/protocol/master/options.ts';
+import { MASTER_DEFAULTS, type MasterOptions } from '../../src/runner/master/options.ts';
 import { auditEvidence } from '../../src/coordinator/proof/evidence.ts';
 import { verifyEvidence } from '../../src/coordinator/proof/rules/evidence.ts';
 import { LOCK_KINDS, type LockKind, type LockOption } from '../../src/base/records/lock-kinds.ts';

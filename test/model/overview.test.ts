@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { latestView } from '../../src/coordinator/members/stored-view.ts';
-import { readOverview } from '../../src/protocol/master/overview.ts';
+import { readOverview } from '../../src/runner/master/overview.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { startMasters, startMaster } from './cluster.ts';
 import { putInputs } from '../support/simulated.ts';

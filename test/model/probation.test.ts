@@ -1,7 +1,7 @@
 /** A joiner proves its lock against root before a view names it; a bad one is refused alone. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import {
   simulate,

@@ -8,7 +8,7 @@ import {
   runQualification,
   type QualificationOptions,
   type QualificationOutcome,
-} from '../../src/protocol/master/qualification.ts';
+} from '../../src/runner/master/qualification.ts';
 import {
   NO_FAULTS,
   simulate,

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { startMaster, type Started } from './cluster.ts';
 import { isLong } from '../support/long.ts';

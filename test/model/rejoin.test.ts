@@ -1,7 +1,7 @@
 /** A master that was dropped joins again as a new incarnation, or ends with the job's own result. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { golden } from '../support/golden.ts';
 import { defaults, outcomeOf, published, startMaster, type Started } from './cluster.ts';

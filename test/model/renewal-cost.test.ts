@@ -16,7 +16,7 @@ import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import type { DirectoryAnchor, LockDescriptor, LockPort } from '../../src/base/ports/locks.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { PHASE_NAMES } from '../../src/coordinator/proof/rules/phases.ts';
-import { runMaster } from '../../src/protocol/master/master.ts';
+import { runMaster } from '../../src/runner/master/master.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { defaults, outcomeOf } from './cluster.ts';
 import { putInputs } from '../support/simulated.ts';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Calls } from '../../src/coordinator/rpc/index.ts';
-import type { MasterCounters } from '../../src/protocol/master/counters.ts';
-import { runMaster } from '../../src/protocol/master/master.ts';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterCounters } from '../../src/runner/master/counters.ts';
+import { runMaster } from '../../src/runner/master/master.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { MasterEvent } from '../../src/coordinator/members/events.ts';
 import { deferred } from '../../src/base/async/queues.ts';
 import { simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';

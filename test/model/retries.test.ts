@@ -1,7 +1,7 @@
 /** Retries by cause, their waits and their growing limits, with whole masters in virtual time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import {
   simulate,
   type SimulatedCommand,

@@ -1,7 +1,7 @@
 /** A failure stays as small as it was: inputs that kill their masters, a host on which nothing works. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import {
   simulate,
   type SimulatedCommand,

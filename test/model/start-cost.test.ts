@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
-import { runMaster } from '../../src/protocol/master/master.ts';
+import { runMaster } from '../../src/runner/master/master.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { defaults, outcomeOf } from './cluster.ts';
 import { counting, noCounts, type Counts } from './counting.ts';

@@ -5,10 +5,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { latestView } from '../../src/coordinator/members/stored-view.ts';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import { simulate, type SimulatedPorts, type SimulatedWorld } from '../../src/testing/sim/index.ts';
-import { confirmRequest, type Confirmation } from '../../src/protocol/steering/confirm.ts';
-import { storeAdd, storePause, storeStop } from '../../src/protocol/steering/store.ts';
+import { confirmRequest, type Confirmation } from '../../src/runner/steering/confirm.ts';
+import { storeAdd, storePause, storeStop } from '../../src/runner/steering/store.ts';
 import { sha256 } from '../support/fs.ts';
 import { putInputs } from '../support/simulated.ts';
 import { outcomeOf, startMaster, type Started } from './cluster.ts';

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import type { View } from '../../src/base/records/generated/view.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import type { Frame } from '../../src/base/records/record-kinds.ts';
-import { isOfOlderView } from '../../src/protocol/master/sweep.ts';
+import { isOfOlderView } from '../../src/runner/master/sweep.ts';
 import { SHARED_ROOT, simulate, type SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { outcomeOf, startMaster, startMasters } from './cluster.ts';
 

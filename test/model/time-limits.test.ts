@@ -1,7 +1,7 @@
 /** Masters with a time limit, such as `--max-time` or the end of a batch job. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { putInputs } from '../support/simulated.ts';
 import { outcomeOf, startMaster, startMasters, type Started } from './cluster.ts';

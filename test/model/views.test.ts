@@ -12,7 +12,7 @@ import {
   type SimulatedWorld,
 } from '../../src/testing/sim/index.ts';
 import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import { amount } from '../support/long.ts';
 import {
   assertTokensGrow,

@@ -199,7 +199,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'late-declaration-keeps-overwritten-output',
-    file: 'protocol/master/declared-losses.ts',
+    file: 'runner/master/declared-losses.ts',
     text: 'await this.isOverwritten(name, result)',
     replacement: 'false',
     tests: ['process/declared-paths'],
@@ -282,7 +282,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'change-under-a-command-passes-in-silence',
-    file: 'protocol/ledger/rules/dependencies.ts',
+    file: 'runner/ledger/rules/dependencies.ts',
     text: "path.isOfEarlierRelease === true ? null : 'doubted'",
     replacement: 'null',
     tests: ['unit/compared-paths'],
@@ -290,7 +290,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'later-declaration-hides-an-edited-input',
-    file: 'protocol/ledger/rules/dependencies.ts',
+    file: 'runner/ledger/rules/dependencies.ts',
     text: '!within.some(isRead)',
     replacement: 'true',
     tests: ['process/declared-paths'],
@@ -298,7 +298,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unchanged-run-starts-its-workers',
-    file: 'protocol/scheduler/work.ts',
+    file: 'runner/scheduler/work.ts',
     text: ' || this.context.ledger.owners.openCount() === 0) return;\n    this.awaitsDemand',
     replacement: ') return;\n    this.awaitsDemand',
     tests: ['process/workers-on-demand'],
@@ -362,7 +362,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'done-calls-after-the-last-node-stay-unselected',
-    file: 'protocol/steering/add.ts',
+    file: 'runner/steering/add.ts',
     text: '(selectsDone || selections.length === 1)',
     replacement: 'selectsDone',
     tests: ['process/python-resume'],
@@ -370,7 +370,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'dropped-calls-stay-current',
-    file: 'protocol/steering/rules/kept.ts',
+    file: 'runner/steering/rules/kept.ts',
     text: '(isCovered && !except.has(item))',
     replacement: '(isCovered && except.size >= 0)',
     tests: ['unit/kept-calls'],
@@ -378,7 +378,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'batch-job-selects-the-calls-of-another-script',
-    file: 'protocol/steering/additions.ts',
+    file: 'runner/steering/additions.ts',
     text: 'selection > storedIn && !belongs([selection])',
     replacement: 'selection < storedIn && !belongs([selection])',
     tests: ['process/python-resume'],
@@ -457,28 +457,28 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'keep-ignores-its-exceptions',
-    file: 'protocol/ledger/rules/kept.ts',
+    file: 'runner/ledger/rules/kept.ts',
     text: '[...keep.except, ...skipped]',
     replacement: '[...skipped]',
     tests: ['unit/kept-items'],
   },
   {
     name: 'keep-counts-a-selected-failure-twice',
-    file: 'protocol/ledger/rules/kept.ts',
+    file: 'runner/ledger/rules/kept.ts',
     text: '[...keep.except, ...skipped]',
     replacement: '[...keep.except]',
     tests: ['unit/kept-items'],
   },
   {
     name: 'keep-selects-superseded-rows',
-    file: 'protocol/ledger/rules/kept.ts',
+    file: 'runner/ledger/rules/kept.ts',
     text: 'isCovered && items.isCountedRow(entry)',
     replacement: 'isCovered',
     tests: ['unit/kept-items'],
   },
   {
     name: 'keep-ignores-the-share',
-    file: 'protocol/ledger/rules/kept.ts',
+    file: 'runner/ledger/rules/kept.ts',
     text: 'share ?? { rank: 0, size: 1 }',
     replacement: '{ rank: 0, size: 1 }',
     tests: ['model/unchanged-runs'],
@@ -486,28 +486,28 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'named-rows-outlive-their-table',
-    file: 'protocol/ledger/rules/kept.ts',
+    file: 'runner/ledger/rules/kept.ts',
     text: 'this.rows[done.find(table.key(entry))] = 1',
     replacement: 'this.rows[entry] = 1',
     tests: ['unit/kept-items'],
   },
   {
     name: 'snapshot-has-a-later-keep',
-    file: 'protocol/ledger/rules/pack.ts',
+    file: 'runner/ledger/rules/pack.ts',
     text: 'selections[row] as number, count',
     replacement: 'this.selection(row), count',
     tests: ['unit/kept-items'],
   },
   {
     name: 'item-retried-during-the-listing-stays-aside',
-    file: 'protocol/ledger/selection/kept-items.ts',
+    file: 'runner/ledger/selection/kept-items.ts',
     text: "if (items.length > 0) await submit(shard, { kind: 'add', items });",
     replacement: '',
     tests: ['unit/kept-items'],
   },
   {
     name: 'unchanged-run-writes-an-image',
-    file: 'protocol/ledger/shard/compaction.ts',
+    file: 'runner/ledger/shard/compaction.ts',
     text: 'hasChanged && (last.hasImported',
     replacement: '(last.hasImported',
     tests: ['model/ledger-deltas'],
@@ -515,7 +515,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'follower-misses-items-that-return',
-    file: 'protocol/ledger/shard/follower.ts',
+    file: 'runner/ledger/shard/follower.ts',
     text: 'operation.from < this.#position.selection',
     replacement: 'operation.from < 0',
     tests: ['model/follower'],
@@ -523,7 +523,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'keep-lacks-its-capability-mark',
-    file: 'protocol/ledger/shard/shard.ts',
+    file: 'runner/ledger/shard/shard.ts',
     text: 'for (const name of requires)',
     replacement: 'for (const name of [])',
     tests: ['model/unchanged-runs'],
@@ -538,7 +538,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'delta-spans-a-keep',
-    file: 'protocol/ledger/shard/deltas.ts',
+    file: 'runner/ledger/shard/deltas.ts',
     text: "kind === 'keep'",
     replacement: "kind === 'roll'",
     tests: ['model/ledger-deltas'],
@@ -684,14 +684,14 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'failure-is-recorded-without-its-lost-files',
     reverts: '1d1f0811',
-    file: 'protocol/commit/commit.ts',
+    file: 'runner/commit/commit.ts',
     text: 'if (!isChangedOutput(error) && files.length > 0) return false;',
     replacement: '',
     tests: ['unit/commit'],
   },
   {
     name: 'item-is-done-before-its-result-is-synced',
-    file: 'protocol/commit/commit.ts',
+    file: 'runner/commit/commit.ts',
     text: 'await corpus.settle();',
     replacement: '',
     tests: ['fault/losses'],
@@ -707,7 +707,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'content-is-committed-before-its-name-is-synced',
-    file: 'protocol/commit/result-store.ts',
+    file: 'runner/commit/result-store.ts',
     text: '    );\n    await this.#contentNames.sync();',
     replacement: '    );',
     tests: ['fault/losses'],
@@ -715,7 +715,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'new-folder-is-never-synced-into-its-parent',
-    file: 'protocol/commit/directories.ts',
+    file: 'runner/commit/directories.ts',
     text: '    this.noteName(path);\n',
     replacement: '',
     tests: ['fault/losses'],
@@ -723,7 +723,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'table-lines-are-written-one-by-one',
-    file: 'protocol/commit/result-table.ts',
+    file: 'runner/commit/result-table.ts',
     text: 'line.length > JOINED_LINE_BYTES_MAX',
     replacement: 'true',
     tests: ['unit/result-store'],
@@ -731,7 +731,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'long-output-of-a-success-is-looked-for',
-    file: 'protocol/commit/result-store.ts',
+    file: 'runner/commit/result-store.ts',
     text: " || folder === 'results') this.#stage",
     replacement: ') this.#stage',
     tests: ['unit/result-store'],
@@ -739,7 +739,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'long-output-of-a-failure-is-dropped',
-    file: 'protocol/commit/result-store.ts',
+    file: 'runner/commit/result-store.ts',
     text: "hasContents || folder === 'results'",
     replacement: 'true',
     tests: ['unit/result-store'],
@@ -755,7 +755,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'large-record-is-committed-before-its-name-is-synced',
-    file: 'protocol/commit/stage.ts',
+    file: 'runner/commit/stage.ts',
     text: 'await this.#directories.sync();',
     replacement: '',
     tests: ['fault/losses'],
@@ -763,7 +763,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'content-of-a-released-stage-gets-no-durable-name',
-    file: 'protocol/commit/result-store.ts',
+    file: 'runner/commit/result-store.ts',
     text: 'contents.\n    await this.#contentNames.sync();',
     replacement: 'contents.',
     tests: ['fault/losses'],
@@ -787,7 +787,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'item-fails-before-its-record-name-is-synced',
-    file: 'protocol/commit/result-store.ts',
+    file: 'runner/commit/result-store.ts',
     text: 'failures.sync();\n    await this.#directories.sync();',
     replacement: 'failures.sync();',
     tests: ['fault/losses'],
@@ -795,7 +795,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'item-fails-before-its-table-is-synced',
-    file: 'protocol/commit/result-store.ts',
+    file: 'runner/commit/result-store.ts',
     text: 'await this.#tables?.failures.sync();',
     replacement: '',
     tests: ['fault/losses'],
@@ -803,7 +803,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'item-is-done-before-its-table-is-synced',
-    file: 'protocol/commit/result-store.ts',
+    file: 'runner/commit/result-store.ts',
     text: "if (!isFaultInjected('no-table-sync')) await this.#tables?.results.sync();",
     replacement: '',
     tests: ['fault/losses'],
@@ -811,7 +811,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'superseded-record-is-not-synced-away',
-    file: 'protocol/commit/result-store.ts',
+    file: 'runner/commit/result-store.ts',
     text: 'if (hadResult || hadFailure) await this.#directories.sync();',
     replacement: 'void [hadResult, hadFailure];',
     tests: ['fault/losses'],
@@ -819,7 +819,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'item-is-done-before-its-record-name-is-synced',
-    file: 'protocol/commit/result-store.ts',
+    file: 'runner/commit/result-store.ts',
     text: 'has failed.\n    await this.#directories.sync();',
     replacement: 'has failed.',
     tests: ['fault/losses'],
@@ -835,7 +835,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'existing-content-is-trusted-without-a-sync',
-    file: 'protocol/commit/content-store.ts',
+    file: 'runner/commit/content-store.ts',
     text: 'await this.#files.syncFile(target);',
     replacement: ';',
     tests: ['fault/losses'],
@@ -843,7 +843,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'flat-file-gets-no-durable-name',
-    file: 'protocol/commit/flat-files.ts',
+    file: 'runner/commit/flat-files.ts',
     text: 'await this.#directories.sync();',
     replacement: '',
     tests: ['fault/losses'],
@@ -851,7 +851,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unlisted-out-gets-no-durable-name',
-    file: 'protocol/commit/inventory.ts',
+    file: 'runner/commit/inventory.ts',
     text: 'await directories.sync();',
     replacement: '',
     tests: ['fault/losses'],
@@ -859,7 +859,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'out-that-was-made-again-passes-as-intact',
-    file: 'protocol/commit/stage.ts',
+    file: 'runner/commit/stage.ts',
     text: "(await this.#files.hash(mark, 0)).kind === 'content'",
     replacement: 'this.#files.isDirectory(parentOf(mark))',
     tests: ['unit/corpus-publish'],
@@ -867,7 +867,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'changed-file-keeps-its-remembered-digest',
-    file: 'protocol/commit/hashed-files.ts',
+    file: 'runner/commit/hashed-files.ts',
     text: 'known?.version === version',
     replacement: 'known !== undefined',
     tests: ['unit/corpus-publish'],
@@ -875,7 +875,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'removed-partial-file-hides-the-full-disk',
-    file: 'protocol/scheduler/attempt-outcome.ts',
+    file: 'runner/scheduler/attempt-outcome.ts',
     text: 'await fullDiskLineOf(result, this.context.corpus)',
     replacement: 'null',
     tests: ['process/long-output'],
@@ -891,7 +891,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'replayed-result-loses-its-children',
-    file: 'protocol/commit/commit.ts',
+    file: 'runner/commit/commit.ts',
     text: 'await adopt(item, files ?? []);',
     replacement: '',
     tests: ['model/replay'],
@@ -906,21 +906,21 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'boundaries-explore-imports-the-file-system',
-    file: 'protocol/explore/explorer.ts',
+    file: 'runner/explore/explorer.ts',
     text: 'export class Explorer ',
     replacement: "import 'node:fs';\nexport class Explorer ",
     tests: ['tidy/boundaries'],
   },
   {
     name: 'boundaries-ledger-reads-the-real-clock',
-    file: 'protocol/ledger/ledger.ts',
+    file: 'runner/ledger/ledger.ts',
     text: 'this.#ports.clock.now() - freshMs',
     replacement: 'Date.now() - freshMs',
     tests: ['tidy/boundaries'],
   },
   {
     name: 'explore-counts-an-unstarted-executor',
-    file: 'protocol/explore/explorer.ts',
+    file: 'runner/explore/explorer.ts',
     text: '!hasChildren && isUnstarted(',
     replacement: 'false && isUnstarted(',
     tests: ['model/explore'],
@@ -928,7 +928,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'explore-counts-an-illegal-instruction',
-    file: 'protocol/explore/explorer.ts',
+    file: 'runner/explore/explorer.ts',
     text: 'runsWell && lacksInstruction(',
     replacement: 'false && lacksInstruction(',
     tests: ['model/explore'],
@@ -936,7 +936,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'backoff-ends-beside-a-long-command',
-    file: 'protocol/scheduler/work.ts',
+    file: 'runner/scheduler/work.ts',
     text: 'ledger.counts().leased > this.active',
     replacement: 'false',
     tests: ['model/retries'],
@@ -944,7 +944,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'backoff-never-ends',
-    file: 'protocol/scheduler/work.ts',
+    file: 'runner/scheduler/work.ts',
     text: 'ledger.counts().leased > this.active',
     replacement: 'clock.now() < 600_000',
     tests: ['model/retries'],
@@ -952,7 +952,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unfit-host-takes-last-attempts',
-    file: 'protocol/ledger/rules/host-health.ts',
+    file: 'runner/ledger/rules/host-health.ts',
     text: 'health.isUnfit ||= isOfHost;',
     replacement: '',
     tests: ['model/explore'],
@@ -960,7 +960,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'explore-keeps-what-the-sanitizer-build-has-not-seen',
-    file: 'protocol/explore/sanitizing.ts',
+    file: 'runner/explore/sanitizing.ts',
     text: "'failed' in found) return found;",
     replacement: "'failed' in found) return keeper.keep(candidates).then(() => null);",
     tests: ['model/explore'],
@@ -968,7 +968,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'explore-drops-a-crash-of-the-sanitizer-build',
-    file: 'protocol/explore/rules/judge.ts',
+    file: 'runner/explore/rules/judge.ts',
     text: 'draft.takeSanitizerCrash(candidate);',
     replacement: '',
     tests: ['model/explore'],
@@ -976,7 +976,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'executor-gets-the-stored-file',
-    file: 'protocol/scheduler/assignment.ts',
+    file: 'runner/scheduler/assignment.ts',
     text: 'path: copy ?? path',
     replacement: 'path',
     tests: ['process/explore-command'],
@@ -984,7 +984,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'child-with-a-new-edge-waits-behind-others',
-    file: 'protocol/explore/adoption.ts',
+    file: 'runner/explore/adoption.ts',
     text: 'adopted: true, rank }',
     replacement: 'adopted: true }',
     tests: ['model/explore'],
@@ -1048,7 +1048,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'listing-ignores-the-selection-of-done-items',
-    file: 'protocol/ledger/rules/state-digest.ts',
+    file: 'runner/ledger/rules/state-digest.ts',
     text: 'marked >= selection ? PRESENT : marked',
     replacement: 'PRESENT',
     tests: ['unit/stored-listing'],
@@ -1056,7 +1056,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'listing-ends-with-each-run',
-    file: 'protocol/ledger/rules/state-digest.ts',
+    file: 'runner/ledger/rules/state-digest.ts',
     text: 'marked >= selection ? PRESENT : marked',
     replacement: 'marked',
     tests: ['unit/stored-listing'],
@@ -1064,7 +1064,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'listing-ignores-failed-items',
-    file: 'protocol/ledger/rules/state-digest.ts',
+    file: 'runner/ledger/rules/state-digest.ts',
     text: '[sums.items, sumOfOthers(state)]',
     replacement: '[sums.items, typeof sumOfOthers]',
     tests: ['unit/stored-listing'],
@@ -1137,14 +1137,14 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'cancel-is-recorded-without-a-proof',
     reverts: '2ca14ef6',
-    file: 'protocol/ledger/shard/shard.ts',
+    file: 'runner/ledger/shard/shard.ts',
     text: "  'cancel',\n",
     replacement: '',
     tests: ['unit/held-cancel'],
   },
   {
     name: 'delta-of-another-log-is-applied',
-    file: 'protocol/ledger/shard/deltas.ts',
+    file: 'runner/ledger/shard/deltas.ts',
     text: 'if (isInLog(context, state, header)) ',
     replacement: '',
     tests: ['model/ledger-deltas'],
@@ -1153,7 +1153,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'leaving-masters-wait-for-a-root-that-has-left',
     reverts: '4ae7a405',
-    file: 'protocol/master/main-loop.ts',
+    file: 'runner/master/main-loop.ts',
     text: "'stopping' && root.stop !== null",
     replacement: "'stopping'",
     tests: ['model/all-leave'],
@@ -1313,7 +1313,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'stop-now-lets-commands-finish',
-    file: 'protocol/steering/rules/state.ts',
+    file: 'runner/steering/rules/state.ts',
     text: 'request.now ? position : state.lastStopNow',
     replacement: 'state.lastStopNow',
     tests: ['process/steering'],
@@ -1321,7 +1321,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'old-stop-ends-a-later-run',
-    file: 'protocol/steering/rules/state.ts',
+    file: 'runner/steering/rules/state.ts',
     text: 'lastStop > position ||',
     replacement: 'lastStop > 0 ||',
     tests: ['model/requests'],
@@ -1368,7 +1368,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'value-that-names-a-file-is-split',
     reverts: 'a31a1bd3',
-    file: 'protocol/scheduler/assignment.ts',
+    file: 'runner/scheduler/assignment.ts',
     text: 'commandExpander(options, namesFile)',
     replacement: 'commandExpander(options)',
     tests: ['process/command-text'],
@@ -1377,7 +1377,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'released-attempt-leaves-its-long-output',
     reverts: 'aaf0ff5d',
-    file: 'protocol/scheduler/attempt-outcome.ts',
+    file: 'runner/scheduler/attempt-outcome.ts',
     text: "'released');\n    if (this.hasStage(result))",
     replacement: "'released');\n    if (this.parts.needsOut)",
     tests: ['process/workers-output'],
@@ -1582,7 +1582,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'output-of-an-earlier-attempt-is-forgotten',
-    file: 'protocol/ledger/rules/dependencies.ts',
+    file: 'runner/ledger/rules/dependencies.ts',
     text: "if (during === 'created') this.created.add(name)",
     replacement: "if (during === 'created' && differing !== null) this.created.add(name)",
     tests: ['unit/compared-paths'],
@@ -1590,7 +1590,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'raised-timeout-costs-an-attempt',
-    file: 'protocol/scheduler/retry.ts',
+    file: 'runner/scheduler/retry.ts',
     text: ' + (exhausted.timeout ?? 0)',
     replacement: '',
     tests: ['unit/retry-limit'],
@@ -1629,7 +1629,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'main-loop-rereads-what-the-mail-has-read',
-    file: 'protocol/master/main-loop.ts',
+    file: 'runner/master/main-loop.ts',
     text: 'isEarlyPoll ? now : now - HEARTBEAT_MS;',
     replacement: 'isEarlyPoll ? now : Infinity;',
     tests: ['model/group-cost'],
@@ -1982,7 +1982,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'equal-output-keeps-its-old-time',
-    file: 'protocol/commit/content-store.ts',
+    file: 'runner/commit/content-store.ts',
     text: 'stored !== undefined',
     replacement: 'false',
     tests: ['process/store'],
@@ -1990,7 +1990,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-prunes-a-refused-input',
-    file: 'protocol/scheduler/input-import.ts',
+    file: 'runner/scheduler/input-import.ts',
     text: 'await this.context.markRefused?.(',
     replacement: 'void (',
     tests: ['process/export'],
@@ -2046,7 +2046,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'evictions-count-as-losses',
-    file: 'protocol/ledger/shard/stopped-holders.ts',
+    file: 'runner/ledger/shard/stopped-holders.ts',
     text: 'return isStopAnnounced(register.frame);',
     replacement: 'return false;',
     tests: ['model/time-limits'],
@@ -2054,7 +2054,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'every-death-counts-as-announced',
-    file: 'protocol/ledger/shard/stopped-holders.ts',
+    file: 'runner/ledger/shard/stopped-holders.ts',
     text: 'return isStopAnnounced(register.frame);',
     replacement: 'return true;',
     tests: ['model/time-limits'],
@@ -2111,7 +2111,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'devices-fill-one-after-another',
-    file: 'protocol/scheduler/rules/device-shares.ts',
+    file: 'runner/scheduler/rules/device-shares.ts',
     text: '([, a], [, b]) => a - b',
     replacement: '([, a], [, b]) => b - a',
     tests: ['unit/device-shares'],
@@ -2151,7 +2151,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'delay-takes-no-turn',
-    file: 'protocol/scheduler/work.ts',
+    file: 'runner/scheduler/work.ts',
     text: 'turns?.take(lease) === false',
     replacement: 'false',
     tests: ['process/delay'],
@@ -2159,7 +2159,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'time-limit-stops-a-job-that-is-over',
-    file: 'protocol/master/main-loop.ts',
+    file: 'runner/master/main-loop.ts',
     text: 'return pending + leased + committing === 0;',
     replacement: 'return false;',
     tests: ['model/time-limits'],

@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { defineProcedure, openHost, runMaster } from 'flockstep';
 import { silentLog } from '../../src/base/ports/log.ts';
 import type { Calls } from '../../src/coordinator/rpc/service.ts';
-import { MASTER_DEFAULTS } from '../../src/protocol/master/options.ts';
+import { MASTER_DEFAULTS } from '../../src/runner/master/options.ts';
 
 export interface CallsPlan {
   readonly rank: number;

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { lastLine } from '../../src/base/strings/error-text.ts';
-import { hasUncheckedPipe } from '../../src/protocol/scheduler/pipe-notice.ts';
+import { hasUncheckedPipe } from '../../src/runner/scheduler/pipe-notice.ts';
 import { command } from '../support/command.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { startPool } from './workers-helpers.ts';

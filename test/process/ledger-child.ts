@@ -13,7 +13,7 @@ import { RealClock } from '../../src/host/process/clock.ts';
 import { realRandom } from '../../src/host/process/random.ts';
 import type { LockPort } from '../../src/base/ports/locks.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
-import { Ledger } from '../../src/protocol/ledger/ledger.ts';
+import { Ledger } from '../../src/runner/ledger/ledger.ts';
 import { claimSome, someResult } from '../support/ledger-world.ts';
 
 export interface ChildOptions {

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { RealDirectory } from '../../src/host/fs/directory.ts';
 import { FileLocks } from '../../src/host/fs/locks/locks.ts';
 import { layout } from '../../src/base/records/layout.ts';
-import { makeLedger } from '../../src/protocol/ledger/selection/job-record.ts';
+import { makeLedger } from '../../src/runner/ledger/selection/job-record.ts';
 import { incarnationOf, newItem, seeded } from '../support/ledger-world.ts';
 import { realLedger, type ChildOptions } from './ledger-child.ts';
 import { isLong } from '../support/long.ts';

@@ -7,7 +7,7 @@ import { failedOutcome, hostOptions } from '../../src/frontends/run/run.ts';
 import { settingsOf } from '../../src/library/options/settings.ts';
 import { openHost } from '../../src/library/api/master.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
-import { runMaster } from '../../src/protocol/master/master.ts';
+import { runMaster } from '../../src/runner/master/master.ts';
 import { reportOf } from '../../src/jobs/reader/report-record.ts';
 import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { masterWords, type MasterWords } from './bad-input-helpers.ts';

@@ -90,7 +90,7 @@ test('forbidden files fail their item, and forbidden directories are removed', (
   fs.chmodSync(path, 0o777);
   const home = join(path, 'home');
   // Permissions do not bind root, and the other user may be unable to read this checkout.
-  const script = `const { ResultStore } = await import(process.argv[1] + 'protocol/commit/result-store.js');
+  const script = `const { ResultStore } = await import(process.argv[1] + 'runner/commit/result-store.js');
     const { RealOutputFiles } = await import(process.argv[1] + 'host/fs/output-files.js');
     const { execSync } = await import('node:child_process');
     if (process.getuid() === 0) process.setuid(65534);

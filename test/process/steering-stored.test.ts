@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { portsOf } from '../../src/jobs/reader/open.ts';
 import type { Status } from '../../src/base/records/generated/status.ts';
-import { storeStop } from '../../src/protocol/steering/store.ts';
+import { storeStop } from '../../src/runner/steering/store.ts';
 import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
 import { StoredSubmission } from '../../src/jobs/batch/submission.ts';
 import { resealed } from './bad-input-helpers.ts';

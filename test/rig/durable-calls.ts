@@ -17,7 +17,7 @@ import { defineProcedure, openHost, runMaster } from 'flockstep';
 import { silentLog } from '../../src/base/ports/log.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import type { Calls } from '../../src/coordinator/rpc/service.ts';
-import { MASTER_DEFAULTS } from '../../src/protocol/master/options.ts';
+import { MASTER_DEFAULTS } from '../../src/runner/master/options.ts';
 import type { CallRates } from './scenarios.ts';
 
 const BLOCKS = 7;

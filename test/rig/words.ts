@@ -21,7 +21,7 @@ import { PeerRegister, Peers } from '../../src/coordinator/members/peers.ts';
 import { OwnRegister } from '../../src/coordinator/members/register.ts';
 import { newFrameState } from '../../src/coordinator/members/rules/register.ts';
 import type { Calls } from '../../src/coordinator/rpc/service.ts';
-import { MASTER_DEFAULTS } from '../../src/protocol/master/options.ts';
+import { MASTER_DEFAULTS } from '../../src/runner/master/options.ts';
 import { quietly, rawCarrier, type RawCarrier, type Way } from './raw-carriers.ts';
 import type { WordTimes } from './scenarios.ts';
 

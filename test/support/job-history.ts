@@ -7,14 +7,14 @@ import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import type { RealDirectory } from '../../src/host/fs/directory.ts';
 import { findJobOver, type JobPorts, type JobReader } from '../../src/jobs/reader/open.ts';
-import { endingsOf, type Ending } from '../../src/protocol/ledger/endings.ts';
-import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
+import { endingsOf, type Ending } from '../../src/runner/ledger/endings.ts';
+import type { Ledger } from '../../src/runner/ledger/ledger.ts';
 import {
   applyTransaction,
   emptyShard,
   type ShardState,
-} from '../../src/protocol/ledger/rules/ledger.ts';
-import type { NewItem } from '../../src/protocol/ledger/rules/requests.ts';
+} from '../../src/runner/ledger/rules/ledger.ts';
+import type { NewItem } from '../../src/runner/ledger/rules/requests.ts';
 import { contentDigest } from '../../src/base/records/content.ts';
 import { sealRecord } from '../../src/base/records/envelope.ts';
 import type { AttemptResult, Lease } from '../../src/base/records/items/item.ts';

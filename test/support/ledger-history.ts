@@ -1,8 +1,8 @@
 /** A random history of a ledger, whose masters write frequent snapshots and deltas, and die at any file. */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
-import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
-import type { NewItem } from '../../src/protocol/ledger/rules/requests.ts';
+import type { Ledger } from '../../src/runner/ledger/ledger.ts';
+import type { NewItem } from '../../src/runner/ledger/rules/requests.ts';
 import { rankOfOrigin } from '../../src/base/records/items/input-share.ts';
 import { identityOf } from '../../src/base/records/items/item-input.ts';
 import type { Lease } from '../../src/base/records/items/item.ts';

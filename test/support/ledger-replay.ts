@@ -3,10 +3,10 @@
  * shares the transitions of one item with the product, but no table, index, snapshot or summary.
  */
 import assert from 'node:assert/strict';
-import { doneState } from '../../src/protocol/ledger/rules/item-table.ts';
-import { Draft, type ShardState } from '../../src/protocol/ledger/rules/ledger.ts';
-import { priorityOf } from '../../src/protocol/ledger/rules/order.ts';
-import { inSelection } from '../../src/protocol/ledger/rules/selection.ts';
+import { doneState } from '../../src/runner/ledger/rules/item-table.ts';
+import { Draft, type ShardState } from '../../src/runner/ledger/rules/ledger.ts';
+import { priorityOf } from '../../src/runner/ledger/rules/order.ts';
+import { inSelection } from '../../src/runner/ledger/rules/selection.ts';
 import { identityOf } from '../../src/base/records/items/item-input.ts';
 import { nameDigest } from '../../src/base/records/items/item-key.ts';
 import type { ItemState, OperationOf } from '../../src/base/records/items/item.ts';

@@ -14,8 +14,8 @@ import { RealClock } from '../../src/host/process/clock.ts';
 import { realRandom } from '../../src/host/process/random.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import { layout } from '../../src/base/records/layout.ts';
-import { Ledger } from '../../src/protocol/ledger/ledger.ts';
-import { makeLedger } from '../../src/protocol/ledger/selection/job-record.ts';
+import { Ledger } from '../../src/runner/ledger/ledger.ts';
+import { makeLedger } from '../../src/runner/ledger/selection/job-record.ts';
 
 const epoch = 'c'.repeat(64);
 const SHARDS = 4;

@@ -1,5 +1,5 @@
 /** What must hold between two states of a shard of which one follows the other. */
-import type { ShardState } from '../../src/protocol/ledger/rules/ledger.ts';
+import type { ShardState } from '../../src/runner/ledger/rules/ledger.ts';
 import type { ItemState, Phase } from '../../src/base/records/items/item.ts';
 
 const FINAL: ReadonlySet<Phase> = new Set(['done', 'failed']);

@@ -9,9 +9,9 @@ import type { Clock } from '../../src/base/ports/clock.ts';
 import type { CreateOnceOutcome, SharedDirectory } from '../../src/base/ports/directory.ts';
 import type { LockDescriptor, LockOutcome, LockPort } from '../../src/base/ports/locks.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
-import { Ledger } from '../../src/protocol/ledger/ledger.ts';
-import { makeLedger } from '../../src/protocol/ledger/selection/job-record.ts';
-import type { LedgerOptions, LedgerPorts } from '../../src/protocol/ledger/types.ts';
+import { Ledger } from '../../src/runner/ledger/ledger.ts';
+import { makeLedger } from '../../src/runner/ledger/selection/job-record.ts';
+import type { LedgerOptions, LedgerPorts } from '../../src/runner/ledger/types.ts';
 
 export interface Faults {
   /** Probabilities. */

@@ -6,9 +6,9 @@ import assert from 'node:assert/strict';
 import type { CorpusPort } from '../../src/base/ports/corpus.ts';
 import { contentDigest } from '../../src/base/records/content.ts';
 import { openResult } from '../../src/base/records/result.ts';
-import { runMaster } from '../../src/protocol/master/master.ts';
+import { runMaster } from '../../src/runner/master/master.ts';
 import type { MasterEvent, MasterOutcome } from '../../src/coordinator/members/events.ts';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import {
   INPUT_ROOT,
   OUTPUT_ROOT,

@@ -8,7 +8,7 @@
  * Not checked: a publication that began under a valid proof and completes after it.
  */
 import type { MasterEvent } from '../../src/coordinator/members/events.ts';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { CorpusPort } from '../../src/base/ports/corpus.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 import { layout } from '../../src/base/records/layout.ts';

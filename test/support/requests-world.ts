@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { auditDirectory } from '../../src/jobs/reader/audit.ts';
 import { findJobOver } from '../../src/jobs/reader/open.ts';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { CorpusPort } from '../../src/base/ports/corpus.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
@@ -14,14 +14,14 @@ import {
   type SimulatedPorts,
   type SimulatedWorld,
 } from '../../src/testing/sim/index.ts';
-import { confirmRequest, exitStatusOf } from '../../src/protocol/steering/confirm.ts';
+import { confirmRequest, exitStatusOf } from '../../src/runner/steering/confirm.ts';
 import {
   storeAdd,
   storeCancel,
   storePause,
   storeRetry,
   storeStop,
-} from '../../src/protocol/steering/store.ts';
+} from '../../src/runner/steering/store.ts';
 import { startMaster } from '../model/cluster.ts';
 import { sha256 } from './fs.ts';
 import { History, type Command, type Intent, type Master } from './requests-history.ts';

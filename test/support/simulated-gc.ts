@@ -4,7 +4,7 @@ import type { CollectionBudget } from '../../src/host/fs/collect.ts';
 import { collectGarbage, type CollectionOptions } from '../../src/jobs/gc/collection.ts';
 import type { CollectionPorts } from '../../src/jobs/gc/plan.ts';
 import { readJobLedger } from '../../src/jobs/reader/open.ts';
-import { shardOf } from '../../src/protocol/ledger/rules/ledger.ts';
+import { shardOf } from '../../src/runner/ledger/rules/ledger.ts';
 import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import type { Collection } from '../../src/base/records/generated/collection.ts';
 import { layout } from '../../src/base/records/layout.ts';

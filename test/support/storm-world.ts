@@ -3,9 +3,9 @@ import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import { openRecord } from '../../src/base/records/envelope.ts';
 import { TRANSACTION, VIEW } from '../../src/base/records/record-kinds.ts';
 import { auditDirectory, type Audit, type Readable } from '../../src/jobs/reader/audit.ts';
-import { runMaster } from '../../src/protocol/master/master.ts';
+import { runMaster } from '../../src/runner/master/master.ts';
 import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import {
   OUTPUT_ROOT,
   SHARED_ROOT,

@@ -1,7 +1,7 @@
 import { openHost, runMaster } from 'flockstep';
 import { RealIdentity } from '../../src/host/fs/mount/identity.ts';
 import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
-import { MASTER_DEFAULTS, type MasterOptions } from '../../src/protocol/master/options.ts';
+import { MASTER_DEFAULTS, type MasterOptions } from '../../src/runner/master/options.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import type { IdentityPort } from '../../src/base/ports/identity.ts';
 

@@ -9,7 +9,7 @@ import { projectFiles, projectRoot } from './files.ts';
 const GROUPS: Readonly<Record<string, string>> = {
   base: 'strings errors records ports async mounts template',
   coordinator: 'members proof rpc wire group',
-  protocol: 'commit ledger explore scheduler steering master',
+  runner: 'commit ledger explore scheduler steering master',
   host: 'process fs inputs workers doctor fuzzing',
   jobs: 'reader batch site pipelines gc',
   display: 'text html monitoring',
@@ -27,7 +27,7 @@ const ORDER = Object.entries(GROUPS).flatMap(([group, folders]) => [
 ]);
 
 /** This code also runs in the simulation, so it reaches the host through ports alone. */
-const PORTABLE = /^src\/(base|coordinator|protocol|testing\/sim|library\/agent|display\/(text|html))\//;
+const PORTABLE = /^src\/(base|coordinator|runner|testing\/sim|library\/agent|display\/(text|html))\//;
 const PORTABLE_MODULES = /^node:(async_hooks|crypto|events|os|path|util|vm|zlib)$/;
 
 /** The clock, the timers and the randomness of the host, which one seed would not repeat. */
@@ -40,7 +40,7 @@ const UNSEEDED = new RegExp(
     .map(({ source }) => source)
     .join('|'),
 );
-const SEEDED_FILE = /^src\/(base|coordinator|protocol)\//;
+const SEEDED_FILE = /^src\/(base|coordinator|runner)\//;
 
 /** Pure code does not wait either. */
 const PURE_FILE = /^src\/base\/(?!ports\/|async\/)|\/rules\//;
@@ -190,12 +190,12 @@ test('all rules, and the base except `ports` and `async`, are pure', () => {
 test('the checks themselves see what they must', () => {
   const text = `import a from 'node:fs';\nimport {\n  b,\n} from '../c.ts';\nexport { c } from './d.ts';\nconst e = await import('commander');\nimport './f.ts';\n`;
   assert.deepEqual(importsOf(text), ['node:fs', '../c.ts', './d.ts', 'commander', './f.ts']);
-  const ledger = 'src/protocol/ledger/a.ts';
+  const ledger = 'src/runner/ledger/a.ts';
   assert.ok(isAllowed(ledger, '../members/b.ts'));
   for (const target of ['../scheduler/b.ts', '../../host/fs/b.ts', 'node:fs', 'commander'])
     assert.ok(!isAllowed(ledger, target), target);
-  assert.ok(isAllowed('src/protocol/master/a.ts', '../rpc/index.ts'));
-  assert.ok(!isAllowed('src/protocol/master/a.ts', '../rpc/mail.ts'));
+  assert.ok(isAllowed('src/runner/master/a.ts', '../rpc/index.ts'));
+  assert.ok(!isAllowed('src/runner/master/a.ts', '../rpc/mail.ts'));
   for (const use of ['Date.now()', 'new Date()', 'Math.random()', 'setTimeout(f)', 'randomUUID()'])
     assert.match(use, UNSEEDED);
   assert.doesNotMatch('new Date(clock.wall()); Date.parse(text); random.bytes(4)', UNSEEDED);

@@ -1,7 +1,7 @@
 /** Whether an execution was a success, and why not. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { failureOf, noResult, STOPPED } from '../../src/protocol/scheduler/attempt.ts';
+import { failureOf, noResult, STOPPED } from '../../src/runner/scheduler/attempt.ts';
 import type { CommandResult } from '../../src/base/ports/workers.ts';
 import { golden } from '../support/golden.ts';
 

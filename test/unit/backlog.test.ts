@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
-import { Backlog } from '../../src/protocol/scheduler/backlog.ts';
+import { Backlog } from '../../src/runner/scheduler/backlog.ts';
 
 const waitingFor = (limitsFailures = false) => {
   const proof = { isValid: false };

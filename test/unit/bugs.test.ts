@@ -1,15 +1,15 @@
 /** How findings become bugs in the coverage log, and what a reader makes of that log. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { itemsOf } from '../../src/protocol/explore/adoption.ts';
-import { formerFindings, unmeasuredFindings } from '../../src/protocol/explore/former-findings.ts';
+import { itemsOf } from '../../src/runner/explore/adoption.ts';
+import { formerFindings, unmeasuredFindings } from '../../src/runner/explore/former-findings.ts';
 import {
   CoverageLog,
   entriesOf,
   SEGMENT_ENTRIES,
   type NewEntry,
-} from '../../src/protocol/explore/log.ts';
-import { judge, type Candidate } from '../../src/protocol/explore/rules/judge.ts';
+} from '../../src/runner/explore/log.ts';
+import { judge, type Candidate } from '../../src/runner/explore/rules/judge.ts';
 import { bugsOf, type Bug } from '../../src/jobs/reader/exploration/bugs.ts';
 import { contentDigest } from '../../src/base/records/content.ts';
 import { titleOf, type Examination } from '../../src/base/records/exploration/bugs.ts';

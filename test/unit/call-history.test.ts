@@ -8,7 +8,7 @@ import { CallHistory } from '../../src/frontends/executor/history.ts';
 import { HOST_FAILED, Outcomes } from '../../src/frontends/executor/outcomes.ts';
 import type { FlagValues } from '../../src/library/options/flags.ts';
 import { namedFileOf } from '../../src/host/inputs/named-files.ts';
-import type { EndedItem } from '../../src/protocol/ledger/shard/follower.ts';
+import type { EndedItem } from '../../src/runner/ledger/shard/follower.ts';
 import { ARGUMENTS, callKeyOf, FUNCTION } from '../../src/base/records/items/python-call.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { ResultRecords } from '../../src/jobs/reader/results/records.ts';

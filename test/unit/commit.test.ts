@@ -6,12 +6,12 @@ import {
   type Attempt,
   type CommitContext,
   type Decision,
-} from '../../src/protocol/commit/commit.ts';
-import { lostOutput } from '../../src/protocol/commit/stage-errors.ts';
+} from '../../src/runner/commit/commit.ts';
+import { lostOutput } from '../../src/runner/commit/stage-errors.ts';
 import { storeError } from '../../src/base/errors/errors.ts';
 import { openResult } from '../../src/base/records/result.ts';
 import type { ResultPort } from '../../src/base/ports/results.ts';
-import { summarizeAttempt, noResult } from '../../src/protocol/scheduler/attempt.ts';
+import { summarizeAttempt, noResult } from '../../src/runner/scheduler/attempt.ts';
 
 const STALE: Decision = { ok: false, refusal: 'stale' };
 const LONG = { sha256: 'c'.repeat(64), bytes: 100_000 };

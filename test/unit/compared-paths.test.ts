@@ -10,7 +10,7 @@ import { realDependencies } from '../../src/host/inputs/dependencies.ts';
 import { FileFinder } from '../../src/host/inputs/file-finder.ts';
 import { PathRecorder } from '../../src/host/inputs/path-recorder.ts';
 import { hasDigests, digestsOf, PathComparison } from '../../src/host/inputs/path-states.ts';
-import { PathRule, withDeclared } from '../../src/protocol/ledger/rules/dependencies.ts';
+import { PathRule, withDeclared } from '../../src/runner/ledger/rules/dependencies.ts';
 import type { AttemptResult, ComparedPath } from '../../src/base/records/items/item.ts';
 import { pathsOf } from '../../src/base/records/legacy/named-files.ts';
 import { DIRECTORY_NAMES_MAX } from '../../src/base/records/limits.ts';

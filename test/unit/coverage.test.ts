@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { test } from 'node:test';
-import { auditCoverage } from '../../src/protocol/explore/audit.ts';
-import { SEGMENT_ENTRIES } from '../../src/protocol/explore/log.ts';
-import { CoverageMap } from '../../src/protocol/explore/rules/coverage-map.ts';
-import { judge, RANKS, type Candidate } from '../../src/protocol/explore/rules/judge.ts';
+import { auditCoverage } from '../../src/runner/explore/audit.ts';
+import { SEGMENT_ENTRIES } from '../../src/runner/explore/log.ts';
+import { CoverageMap } from '../../src/runner/explore/rules/coverage-map.ts';
+import { judge, RANKS, type Candidate } from '../../src/runner/explore/rules/judge.ts';
 import { contentDigest } from '../../src/base/records/content.ts';
 import type { CoverageEntry } from '../../src/base/records/exploration/entry.ts';
 import { parseFeatures, parseMap } from '../../src/base/records/exploration/features.ts';

@@ -4,9 +4,9 @@ import { test } from 'node:test';
 import { parse } from '../../src/library/options/parse.ts';
 import { settingsOf } from '../../src/library/options/settings.ts';
 import { masterOptionsOf, qualificationOptionsOf } from '../../src/library/api/defaults.ts';
-import { configurationDigest } from '../../src/protocol/master/configuration.ts';
+import { configurationDigest } from '../../src/runner/master/configuration.ts';
 import { FLAGS, type FlagSpec } from '../../src/library/options/flags.ts';
-import { MASTER_DEFAULTS, type MasterOptions } from '../../src/protocol/master/options.ts';
+import { MASTER_DEFAULTS, type MasterOptions } from '../../src/runner/master/options.ts';
 
 const HOST = { directory: '/', processors: 3, randomRun: 'x' };
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { NEED_VALUES } from '../../src/library/options/column-needs.ts';
-import { commandsOn, takeDevices } from '../../src/protocol/scheduler/rules/device-shares.ts';
+import { commandsOn, takeDevices } from '../../src/runner/scheduler/rules/device-shares.ts';
 
 test('a need is a whole number of devices or a fraction of one', () => {
   const { read, cell } = NEED_VALUES['gpus-per-item'];

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { layout } from '../../src/base/records/layout.ts';
 import { segmentName, segmentStart } from '../../src/base/records/segment.ts';
-import { damagedEndings, endingsBetween } from '../../src/protocol/ledger/endings.ts';
-import { Snapshots } from '../../src/protocol/ledger/shard/snapshots.ts';
+import { damagedEndings, endingsBetween } from '../../src/runner/ledger/endings.ts';
+import { Snapshots } from '../../src/runner/ledger/shard/snapshots.ts';
 import {
   EPOCH,
   World,

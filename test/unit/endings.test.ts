@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { sealRecord } from '../../src/base/records/envelope.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { segmentName } from '../../src/base/records/segment.ts';
-import { endingsBetween } from '../../src/protocol/ledger/endings.ts';
+import { endingsBetween } from '../../src/runner/ledger/endings.ts';
 
 const EPOCH = 'e'.repeat(64);
 const ITEM = 'a'.repeat(64);

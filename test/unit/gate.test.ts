@@ -10,7 +10,7 @@ import {
   type Gate,
   type GateEvent,
   type Hold,
-} from '../../src/protocol/scheduler/rules/gate.ts';
+} from '../../src/runner/scheduler/rules/gate.ts';
 
 const HOLDS: Hold[] = ['view', 'ballot', 'requests', 'user'];
 const OPEN = stepGate(CLOSED_GATE, { kind: 'lift', hold: 'view' });

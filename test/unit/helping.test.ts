@@ -1,12 +1,12 @@
 /** Where the masters of a large view claim, and how many leases they take ahead. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { helperWaitMs, shardToHelp, type Demand } from '../../src/protocol/ledger/rules/helping.ts';
-import { emptyShard } from '../../src/protocol/ledger/rules/ledger.ts';
-import type { Place, WorkReport } from '../../src/protocol/ledger/rules/shard-owners.ts';
-import { ShardOwners } from '../../src/protocol/ledger/shard-owners.ts';
-import type { ShardLog } from '../../src/protocol/ledger/shard/shard.ts';
-import { Prefetch } from '../../src/protocol/scheduler/prefetch.ts';
+import { helperWaitMs, shardToHelp, type Demand } from '../../src/runner/ledger/rules/helping.ts';
+import { emptyShard } from '../../src/runner/ledger/rules/ledger.ts';
+import type { Place, WorkReport } from '../../src/runner/ledger/rules/shard-owners.ts';
+import { ShardOwners } from '../../src/runner/ledger/shard-owners.ts';
+import type { ShardLog } from '../../src/runner/ledger/shard/shard.ts';
+import { Prefetch } from '../../src/runner/scheduler/prefetch.ts';
 
 const upTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 

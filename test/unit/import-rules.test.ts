@@ -1,7 +1,7 @@
 /** When a master's import of inputs is open, and when the master counts as having imported. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NO_SCANS, stepScans, type ScanEvent } from '../../src/protocol/master/rules/scans.ts';
+import { NO_SCANS, stepScans, type ScanEvent } from '../../src/runner/master/rules/scans.ts';
 import {
   NEW_IMPORT,
   awaitsOthers,
@@ -10,7 +10,7 @@ import {
   stepImport,
   type ImportEvent,
   type ImportState,
-} from '../../src/protocol/scheduler/rules/import.ts';
+} from '../../src/runner/scheduler/rules/import.ts';
 
 const BEGAN: ImportEvent = { kind: 'scan-began' };
 const SHARE: ImportEvent = { kind: 'share-scanned', share: { rank: 0, size: 2 } };

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { masterOptionsOf } from '../../src/library/api/defaults.ts';
-import { graceWithin } from '../../src/protocol/master/rules/deadline.ts';
+import { graceWithin } from '../../src/runner/master/rules/deadline.ts';
 import type { Clock } from '../../src/base/ports/clock.ts';
-import { Interruptions } from '../../src/protocol/scheduler/interruptions.ts';
+import { Interruptions } from '../../src/runner/scheduler/interruptions.ts';
 import { golden } from '../support/golden.ts';
 import { World, incarnationOf, newItem } from '../support/ledger-world.ts';
 

@@ -8,7 +8,7 @@ import { placeAmong, placeOfJob, type NamedPlace } from '../../src/jobs/reader/l
 import { linkJobDirectories } from '../../src/host/fs/job-links.ts';
 import type { ItemState } from '../../src/base/records/items/item.ts';
 import { layout } from '../../src/base/records/layout.ts';
-import { emptyShard } from '../../src/protocol/ledger/rules/ledger.ts';
+import { emptyShard } from '../../src/runner/ledger/rules/ledger.ts';
 import { goldenError } from '../support/golden.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { test } from 'node:test';
 import { KeptCalls } from '../../src/frontends/executor/kept-calls.ts';
-import { doneState } from '../../src/protocol/ledger/rules/item-table.ts';
-import { emptyShard, type ShardState } from '../../src/protocol/ledger/rules/ledger.ts';
-import { keptSetOf, keysIn, unselectedIn } from '../../src/protocol/steering/rules/kept.ts';
+import { doneState } from '../../src/runner/ledger/rules/item-table.ts';
+import { emptyShard, type ShardState } from '../../src/runner/ledger/rules/ledger.ts';
+import { keptSetOf, keysIn, unselectedIn } from '../../src/runner/steering/rules/kept.ts';
 
 const PRESENT = 9;
 const keyOf = (number: number): string => hash('sha256', String(number));

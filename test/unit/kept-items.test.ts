@@ -1,18 +1,18 @@
 /** Selecting the finished items of an earlier run all at once. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ledgerCopy } from '../../src/protocol/ledger/copy.ts';
-import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
-import { Draft, emptyShard, type ShardState } from '../../src/protocol/ledger/rules/ledger.ts';
-import { prepare, type NewItem } from '../../src/protocol/ledger/rules/requests.ts';
+import { ledgerCopy } from '../../src/runner/ledger/copy.ts';
+import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
+import { Draft, emptyShard, type ShardState } from '../../src/runner/ledger/rules/ledger.ts';
+import { prepare, type NewItem } from '../../src/runner/ledger/rules/requests.ts';
 import {
   atOnce,
   captureShard,
   decodeSnapshot,
   encodeSnapshot,
   type CapturedShard,
-} from '../../src/protocol/ledger/rules/snapshot.ts';
-import { Selector, type SelectorOptions } from '../../src/protocol/ledger/selection/selector.ts';
+} from '../../src/runner/ledger/rules/snapshot.ts';
+import { Selector, type SelectorOptions } from '../../src/runner/ledger/selection/selector.ts';
 import { silentLog } from '../../src/base/ports/log.ts';
 import { BINARY } from '../../src/base/records/items/snapshot-forms.ts';
 import type { Operation } from '../../src/base/records/items/item.ts';

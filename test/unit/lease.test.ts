@@ -10,7 +10,7 @@ import {
   isRefusal,
   releaseItem,
   type Step,
-} from '../../src/protocol/ledger/rules/lease.ts';
+} from '../../src/runner/ledger/rules/lease.ts';
 import type { ItemState } from '../../src/base/records/items/item.ts';
 
 const me = 'a'.repeat(32);

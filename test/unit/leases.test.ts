@@ -8,14 +8,14 @@ import { openRecord, sealRecord } from '../../src/base/records/envelope.ts';
 import type { Transaction } from '../../src/base/records/generated/transaction.ts';
 import type { Operation } from '../../src/base/records/items/item.ts';
 import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
-import { revokeLeases, surveyLeases } from '../../src/protocol/ledger/leases.ts';
-import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
+import { revokeLeases, surveyLeases } from '../../src/runner/ledger/leases.ts';
+import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
 import {
   applyTransaction,
   emptyShard,
   type ShardState,
-} from '../../src/protocol/ledger/rules/ledger.ts';
-import { prepare } from '../../src/protocol/ledger/rules/requests.ts';
+} from '../../src/runner/ledger/rules/ledger.ts';
+import { prepare } from '../../src/runner/ledger/rules/requests.ts';
 import { checkStep, imageOf } from '../support/ledger-steps.ts';
 import { golden } from '../support/golden.ts';
 import {

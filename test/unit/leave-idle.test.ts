@@ -6,7 +6,7 @@ import {
   type MasterRunner,
   type ProgressEvent,
 } from '../../src/frontends/run/idle.ts';
-import type { MasterOptions } from '../../src/protocol/master/options.ts';
+import type { MasterOptions } from '../../src/runner/master/options.ts';
 import type { MasterEvent, MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 

@@ -5,10 +5,10 @@ import { isFlockstepError } from '../../src/base/errors/errors.ts';
 import type { Parameters } from '../../src/base/records/items/item.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { segmentName } from '../../src/base/records/segment.ts';
-import { Ledger } from '../../src/protocol/ledger/ledger.ts';
-import { readLedger } from '../../src/protocol/ledger/reader.ts';
-import { countsOf, ledgerDigest } from '../../src/protocol/ledger/rules/counts.ts';
-import { ensureJobRecord } from '../../src/protocol/ledger/selection/job-record.ts';
+import { Ledger } from '../../src/runner/ledger/ledger.ts';
+import { readLedger } from '../../src/runner/ledger/reader.ts';
+import { countsOf, ledgerDigest } from '../../src/runner/ledger/rules/counts.ts';
+import { ensureJobRecord } from '../../src/runner/ledger/selection/job-record.ts';
 import { goldenError } from '../support/golden.ts';
 import {
   ORIGIN,

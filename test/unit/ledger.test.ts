@@ -4,18 +4,18 @@ import { openRecord, sealRecord, sealedDigest } from '../../src/base/records/env
 import type { Transaction } from '../../src/base/records/generated/transaction.ts';
 import type { Operation } from '../../src/base/records/items/item.ts';
 import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
-import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
+import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
 import {
   applyTransaction,
   emptyShard,
   shardOf,
   type ShardState,
-} from '../../src/protocol/ledger/rules/ledger.ts';
+} from '../../src/runner/ledger/rules/ledger.ts';
 import {
   prepare,
   REQUEST_OPERATIONS_MAX,
   type Request,
-} from '../../src/protocol/ledger/rules/requests.ts';
+} from '../../src/runner/ledger/rules/requests.ts';
 import { checkStep, imageOf } from '../support/ledger-steps.ts';
 import { golden } from '../support/golden.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AttemptResult } from '../../src/base/records/items/item.ts';
-import { misfitOf, type LineLimits } from '../../src/protocol/ledger/rules/line-limits.ts';
-import { limitsOf } from '../../src/protocol/scheduler/attempt-limits.ts';
-import { failureOf, noResult } from '../../src/protocol/scheduler/attempt.ts';
+import { misfitOf, type LineLimits } from '../../src/runner/ledger/rules/line-limits.ts';
+import { limitsOf } from '../../src/runner/scheduler/attempt-limits.ts';
+import { failureOf, noResult } from '../../src/runner/scheduler/attempt.ts';
 
 const MIB = 2 ** 20;
 const STREAM = { bytes: 0, sha256: '' };

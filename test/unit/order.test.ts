@@ -1,8 +1,8 @@
 /** The order in which pending items are granted. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
-import { doneState, ItemTable } from '../../src/protocol/ledger/rules/item-table.ts';
+import type { Ledger } from '../../src/runner/ledger/ledger.ts';
+import { doneState, ItemTable } from '../../src/runner/ledger/rules/item-table.ts';
 import { World, incarnationOf, itemOf, newItem, seeded } from '../support/ledger-world.ts';
 
 const [first, second] = [incarnationOf(0), incarnationOf(1)];

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { BugTable } from '../../src/protocol/explore/rules/bug-table.ts';
+import { BugTable } from '../../src/runner/explore/rules/bug-table.ts';
 import { OVERFLOW } from '../../src/base/records/exploration/bugs.ts';
 import { causeOf } from '../../src/host/fuzzing/crashes/cause.ts';
 import { reportText } from '../../src/host/fuzzing/crashes/examine.ts';

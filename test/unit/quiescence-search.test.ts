@@ -7,7 +7,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { areShardsQuiet, shardOwner } from '../../src/protocol/ledger/rules/shard-owners.ts';
+import { areShardsQuiet, shardOwner } from '../../src/runner/ledger/rules/shard-owners.ts';
 import {
   openPeerGate,
   stepPeer,
@@ -16,7 +16,7 @@ import {
   type Ballot,
   type RootGate,
   type Vote,
-} from '../../src/protocol/master/rules/quiescence.ts';
+} from '../../src/runner/master/rules/quiescence.ts';
 
 const SHARD = 1;
 const MASTERS = [0, 1, 2] as const;

@@ -8,10 +8,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { openForReading } from '../../src/host/fs/open.ts';
 import { TableIndex } from '../../src/jobs/reader/results/table-index.ts';
 import { TableReader } from '../../src/jobs/reader/results/table-reader.ts';
-import { doneState } from '../../src/protocol/ledger/rules/item-table.ts';
-import type { NewItem } from '../../src/protocol/ledger/rules/requests.ts';
+import { doneState } from '../../src/runner/ledger/rules/item-table.ts';
+import type { NewItem } from '../../src/runner/ledger/rules/requests.ts';
 import { outputLayout, tableName } from '../../src/base/records/output-layout.ts';
-import { MapFollower, type FollowerContext } from '../../src/protocol/scheduler/map-follower.ts';
+import { MapFollower, type FollowerContext } from '../../src/runner/scheduler/map-follower.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const TABLE = `${outputLayout.results}/${tableName('0'.repeat(64), '0'.repeat(16))}`;

@@ -16,8 +16,8 @@ import { isPayloadStatistics } from '../../src/base/records/generated/payload-st
 import { isReport } from '../../src/base/records/generated/report.ts';
 import { shellWords } from '../../src/base/strings/words.ts';
 import { projectRoot } from '../tidy/files.ts';
-import { noCounters } from '../../src/protocol/scheduler/attempt.ts';
-import { withRefusedInputs } from '../../src/protocol/master/final-report.ts';
+import { noCounters } from '../../src/runner/scheduler/attempt.ts';
+import { withRefusedInputs } from '../../src/runner/master/final-report.ts';
 import type { MasterEvent, MasterOutcome, RunSummary } from '../../src/coordinator/members/events.ts';
 import { golden } from '../support/golden.ts';
 

@@ -1,20 +1,20 @@
 /** Keys of format 5 that this release does not originate: it passes them on, or refuses the record. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { endingsBetween, endingsOf } from '../../src/protocol/ledger/endings.ts';
+import { endingsBetween, endingsOf } from '../../src/runner/ledger/endings.ts';
 import {
   applyTransaction,
   emptyShard,
   type ShardState,
-} from '../../src/protocol/ledger/rules/ledger.ts';
-import { prepare, type Request } from '../../src/protocol/ledger/rules/requests.ts';
+} from '../../src/runner/ledger/rules/ledger.ts';
+import { prepare, type Request } from '../../src/runner/ledger/rules/requests.ts';
 import {
   captureShard,
   decodeSnapshot,
   difference,
   encodeSnapshot,
-} from '../../src/protocol/ledger/rules/snapshot.ts';
-import { Snapshots } from '../../src/protocol/ledger/shard/snapshots.ts';
+} from '../../src/runner/ledger/rules/snapshot.ts';
+import { Snapshots } from '../../src/runner/ledger/shard/snapshots.ts';
 import { openRecord, sealRecord } from '../../src/base/records/envelope.ts';
 import type { Operation } from '../../src/base/records/items/item.ts';
 import { layout } from '../../src/base/records/layout.ts';

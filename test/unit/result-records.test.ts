@@ -6,15 +6,15 @@ import { test, type TestContext } from 'node:test';
 import { listingOf } from '../../src/jobs/reader/results/listing.ts';
 import { ResultRecords } from '../../src/jobs/reader/results/records.ts';
 import { resultOf } from '../../src/jobs/reader/results/rows.ts';
-import { partsOfEndings } from '../../src/protocol/ledger/endings-file.ts';
-import { mentionsAny } from '../../src/protocol/ledger/endings.ts';
+import { partsOfEndings } from '../../src/runner/ledger/endings-file.ts';
+import { mentionsAny } from '../../src/runner/ledger/endings.ts';
 import { readingProgress } from '../../src/base/async/reading-progress.ts';
 import { contentDigest } from '../../src/base/records/content.ts';
 import { sealRecord } from '../../src/base/records/envelope.ts';
 import { outputLayout, StageLayout, tableName } from '../../src/base/records/output-layout.ts';
 import { ENDINGS } from '../../src/base/records/record-kinds.ts';
 import { buildResult } from '../../src/base/records/result.ts';
-import { noResult } from '../../src/protocol/scheduler/attempt.ts';
+import { noResult } from '../../src/runner/scheduler/attempt.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { EPOCH, itemOf, ORIGIN, someResult } from '../support/ledger-world.ts';
 

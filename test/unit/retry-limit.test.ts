@@ -1,7 +1,7 @@
 /** How many attempts an item gets, with one ingredient changed at a time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NO_RETRY, retryOf, type Failed, type Retry } from '../../src/protocol/scheduler/retry.ts';
+import { NO_RETRY, retryOf, type Failed, type Retry } from '../../src/runner/scheduler/retry.ts';
 
 const OPTIONS = {
   maxAttempts: 3,

@@ -6,27 +6,27 @@ import type { Transaction } from '../../src/base/records/generated/transaction.t
 import type { Operation } from '../../src/base/records/items/item.ts';
 import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
 import { segmentName } from '../../src/base/records/segment.ts';
-import { ledgerCopy } from '../../src/protocol/ledger/copy.ts';
-import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
+import { ledgerCopy } from '../../src/runner/ledger/copy.ts';
+import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
 import {
   applyTransaction,
   emptyShard,
   type ShardState,
-} from '../../src/protocol/ledger/rules/ledger.ts';
-import { prepare } from '../../src/protocol/ledger/rules/requests.ts';
+} from '../../src/runner/ledger/rules/ledger.ts';
+import { prepare } from '../../src/runner/ledger/rules/requests.ts';
 import {
   continuesRound,
   jobRoundOf,
   roundRequest,
-} from '../../src/protocol/ledger/rules/rounds.ts';
+} from '../../src/runner/ledger/rules/rounds.ts';
 import {
   decodeSnapshot,
   difference,
   encodeSnapshot,
   captureShard,
   type CapturedShard,
-} from '../../src/protocol/ledger/rules/snapshot.ts';
-import { countsOf } from '../../src/protocol/ledger/rules/counts.ts';
+} from '../../src/runner/ledger/rules/snapshot.ts';
+import { countsOf } from '../../src/runner/ledger/rules/counts.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 
 const epoch = 'e'.repeat(64);

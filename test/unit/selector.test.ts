@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLog } from '../../src/base/ports/log.ts';
-import { ledgerCopy } from '../../src/protocol/ledger/copy.ts';
-import { emptyShard } from '../../src/protocol/ledger/rules/ledger.ts';
-import { Selector, type SelectorLedger } from '../../src/protocol/ledger/selection/selector.ts';
+import { ledgerCopy } from '../../src/runner/ledger/copy.ts';
+import { emptyShard } from '../../src/runner/ledger/rules/ledger.ts';
+import { Selector, type SelectorLedger } from '../../src/runner/ledger/selection/selector.ts';
 import { itemOf, newItem } from '../support/ledger-world.ts';
 
 /** Each item has left the next one; the last one is pending. */

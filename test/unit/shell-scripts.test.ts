@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import test from 'node:test';
 import * as fc from 'fast-check';
-import { configurationDigest } from '../../src/protocol/master/configuration.ts';
+import { configurationDigest } from '../../src/runner/master/configuration.ts';
 import {
   commandExpander,
   programVaries,

@@ -8,8 +8,8 @@ import { registerCapacityBytes } from '../../src/base/records/limits.ts';
 import { FRAME, type Frame } from '../../src/base/records/record-kinds.ts';
 import { OwnRegister } from '../../src/coordinator/members/register.ts';
 import { latestIn, newFrameState } from '../../src/coordinator/members/rules/register.ts';
-import { LatestFailures } from '../../src/protocol/master/latest-failures.ts';
-import { busyOfAll, WorkStatus } from '../../src/protocol/scheduler/work-status.ts';
+import { LatestFailures } from '../../src/runner/master/latest-failures.ts';
+import { busyOfAll, WorkStatus } from '../../src/runner/scheduler/work-status.ts';
 
 const jsonBytes = (text: string): number => Buffer.byteLength(JSON.stringify(text)) - 2;
 

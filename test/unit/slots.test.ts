@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { WorkerPool } from '../../src/base/ports/workers.ts';
-import { Slots } from '../../src/protocol/scheduler/slots.ts';
+import { Slots } from '../../src/runner/scheduler/slots.ts';
 
 const slotsFor = (traits: Partial<WorkerPool>, { mayTakeAhead = true, masters = 1 } = {}): Slots =>
   new Slots({ pool: { size: 2, ...traits } as WorkerPool, mayTakeAhead, masters: () => masters });

@@ -5,21 +5,21 @@ import { sealRecord, sealedDigest } from '../../src/base/records/envelope.ts';
 import { FailureLimit } from '../../src/base/records/failure-limit.ts';
 import type { Transaction } from '../../src/base/records/generated/transaction.ts';
 import type { Operation } from '../../src/base/records/items/item.ts';
-import { HostHealth } from '../../src/protocol/ledger/rules/host-health.ts';
-import { lossesAlone } from '../../src/protocol/ledger/rules/lease.ts';
+import { HostHealth } from '../../src/runner/ledger/rules/host-health.ts';
+import { lossesAlone } from '../../src/runner/ledger/rules/lease.ts';
 import {
   applyTransaction,
   emptyShard,
   type ShardState,
-} from '../../src/protocol/ledger/rules/ledger.ts';
-import { prepare, type Request } from '../../src/protocol/ledger/rules/requests.ts';
+} from '../../src/runner/ledger/rules/ledger.ts';
+import { prepare, type Request } from '../../src/runner/ledger/rules/requests.ts';
 import {
   decodeSnapshot,
   difference,
   encodeSnapshot,
   captureShard,
-} from '../../src/protocol/ledger/rules/snapshot.ts';
-import { FailureBackoff } from '../../src/protocol/scheduler/failure-backoff.ts';
+} from '../../src/runner/ledger/rules/snapshot.ts';
+import { FailureBackoff } from '../../src/runner/scheduler/failure-backoff.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 
 const epoch = 'e'.repeat(64);

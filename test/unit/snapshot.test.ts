@@ -5,16 +5,16 @@ import { openText, sealRecord } from '../../src/base/records/envelope.ts';
 import type { Operation } from '../../src/base/records/items/item.ts';
 import { TRANSACTION } from '../../src/base/records/record-kinds.ts';
 import { segmentName, segmentStart } from '../../src/base/records/segment.ts';
-import { checkState } from '../../src/protocol/ledger/rules/invariants.ts';
-import { DoneTable } from '../../src/protocol/ledger/rules/done-table.ts';
-import { ItemTable, doneState } from '../../src/protocol/ledger/rules/item-table.ts';
+import { checkState } from '../../src/runner/ledger/rules/invariants.ts';
+import { DoneTable } from '../../src/runner/ledger/rules/done-table.ts';
+import { ItemTable, doneState } from '../../src/runner/ledger/rules/item-table.ts';
 import {
   applyTransaction,
   claimableIn,
   emptyShard,
   type ShardState,
-} from '../../src/protocol/ledger/rules/ledger.ts';
-import { prepare, type Request } from '../../src/protocol/ledger/rules/requests.ts';
+} from '../../src/runner/ledger/rules/ledger.ts';
+import { prepare, type Request } from '../../src/runner/ledger/rules/requests.ts';
 import {
   SNAPSHOT,
   atOnce,
@@ -23,7 +23,7 @@ import {
   encodeSnapshot,
   captureShard,
   type Restored,
-} from '../../src/protocol/ledger/rules/snapshot.ts';
+} from '../../src/runner/ledger/rules/snapshot.ts';
 import { golden } from '../support/golden.ts';
 import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-world.ts';
 

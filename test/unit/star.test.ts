@@ -8,7 +8,7 @@ import {
   withUnreadPending,
   hasReadOwnShards,
   type WorkReport,
-} from '../../src/protocol/ledger/rules/shard-owners.ts';
+} from '../../src/runner/ledger/rules/shard-owners.ts';
 import { REGISTER_PAGE_BYTES } from '../../src/base/records/limits.ts';
 import { PeerRegister, Peers } from '../../src/coordinator/members/peers.ts';
 import { nextPollMs, paceFor } from '../../src/coordinator/members/rules/pace.ts';

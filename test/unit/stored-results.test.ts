@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { StoredResultFiles } from '../../src/protocol/commit/stored-results.ts';
+import { StoredResultFiles } from '../../src/runner/commit/stored-results.ts';
 import type { OutputFiles } from '../../src/base/ports/output-files.ts';
 import { contentDigest } from '../../src/base/records/content.ts';
 import { outputLayout } from '../../src/base/records/output-layout.ts';
 import { buildResult } from '../../src/base/records/result.ts';
-import { noResult } from '../../src/protocol/scheduler/attempt.ts';
+import { noResult } from '../../src/runner/scheduler/attempt.ts';
 
 const EPOCH = 'e'.repeat(64);
 const ITEM = 'a'.repeat(64);

@@ -8,7 +8,7 @@ import type { View } from '../../src/base/records/generated/view.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { REGISTER_PAGE_BYTES } from '../../src/base/records/limits.ts';
 import { encodeLine, newFrameState } from '../../src/coordinator/members/rules/register.ts';
-import { SWEEP_NAMES_MAX, Sweep } from '../../src/protocol/master/sweep.ts';
+import { SWEEP_NAMES_MAX, Sweep } from '../../src/runner/master/sweep.ts';
 
 const TTL_MS = 4_000;
 const epoch = 'e'.repeat(64);

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { test } from 'node:test';
-import { isUnstarted } from '../../src/protocol/explore/rules/unstarted.ts';
+import { isUnstarted } from '../../src/runner/explore/rules/unstarted.ts';
 import { withoutWrappers } from '../../src/host/process/wrappers.ts';
 import { campaignHints } from '../../src/display/text/campaign.ts';
-import { noResult } from '../../src/protocol/scheduler/attempt.ts';
+import { noResult } from '../../src/runner/scheduler/attempt.ts';
 import { splitWords } from '../../src/base/strings/words.ts';
 import { BuildWatch } from '../../src/host/fuzzing/coverage/build-watch.ts';
 import {

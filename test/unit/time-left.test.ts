@@ -1,7 +1,7 @@
 /** The time left that people read, against jobs whose end is known. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { leftText, TimeLeft } from '../../src/protocol/master/rules/time-left.ts';
+import { leftText, TimeLeft } from '../../src/runner/master/rules/time-left.ts';
 
 interface Job {
   readonly workers: number;

@@ -6,9 +6,9 @@ import {
   withTimeLimit,
   outcomeErrorOf,
   timeLimitReason,
-} from '../../src/protocol/master/deadline.ts';
-import type { MasterControl } from '../../src/protocol/master/membership.ts';
-import { reserveMs, DurationEstimate } from '../../src/protocol/master/rules/deadline.ts';
+} from '../../src/runner/master/deadline.ts';
+import type { MasterControl } from '../../src/runner/master/membership.ts';
+import { reserveMs, DurationEstimate } from '../../src/runner/master/rules/deadline.ts';
 import { timeText } from '../../src/base/strings/error-text.ts';
 import { stoppedEarly } from '../../src/coordinator/members/events.ts';
 

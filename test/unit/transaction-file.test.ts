@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFlockstepError, storeError } from '../../src/base/errors/errors.ts';
 import type { CreateOnceOutcome } from '../../src/base/ports/directory.ts';
-import { createTransaction } from '../../src/protocol/ledger/shard/transaction-file.ts';
-import type { LedgerContext } from '../../src/protocol/ledger/types.ts';
+import { createTransaction } from '../../src/runner/ledger/shard/transaction-file.ts';
+import type { LedgerContext } from '../../src/runner/ledger/types.ts';
 
 const PATIENCE_MS = 1_000;
 

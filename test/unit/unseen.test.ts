@@ -5,15 +5,15 @@ import type { CorpusPort } from '../../src/base/ports/corpus.ts';
 import type { OpenedContent } from '../../src/base/ports/inputs.ts';
 import type { WorkerPool } from '../../src/base/ports/workers.ts';
 import type { Lease } from '../../src/base/records/items/item.ts';
-import type { Claims } from '../../src/protocol/ledger/claims.ts';
-import type { CommitBatch } from '../../src/protocol/ledger/commit-batch.ts';
-import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
+import type { Claims } from '../../src/runner/ledger/claims.ts';
+import type { CommitBatch } from '../../src/runner/ledger/commit-batch.ts';
+import type { Ledger } from '../../src/runner/ledger/ledger.ts';
 import {
   PendingContents,
   contentTimeoutMs,
-} from '../../src/protocol/scheduler/pending-contents.ts';
-import { Work } from '../../src/protocol/scheduler/work.ts';
-import { plainWorkload } from '../../src/protocol/scheduler/workload.ts';
+} from '../../src/runner/scheduler/pending-contents.ts';
+import { Work } from '../../src/runner/scheduler/work.ts';
+import { plainWorkload } from '../../src/runner/scheduler/workload.ts';
 import { defaults } from '../model/cluster.ts';
 
 const leaseOf = (letter: string): Lease => ({

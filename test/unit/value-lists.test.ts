@@ -6,7 +6,7 @@ import { FLAGS } from '../../src/library/options/flags.ts';
 import { parse } from '../../src/library/options/parse.ts';
 import { settingsOf } from '../../src/library/options/settings.ts';
 import { differingOptions } from '../../src/coordinator/members/rules/configuration.ts';
-import { configurationDigest } from '../../src/protocol/master/configuration.ts';
+import { configurationDigest } from '../../src/runner/master/configuration.ts';
 import { MemoryWarnings } from '../../src/host/workers/command/memory-warnings.ts';
 
 const G = 2 ** 30;

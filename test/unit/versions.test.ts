@@ -6,13 +6,13 @@ import { test } from 'node:test';
 import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
 import { Rechecks } from '../../src/host/inputs/files/rechecks.ts';
 import { realDependencies } from '../../src/host/inputs/dependencies.ts';
-import type { Ledger } from '../../src/protocol/ledger/ledger.ts';
-import type { NewItem } from '../../src/protocol/ledger/rules/requests.ts';
+import type { Ledger } from '../../src/runner/ledger/ledger.ts';
+import type { NewItem } from '../../src/runner/ledger/rules/requests.ts';
 import type { DependenciesPort } from '../../src/base/ports/inputs.ts';
 import { contentDigest } from '../../src/base/records/content.ts';
 import { UNKNOWN_VERSION, type Lease } from '../../src/base/records/items/item.ts';
-import { DependencyRecorder } from '../../src/protocol/scheduler/attempt-dependencies.ts';
-import { RewrittenInputs } from '../../src/protocol/scheduler/rewritten-inputs.ts';
+import { DependencyRecorder } from '../../src/runner/scheduler/attempt-dependencies.ts';
+import { RewrittenInputs } from '../../src/runner/scheduler/rewritten-inputs.ts';
 import { ground } from './support/inputs.ts';
 import { FileFinder } from '../../src/host/inputs/file-finder.ts';
 

@@ -1,5 +1,5 @@
 /**
- * The file operations on which the commit path is built (protocol/commit/commit.ts), below one root
+ * The file operations on which the commit path is built (runner/commit/commit.ts), below one root
  * directory.
  *
  * Paths are relative to the root and '/'-separated; '' is the root. No operation follows a symbolic

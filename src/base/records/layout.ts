@@ -23,7 +23,7 @@ export const layout = {
   /** `root` is the writer's incarnation, so that the name is never used again once it is dropped. */
   payload: (root: string, digest: string): SharedPath => `payloads/${root}.${digest}.json`,
   /**
-   * See protocol/steering/log.ts. It is outside the epochs, because a stop also binds masters that have
+   * See runner/steering/log.ts. It is outside the epochs, because a stop also binds masters that have
    * none yet.
    */
   requests: 'requests',
@@ -50,16 +50,16 @@ export const layout = {
   job: (epoch: string): SharedPath => `epochs/${epoch}/job.json`,
   /** The job's progress, as the root master of this view sees it. */
   overview: (epoch: string, view: number): SharedPath => `epochs/${epoch}/overview.${view}.json`,
-  /** See protocol/ledger/rules/rounds.ts. */
+  /** See runner/ledger/rules/rounds.ts. */
   rounds: (epoch: string): SharedPath => `epochs/${epoch}/rounds`,
   round: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.json`,
   roundEnd: (epoch: string, round: number): SharedPath => `epochs/${epoch}/rounds/${round}.ended`,
-  /** See protocol/ledger/selection/verdicts.ts. */
+  /** See runner/ledger/selection/verdicts.ts. */
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
   doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,
-  /** See protocol/ledger/selection/limit-marks.ts. */
+  /** See runner/ledger/selection/limit-marks.ts. */
   limitsMark: (epoch: string, name: string): SharedPath => `epochs/${epoch}/rounds/limits.${name}`,
-  /** See protocol/ledger/selection/published-names.ts. */
+  /** See runner/ledger/selection/published-names.ts. */
   republished: (epoch: string): SharedPath => `epochs/${epoch}/republished`,
   /** An empty directory for each selection, and another one once all its inputs are listed. */
   selections: (epoch: string): SharedPath => `epochs/${epoch}/selections`,
@@ -128,10 +128,10 @@ export const layout = {
   ): SharedPath => `epochs/${epoch}/ledger/${place.shard}/${place.segment}/${number}.json`,
   snapshot: (epoch: string, shard: number, number: number): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/snapshot-${number}.jsonl`,
-  /** The deltas of a shard (protocol/ledger/shard/deltas.ts). Their folder keeps its stored name. */
+  /** The deltas of a shard (runner/ledger/shard/deltas.ts). Their folder keeps its stored name. */
   deltas: (epoch: string, shard: number): SharedPath =>
     `epochs/${epoch}/derived/summaries/${shard}`,
-  /** See protocol/ledger/shard/images.ts. */
+  /** See runner/ledger/shard/images.ts. */
   image: (epoch: string, shard: number, number: number): SharedPath =>
     `epochs/${epoch}/derived/summaries/${shard}/${number}.checkpoint`,
   delta: (
@@ -142,7 +142,7 @@ export const layout = {
   /** The endings of a retired segment, named after its first transaction. */
   endings: (epoch: string, shard: number, first: number): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/endings-${first}.json`,
-  /** The coverage log of an exploration (protocol/explore/log.ts). */
+  /** The coverage log of an exploration (runner/explore/log.ts). */
   coverage: (epoch: string): SharedPath => `epochs/${epoch}/coverage`,
   coverageSegment: (epoch: string, segment: number): SharedPath =>
     `epochs/${epoch}/coverage/${segment}`,

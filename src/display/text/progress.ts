@@ -6,7 +6,7 @@
  * Guarantee: the counters are written at most once per refresh interval. Control characters are
  * removed from untrusted text such as names and reasons.
  */
-import { endedBetween, leftText, TimeLeft } from '../../protocol/master/rules/time-left.ts';
+import { endedBetween, leftText, TimeLeft } from '../../runner/master/rules/time-left.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { campaignBrief, newBugsText } from './campaign.ts';
 import { withinSelection } from './selection-text.ts';

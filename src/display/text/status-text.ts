@@ -1,6 +1,6 @@
 /** Renders a status record as the text of `status`. `top` uses the headline and the rate. */
 import type { Status } from '../../base/records/generated/status.ts';
-import { leftText } from '../../protocol/master/rules/time-left.ts';
+import { leftText } from '../../runner/master/rules/time-left.ts';
 import { campaignLines } from './campaign.ts';
 import { groupHeadline, iterationText, memberLines } from './group.ts';
 import {

@@ -8,7 +8,7 @@ import {
   type NoteFacts,
 } from '../../jobs/reader/rules/why.ts';
 import { ERRORS, knownCode } from '../../base/errors/errors.ts';
-import { leftText } from '../../protocol/master/rules/time-left.ts';
+import { leftText } from '../../runner/master/rules/time-left.ts';
 import { duration, plural, shellWords } from '../../base/strings/words.ts';
 import { isLocalOrMissing } from '../../base/records/lock-texts.ts';
 import { groupText, interruptionText } from './group.ts';

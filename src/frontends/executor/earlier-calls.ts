@@ -3,11 +3,11 @@ import { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { openSubmission } from '../../library/api/steering/queued.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { findJob, portsOf } from '../../jobs/reader/open.ts';
-import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
-import { additionsOf, belongsTo, readAddition } from '../../protocol/steering/additions.ts';
-import { itemRequests, readLogEnd } from '../../protocol/steering/log.ts';
-import { doneIn, listedSets } from '../../protocol/steering/rules/kept.ts';
-import { storeAdd, storeCancel } from '../../protocol/steering/store.ts';
+import { lastSelection } from '../../runner/ledger/selection/selections.ts';
+import { additionsOf, belongsTo, readAddition } from '../../runner/steering/additions.ts';
+import { itemRequests, readLogEnd } from '../../runner/steering/log.ts';
+import { doneIn, listedSets } from '../../runner/steering/rules/kept.ts';
+import { storeAdd, storeCancel } from '../../runner/steering/store.ts';
 
 /**
  * Resolves to the items that an open submission may still run. The calls of one that was stopped in

@@ -3,7 +3,7 @@
  *
  * The ledger's keys alone give the history of a call (base/records/items/python-call.ts).
  */
-import type { EndedItem, ItemChange } from '../../protocol/ledger/shard/follower.ts';
+import type { EndedItem, ItemChange } from '../../runner/ledger/shard/follower.ts';
 import {
   callKeyOf,
   generationIn,

@@ -1,21 +1,21 @@
 /**
  * Collects the calls that a script has made and that were done already, so that one short request
- * brings them all into the selection (protocol/steering/rules/kept.ts).
+ * brings them all into the selection (runner/steering/rules/kept.ts).
  *
  * That request is shortest when the script has made all its calls. But readers should see the calls
  * while the script waits for others, and after it was killed. So the request is stored earlier in two
  * cases: if no call has come for two seconds and the request is short, and after a wait (WAIT_MS) that
  * is long compared with the time to write it.
  */
-import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
-import { KEPT_ITEMS_MIN } from '../../protocol/ledger/selection/selector.ts';
+import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
+import { KEPT_ITEMS_MIN } from '../../runner/ledger/selection/selector.ts';
 import {
   KEPT_KEYS_MAX,
   keptSetOf,
   keysIn,
   listedSets,
   type KeptSet,
-} from '../../protocol/steering/rules/kept.ts';
+} from '../../runner/steering/rules/kept.ts';
 
 const LOOK_MS = 1_000;
 const SHORT_KEYS_MAX = 1_000;

@@ -1,7 +1,7 @@
 /** Runs an executor's calls with a master in this process, which other hosts may join. */
 import { unlinkQuietlySync } from '../../host/fs/durable.ts';
-import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
-import type { MasterControl } from '../../protocol/master/membership.ts';
+import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
+import type { MasterControl } from '../../runner/master/membership.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';

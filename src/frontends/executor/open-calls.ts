@@ -1,7 +1,7 @@
 /** The calls of a program from their submission until it is told their outcome. */
-import { shardOf, type ShardState } from '../../protocol/ledger/rules/ledger.ts';
-import type { NewItem } from '../../protocol/ledger/rules/requests.ts';
-import type { EndedItem, ItemChange } from '../../protocol/ledger/shard/follower.ts';
+import { shardOf, type ShardState } from '../../runner/ledger/rules/ledger.ts';
+import type { NewItem } from '../../runner/ledger/rules/requests.ts';
+import type { EndedItem, ItemChange } from '../../runner/ledger/shard/follower.ts';
 import {
   ARGUMENTS,
   callKeyOf,

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { withResultSlot } from '../../host/fs/sync-slots.ts';
 import { readLastLines } from '../../host/fs/tail.ts';
 import { ResultRecords } from '../../jobs/reader/results/records.ts';
-import type { EndedItem } from '../../protocol/ledger/shard/follower.ts';
+import type { EndedItem } from '../../runner/ledger/shard/follower.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import {
   callOf,

@@ -1,9 +1,9 @@
 /** Stores an executor's calls and cancellations as requests. Those that pile up share one. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
-import { finishedItemOf, type NewItem } from '../../protocol/ledger/rules/requests.ts';
-import type { Appended, WritingPorts } from '../../protocol/steering/log.ts';
-import { storeAdd, storeCancel } from '../../protocol/steering/store.ts';
+import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
+import { finishedItemOf, type NewItem } from '../../runner/ledger/rules/requests.ts';
+import type { Appended, WritingPorts } from '../../runner/steering/log.ts';
+import { storeAdd, storeCancel } from '../../runner/steering/store.ts';
 import { KeptCalls } from './kept-calls.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 import { layout } from '../../base/records/layout.ts';

@@ -1,7 +1,7 @@
 /** What runs the calls of an executor: a master in this process, or the nodes of a submission. */
-import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import type { StoredRequest } from '../../base/records/record-kinds.ts';
-import type { AddOptions } from '../../protocol/steering/store.ts';
+import type { AddOptions } from '../../runner/steering/store.ts';
 
 export interface RunnerEvents {
   /** The ledger may have changed. */

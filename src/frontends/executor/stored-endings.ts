@@ -4,10 +4,10 @@
  * usually says the same.
  */
 import type { ResultRecords } from '../../jobs/reader/results/records.ts';
-import { searchEnded } from '../../protocol/ledger/ended-items.ts';
-import type { Ending } from '../../protocol/ledger/endings.ts';
-import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
-import { hasEnded, type EndedItem } from '../../protocol/ledger/shard/follower.ts';
+import { searchEnded } from '../../runner/ledger/ended-items.ts';
+import type { Ending } from '../../runner/ledger/endings.ts';
+import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
+import { hasEnded, type EndedItem } from '../../runner/ledger/shard/follower.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { attemptIn } from '../../base/records/result.ts';

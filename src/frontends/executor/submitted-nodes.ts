@@ -8,7 +8,7 @@ import { confirm, openSteerable } from '../../library/api/steering/request.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { unlinkQuietlySync } from '../../host/fs/durable.ts';
 import { findJob } from '../../jobs/reader/open.ts';
-import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { StoredRequest } from '../../base/records/record-kinds.ts';
 import { isProgrammingError } from '../../base/errors/expected-failures.ts';

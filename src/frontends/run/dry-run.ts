@@ -14,9 +14,9 @@ import { isDryRun, whyDryRun, type DryRun } from '../../base/records/generated/d
 import { problemOf } from '../../host/fs/open.ts';
 import { printData, printJson, printMessage, printWarning } from '../terminal/output.ts';
 import type { Settings } from '../../library/options/settings.ts';
-import { withLostRemedy } from '../../protocol/ledger/selection/lost-items.ts';
+import { withLostRemedy } from '../../runner/ledger/selection/lost-items.ts';
 import { NEVER_RUN } from '../../library/api/preview-reasons.ts';
-import { doubtsTexts } from '../../protocol/ledger/rules/doubts.ts';
+import { doubtsTexts } from '../../runner/ledger/rules/doubts.ts';
 import { kindOf, reasonText, type Standing } from '../../base/records/items/standing.ts';
 import { pathLines, standingsIn } from './dry-run-paths.ts';
 import { NOT_RUN } from '../../base/ports/store.ts';

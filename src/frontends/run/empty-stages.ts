@@ -6,7 +6,7 @@ import { listNames } from '../../host/fs/read.ts';
 import { ignoreFailure, isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 
-/** A master of another run that needs one of them makes it again (protocol/commit/stage.ts). */
+/** A master of another run that needs one of them makes it again (runner/commit/stage.ts). */
 export const removeEmptyStages = async (output: string): Promise<void> => {
   const root = join(output, STAGE_DIRECTORY);
   try {

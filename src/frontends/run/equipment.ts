@@ -4,8 +4,8 @@
  */
 import type { Environment } from '../../base/records/environment.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
-import type { MasterOptions } from '../../protocol/master/options.ts';
-import { commandsOn, isFraction } from '../../protocol/scheduler/rules/device-shares.ts';
+import type { MasterOptions } from '../../runner/master/options.ts';
+import { commandsOn, isFraction } from '../../runner/scheduler/rules/device-shares.ts';
 import { timeText } from '../../base/strings/error-text.ts';
 import { sizeText } from '../../base/strings/words.ts';
 import { devicesHere, type Devices } from '../../host/workers/devices.ts';

@@ -6,7 +6,7 @@
  * idle. So root is the one that waits for the new files of `--watch`. No master leaves while all others
  * do, because that would stop the job.
  */
-import type { runMaster } from '../../protocol/master/master.ts';
+import type { runMaster } from '../../runner/master/master.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 import { timeText } from '../../base/strings/error-text.ts';
 import type { FlagValues } from '../../library/options/flags.ts';

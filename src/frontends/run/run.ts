@@ -17,7 +17,7 @@ import type { Told } from '../../base/records/generated/told.ts';
 import { stoppedEarly, type MasterOutcome } from '../../coordinator/members/events.ts';
 import { openHost } from '../../library/api/master.ts';
 import type { HostOptions } from '../../library/options/host-options.ts';
-import { runMaster } from '../../protocol/master/master.ts';
+import { runMaster } from '../../runner/master/master.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { Progress } from '../../display/text/progress.ts';
 import { jsonText } from '../../display/text/format.ts';

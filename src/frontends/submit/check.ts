@@ -8,7 +8,7 @@ import type { RealDirectory } from '../../host/fs/directory.ts';
 import { loadFlock } from '../../host/fs/locks/flock.ts';
 import { workingDirectory } from '../../host/process/raw-bytes.ts';
 import { inputSources } from '../../host/inputs/files/source.ts';
-import { publicCounts } from '../../protocol/ledger/rules/counts.ts';
+import { publicCounts } from '../../runner/ledger/rules/counts.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { commandExpander } from '../../base/template/expansion.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';
@@ -18,7 +18,7 @@ import { eventLine } from '../../display/text/progress.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import type { Order } from './order.ts';
 import { awaitedJobs } from './step.ts';
-import { withLostRemedy } from '../../protocol/ledger/selection/lost-items.ts';
+import { withLostRemedy } from '../../runner/ledger/selection/lost-items.ts';
 
 const REFUSALS_SHOWN = 10;
 /** The limit of `directories` in the record of a submission. */

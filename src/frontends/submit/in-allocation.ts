@@ -14,11 +14,11 @@ import { reconcile } from '../../jobs/batch/reconcile.ts';
 import type { End, StoredSubmission } from '../../jobs/batch/submission.ts';
 import { placeOfJob } from '../../jobs/reader/locate.ts';
 import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
-import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { MasterOptions } from '../../runner/master/options.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import { ERRORS, messageOf } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
-import { TASK_DEFAULTS } from '../../protocol/scheduler/options.ts';
+import { TASK_DEFAULTS } from '../../runner/scheduler/options.ts';
 import { printable } from '../../base/strings/words.ts';
 import {
   handledElsewhere,

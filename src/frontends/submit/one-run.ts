@@ -5,7 +5,7 @@
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
-import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { MasterOptions } from '../../runner/master/options.ts';
 import { jobEndHere, type JobEnd } from '../../jobs/site/job-end.ts';
 
 export interface OneRun {

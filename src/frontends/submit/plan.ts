@@ -8,7 +8,7 @@ import { shortageIn } from '../../jobs/batch/native-options.ts';
 import { previewHost } from '../../library/api/preview.ts';
 import { silentLog } from '../../base/ports/log.ts';
 import { isFlockstepError, refuseUsage } from '../../base/errors/errors.ts';
-import { commandsOn, isFraction } from '../../protocol/scheduler/rules/device-shares.ts';
+import { commandsOn, isFraction } from '../../runner/scheduler/rules/device-shares.ts';
 import {
   NO_RESOURCES,
   RESOURCES,

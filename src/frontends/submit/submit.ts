@@ -24,7 +24,7 @@ import {
   openOutputDirectory,
 } from '../../host/fs/open.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
-import { readLogEnd } from '../../protocol/steering/log.ts';
+import { readLogEnd } from '../../runner/steering/log.ts';
 import { stuckText } from '../../display/text/allocations.ts';
 import { checkOrder, storeChecked, type Checked } from './check.ts';
 import {

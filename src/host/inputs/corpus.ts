@@ -5,14 +5,14 @@
  *   host/inputs/values/value-inputs.ts   inputs that are values
  *   host/inputs/files/multiplied.ts      each file with each of the values
  *   host/inputs/kept.ts                  inputs submitted while the job runs
- *   protocol/commit/result-store.ts      the output of commands
+ *   runner/commit/result-store.ts      the output of commands
  *
  * No path of this host enters a record, unless the user named an input by that path.
  */
 import { constants, copyFile } from 'node:fs/promises';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
-import { ResultStore, type ResultStoreOptions } from '../../protocol/commit/result-store.ts';
+import { ResultStore, type ResultStoreOptions } from '../../runner/commit/result-store.ts';
 import { ITEM_BYTES_MAX_DEFAULT, OUTPUT_FILES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type {

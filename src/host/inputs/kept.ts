@@ -6,8 +6,8 @@
  * content leaves no file. The ledger decides separately whether a stored content becomes an item.
  */
 import { randomBytes } from 'node:crypto';
-import { ContentStore } from '../../protocol/commit/content-store.ts';
-import { Directories } from '../../protocol/commit/directories.ts';
+import { ContentStore } from '../../runner/commit/content-store.ts';
+import { Directories } from '../../runner/commit/directories.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { copyFileDurable } from '../fs/content.ts';

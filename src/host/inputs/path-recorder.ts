@@ -1,6 +1,6 @@
 /**
  * Records the paths that a command names, from a look before its start and one after its end.
- * protocol/ledger/rules/dependencies.ts says what the entries mean.
+ * runner/ledger/rules/dependencies.ts says what the entries mean.
  *
  * If several commands name one path, they share one look at it until the next `expire`. A command's
  * first look may then be older than its start, and its second later than its end. So a command may be

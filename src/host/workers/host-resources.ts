@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { delimiter, isAbsolute, join } from 'node:path';
-import { isFraction, loadOf, takeDevices } from '../../protocol/scheduler/rules/device-shares.ts';
+import { isFraction, loadOf, takeDevices } from '../../runner/scheduler/rules/device-shares.ts';
 import { FlockstepError, boundedText, messageOf, storeError } from '../../base/errors/errors.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
 import { usesScratch } from '../../base/template/expansion.ts';

@@ -12,13 +12,13 @@ import type { ListOptions } from '../reader/results/job-listing.ts';
 import { listingOf, type Listing } from '../reader/results/listing.ts';
 import { jobOfResults, readListing } from '../reader/results/results.ts';
 import { resultOf } from '../reader/results/rows.ts';
-import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import type { Submission } from '../../base/records/record-kinds.ts';
-import { readAddition } from '../../protocol/steering/additions.ts';
-import { CANCELLED } from '../../protocol/steering/cancel.ts';
-import { readHeldCancels } from '../../protocol/steering/held-cancels.ts';
-import { itemRequests, readLogEnd, type LogEnd } from '../../protocol/steering/log.ts';
+import { readAddition } from '../../runner/steering/additions.ts';
+import { CANCELLED } from '../../runner/steering/cancel.ts';
+import { readHeldCancels } from '../../runner/steering/held-cancels.ts';
+import { itemRequests, readLogEnd, type LogEnd } from '../../runner/steering/log.ts';
 import { readCheckedItems } from './checked-items.ts';
 import { StoredSubmission } from './submission.ts';
 

@@ -2,7 +2,7 @@
 import { ERRORS } from '../../base/errors/errors.ts';
 import { plural } from '../../base/strings/words.ts';
 import { RealClock } from '../../host/process/clock.ts';
-import { listedPosition, readAt } from '../../protocol/steering/log.ts';
+import { listedPosition, readAt } from '../../runner/steering/log.ts';
 import { reconcile } from './reconcile.ts';
 import type { End, StoredSubmission } from './submission.ts';
 

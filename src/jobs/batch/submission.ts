@@ -45,7 +45,7 @@ import type { BatchSystem } from './batch-system.ts';
 import { storedEnvironment } from './environment.ts';
 import type { Nodes, Reconcilable } from './reconcile.ts';
 import { TicketLog } from './tickets.ts';
-import { listedPosition, readLogEnd } from '../../protocol/steering/log.ts';
+import { listedPosition, readLogEnd } from '../../runner/steering/log.ts';
 import { markName, type Mark, type Start } from './rules/replacement.ts';
 import { systemNamed } from './systems/known.ts';
 import { awaitedBy, type AwaitedJobs } from './earlier-steps.ts';

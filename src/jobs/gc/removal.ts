@@ -36,8 +36,8 @@ import {
   readAt,
   type Entry,
   type LogEnd,
-} from '../../protocol/steering/log.ts';
-import type { RequestState } from '../../protocol/steering/rules/state.ts';
+} from '../../runner/steering/log.ts';
+import type { RequestState } from '../../runner/steering/rules/state.ts';
 import { plural } from '../../base/strings/words.ts';
 import type { CollectionPorts } from './plan.ts';
 import type { Removable } from './store-survey.ts';

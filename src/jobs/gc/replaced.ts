@@ -5,9 +5,9 @@
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import type { JobReader } from '../reader/open.ts';
 import { readListing } from '../reader/results/results.ts';
-import { shardOf, type ShardState } from '../../protocol/ledger/rules/ledger.ts';
-import { isSelected } from '../../protocol/ledger/rules/selection.ts';
-import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { shardOf, type ShardState } from '../../runner/ledger/rules/ledger.ts';
+import { isSelected } from '../../runner/ledger/rules/selection.ts';
+import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import {
   callKeyOf,

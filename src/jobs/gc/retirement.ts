@@ -14,8 +14,8 @@
  */
 import { closedSubmissions } from '../batch/submission.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
-import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
-import { countsOf } from '../../protocol/ledger/rules/counts.ts';
+import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
+import { countsOf } from '../../runner/ledger/rules/counts.ts';
 import { isRetirement, retirementAfter, type ViewBody } from '../../coordinator/members/rules/view.ts';
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
@@ -23,8 +23,8 @@ import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { layout } from '../../base/records/layout.ts';
 import { plural } from '../../base/strings/words.ts';
-import { appendRequest, type Entry } from '../../protocol/steering/log.ts';
-import type { RequestState } from '../../protocol/steering/rules/state.ts';
+import { appendRequest, type Entry } from '../../runner/steering/log.ts';
+import type { RequestState } from '../../runner/steering/rules/state.ts';
 import type { Plan } from './plan.ts';
 import { revoke } from './stages.ts';
 import type { Survey } from './survey.ts';

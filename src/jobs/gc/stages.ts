@@ -13,9 +13,9 @@
  */
 import { basename, dirname } from 'node:path';
 import { hasEnded } from '../../coordinator/members/rules/register.ts';
-import { revokeLeases } from '../../protocol/ledger/leases.ts';
-import type { TakenLease } from '../../protocol/ledger/rules/lease.ts';
-import { shardOf } from '../../protocol/ledger/rules/ledger.ts';
+import { revokeLeases } from '../../runner/ledger/leases.ts';
+import type { TakenLease } from '../../runner/ledger/rules/lease.ts';
+import { shardOf } from '../../runner/ledger/rules/ledger.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { layout } from '../../base/records/layout.ts';
 import {

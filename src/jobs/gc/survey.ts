@@ -16,7 +16,7 @@ import { layout } from '../../base/records/layout.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../coordinator/members/options.ts';
 import { isOutFolder, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
 import { VIEW, type View } from '../../base/records/record-kinds.ts';
-import type { RequestState } from '../../protocol/steering/rules/state.ts';
+import type { RequestState } from '../../runner/steering/rules/state.ts';
 import type { CollectionPorts } from './plan.ts';
 
 export interface Survey {

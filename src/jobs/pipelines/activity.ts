@@ -6,7 +6,7 @@ import { findJob, type JobReader } from '../reader/open.ts';
 import { readState, type JobState } from '../reader/state.ts';
 import { followLink } from '../reader/step-record.ts';
 import { arrivedMasters } from '../reader/why/masters.ts';
-import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import { hasEnded } from '../../coordinator/members/rules/register.ts';
 
 export interface Activity {

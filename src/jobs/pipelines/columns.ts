@@ -4,7 +4,7 @@
  */
 import { QueuedJob } from '../batch/queued-job.ts';
 import { portsOf } from '../reader/open.ts';
-import { LedgerFollower } from '../../protocol/ledger/follower.ts';
+import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import type { FoundInput } from '../../base/ports/inputs.ts';
 import { goesOn, readActivity } from './activity.ts';
 import { rowOf, type Row } from './earlier-results.ts';

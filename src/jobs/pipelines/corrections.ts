@@ -11,7 +11,7 @@ import type { Parameters } from '../../base/records/items/item.ts';
 import { PLACE, valuesOf } from '../../base/records/items/values.ts';
 import { printable } from '../../base/strings/words.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
-import { LedgerFollower } from '../../protocol/ledger/follower.ts';
+import { LedgerFollower } from '../../runner/ledger/follower.ts';
 import { storeCorrectedValues } from '../reader/corrected-values.ts';
 import { portsOf } from '../reader/open.ts';
 import { endedResult } from '../reader/results/rows.ts';

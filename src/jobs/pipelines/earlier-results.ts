@@ -10,15 +10,15 @@ import { ContentIndex } from '../reader/store/content-index.ts';
 import { endedResult } from '../reader/results/rows.ts';
 import { openCount } from '../reader/rules/why.ts';
 import { readStep, type Problem, type StepEnd } from '../reader/step-record.ts';
-import { LedgerFollower } from '../../protocol/ledger/follower.ts';
-import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
-import type { EndedItem, ItemChange } from '../../protocol/ledger/shard/follower.ts';
+import { LedgerFollower } from '../../runner/ledger/follower.ts';
+import { lastSelection } from '../../runner/ledger/selection/selections.ts';
+import type { EndedItem, ItemChange } from '../../runner/ledger/shard/follower.ts';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import type { MadePath, Parameters } from '../../base/records/items/item.ts';
 import { placeOf } from '../../base/records/items/values.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
-import { MemberWatch } from '../../protocol/steering/member-watch.ts';
+import { MemberWatch } from '../../runner/steering/member-watch.ts';
 import { plural, shellWords } from '../../base/strings/words.ts';
 import { goesOn, hasUnendedMaster, readActivity, type Activity } from './activity.ts';
 import { readList } from './lists.ts';
@@ -28,7 +28,7 @@ import { outputDigest, withMade } from './output.ts';
 import { endingsDigest, namesText, problem, problemsBefore, refusalIn } from './problems.ts';
 import { goneError, type EarlierJob } from './step.ts';
 import { invariant } from '../../base/errors/assert.ts';
-import { shardOf } from '../../protocol/ledger/rules/ledger.ts';
+import { shardOf } from '../../runner/ledger/rules/ledger.ts';
 import { hasItsFiles, readLinkTargets } from './earlier-files.ts';
 
 export interface Named {

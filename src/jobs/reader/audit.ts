@@ -12,12 +12,12 @@ import { dirname } from 'node:path';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { auditShard, auditViews, mustBePublished, resultFault } from './rules/audit.ts';
-import type { Finding } from '../../protocol/ledger/rules/invariants.ts';
+import type { Finding } from '../../runner/ledger/rules/invariants.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { openRecord, type RecordKind } from '../../base/records/envelope.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
-import { shardOf, type ShardState } from '../../protocol/ledger/rules/ledger.ts';
+import { shardOf, type ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { highestNumber, segmentStart, snapshotNumber } from '../../base/records/segment.ts';
 import {
   RECORD_BYTES_MAX,
@@ -35,19 +35,19 @@ import {
   type View,
 } from '../../base/records/record-kinds.ts';
 import { RESULT, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
-import { atOnce, decodeSnapshot } from '../../protocol/ledger/rules/snapshot.ts';
+import { atOnce, decodeSnapshot } from '../../runner/ledger/rules/snapshot.ts';
 import { latestViewNumber } from '../../coordinator/members/rules/view.ts';
-import { damagedEndings, isEndingsName } from '../../protocol/ledger/endings.ts';
+import { damagedEndings, isEndingsName } from '../../runner/ledger/endings.ts';
 import { auditEvidence } from '../../coordinator/proof/evidence.ts';
-import { auditCoverage, type KeptFiles } from '../../protocol/explore/audit.ts';
+import { auditCoverage, type KeptFiles } from '../../runner/explore/audit.ts';
 import { COVERAGE_BYTES_MAX } from '../../base/records/exploration/entry.ts';
 import { COVERAGE } from '../../base/records/generated/coverage.ts';
-import { REQUEST_NAME } from '../../protocol/steering/log.ts';
+import { REQUEST_NAME } from '../../runner/steering/log.ts';
 import { PickleAudit } from './results/pickles.ts';
 import { latestInTables } from './results/published.ts';
 import { readFreed } from './store/freed.ts';
 import { attemptKey, type Attempt } from './store/short-keys.ts';
-import { isSelected } from '../../protocol/ledger/rules/selection.ts';
+import { isSelected } from '../../runner/ledger/rules/selection.ts';
 
 export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
 

@@ -9,7 +9,7 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
-import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import { mayBeStep } from './step-record.ts';
 
 /** By the item's key. */

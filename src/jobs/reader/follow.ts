@@ -23,7 +23,7 @@ import {
   readOverview,
   readOverviewAgain,
   type SeenOverview,
-} from '../../protocol/master/overview.ts';
+} from '../../runner/master/overview.ts';
 import { absentHosts } from './absent-hosts.ts';
 import { livenessFromOverview } from './liveness.ts';
 import { hasEnded } from '../../coordinator/members/rules/register.ts';

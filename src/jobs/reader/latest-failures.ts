@@ -1,11 +1,11 @@
 /** The latest failures of a job without a live root, from the end of its ledger backwards. */
-import { searchEnded, type FoundEnding } from '../../protocol/ledger/ended-items.ts';
-import type { Ending } from '../../protocol/ledger/endings.ts';
-import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
-import { FLAG } from '../../protocol/ledger/rules/pack.ts';
-import type { LedgerPorts } from '../../protocol/ledger/types.ts';
+import { searchEnded, type FoundEnding } from '../../runner/ledger/ended-items.ts';
+import type { Ending } from '../../runner/ledger/endings.ts';
+import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
+import { FLAG } from '../../runner/ledger/rules/pack.ts';
+import type { LedgerPorts } from '../../runner/ledger/types.ts';
 import type { Overview } from '../../base/records/record-kinds.ts';
-import { displayFailure, displayHost } from '../../protocol/scheduler/work-status.ts';
+import { displayFailure, displayHost } from '../../runner/scheduler/work-status.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock'>;
 

@@ -15,7 +15,7 @@ import {
   readOverview,
   readOverviewAgain,
   type SeenOverview,
-} from '../../protocol/master/overview.ts';
+} from '../../runner/master/overview.ts';
 import { pollQuietly, type PeerRegister } from '../../coordinator/members/peers.ts';
 import { isIncarnation } from '../../base/records/ids.ts';
 import {
@@ -23,7 +23,7 @@ import {
   RegisterWatch,
   watchUntil,
   type LivenessPorts,
-} from '../../protocol/steering/register-watch.ts';
+} from '../../runner/steering/register-watch.ts';
 import { hasEnded } from '../../coordinator/members/rules/register.ts';
 
 /** With heartbeats at least this frequent, the reader waits for the next one. */

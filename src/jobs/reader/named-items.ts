@@ -1,17 +1,17 @@
 /** Reads the rows among which `findResults` chooses for some queries, and decodes few other items. */
 import { basename } from 'node:path';
-import { searchEnded } from '../../protocol/ledger/ended-items.ts';
-import type { Ending } from '../../protocol/ledger/endings.ts';
+import { searchEnded } from '../../runner/ledger/ended-items.ts';
+import type { Ending } from '../../runner/ledger/endings.ts';
 import {
   maybeMentioning,
   maybeNamed,
   maybeWithLastPart,
-} from '../../protocol/ledger/rules/item-search.ts';
-import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
-import { hasResult } from '../../protocol/ledger/rules/selection.ts';
-import { readRepublished } from '../../protocol/ledger/selection/published-names.ts';
-import { readSources } from '../../protocol/ledger/selection/source-catalog.ts';
-import type { LedgerPorts } from '../../protocol/ledger/types.ts';
+} from '../../runner/ledger/rules/item-search.ts';
+import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
+import { hasResult } from '../../runner/ledger/rules/selection.ts';
+import { readRepublished } from '../../runner/ledger/selection/published-names.ts';
+import { readSources } from '../../runner/ledger/selection/source-catalog.ts';
+import type { LedgerPorts } from '../../runner/ledger/types.ts';
 import { nameDigest } from '../../base/records/items/item-key.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import {

@@ -5,7 +5,7 @@
  * Reading takes no lock, and writes nothing but the probe of file-clock.ts. The job may be running,
  * so the parts are not from a single moment, and each may be stale as soon as it is read.
  */
-import { lastEntry } from '../../protocol/explore/log.ts';
+import { lastEntry } from '../../runner/explore/log.ts';
 import { hostname } from 'node:os';
 import { NO_TOTALS, type CoverageTotals } from '../../base/records/exploration/entry.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -24,13 +24,13 @@ import { realRandom } from '../../host/process/random.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import { newestEvidence } from '../../coordinator/proof/evidence.ts';
-import { surveyLeases, type LeaseSurvey } from '../../protocol/ledger/leases.ts';
-import { readItem } from '../../protocol/ledger/reader.ts';
+import { surveyLeases, type LeaseSurvey } from '../../runner/ledger/leases.ts';
+import { readItem } from '../../runner/ledger/reader.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
-import { readJob } from '../../protocol/ledger/selection/job-record.ts';
-import type { LedgerPorts } from '../../protocol/ledger/types.ts';
-import { readLogEnd } from '../../protocol/steering/log.ts';
-import type { RequestState } from '../../protocol/steering/rules/state.ts';
+import { readJob } from '../../runner/ledger/selection/job-record.ts';
+import type { LedgerPorts } from '../../runner/ledger/types.ts';
+import { readLogEnd } from '../../runner/steering/log.ts';
+import type { RequestState } from '../../runner/steering/rules/state.ts';
 import { clockLeadMs } from './file-clock.ts';
 import { checkLiveness, type ViewLiveness } from './liveness.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';

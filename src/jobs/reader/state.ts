@@ -12,10 +12,10 @@ import { campaignOf, type Campaign } from '../../base/records/exploration/entry.
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
 import type { Abort, Evidence, Frame, Overview, View } from '../../base/records/record-kinds.ts';
-import { diedWhileListing } from '../../protocol/ledger/rules/shard-owners.ts';
-import { countsOf, publicCounts } from '../../protocol/ledger/rules/counts.ts';
+import { diedWhileListing } from '../../runner/ledger/rules/shard-owners.ts';
+import { countsOf, publicCounts } from '../../runner/ledger/rules/counts.ts';
 import type { Iteration } from '../../coordinator/group/iterate/records.ts';
-import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import { absentHosts } from './absent-hosts.ts';
 import { latestFailures, type Failure } from './latest-failures.ts';
 import { NO_REGISTER, type MemberLiveness, type ViewLiveness } from './liveness.ts';

@@ -5,7 +5,7 @@ import type { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { listNames } from '../../host/fs/read.ts';
-import { lastSelection } from '../../protocol/ledger/selection/selections.ts';
+import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import { readRecord } from '../../base/async/record-reader.ts';
 import { capabilityMark } from '../../base/records/capabilities.ts';

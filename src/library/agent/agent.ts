@@ -24,7 +24,7 @@ import type { Clock } from '../../base/ports/clock.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';
 import { Lifetime } from '../../base/async/lifetime.ts';
 import type { MemberHooks } from '../../coordinator/group/member-link.ts';
-import type { MasterControl } from '../../protocol/master/membership.ts';
+import type { MasterControl } from '../../runner/master/membership.ts';
 import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
 import { failedRenewalOf, failFastNoticeOf, messageOfEvent } from './events.ts';
 import type { GroupOperation, ProcessUse } from '../../coordinator/group/activity.ts';

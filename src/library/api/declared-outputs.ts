@@ -3,7 +3,7 @@ import { outputLayout } from '../../base/records/output-layout.ts';
 import type { Kept } from '../../host/inputs/clean-paths.ts';
 import { DeclaredOutputs } from '../../host/inputs/declared-outputs.ts';
 import { filesOf } from '../../host/inputs/values/load.ts';
-import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { MasterOptions } from '../../runner/master/options.ts';
 import type { StepHostOptions } from '../options/host-options.ts';
 
 interface Directories {

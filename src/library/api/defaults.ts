@@ -1,9 +1,9 @@
 /** Completes the options that a program gives to the library with their defaults. */
 import { availableParallelism } from 'node:os';
 import { isFlockstepError, isProgrammingError, messageOf } from '../../base/errors/errors.ts';
-import type { MasterControl } from '../../protocol/master/membership.ts';
-import { MASTER_DEFAULTS, type MasterOptions } from '../../protocol/master/options.ts';
-import type { QualificationOptions } from '../../protocol/master/qualification.ts';
+import type { MasterControl } from '../../runner/master/membership.ts';
+import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
+import type { QualificationOptions } from '../../runner/master/qualification.ts';
 import { MEMBERSHIP_DEFAULTS } from '../../coordinator/members/options.ts';
 import { memoryHere } from '../../jobs/site/memory.ts';
 

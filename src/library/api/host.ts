@@ -37,17 +37,17 @@ import {
 import type { JournalFiles } from '../../base/ports/journal.ts';
 import type { RootObserver } from '../../base/ports/locks.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
-import { graceWithin } from '../../protocol/master/rules/deadline.ts';
+import { graceWithin } from '../../runner/master/rules/deadline.ts';
 import { timeText } from '../../base/strings/error-text.ts';
-import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { MasterOptions } from '../../runner/master/options.ts';
 import type { ControlPorts, MasterPorts } from '../../base/ports/master.ts';
-import { sourceCatalog } from '../../protocol/ledger/selection/source-catalog.ts';
+import { sourceCatalog } from '../../runner/ledger/selection/source-catalog.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';
 import { checkCommand } from '../../host/workers/command/check.ts';
 import { SpareHost } from '../../host/workers/host-process.ts';
 import { programFiles, setupAsProgram } from '../../host/workers/command/programs.ts';
 import { realDependencies } from '../../host/inputs/dependencies.ts';
-import { presentPrograms } from '../../protocol/scheduler/attempt-dependencies.ts';
+import { presentPrograms } from '../../runner/scheduler/attempt-dependencies.ts';
 import { HostedWorkerPool, type PoolOptions } from '../../host/workers/pool.ts';
 import {
   exactEnvironment,

@@ -14,7 +14,7 @@ import { ITEM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import { silentLog } from '../../base/ports/log.ts';
 import type { ControlPorts, MasterPorts } from '../../base/ports/master.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';
-import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { MasterOptions } from '../../runner/master/options.ts';
 import type { HostOptions, StepHostOptions } from '../options/host-options.ts';
 import {
   type Procedure,
@@ -22,12 +22,12 @@ import {
   type ProcedureSpec,
   loadSchemaCompiler,
 } from '../../coordinator/rpc/index.ts';
-import { runMaster as runWholeMaster } from '../../protocol/master/master.ts';
+import { runMaster as runWholeMaster } from '../../runner/master/master.ts';
 import type { MasterOutcome } from '../../coordinator/members/events.ts';
 import {
   runQualification as runWholeQualification,
   type QualificationOutcome,
-} from '../../protocol/master/qualification.ts';
+} from '../../runner/master/qualification.ts';
 import { Hybrid, openSyncDirectory } from '../../host/fuzzing/afl/hybrid.ts';
 import { LocalChildren } from '../../host/fuzzing/coverage/local-children.ts';
 import { namesFile } from '../../host/inputs/named-files.ts';

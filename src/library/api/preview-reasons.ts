@@ -3,11 +3,11 @@ import {
   editText,
   finishedState,
   type FinishedFacts,
-} from '../../protocol/ledger/rules/finished.ts';
-import type { NewItem } from '../../protocol/ledger/rules/requests.ts';
-import type { Selector } from '../../protocol/ledger/selection/selector.ts';
+} from '../../runner/ledger/rules/finished.ts';
+import type { NewItem } from '../../runner/ledger/rules/requests.ts';
+import type { Selector } from '../../runner/ledger/selection/selector.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
-import { knownTo } from '../../protocol/scheduler/input-import.ts';
+import { knownTo } from '../../runner/scheduler/input-import.ts';
 
 export const NEVER_RUN = 'it has not run yet';
 

@@ -4,8 +4,8 @@
  * A large file that the job has never hashed is read only if its digest matters.
  */
 import { resolve } from 'node:path';
-import { itemsOf } from '../../protocol/explore/adoption.ts';
-import { entriesOf } from '../../protocol/explore/log.ts';
+import { itemsOf } from '../../runner/explore/adoption.ts';
+import { entriesOf } from '../../runner/explore/log.ts';
 import {
   commandValuesOf,
   preview,
@@ -21,51 +21,51 @@ import type { InputPort, StandingFacts, ListedValues } from '../../base/ports/in
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { catalogInMemory } from '../../base/ports/sources.ts';
 import type { CommandValues } from '../../base/template/expansion.ts';
-import type { ShardState } from '../../protocol/ledger/rules/ledger.ts';
-import { contentOf, type NewItem } from '../../protocol/ledger/rules/requests.ts';
-import { changesIn, doubtsIn, countsOf, type Change } from '../../protocol/ledger/rules/counts.ts';
+import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
+import { contentOf, type NewItem } from '../../runner/ledger/rules/requests.ts';
+import { changesIn, doubtsIn, countsOf, type Change } from '../../runner/ledger/rules/counts.ts';
 import type { ItemState, LedgerCounts } from '../../base/records/items/item.ts';
 import type { Job } from '../../base/records/record-kinds.ts';
-import { roundRequest } from '../../protocol/ledger/rules/rounds.ts';
+import { roundRequest } from '../../runner/ledger/rules/rounds.ts';
 import { placeOf } from '../../base/records/items/values.ts';
 import { followed, isCoordination } from '../../jobs/reader/locate.ts';
 import { findJob } from '../../jobs/reader/open.ts';
 import { SLOW_READ_BYTES } from '../../host/inputs/files/identifier.ts';
-import { BATCH, enteredJob, knownTo, newItemOf } from '../../protocol/scheduler/input-import.ts';
-import { readJob, warnOfUnusedIdentity } from '../../protocol/ledger/selection/job-record.ts';
-import { ledgerCopy } from '../../protocol/ledger/copy.ts';
-import { readLedger } from '../../protocol/ledger/reader.ts';
-import { Selector } from '../../protocol/ledger/selection/selector.ts';
-import type { LedgerPorts } from '../../protocol/ledger/types.ts';
-import { selectKept } from '../../protocol/steering/add.ts';
-import { additionsOf } from '../../protocol/steering/additions.ts';
-import { applyRequests } from '../../protocol/steering/apply.ts';
-import { readHeldCancels } from '../../protocol/steering/held-cancels.ts';
-import { readLogEnd, type LogEnd } from '../../protocol/steering/log.ts';
-import { CorrectedInputs } from '../../protocol/ledger/selection/corrected-inputs.ts';
-import type { MasterOptions } from '../../protocol/master/options.ts';
-import { previewRound } from '../../protocol/ledger/selection/rounds.ts';
+import { BATCH, enteredJob, knownTo, newItemOf } from '../../runner/scheduler/input-import.ts';
+import { readJob, warnOfUnusedIdentity } from '../../runner/ledger/selection/job-record.ts';
+import { ledgerCopy } from '../../runner/ledger/copy.ts';
+import { readLedger } from '../../runner/ledger/reader.ts';
+import { Selector } from '../../runner/ledger/selection/selector.ts';
+import type { LedgerPorts } from '../../runner/ledger/types.ts';
+import { selectKept } from '../../runner/steering/add.ts';
+import { additionsOf } from '../../runner/steering/additions.ts';
+import { applyRequests } from '../../runner/steering/apply.ts';
+import { readHeldCancels } from '../../runner/steering/held-cancels.ts';
+import { readLogEnd, type LogEnd } from '../../runner/steering/log.ts';
+import { CorrectedInputs } from '../../runner/ledger/selection/corrected-inputs.ts';
+import type { MasterOptions } from '../../runner/master/options.ts';
+import { previewRound } from '../../runner/ledger/selection/rounds.ts';
 import { PathComparison } from '../../host/inputs/path-states.ts';
-import type { Doubts } from '../../protocol/ledger/rules/doubts.ts';
+import type { Doubts } from '../../runner/ledger/rules/doubts.ts';
 import {
   checkContinued,
   lastSelection,
   readRefusal,
-} from '../../protocol/ledger/selection/selections.ts';
-import { readSources } from '../../protocol/ledger/selection/source-catalog.ts';
+} from '../../runner/ledger/selection/selections.ts';
+import { readSources } from '../../runner/ledger/selection/source-catalog.ts';
 import { checkCommand } from '../../host/workers/command/check.ts';
 import { programsOf, setupAsProgram } from '../../host/workers/command/programs.ts';
 import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { commandIdentity } from '../../base/template/template.ts';
-import { rerunVerdicts } from '../../protocol/ledger/rules/finished.ts';
-import { lostText } from '../../protocol/ledger/selection/lost-items.ts';
+import { rerunVerdicts } from '../../runner/ledger/rules/finished.ts';
+import { lostText } from '../../runner/ledger/selection/lost-items.ts';
 import { realStore } from '../../jobs/reader/store/store-port.ts';
 import { RunReasons } from './preview-reasons.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { faultOfMade } from '../../host/inputs/made-paths.ts';
-import { DeclaredOwners } from '../../protocol/master/declared-owners.ts';
-import { judgeResults, type Judgement } from '../../protocol/master/judgement.ts';
-import { lineLimitsOf } from '../../protocol/scheduler/attempt-limits.ts';
+import { DeclaredOwners } from '../../runner/master/declared-owners.ts';
+import { judgeResults, type Judgement } from '../../runner/master/judgement.ts';
+import { lineLimitsOf } from '../../runner/scheduler/attempt-limits.ts';
 
 export interface Names {
   count: number;

@@ -11,7 +11,7 @@ import { namesFile } from '../../host/inputs/named-files.ts';
 import { filesOf } from '../../host/inputs/values/load.ts';
 import type { Loaded } from '../../host/inputs/values/loaded.ts';
 import { Values } from '../../host/inputs/values/value-inputs.ts';
-import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { MasterOptions } from '../../runner/master/options.ts';
 import type { HostOptions } from '../options/host-options.ts';
 import { silentLog } from '../../base/ports/log.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';

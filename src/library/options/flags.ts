@@ -2,7 +2,7 @@
  * The flag table: what each flag accepts, means and defaults to. A flag in one of JOB_FLAG_GROUPS is
  * accepted by `run`, `master` and `agent`, and appears in help, the reference and completion.
  */
-import { MASTER_DEFAULTS, type MasterOptions } from '../../protocol/master/options.ts';
+import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
 import { CARRIER_OPTIONS } from '../../coordinator/members/rules/carrier.ts';
 import {
   CLUSTER_TIMEOUT_MS_MAX,

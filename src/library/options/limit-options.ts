@@ -1,5 +1,5 @@
 /** Turns the lists of `--timeout` and `--memory-per-item` into the options of a master. */
-import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { MasterOptions } from '../../runner/master/options.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';

@@ -5,7 +5,7 @@ import { isWithin } from '../../host/inputs/files/origins.ts';
 import { inputPrefixesOf } from '../../host/inputs/files/source.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
-import type { MasterOptions } from '../../protocol/master/options.ts';
+import type { MasterOptions } from '../../runner/master/options.ts';
 import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 import { HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';

@@ -9,7 +9,7 @@ import type { HostOptions, StepHostOptions } from './host-options.ts';
 import { filesOf, type ValuesSpec } from '../../host/inputs/values/load.ts';
 import type { TableOptions } from '../../host/inputs/values/table.ts';
 import { sourcesOf } from '../../base/records/items/combinations.ts';
-import { MASTER_DEFAULTS, type MasterOptions } from '../../protocol/master/options.ts';
+import { MASTER_DEFAULTS, type MasterOptions } from '../../runner/master/options.ts';
 import { isOneOfSeveral, type Launched } from '../../jobs/site/launcher.ts';
 import type { Parsed } from './parse.ts';
 import { FLAGS, optionsOfFlags, WORKERS_MAX, type FlagValues } from './flags.ts';

@@ -1,9 +1,9 @@
 /**
  * Implements base/ports/corpus.ts in a simulated world. Inputs are below `input/` and results below
  * `output/` of the simulated file system, so they are subject to its visibility delays. Results
- * take the real commit path (protocol/commit/result-store.ts).
+ * take the real commit path (runner/commit/result-store.ts).
  */
-import { ResultStore } from '../../protocol/commit/result-store.ts';
+import { ResultStore } from '../../runner/commit/result-store.ts';
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import type { CorpusPort } from '../../base/ports/corpus.ts';
 import type {

@@ -4,7 +4,7 @@
  */
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { ResultStore } from '../../../src/protocol/commit/result-store.ts';
+import { ResultStore } from '../../../src/runner/commit/result-store.ts';
 import { fsyncDirectory } from '../../../src/host/fs/durable.ts';
 import { RealOutputFiles } from '../../../src/host/fs/output-files.ts';
 import { outputLayout } from '../../../src/base/records/output-layout.ts';

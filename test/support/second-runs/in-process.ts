@@ -28,7 +28,7 @@ import type {
 } from '../../../src/base/ports/workers.ts';
 import { contentDigest } from '../../../src/base/records/content.ts';
 import { commandExpander } from '../../../src/base/template/expansion.ts';
-import { noResult } from '../../../src/protocol/scheduler/attempt.ts';
+import { noResult } from '../../../src/runner/scheduler/attempt.ts';
 import type { MasterOutcome } from '../../../src/coordinator/members/events.ts';
 import { programsOf } from '../../../src/host/workers/command/programs.ts';
 import { isListed } from '../listed.ts';

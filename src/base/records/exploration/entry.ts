@@ -1,4 +1,4 @@
-/** The entries of the coverage log (protocol/explore/log.ts), and the figures that users see of them. */
+/** The entries of the coverage log (runner/explore/log.ts), and the figures that users see of them. */
 import type { Coverage } from '../generated/coverage.ts';
 import type { Status } from '../generated/status.ts';
 

@@ -58,7 +58,7 @@ export type Phase = 'pending' | 'leased' | 'committing' | 'done' | 'failed' | 'w
 export type Parameters = NonNullable<OperationOf<'add'>['parameters']>;
 
 /**
- * The ledger packs a done item into a small row (protocol/ledger/rules/item-table.ts), so its name, size
+ * The ledger packs a done item into a small row (runner/ledger/rules/item-table.ts), so its name, size
  * and other input fields then read as empty. Its result has them.
  */
 export interface ItemState extends ItemInput {
@@ -86,7 +86,7 @@ export interface ItemState extends ItemInput {
   readonly unseenBy?: readonly string[];
   /** How often the item was leased to a master that was lost. */
   readonly losses?: number;
-  /** The last selection that named the item (protocol/ledger/rules/selection.ts). Absent means 0. */
+  /** The last selection that named the item (runner/ledger/rules/selection.ts). Absent means 0. */
   readonly selection?: number;
   readonly cancelled?: true;
   /** The stored request that cancelled it has ended a lease. */

@@ -1,5 +1,5 @@
 /**
- * The two ways to store the lines of a shard (protocol/ledger/rules/snapshot-lines.ts) after a header:
+ * The two ways to store the lines of a shard (runner/ledger/rules/snapshot-lines.ts) after a header:
  *
  *   text      Each line ends with a newline. A tagged line is its tag and the base64 of its bytes.
  *             The header's SHA-256 covers all of it.

@@ -1,5 +1,5 @@
 /**
- * The rows of done items in snapshots before version 5 (protocol/ledger/rules/snapshot.ts has the
+ * The rows of done items in snapshots before version 5 (runner/ledger/rules/snapshot.ts has the
  * current format).
  *
  *   version   tag   tag with records   fields of a row

@@ -8,7 +8,7 @@
  *
  * Three rules of old jobs cannot be converted, because they decided what is stored. They are read as
  * values: the identity rule of a job (identity-rule.ts), `lone` of a view operation
- * (protocol/ledger/rules/ledger.ts), and an absent `stored` of an item
+ * (runner/ledger/rules/ledger.ts), and an absent `stored` of an item
  * (host/inputs/files/file-inputs.ts).
  */
 

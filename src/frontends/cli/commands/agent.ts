@@ -26,7 +26,7 @@ import { fileCorpusOptions, openPorts } from '../../../library/api/host.ts';
 import { reportOf } from '../../../jobs/reader/report-record.ts';
 import { jsonText } from '../../../display/text/format.ts';
 import { silentLog } from '../../../base/ports/log.ts';
-import { runPlainMaster } from '../../../protocol/master/plain-master.ts';
+import { runPlainMaster } from '../../../runner/master/plain-master.ts';
 import { memberPlacementOf } from '../../../jobs/site/launcher.ts';
 import { FiguresPublisher } from '../../run/figures.ts';
 import { MetricsAndNotify } from '../../run/metrics-and-notify.ts';

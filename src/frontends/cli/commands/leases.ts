@@ -1,5 +1,5 @@
 /**
- * `leases list` and `leases release`: selects leases and prints them; protocol/ledger/leases.ts releases
+ * `leases list` and `leases release`: selects leases and prints them; runner/ledger/leases.ts releases
  * them.
  *
  * Guarantee: nothing changes without --yes, and a lease that cannot be released is reported with
@@ -14,7 +14,7 @@ import { openCoordinationDirectory, openCoordinationForReading } from '../../../
 import { plural, printable } from '../../../base/strings/words.ts';
 import { isLeases, whyLeases, type Leases } from '../../../base/records/generated/leases.ts';
 import { layout } from '../../../base/records/layout.ts';
-import { revokeLeases, type HeldLease, type Released } from '../../../protocol/ledger/leases.ts';
+import { revokeLeases, type HeldLease, type Released } from '../../../runner/ledger/leases.ts';
 import { PeerRegister, pollQuietly } from '../../../coordinator/members/peers.ts';
 import { NO_REGISTER, type MemberLiveness } from '../../../jobs/reader/liveness.ts';
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';

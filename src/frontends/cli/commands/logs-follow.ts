@@ -6,10 +6,10 @@ import { AttemptFollower, type FollowedEntry } from '../../../jobs/reader/logs/a
 import type { JobPlace } from '../../../jobs/reader/locate.ts';
 import { findJob, portsOf, readItemState, requireJob } from '../../../jobs/reader/open.ts';
 import { findResults } from '../../../jobs/reader/results/item-query.ts';
-import { LedgerFollower } from '../../../protocol/ledger/follower.ts';
-import { shardOf } from '../../../protocol/ledger/rules/ledger.ts';
-import { isSelected } from '../../../protocol/ledger/rules/selection.ts';
-import { lastSelection } from '../../../protocol/ledger/selection/selections.ts';
+import { LedgerFollower } from '../../../runner/ledger/follower.ts';
+import { shardOf } from '../../../runner/ledger/rules/ledger.ts';
+import { isSelected } from '../../../runner/ledger/rules/selection.ts';
+import { lastSelection } from '../../../runner/ledger/selection/selections.ts';
 import { ERRORS } from '../../../base/errors/errors.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { layout } from '../../../base/records/layout.ts';

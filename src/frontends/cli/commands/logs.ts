@@ -5,7 +5,7 @@
  */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { searchEnded } from '../../../protocol/ledger/ended-items.ts';
+import { searchEnded } from '../../../runner/ledger/ended-items.ts';
 import { FlockstepError, errnoOf, storeError } from '../../../base/errors/errors.ts';
 import {
   isExpectedFailure,
@@ -16,9 +16,9 @@ import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { jsonText } from '../../../display/text/format.ts';
 import { duration, plural, printable } from '../../../base/strings/words.ts';
-import type { Ending } from '../../../protocol/ledger/endings.ts';
-import { shardOf, type ShardState } from '../../../protocol/ledger/rules/ledger.ts';
-import { isSelected } from '../../../protocol/ledger/rules/selection.ts';
+import type { Ending } from '../../../runner/ledger/endings.ts';
+import { shardOf, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
+import { isSelected } from '../../../runner/ledger/rules/selection.ts';
 import {
   extractLatest,
   extractLog,

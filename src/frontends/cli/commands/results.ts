@@ -1,5 +1,5 @@
 /** `results`: prints the outcome of each input as a table or as data, or exports the outputs. */
-import { doubtsTexts, type Doubts } from '../../../protocol/ledger/rules/doubts.ts';
+import { doubtsTexts, type Doubts } from '../../../runner/ledger/rules/doubts.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { wantsColour } from '../../../display/text/format.ts';
 import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';

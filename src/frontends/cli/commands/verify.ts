@@ -21,7 +21,7 @@ import { auditContents, auditRetired } from '../../../jobs/reader/store/content-
 import { ContentIndex } from '../../../jobs/reader/store/content-index.ts';
 import { judgeLosses } from './verify-losses.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
-import type { Finding } from '../../../protocol/ledger/rules/invariants.ts';
+import type { Finding } from '../../../runner/ledger/rules/invariants.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 
 const FINDINGS_MAX = 10_000;

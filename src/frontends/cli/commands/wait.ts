@@ -5,7 +5,7 @@ import { findJob } from '../../../jobs/reader/open.ts';
 import { hasCalls } from '../../../jobs/reader/store/python-files.ts';
 import { readLostText } from '../../../jobs/reader/store/item-states.ts';
 import { remakeAdvice } from '../../../jobs/reader/store/remake-line.ts';
-import { withLostRemedy } from '../../../protocol/ledger/selection/lost-items.ts';
+import { withLostRemedy } from '../../../runner/ledger/selection/lost-items.ts';
 import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { campaignLines, findingsHint } from '../../../display/text/campaign.ts';
 import { printable, shellWords } from '../../../base/strings/words.ts';

@@ -6,8 +6,8 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { ContentStore } from '../../../protocol/commit/content-store.ts';
-import { Directories } from '../../../protocol/commit/directories.ts';
+import { ContentStore } from '../../../runner/commit/content-store.ts';
+import { Directories } from '../../../runner/commit/directories.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
 import { layout } from '../../../base/records/layout.ts';

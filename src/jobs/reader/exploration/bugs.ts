@@ -1,6 +1,6 @@
 /** Reads the bugs of a job that explores from its whole coverage log. */
-import { entriesOf } from '../../../protocol/explore/log.ts';
-import { isFixed, signalGroupOf, type Group } from '../../../protocol/explore/rules/bug-table.ts';
+import { entriesOf } from '../../../runner/explore/log.ts';
+import { isFixed, signalGroupOf, type Group } from '../../../runner/explore/rules/bug-table.ts';
 import type { BugState } from '../../../base/records/exploration/bugs.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { FoundInputs, type FoundInput } from './campaign.ts';

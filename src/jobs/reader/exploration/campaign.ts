@@ -1,6 +1,6 @@
 /** Reads the whole coverage log of a job that explores: its findings, and its coverage over time. */
-import { entriesOf } from '../../../protocol/explore/log.ts';
-import { idOf, signalGroupOf } from '../../../protocol/explore/rules/bug-table.ts';
+import { entriesOf } from '../../../runner/explore/log.ts';
+import { idOf, signalGroupOf } from '../../../runner/explore/rules/bug-table.ts';
 import {
   folderOf,
   NO_TOTALS,

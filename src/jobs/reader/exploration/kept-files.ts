@@ -4,8 +4,8 @@
  */
 import { hashFile } from '../../../host/fs/content.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
-import type { Finding } from '../../../protocol/ledger/rules/invariants.ts';
-import type { KeptFiles } from '../../../protocol/explore/audit.ts';
+import type { Finding } from '../../../runner/ledger/rules/invariants.ts';
+import type { KeptFiles } from '../../../runner/explore/audit.ts';
 import { storeError } from '../../../base/errors/errors.ts';
 import { isOfFileSystem } from '../../../base/errors/file-failure.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';

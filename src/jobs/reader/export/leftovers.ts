@@ -6,7 +6,7 @@ import { dirname, relative } from 'node:path';
 import type { JobReader } from '../open.ts';
 import type { ManifestEntry } from './manifest.ts';
 import { readStep } from '../step-record.ts';
-import { lastSelection, readRefusal } from '../../../protocol/ledger/selection/selections.ts';
+import { lastSelection, readRefusal } from '../../../runner/ledger/selection/selections.ts';
 import { shellWords } from '../../../base/strings/words.ts';
 
 /**

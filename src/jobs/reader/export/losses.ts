@@ -17,7 +17,7 @@ import type { ItemState } from '../../../base/records/items/item.ts';
 import { parseInlineResult, type Result } from '../../../base/records/result.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import { ResultRecords } from '../results/records.ts';
-import { shardOf } from '../../../protocol/ledger/rules/ledger.ts';
+import { shardOf } from '../../../runner/ledger/rules/ledger.ts';
 import type { ResultsPlace } from '../locate.ts';
 
 const NAMES_SHOWN = 10;

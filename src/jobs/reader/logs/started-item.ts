@@ -8,8 +8,8 @@ import { VIEW } from '../../../base/records/record-kinds.ts';
 import { readRecordOnce } from '../../../base/async/record-reader.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { latestViewNumber } from '../../../coordinator/members/rules/view.ts';
-import { isSelected } from '../../../protocol/ledger/rules/selection.ts';
-import { lastSelection } from '../../../protocol/ledger/selection/selections.ts';
+import { isSelected } from '../../../runner/ledger/rules/selection.ts';
+import { lastSelection } from '../../../runner/ledger/selection/selections.ts';
 import { findAmong } from '../results/item-query.ts';
 import { readItemState } from '../open.ts';
 

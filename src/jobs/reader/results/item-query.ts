@@ -1,6 +1,6 @@
 /** Finds the items that a user's query means: by name or its last part, values, position or id. */
-import { maybeMentioning } from '../../../protocol/ledger/rules/item-search.ts';
-import type { ShardState } from '../../../protocol/ledger/rules/ledger.ts';
+import { maybeMentioning } from '../../../runner/ledger/rules/item-search.ts';
+import type { ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import type { ItemState, Parameters } from '../../../base/records/items/item.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';

@@ -1,19 +1,19 @@
 /** Makes the listing of a job from its ledger, or takes the one that an earlier reader has stored. */
 import { basename } from 'node:path';
-import { LedgerFollower, type FollowPosition } from '../../../protocol/ledger/follower.ts';
-import { replayLedger } from '../../../protocol/ledger/reader.ts';
-import { maybeMentioning, maybeWithLastPart } from '../../../protocol/ledger/rules/item-search.ts';
-import type { ItemTable } from '../../../protocol/ledger/rules/item-table.ts';
-import type { ShardState } from '../../../protocol/ledger/rules/ledger.ts';
+import { LedgerFollower, type FollowPosition } from '../../../runner/ledger/follower.ts';
+import { replayLedger } from '../../../runner/ledger/reader.ts';
+import { maybeMentioning, maybeWithLastPart } from '../../../runner/ledger/rules/item-search.ts';
+import type { ItemTable } from '../../../runner/ledger/rules/item-table.ts';
+import type { ShardState } from '../../../runner/ledger/rules/ledger.ts';
 import {
   ledgerDigests,
   shardDigests,
   type ShardDigests,
-} from '../../../protocol/ledger/rules/state-digest.ts';
-import { readJob } from '../../../protocol/ledger/selection/job-record.ts';
-import { readRepublished } from '../../../protocol/ledger/selection/published-names.ts';
-import { readSources } from '../../../protocol/ledger/selection/source-catalog.ts';
-import { hasEnded, type EndedItem } from '../../../protocol/ledger/shard/follower.ts';
+} from '../../../runner/ledger/rules/state-digest.ts';
+import { readJob } from '../../../runner/ledger/selection/job-record.ts';
+import { readRepublished } from '../../../runner/ledger/selection/published-names.ts';
+import { readSources } from '../../../runner/ledger/selection/source-catalog.ts';
+import { hasEnded, type EndedItem } from '../../../runner/ledger/shard/follower.ts';
 import { noteItem } from '../../../base/async/reading-progress.ts';
 import type { StoredListing } from '../../../base/records/generated/stored-listing.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
@@ -26,7 +26,7 @@ import { Listing, ListingBuilder } from './listing.ts';
 import { mayHaveNamesakes } from './namesakes.ts';
 import { endedResult, resultOf, ResultRows } from './rows.ts';
 import { outlineOf, readStoredListing, storeListing } from './stored-listing.ts';
-import { MENTIONS_MAX } from '../../../protocol/ledger/ended-items.ts';
+import { MENTIONS_MAX } from '../../../runner/ledger/ended-items.ts';
 
 type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
 

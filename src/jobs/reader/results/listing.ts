@@ -7,8 +7,8 @@ import type { ItemResult } from './item-result.ts';
 import { Namesakes, type Marks } from './namesakes.ts';
 import { samplesOf } from './samples.ts';
 import { mergeRuns, RowSorter, type Entry, type Run, type Status } from './sorted-rows.ts';
-import type { LedgerDigests } from '../../../protocol/ledger/rules/state-digest.ts';
-import type { Publications } from '../../../protocol/ledger/selection/published-names.ts';
+import type { LedgerDigests } from '../../../runner/ledger/rules/state-digest.ts';
+import type { Publications } from '../../../runner/ledger/selection/published-names.ts';
 import type { Loss } from '../../../base/ports/store.ts';
 
 const ENDED: readonly Status[] = ['done', 'failed'];

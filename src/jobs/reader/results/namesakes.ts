@@ -5,7 +5,7 @@
 import {
   keyOfName,
   type Publications,
-} from '../../../protocol/ledger/selection/published-names.ts';
+} from '../../../runner/ledger/selection/published-names.ts';
 import { supersededAmong, type FileVersion } from './superseded.ts';
 import { placeOf, valuesOf } from '../../../base/records/items/values.ts';
 import type { Sources } from '../../../base/records/record-kinds.ts';

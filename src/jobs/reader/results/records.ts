@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { openForReading } from '../../../host/fs/open.ts';
 import { readWholeFile } from '../../../host/fs/read.ts';
 import { withResultSlot } from '../../../host/fs/sync-slots.ts';
-import type { EndedItem } from '../../../protocol/ledger/shard/follower.ts';
+import type { EndedItem } from '../../../runner/ledger/shard/follower.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { outputLayout, StageLayout } from '../../../base/records/output-layout.ts';

@@ -4,10 +4,10 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Ending } from '../../../protocol/ledger/endings.ts';
-import { lossesAlone } from '../../../protocol/ledger/rules/lease.ts';
-import { isSelected } from '../../../protocol/ledger/rules/selection.ts';
-import type { EndedItem } from '../../../protocol/ledger/shard/follower.ts';
+import type { Ending } from '../../../runner/ledger/endings.ts';
+import { lossesAlone } from '../../../runner/ledger/rules/lease.ts';
+import { isSelected } from '../../../runner/ledger/rules/selection.ts';
+import type { EndedItem } from '../../../runner/ledger/shard/follower.ts';
 import { memoryLimitText, timeLimitText } from '../../../base/records/items/accepted-ends.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';

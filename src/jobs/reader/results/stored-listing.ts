@@ -6,7 +6,7 @@
  *   blocks        of all runs, as sorted-rows.ts makes them
  *
  * The file is used only while the log has these transactions, the items have the same states
- * (protocol/ledger/rules/state-digest.ts) and the output has the same names, and only if all its bytes
+ * (runner/ledger/rules/state-digest.ts) and the output has the same names, and only if all its bytes
  * fit their digest. So it outlasts a run that has nothing to do. A failure to read or to write it is no
  * error.
  */
@@ -14,16 +14,16 @@ import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { readerContext, recoverShards } from '../../../protocol/ledger/reader.ts';
+import { readerContext, recoverShards } from '../../../runner/ledger/reader.ts';
 import {
   ledgerDigests,
   shardDigests,
   type LedgerDigests,
   type ShardDigests,
-} from '../../../protocol/ledger/rules/state-digest.ts';
-import { readJob } from '../../../protocol/ledger/selection/job-record.ts';
-import { ShardReader } from '../../../protocol/ledger/shard/reader.ts';
-import { listInJob } from '../../../protocol/ledger/selection/selections.ts';
+} from '../../../runner/ledger/rules/state-digest.ts';
+import { readJob } from '../../../runner/ledger/selection/job-record.ts';
+import { ShardReader } from '../../../runner/ledger/shard/reader.ts';
+import { listInJob } from '../../../runner/ledger/selection/selections.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import { openRecord, sealedDigest, sealRecord } from '../../../base/records/envelope.ts';
 import {

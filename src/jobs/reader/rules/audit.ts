@@ -8,15 +8,15 @@
  */
 import type { Job, Transaction, View } from '../../../base/records/record-kinds.ts';
 import type { Result } from '../../../base/records/generated/result.ts';
-import { checkState, type Finding } from '../../../protocol/ledger/rules/invariants.ts';
+import { checkState, type Finding } from '../../../runner/ledger/rules/invariants.ts';
 import {
   applyTransaction,
   emptyShard,
   needsNoMember,
   type ShardState,
-} from '../../../protocol/ledger/rules/ledger.ts';
+} from '../../../runner/ledger/rules/ledger.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
-import { difference } from '../../../protocol/ledger/rules/snapshot.ts';
+import { difference } from '../../../runner/ledger/rules/snapshot.ts';
 import { transitionFault } from '../../../coordinator/members/rules/view-change.ts';
 import { isRetirement, viewFault } from '../../../coordinator/members/rules/view.ts';
 

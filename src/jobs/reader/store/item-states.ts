@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { LostAttempts } from '../../../base/ports/store.ts';
-import type { Doubts } from '../../../protocol/ledger/rules/doubts.ts';
+import type { Doubts } from '../../../runner/ledger/rules/doubts.ts';
 import { faultOfMade } from '../../../host/inputs/made-paths.ts';
 import { PathComparison } from '../../../host/inputs/path-states.ts';
 import {
@@ -10,13 +10,13 @@ import {
   countsOf,
   doubtsIn,
   type Change,
-} from '../../../protocol/ledger/rules/counts.ts';
-import { finishedState, type FinishedState } from '../../../protocol/ledger/rules/finished.ts';
-import { shardOf } from '../../../protocol/ledger/rules/ledger.ts';
-import { isSelected } from '../../../protocol/ledger/rules/selection.ts';
-import { lostText } from '../../../protocol/ledger/selection/lost-items.ts';
-import { readAllRounds } from '../../../protocol/ledger/selection/rounds.ts';
-import { findLosses, judgeResults, type LossSearch } from '../../../protocol/master/judgement.ts';
+} from '../../../runner/ledger/rules/counts.ts';
+import { finishedState, type FinishedState } from '../../../runner/ledger/rules/finished.ts';
+import { shardOf } from '../../../runner/ledger/rules/ledger.ts';
+import { isSelected } from '../../../runner/ledger/rules/selection.ts';
+import { lostText } from '../../../runner/ledger/selection/lost-items.ts';
+import { readAllRounds } from '../../../runner/ledger/selection/rounds.ts';
+import { findLosses, judgeResults, type LossSearch } from '../../../runner/master/judgement.ts';
 import type { JobReader } from '../open.ts';
 import type { ItemResult } from '../results/item-result.ts';
 import type { Listing } from '../results/listing.ts';

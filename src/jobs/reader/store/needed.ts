@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';
-import { listInJob } from '../../../protocol/ledger/selection/selections.ts';
+import { listInJob } from '../../../runner/ledger/selection/selections.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';

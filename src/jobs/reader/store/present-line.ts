@@ -8,10 +8,10 @@ import { isWorkerCommand } from '../../../base/records/items/python-call.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { hashFile } from '../../../host/fs/content.ts';
 import { forgetRenewedNames } from '../../../host/fs/name-cache.ts';
-import { jobRoundOf, type RoundRequest } from '../../../protocol/ledger/rules/rounds.ts';
-import { changedLimits } from '../../../protocol/ledger/selection/limit-marks.ts';
-import { readAllRounds } from '../../../protocol/ledger/selection/rounds.ts';
-import { isMarked } from '../../../protocol/ledger/selection/verdicts.ts';
+import { jobRoundOf, type RoundRequest } from '../../../runner/ledger/rules/rounds.ts';
+import { changedLimits } from '../../../runner/ledger/selection/limit-marks.ts';
+import { readAllRounds } from '../../../runner/ledger/selection/rounds.ts';
+import { isMarked } from '../../../runner/ledger/selection/verdicts.ts';
 import type { JobReader } from '../open.ts';
 import { workingDirectoryOfJob } from '../stored-line.ts';
 

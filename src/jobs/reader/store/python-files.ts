@@ -18,8 +18,8 @@ import {
   stateAt,
   type PathState,
 } from '../../../host/inputs/path-states.ts';
-import { shardOf, type ShardState } from '../../../protocol/ledger/rules/ledger.ts';
-import type { Verdict, Verdicts } from '../../../protocol/ledger/rules/dependencies.ts';
+import { shardOf, type ShardState } from '../../../runner/ledger/rules/ledger.ts';
+import type { Verdict, Verdicts } from '../../../runner/ledger/rules/dependencies.ts';
 import { errnoOf } from '../../../base/errors/errors.ts';
 import {
   ignoreFailure,

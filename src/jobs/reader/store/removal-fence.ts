@@ -9,7 +9,7 @@ import { FlockstepError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
-import { listedPosition, readAt, type LogPorts } from '../../../protocol/steering/log.ts';
+import { listedPosition, readAt, type LogPorts } from '../../../runner/steering/log.ts';
 import { existsNow } from '../../../host/fs/file-stamp.ts';
 
 const PAUSE_MS = 20;

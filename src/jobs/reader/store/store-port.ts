@@ -2,7 +2,7 @@
 import { openForReading } from '../../../host/fs/open.ts';
 import type { StorePort } from '../../../base/ports/store.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
-import type { LogPorts } from '../../../protocol/steering/log.ts';
+import type { LogPorts } from '../../../runner/steering/log.ts';
 import { ContentIndex } from './content-index.ts';
 import { findLosses } from './loss-search.ts';
 import { readNeeded } from './needed.ts';

@@ -10,8 +10,8 @@ import { spaceOf } from '../../../host/fs/mount/facts.ts';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
 import { itemWord, printable } from '../../../base/strings/words.ts';
 import type { Note } from '../../../base/records/generated/note.ts';
-import { diedWhileListing } from '../../../protocol/ledger/rules/shard-owners.ts';
-import { delayLeftMs } from '../../../protocol/ledger/rules/retry-waits.ts';
+import { diedWhileListing } from '../../../runner/ledger/rules/shard-owners.ts';
+import { delayLeftMs } from '../../../runner/ledger/rules/retry-waits.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
 import type { View } from '../../../base/records/record-kinds.ts';
@@ -23,7 +23,7 @@ import type {
   FreeSpace,
   WhyFacts,
 } from '../rules/why.ts';
-import type { LeaseSurvey } from '../../../protocol/ledger/leases.ts';
+import type { LeaseSurvey } from '../../../runner/ledger/leases.ts';
 import { findJobOver, portsOf, type JobReader } from '../open.ts';
 import type { JobPlace } from '../locate.ts';
 import { commandsOf, notesOf, type RecentCommands } from './logs.ts';

@@ -19,7 +19,7 @@ import { isAlive, watchForLife, incarnationsIn } from '../liveness.ts';
 import type { JobReader } from '../open.ts';
 import type { JobState } from '../state.ts';
 import { hasEnded } from '../../../coordinator/members/rules/register.ts';
-import { BUSY_MS } from '../../../protocol/steering/register-watch.ts';
+import { BUSY_MS } from '../../../runner/steering/register-watch.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /** How long a master that waits to join is watched for a sign of life. */

@@ -8,8 +8,8 @@ import {
 } from '../../../jobs/reader/corrected-values.ts';
 import { portsOf } from '../../../jobs/reader/open.ts';
 import { endedResult, ResultRows } from '../../../jobs/reader/results/rows.ts';
-import { LedgerFollower } from '../../../protocol/ledger/follower.ts';
-import type { EndedItem, ItemChange } from '../../../protocol/ledger/shard/follower.ts';
+import { LedgerFollower } from '../../../runner/ledger/follower.ts';
+import type { EndedItem, ItemChange } from '../../../runner/ledger/shard/follower.ts';
 import type { Clock } from '../../../base/ports/clock.ts';
 import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
 import { inlineBytesOf, stagedOf, type Result } from '../../../base/records/result.ts';

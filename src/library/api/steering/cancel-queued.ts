@@ -2,9 +2,9 @@
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
 import { refuseAmbiguous } from '../../../jobs/reader/results/item-query.ts';
-import { CANCELLED, type CancelOutcome } from '../../../protocol/steering/cancel.ts';
-import type { Confirmation } from '../../../protocol/steering/confirm.ts';
-import { storeHeldCancel } from '../../../protocol/steering/store.ts';
+import { CANCELLED, type CancelOutcome } from '../../../runner/steering/cancel.ts';
+import type { Confirmation } from '../../../runner/steering/confirm.ts';
+import { storeHeldCancel } from '../../../runner/steering/store.ts';
 import type { StoredRequest } from '../../../base/records/record-kinds.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { confirm, type Steerable } from './request.ts';

@@ -2,9 +2,9 @@
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
-import type { CancelOutcome } from '../../../protocol/steering/cancel.ts';
-import { storeCancel } from '../../../protocol/steering/store.ts';
-import { StoredLogs, storedSelector } from '../../../protocol/steering/target.ts';
+import type { CancelOutcome } from '../../../runner/steering/cancel.ts';
+import { storeCancel } from '../../../runner/steering/store.ts';
+import { StoredLogs, storedSelector } from '../../../runner/steering/target.ts';
 import {
   ID_CHARACTERS_MIN,
   findResults,

@@ -1,5 +1,5 @@
 /** `pause` and `resume`. */
-import { storePause } from '../../../protocol/steering/store.ts';
+import { storePause } from '../../../runner/steering/store.ts';
 import { askForNodes, giveBackNodes } from './nodes.ts';
 import { NOT_BEGUN, queuedJob } from './queued.ts';
 import {

@@ -3,9 +3,9 @@
  * be stored for it already.
  */
 import type { RealDirectory } from '../../../host/fs/directory.ts';
-import { readLogEnd } from '../../../protocol/steering/log.ts';
+import { readLogEnd } from '../../../runner/steering/log.ts';
 import { findJob, portsOf } from '../../../jobs/reader/open.ts';
-import type { NewItem } from '../../../protocol/ledger/rules/requests.ts';
+import type { NewItem } from '../../../runner/ledger/rules/requests.ts';
 import type { ControlAdded } from '../../../base/records/generated/control-added.ts';
 import { identityOf, QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import { isStopped } from '../../../jobs/batch/stop.ts';

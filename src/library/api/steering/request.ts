@@ -13,13 +13,13 @@ import { printable } from '../../../base/strings/words.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { RealCorpus } from '../../../host/inputs/corpus.ts';
 import { openCoordinationDirectory, openCoordinationForReading } from '../../../host/fs/open.ts';
-import { keyFor, hasEarlierMasters } from '../../../protocol/steering/callers.ts';
+import { keyFor, hasEarlierMasters } from '../../../runner/steering/callers.ts';
 import {
   confirmRequest,
   exitStatusOf,
   type Confirmation,
-} from '../../../protocol/steering/confirm.ts';
-import type { StoredLogs } from '../../../protocol/steering/target.ts';
+} from '../../../runner/steering/confirm.ts';
+import type { StoredLogs } from '../../../runner/steering/target.ts';
 import type { JobPlace } from '../../../jobs/reader/locate.ts';
 import { findJob, portsOf, type JobPorts, type JobReader } from '../../../jobs/reader/open.ts';
 

@@ -1,6 +1,6 @@
 /**
  * The work loop of one master: claims leases, assigns them to workers, and passes each result to
- * attempt-outcome.ts. protocol/commit/commit.ts lists the steps after that, and what a crash after each
+ * attempt-outcome.ts. runner/commit/commit.ts lists the steps after that, and what a crash after each
  * leaves. What differs between kinds of jobs is in workload.ts, and between pools in slots.ts.
  */
 import { CommitPath } from '../commit/commit.ts';

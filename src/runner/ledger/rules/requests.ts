@@ -81,7 +81,7 @@ interface Steered {
   readonly position?: number;
 }
 
-/** See protocol/steering/held-cancels.ts. */
+/** See runner/steering/held-cancels.ts. */
 export interface HeldCancel {
   readonly position: number;
   /** An item that a later selection has named already is not cancelled again. */

@@ -1,5 +1,5 @@
 /**
- * The records of a job's rounds (protocol/ledger/rules/rounds.ts). The root master writes them, and every
+ * The records of a job's rounds (runner/ledger/rules/rounds.ts). The root master writes them, and every
  * master reads them.
  */
 import type { Clock } from '../../../base/ports/clock.ts';

@@ -25,7 +25,7 @@ import type { ShardLog } from './shard/shard.ts';
  */
 export type ClaimFilter = 'any' | 'alone' | 'trial' | 'too-large';
 
-/** Restricts claims by the needs of items (protocol/scheduler/admission.ts). */
+/** Restricts claims by the needs of items (runner/scheduler/admission.ts). */
 export interface ClaimLimits {
   /** Whether this master could run the item if it ran nothing else. */
   canHold(item: ItemState, key: string): boolean;

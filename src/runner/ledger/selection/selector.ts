@@ -1,5 +1,5 @@
 /**
- * Brings items into the selection (protocol/ledger/rules/selection.ts): adds new items, and selects known
+ * Brings items into the selection (runner/ledger/rules/selection.ts): adds new items, and selects known
  * ones and, with feedback, their descendants. It works on the live ledger and on the copy of a dry
  * run.
  *

@@ -1,7 +1,7 @@
 /**
  * Decides the outcome of an attempt whose command has ended or could not start: succeeded, failed,
  * or replaced by the current content of its input. Counts and reports the outcome. retry.ts
- * decides whether a failed item is retried, and protocol/commit/commit.ts makes the outcome durable.
+ * decides whether a failed item is retried, and runner/commit/commit.ts makes the outcome durable.
  */
 import { hasSpool, type Attempt, type CommitPath } from '../commit/commit.ts';
 import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/errors/errors.ts';

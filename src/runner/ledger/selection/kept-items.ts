@@ -1,6 +1,6 @@
 /**
  * Remembers the finished items that a run has named, until it writes them all at once
- * (protocol/ledger/rules/kept.ts). A master that dies before has only left them outside the selection,
+ * (runner/ledger/rules/kept.ts). A master that dies before has only left them outside the selection,
  * like the inputs that it had not reached.
  */
 import { NamedItems, type KeptShare } from '../rules/kept.ts';

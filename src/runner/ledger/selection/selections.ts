@@ -1,5 +1,5 @@
 /**
- * Records a job's current selection (protocol/ledger/rules/selection.ts), and whether all its inputs were
+ * Records a job's current selection (runner/ledger/rules/selection.ts), and whether all its inputs were
  * listed. A selection takes the number of the view in which it began, so it needs no counter of its
  * own.
  */
