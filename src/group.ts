@@ -17,7 +17,7 @@ export {
   type MemberOptions,
   type NewInput,
   type Recovery,
-} from './library/agent/cluster.ts';
+} from './library/client/cluster.ts';
 export type {
   ArgumentsOf,
   Decision,
@@ -27,21 +27,21 @@ export type {
   Procedures,
   ResultOf,
   ServedProcedure,
-} from './library/agent/procedures.ts';
+} from './library/client/procedures.ts';
 export { NdArray, type ElementType, type NumericArray } from './coordinator/wire/values/nd-array.ts';
 export {
   Communicator,
   type MessageFilter,
   type ReceivedMessage,
-} from './library/agent/communicator.ts';
+} from './library/client/communicator.ts';
 export type { FailureReason, WaitOptions } from './coordinator/wire/wait.ts';
-export type { CompletionOptions, Item } from './library/agent/item.ts';
+export type { CompletionOptions, Item } from './library/client/item.ts';
 export type {
   IterateOptions,
   IterationError,
   RoundPlace,
   Step,
-} from './library/agent/iterate/client.ts';
-export type { MapOptions } from './library/agent/map/maps.ts';
-export type { MapError } from './library/agent/map/outcomes.ts';
+} from './library/client/iterate.ts';
+export type { MapOptions } from './library/client/map/maps.ts';
+export type { MapError } from './library/client/map/outcomes.ts';
 export type { LockOption } from './base/records/lock-kinds.ts';

@@ -21,7 +21,7 @@ import {
 } from './members.ts';
 import { deferred } from '../base/async/queues.ts';
 import { handledElsewhere } from '../base/errors/expected-failures.ts';
-import type { Procedures } from '../library/agent/procedures.ts';
+import type { Procedures } from '../library/client/procedures.ts';
 import { DeadlockWatch } from './deadlocks.ts';
 
 /** Preserves the order of lines, which the scheduler would shuffle as simultaneous events. */

@@ -2,7 +2,7 @@
 import { FlockstepError } from '../base/errors/errors.ts';
 import { Agent, type AgentWorld } from '../library/agent/agent.ts';
 import type { ItemFiles, AgentChannel } from '../coordinator/wire/channel.ts';
-import { Cluster, type MemberOptions } from '../library/agent/cluster.ts';
+import { Cluster, type MemberOptions } from '../library/client/cluster.ts';
 import type { Clock } from '../base/ports/clock.ts';
 import type { MasterControl } from '../runner/master/membership.ts';
 import { runMaster } from '../runner/master/master.ts';
@@ -13,7 +13,7 @@ import type { WorkerPool } from '../base/ports/workers.ts';
 import type { FaultBounds, FaultPlan, SimulatedWorld } from './sim/index.ts';
 import { masterOptionsOf, type AcceptedMasterOptions } from '../library/api/defaults.ts';
 import type { AgentMessage } from '../coordinator/wire/messages.ts';
-import type { Procedures } from '../library/agent/procedures.ts';
+import type { Procedures } from '../library/client/procedures.ts';
 import type { LineWatcher } from './deadlocks.ts';
 
 /** The members, inputs and faults of a cluster for `startCluster`. */

@@ -1645,7 +1645,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'rounds-of-a-map-share-their-calls',
-    file: 'library/agent/map/identity.ts',
+    file: 'library/client/map/identity.ts',
     text: 'this.begun.set(code, earlier + 1);',
     replacement: '',
     tests: ['model/map'],
@@ -1653,7 +1653,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'map-ignores-what-earlier-maps-returned',
-    file: 'library/agent/map/identity.ts',
+    file: 'library/client/map/identity.ts',
     text: 'digest.update(result);',
     replacement: "digest.update('');",
     tests: ['process/map'],
@@ -1878,7 +1878,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'renewal-failure-of-an-idle-member-is-silent',
-    file: 'library/agent/cluster.ts',
+    file: 'library/client/cluster.ts',
     text: 'failure === null || !this.isOpen',
     replacement: 'true',
     tests: ['unit/member-failure'],

@@ -4,7 +4,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { Cluster, ClusterEvent } from '../../src/library/agent/cluster.ts';
+import type { Cluster, ClusterEvent } from '../../src/library/client/cluster.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { command } from '../support/command.ts';
 import { linesIn, temporaryDirectory } from '../support/fs.ts';

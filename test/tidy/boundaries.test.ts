@@ -13,7 +13,7 @@ const GROUPS: Readonly<Record<string, string>> = {
   host: 'process fs inputs workers doctor fuzzing',
   jobs: 'reader batch site pipelines gc',
   display: 'text html monitoring',
-  library: 'options agent api',
+  library: 'options client agent api',
   frontends: 'terminal run submit executor cli',
   testing: 'sim faults',
   python: '',
@@ -27,7 +27,7 @@ const ORDER = Object.entries(GROUPS).flatMap(([group, folders]) => [
 ]);
 
 /** This code also runs in the simulation, so it reaches the host through ports alone. */
-const PORTABLE = /^src\/(base|coordinator|runner|testing\/sim|library\/agent|display\/(text|html))\//;
+const PORTABLE = /^src\/(base|coordinator|runner|testing\/sim|library\/(client|agent)|display\/(text|html))\//;
 const PORTABLE_MODULES = /^node:(async_hooks|crypto|events|os|path|util|vm|zlib)$/;
 
 /** The clock, the timers and the randomness of the host, which one seed would not repeat. */

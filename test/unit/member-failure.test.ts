@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Cluster } from '../../src/library/agent/cluster.ts';
+import { Cluster } from '../../src/library/client/cluster.ts';
 import { memberFiles } from '../../src/host/fs/member-files.ts';
 
 /** A member whose agent is played by the test. */

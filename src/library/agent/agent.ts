@@ -30,7 +30,7 @@ import { failedRenewalOf, failFastNoticeOf, messageOfEvent } from './events.ts';
 import type { GroupOperation, ProcessUse } from '../../coordinator/group/activity.ts';
 import { Group } from '../../coordinator/group/group.ts';
 import { Served } from '../../coordinator/group/served.ts';
-import { OpenMaps } from './map/open-maps.ts';
+import { OpenMaps } from './open-maps.ts';
 import {
   AGENT_VERSION,
   BAD_LINES_MAX,

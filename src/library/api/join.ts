@@ -8,10 +8,10 @@
  */
 import { resolve } from 'node:path';
 import { isatty } from 'node:tty';
-import { Cluster, type ClusterEvent, type MemberOptions } from '../agent/cluster.ts';
+import { Cluster, type ClusterEvent, type MemberOptions } from '../client/cluster.ts';
 import type { AgentChannel } from '../../coordinator/wire/channel.ts';
-import { warnOfIgnored } from '../agent/operands.ts';
-import type { Procedures } from '../agent/procedures.ts';
+import { warnOfIgnored } from '../client/operands.ts';
+import type { Procedures } from '../client/procedures.ts';
 import { memberFiles } from '../../host/fs/member-files.ts';
 import { isInSlurmShell, isOneOfSeveral, memberPlacementOf } from '../../jobs/site/launcher.ts';
 import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';

@@ -1,7 +1,7 @@
 /** The communicator of a step of `iterate`. */
-import { handledElsewhere } from '../../../base/errors/expected-failures.ts';
-import { Communicator, type MessageFilter, type ReceivedMessage } from '../communicator.ts';
-import type { WaitOptions } from '../../../coordinator/wire/wait.ts';
+import { handledElsewhere } from '../../base/errors/expected-failures.ts';
+import { Communicator, type MessageFilter, type ReceivedMessage } from './communicator.ts';
+import type { WaitOptions } from '../../coordinator/wire/wait.ts';
 
 /**
  * A step may begin one operation, and await it only after another. If a death fails both, the step never

@@ -1,9 +1,9 @@
 /** The agent's side of the maps that its client has open. maps.ts is the client's side. */
-import type { FollowedMap, MapCall } from '../../../base/ports/map-calls.ts';
-import { FlockstepError, boundedText } from '../../../base/errors/errors.ts';
-import { isMapCall } from '../../../base/records/items/map-call.ts';
-import type { AgentMessage, AgentRequestOf } from '../../../coordinator/wire/messages.ts';
-import type { ClientPool } from '../pool.ts';
+import type { FollowedMap, MapCall } from '../../base/ports/map-calls.ts';
+import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
+import { isMapCall } from '../../base/records/items/map-call.ts';
+import type { AgentMessage, AgentRequestOf } from '../../coordinator/wire/messages.ts';
+import type { ClientPool } from './pool.ts';
 
 interface OpenMap {
   readonly calls: MapCall[];

@@ -6,15 +6,15 @@ import {
   isFlockstepError,
   knownCode,
   refuseUsage,
-} from '../../../base/errors/errors.ts';
-import type { GroupClient } from '../group-client.ts';
-import type { MapHistory } from '../map/identity.ts';
-import type { AgentMessageOf, AgentRequestOf } from '../../../coordinator/wire/messages.ts';
-import { warnOfIgnored } from '../operands.ts';
-import type { Ranks } from '../place.ts';
-import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../../coordinator/wire/reasons.ts';
-import { pack, unpack } from '../../../coordinator/wire/values/pack.ts';
-import type { Transfer } from '../../../coordinator/wire/values/transfer.ts';
+} from '../../base/errors/errors.ts';
+import type { GroupClient } from './group-client.ts';
+import type { MapHistory } from './map/identity.ts';
+import type { AgentMessageOf, AgentRequestOf } from '../../coordinator/wire/messages.ts';
+import { warnOfIgnored } from './operands.ts';
+import type { Ranks } from './place.ts';
+import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../coordinator/wire/reasons.ts';
+import { pack, unpack } from '../../coordinator/wire/values/pack.ts';
+import type { Transfer } from '../../coordinator/wire/values/transfer.ts';
 import { handled } from './round-communicator.ts';
 
 /** This member's place in one round of `Cluster.iterate`. */
