@@ -23,7 +23,7 @@ import { outputLayout, tableName } from '../src/base/records/output-layout.ts';
 import { buildResult, type Result } from '../src/base/records/result.ts';
 import { newItemOf } from '../src/runner/scheduler/input-import.ts';
 import { environment, THIS_BUILD, type Build } from './product.ts';
-import { ContentIndex } from '../src/jobs/reader/store/content-index.ts';
+import { ContentIndex } from '../src/jobs/store/content-index.ts';
 import { writeWithParents } from '../src/host/fs/user-files.ts';
 import type { OutputFile } from '../src/base/ports/results.ts';
 

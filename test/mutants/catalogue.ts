@@ -394,7 +394,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'table-lines-are-indexed-twice',
-    file: 'jobs/reader/results/table-index.ts',
+    file: 'jobs/store/table-index.ts',
     text: '      if (table.indexedBytes !== from) continue;\n',
     replacement: '',
     tests: ['unit/reading-ahead'],
@@ -449,7 +449,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'run-leaves-the-bin-of-a-stalled-gc',
-    file: 'jobs/reader/store/store-port.ts',
+    file: 'jobs/store/store-port.ts',
     text: 'await endRemoval(files, clock, removal);',
     replacement: '',
     tests: ['process/store-model'],
@@ -618,7 +618,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'edited-export-is-named-only-once',
-    file: 'jobs/reader/export/export.ts',
+    file: 'jobs/export/export.ts',
     text: 'isClean ? rest : { ...rest, uncheckedSinceMs }',
     replacement: 'rest',
     tests: ['process/store'],
@@ -1023,7 +1023,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-removes-an-edited-file',
-    file: 'jobs/reader/export/guard.ts',
+    file: 'jobs/export/guard.ts',
     text: 'if (this.belongsToUser(path)) this.kept.add(path);',
     replacement: 'if (!this.digests.has(path)) this.kept.add(path);',
     tests: ['process/export'],
@@ -1032,7 +1032,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'export-links-small-files-to-the-store',
     reverts: '8f67755d',
-    file: 'jobs/reader/export/tree.ts',
+    file: 'jobs/export/tree.ts',
     text: 'status.size > COPIED_BYTES_MAX &&',
     replacement: '',
     tests: ['process/outputs'],
@@ -1072,7 +1072,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'clean-search-outlasts-a-deleted-name',
-    file: 'jobs/reader/store/store-names.ts',
+    file: 'jobs/store/store-names.ts',
     text: "hash('sha256', names.join('/'))",
     replacement: "''",
     tests: ['process/loss-search'],
@@ -1080,7 +1080,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'clean-search-outlasts-a-cut-table',
-    file: 'jobs/reader/store/store-names.ts',
+    file: 'jobs/store/store-names.ts',
     text: '`${status.size} ${modifiedUsOf(status)}`',
     replacement: '`${modifiedUsOf(status)}`',
     tests: ['process/loss-search'],
@@ -1088,7 +1088,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'clean-search-outlasts-new-results',
-    file: 'jobs/reader/store/content-index.ts',
+    file: 'jobs/store/content-index.ts',
     text: '[parts, attempts, store]',
     replacement: '[parts, typeof attempts, store]',
     tests: ['process/loss-search'],
@@ -1096,7 +1096,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'clean-search-outlasts-its-index',
-    file: 'jobs/reader/store/content-index.ts',
+    file: 'jobs/store/content-index.ts',
     text: '[parts, attempts, store]',
     replacement: '[typeof parts, attempts, store]',
     tests: ['process/loss-search'],
@@ -1104,7 +1104,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'clean-search-rests-on-an-unlisted-record',
-    file: 'jobs/reader/store/loss-search.ts',
+    file: 'jobs/store/loss-search.ts',
     text: ' && search.isConfirmed',
     replacement: '',
     tests: ['process/loss-search'],
@@ -1112,7 +1112,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'small-job-lists-all-records',
-    file: 'jobs/reader/store/loss-search.ts',
+    file: 'jobs/store/loss-search.ts',
     text: 'files.parts.length > 0 || fillsIndexLine(items)',
     replacement: 'true',
     tests: ['process/loss-search'],
@@ -1120,7 +1120,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'record-is-lost-without-a-listing',
-    file: 'jobs/reader/store/loss-search.ts',
+    file: 'jobs/store/loss-search.ts',
     text: 'if (!this.#listings.listsRecords) this.#losses',
     replacement: 'if (false) this.#losses',
     tests: ['process/loss-search'],
@@ -1128,7 +1128,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'search-with-losses-counts-as-clean',
-    file: 'jobs/reader/store/loss-search.ts',
+    file: 'jobs/store/loss-search.ts',
     text: 'losses.size === notRun && search.isConfirmed',
     replacement: 'losses.size >= notRun',
     tests: ['process/loss-search'],
@@ -1242,7 +1242,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'directory-of-a-call-is-never-changed',
-    file: 'jobs/reader/store/python-files.ts',
+    file: 'jobs/reader/states/python-files.ts',
     text: "stored) ? 'same' : 'changed'",
     replacement: "stored) ? 'same' : 'absent'",
     tests: ['process/python-executor'],
@@ -1934,7 +1934,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-prunes-after-a-refused-gather',
-    file: 'jobs/reader/export/leftovers.ts',
+    file: 'jobs/export/leftovers.ts',
     text: 'problems.length === 0 ?',
     replacement: 'true ?',
     tests: ['process/pipeline'],
@@ -1958,7 +1958,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'mark-hides-a-cut-result',
-    file: 'jobs/reader/store/loss-search.ts',
+    file: 'jobs/store/loss-search.ts',
     text: '!this.#cut.has(key)',
     replacement: 'true',
     tests: ['process/store'],
@@ -1966,7 +1966,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-replaces-another-batch',
-    file: 'jobs/reader/export/export.ts',
+    file: 'jobs/export/export.ts',
     text: 'await this.makeWay();',
     replacement: '',
     tests: ['process/export'],
@@ -1974,7 +1974,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-links-into-another-group',
-    file: 'jobs/reader/export/tree.ts',
+    file: 'jobs/export/tree.ts',
     text: 'this.group !== null && ',
     replacement: 'false && ',
     tests: ['process/export'],
@@ -2270,7 +2270,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'export-trusts-a-cached-status',
-    file: 'jobs/reader/export/removed-paths.ts',
+    file: 'jobs/export/removed-paths.ts',
     text: 'return isGone(error);',
     replacement: 'return false;',
     tests: ['process/export'],

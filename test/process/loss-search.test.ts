@@ -8,10 +8,10 @@ import { test, type TestContext } from 'node:test';
 import { makeLargeJob } from '../../bench/large-job.ts';
 import { openJob } from '../../src/jobs/reader/open.ts';
 import { listingOfJob } from '../../src/jobs/reader/results/job-listing.ts';
-import { ContentIndex } from '../../src/jobs/reader/store/content-index.ts';
-import { stateMarker } from '../../src/jobs/reader/store/item-states.ts';
-import { listStore, REQUESTS_AT_ONCE } from '../../src/jobs/reader/store/store-names.ts';
-import { realStore } from '../../src/jobs/reader/store/store-port.ts';
+import { ContentIndex } from '../../src/jobs/store/content-index.ts';
+import { stateMarker } from '../../src/jobs/reader/states/item-states.ts';
+import { listStore, REQUESTS_AT_ONCE } from '../../src/jobs/store/store-names.ts';
+import { realStore } from '../../src/jobs/store/store-port.ts';
 import { finishedItems } from '../../src/runner/ledger/selection/lost-items.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

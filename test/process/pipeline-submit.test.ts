@@ -8,7 +8,7 @@ import { StoredSubmission } from '../../src/jobs/batch/submission.ts';
 import { pbs } from '../../src/jobs/batch/systems/pbs.ts';
 import { openCoordinationForReading } from '../../src/host/fs/open.ts';
 import { readResults } from 'flockstep';
-import { ResultRecords } from '../../src/jobs/reader/results/records.ts';
+import { ResultRecords } from '../../src/jobs/store/records.ts';
 import { outputDigest } from '../../src/jobs/pipelines/output.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { setUp } from './submit-place.ts';

@@ -11,7 +11,7 @@ import { collect } from '../../src/host/fs/collect.ts';
 import { checkIdle } from '../../src/jobs/gc/removal.ts';
 import { survey } from '../../src/jobs/gc/survey.ts';
 import { openJob, portsOf } from '../../src/jobs/reader/open.ts';
-import { readItemStates } from '../../src/jobs/reader/store/item-states.ts';
+import { readItemStates } from '../../src/jobs/reader/states/item-states.ts';
 import { readingProgress } from '../../src/base/async/reading-progress.ts';
 import type { Collection } from '../../src/base/records/generated/collection.ts';
 import { command } from '../support/command.ts';

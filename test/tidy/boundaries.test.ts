@@ -11,7 +11,7 @@ const GROUPS: Readonly<Record<string, string>> = {
   coordinator: 'members proof rpc wire group',
   runner: 'commit ledger explore scheduler steering master',
   host: 'process fs inputs workers doctor fuzzing',
-  jobs: 'reader batch site pipelines gc',
+  jobs: 'store reader export batch site pipelines gc',
   display: 'text html monitoring',
   library: 'options client agent api',
   frontends: 'terminal run submit executor cli',

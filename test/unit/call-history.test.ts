@@ -11,8 +11,8 @@ import { namedFileOf } from '../../src/host/inputs/named-files.ts';
 import type { EndedItem } from '../../src/runner/ledger/shard/follower.ts';
 import { ARGUMENTS, callKeyOf, FUNCTION } from '../../src/base/records/items/python-call.ts';
 import { temporaryDirectory } from '../support/fs.ts';
-import { ResultRecords } from '../../src/jobs/reader/results/records.ts';
-import { PythonFiles } from '../../src/jobs/reader/store/python-files.ts';
+import { ResultRecords } from '../../src/jobs/store/records.ts';
+import { PythonFiles } from '../../src/jobs/reader/states/python-files.ts';
 import type { Result } from '../../src/base/records/result.ts';
 
 const CALL: Call = {

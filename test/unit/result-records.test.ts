@@ -4,7 +4,7 @@ import { appendFileSync, mkdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { listingOf } from '../../src/jobs/reader/results/listing.ts';
-import { ResultRecords } from '../../src/jobs/reader/results/records.ts';
+import { ResultRecords } from '../../src/jobs/store/records.ts';
 import { resultOf } from '../../src/jobs/reader/results/rows.ts';
 import { partsOfEndings } from '../../src/runner/ledger/endings-file.ts';
 import { mentionsAny } from '../../src/runner/ledger/endings.ts';

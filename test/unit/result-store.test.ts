@@ -16,7 +16,7 @@ import { syncSlotsFor, withSyncSlot } from '../../src/host/fs/sync-slots.ts';
 import { poolThreads } from '../../src/host/process/thread-pool.ts';
 import { noResult } from '../../src/runner/scheduler/attempt.ts';
 import { isTransientStoreError } from '../../src/base/async/retry-policy.ts';
-import { isLaterAttempt, latestInTables } from '../../src/jobs/reader/results/published.ts';
+import { isLaterAttempt, latestInTables } from '../../src/jobs/store/published.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const EPOCH = 'e'.repeat(64);

@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from
 import { join } from 'node:path';
 import { test } from 'node:test';
 import Papa from 'papaparse';
-import { ExportNames, folderName } from '../../src/jobs/reader/export/names.ts';
+import { ExportNames, folderName } from '../../src/jobs/export/names.ts';
 import { columnsOf } from '../../src/frontends/cli/commands/results-columns.ts';
 import {
   csvText,
@@ -13,7 +13,7 @@ import {
   tableText,
 } from '../../src/frontends/cli/commands/results-text.ts';
 import { listingOf } from '../../src/jobs/reader/results/listing.ts';
-import { ExportTree } from '../../src/jobs/reader/export/tree.ts';
+import { ExportTree } from '../../src/jobs/export/tree.ts';
 import type { ItemResult } from '../../src/jobs/reader/results/item-result.ts';
 import { NOT_MEASURED } from '../../src/jobs/reader/results/measures.ts';
 import { temporaryDirectory } from '../support/fs.ts';

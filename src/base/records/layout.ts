@@ -76,7 +76,7 @@ export const layout = {
   /** Format 4: an empty directory that exists while the job is paused. */
   paused: (epoch: string): SharedPath => `epochs/${epoch}/paused`,
   listing: (epoch: string): SharedPath => `epochs/${epoch}/derived/listing`,
-  /** See jobs/reader/store/content-index.ts. */
+  /** See jobs/store/content-index.ts. */
   contentIndex: (epoch: string): SharedPath => `epochs/${epoch}/derived/contents-2`,
   neededResults: (epoch: string): SharedPath => `epochs/${epoch}/derived/needed`,
   /**

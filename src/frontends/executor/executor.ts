@@ -30,8 +30,8 @@ import { OpenCalls } from './open-calls.ts';
 import { CallRequests } from './requests.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 import { SubmittedNodes } from './submitted-nodes.ts';
-import { endRemovals } from '../../jobs/reader/store/removal-fence.ts';
-import { CALLS_AT_ONCE } from '../../jobs/reader/store/python-files.ts';
+import { endRemovals } from '../../jobs/store/removal-fence.ts';
+import { CALLS_AT_ONCE } from '../../jobs/reader/states/python-files.ts';
 
 /** A poll lists every shard, and a submitted job has many. */
 const POLL = { local: { leastMs: 25, mostMs: 1_000 }, nodes: { leastMs: 500, mostMs: 5_000 } };

@@ -16,7 +16,7 @@ import { CallHistory, type Choice } from './history.ts';
 import type { JobLine } from './job-line.ts';
 import { Outcomes, type Outcome } from './outcomes.ts';
 import type { CallRequests } from './requests.ts';
-import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/store/python-files.ts';
+import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/states/python-files.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { doneItem, endedIn } from './stored-endings.ts';

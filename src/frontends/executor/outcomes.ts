@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { withResultSlot } from '../../host/fs/sync-slots.ts';
 import { readLastLines } from '../../host/fs/tail.ts';
-import { ResultRecords } from '../../jobs/reader/results/records.ts';
+import { ResultRecords } from '../../jobs/store/records.ts';
 import type { EndedItem } from '../../runner/ledger/shard/follower.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import {
@@ -15,8 +15,8 @@ import {
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { inlineBytesOf, stagedOf, type Result } from '../../base/records/result.ts';
 import { plural } from '../../base/strings/words.ts';
-import type { PythonFiles, Differences } from '../../jobs/reader/store/python-files.ts';
-import { Losses } from '../../jobs/reader/store/lost-results.ts';
+import type { PythonFiles, Differences } from '../../jobs/reader/states/python-files.ts';
+import { Losses } from '../../jobs/store/lost-results.ts';
 import type { Call } from './call.ts';
 
 const RAISED = 1;

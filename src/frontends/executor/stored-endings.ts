@@ -3,7 +3,7 @@
  * their endings are spread over all transactions. Only a failure needs its ending, and its record
  * usually says the same.
  */
-import type { ResultRecords } from '../../jobs/reader/results/records.ts';
+import type { ResultRecords } from '../../jobs/store/records.ts';
 import { searchEnded } from '../../runner/ledger/ended-items.ts';
 import type { Ending } from '../../runner/ledger/endings.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';

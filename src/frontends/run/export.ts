@@ -1,10 +1,10 @@
-/** `--export DIR`: runs an export (jobs/reader/export), and says what it has written and left behind. */
+/** `--export DIR`: runs an export (jobs/export), and says what it has written and left behind. */
 import { join, resolve } from 'node:path';
 import { plural, printable } from '../../base/strings/words.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
 import { printMessage, printWarning } from '../terminal/output.ts';
-import { leftoverText } from '../../jobs/reader/export/leftovers.ts';
-import { Export, type ExportSource } from '../../jobs/reader/export/export.ts';
+import { leftoverText } from '../../jobs/export/leftovers.ts';
+import { Export, type ExportSource } from '../../jobs/export/export.ts';
 
 const NAMES_SHOWN = 10;
 

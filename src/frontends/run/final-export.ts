@@ -3,15 +3,15 @@ import { accessSync, constants, existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { findJob } from '../../jobs/reader/open.ts';
 import type { Report } from '../../jobs/reader/report-record.ts';
-import { readManifest } from '../../jobs/reader/export/manifest.ts';
+import { readManifest } from '../../jobs/export/manifest.ts';
 import type { ItemResult } from '../../jobs/reader/results/item-result.ts';
-import { ResultRecords } from '../../jobs/reader/results/records.ts';
+import { ResultRecords } from '../../jobs/store/records.ts';
 import { readListing } from '../../jobs/reader/results/results.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { ERRORS, refuseUsage, storeError, wrapFileError } from '../../base/errors/errors.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { outputLayout, STAGE_DIRECTORY } from '../../base/records/output-layout.ts';
-import { openItemsOfExport } from '../../jobs/reader/export/rivals.ts';
+import { openItemsOfExport } from '../../jobs/export/rivals.ts';
 import { exportResults } from './export.ts';
 
 /** Resolves the links of a path whose last components may not exist yet. */

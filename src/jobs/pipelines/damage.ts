@@ -9,7 +9,7 @@
  */
 import type { BigIntStats } from 'node:fs';
 import { changeBetween, freshInputStatus } from '../../host/fs/file-stamp.ts';
-import { faultOfFile, hasStamp, IS_DAMAGED, IS_MISSING } from '../reader/store/damage.ts';
+import { faultOfFile, hasStamp, IS_DAMAGED, IS_MISSING } from '../store/damage.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 
 interface StoredFile {

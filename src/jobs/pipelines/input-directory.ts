@@ -10,8 +10,9 @@ import { yieldIfDue } from '../../host/fs/listing.ts';
 import { removeGradually } from '../../host/fs/remove-gradually.ts';
 import { isCoordination } from '../reader/locate.ts';
 import { findJob } from '../reader/open.ts';
-import { checked, COPIED_BYTES_MAX, fitsBelow, type Content } from '../reader/export/tree.ts';
-import { ResultRecords } from '../reader/results/records.ts';
+import { checked, fitsBelow, type Content } from '../export/tree.ts';
+import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
+import { ResultRecords } from '../store/records.ts';
 import type { LaidOut } from '../../base/ports/inputs.ts';
 import { storeError } from '../../base/errors/errors.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
@@ -26,7 +27,7 @@ import { clone, linkReadOnly } from './large-files.ts';
 import { readList, type ListPlace } from './lists.ts';
 import { layoutOf, type LinkTargets } from './output.ts';
 import { goneError, type EarlierJob, type Step } from './step.ts';
-import { NEEDED } from '../reader/store/lost-results.ts';
+import { NEEDED } from '../store/lost-results.ts';
 import { NOT_RUN, type Loss } from '../../base/ports/store.ts';
 import {
   askForFreed,

@@ -5,7 +5,7 @@ import { writeAllWith } from '../../host/fs/durable.ts';
 import { callsFor, type FileCalls } from '../../host/fs/file-calls.ts';
 import { closeWith, openWith } from '../../host/fs/read.ts';
 import { secondsOf } from '../../host/fs/user-files.ts';
-import { checked, ignoreRefusal } from '../reader/export/tree.ts';
+import { checked, ignoreRefusal } from '../export/tree.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';

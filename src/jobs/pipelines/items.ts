@@ -1,7 +1,7 @@
 /** Makes the items of a step from earlier results: one for each name, or one for each group. */
 import { createHash, hash } from 'node:crypto';
 import { basename } from 'node:path';
-import { ExportNames } from '../reader/export/names.ts';
+import { ExportNames } from '../export/names.ts';
 import type { FoundInput } from '../../base/ports/inputs.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Parameters } from '../../base/records/items/item.ts';

@@ -10,7 +10,7 @@ import { existsNow } from '../../host/fs/file-stamp.ts';
 import { placeOfJob } from '../reader/locate.ts';
 import type { JobReader } from '../reader/open.ts';
 import { mayBeStep, readStep, type Problem } from '../reader/step-record.ts';
-import { readItemStates } from '../reader/store/item-states.ts';
+import { readItemStates } from '../reader/states/item-states.ts';
 import { editText } from '../../runner/ledger/rules/finished.ts';
 import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
 import { doubtsTexts } from '../../runner/ledger/rules/doubts.ts';

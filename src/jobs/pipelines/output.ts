@@ -1,7 +1,7 @@
 /** What a later step sees of one result. Standard error and times are no part of its identity. */
 import { createHash, hash } from 'node:crypto';
-import { ExportNames } from '../reader/export/names.ts';
-import { itemLayout, type ItemLayout } from '../reader/export/item-layout.ts';
+import { ExportNames } from '../export/names.ts';
+import { itemLayout, type ItemLayout } from '../export/item-layout.ts';
 import type { Result } from '../../base/records/result.ts';
 import type { MadePath } from '../../base/records/items/item.ts';
 

@@ -43,10 +43,10 @@ import { auditCoverage, type KeptFiles } from '../../runner/explore/audit.ts';
 import { COVERAGE_BYTES_MAX } from '../../base/records/exploration/entry.ts';
 import { COVERAGE } from '../../base/records/generated/coverage.ts';
 import { REQUEST_NAME } from '../../runner/steering/log.ts';
-import { PickleAudit } from './results/pickles.ts';
-import { latestInTables } from './results/published.ts';
-import { readFreed } from './store/freed.ts';
-import { attemptKey, type Attempt } from './store/short-keys.ts';
+import { PickleAudit } from '../store/pickles.ts';
+import { latestInTables } from '../store/published.ts';
+import { readFreed } from '../store/freed.ts';
+import { attemptKey, type Attempt } from '../store/short-keys.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
 
 export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;

@@ -11,7 +11,7 @@ import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failure
 import { linkedFrom } from '../../host/fs/job-links.ts';
 import { layout } from '../../base/records/layout.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
-import { purgeError, purgeSeenIn } from './store/purge.ts';
+import { purgeError, purgeSeenIn } from '../store/purge.ts';
 
 /** The last component of each path is no symbolic link. */
 export interface JobPlace {

@@ -35,7 +35,7 @@ import { clockLeadMs } from './file-clock.ts';
 import { checkLiveness, type ViewLiveness } from './liveness.ts';
 import { locksOfKind } from '../../base/ports/locks.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
-import { purgeError, purgeSeenIn } from './store/purge.ts';
+import { purgeError, purgeSeenIn } from '../store/purge.ts';
 
 export interface JobLedger extends LeaseSurvey {
   readonly shards: number;

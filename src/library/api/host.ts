@@ -56,11 +56,11 @@ import {
   requireUtf8RealPath,
 } from '../../host/process/raw-bytes.ts';
 import type { HostOptions, StepHostOptions } from '../options/host-options.ts';
-import { realStore } from '../../jobs/reader/store/store-port.ts';
+import { realStore } from '../../jobs/store/store-port.ts';
 import { declaredOutputsOf } from './declared-outputs.ts';
 import { fileWordsOf } from '../../base/template/file-words.ts';
-import { refusePurged } from '../../jobs/reader/store/purge.ts';
-import { ContentIndex } from '../../jobs/reader/store/content-index.ts';
+import { refusePurged } from '../../jobs/store/purge.ts';
+import { ContentIndex } from '../../jobs/store/content-index.ts';
 import type { Result } from '../../base/records/result.ts';
 import { besideScripts } from '../../host/workers/command/neighbours.ts';
 import { companionsOf } from '../../jobs/pipelines/shared/files.ts';

@@ -59,7 +59,7 @@ import { identityRuleOf } from '../../base/records/legacy/identity-rule.ts';
 import { commandIdentity } from '../../base/template/template.ts';
 import { rerunVerdicts } from '../../runner/ledger/rules/finished.ts';
 import { lostText } from '../../runner/ledger/selection/lost-items.ts';
-import { realStore } from '../../jobs/reader/store/store-port.ts';
+import { realStore } from '../../jobs/store/store-port.ts';
 import { RunReasons } from './preview-reasons.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { faultOfMade } from '../../host/inputs/made-paths.ts';

@@ -5,7 +5,7 @@ import type { ItemResult, ResultsOptions } from '../../jobs/reader/results/item-
 import { hasResults, placeOfResults } from '../../jobs/reader/locate.ts';
 import { statusesOf } from '../../jobs/reader/results/listing.ts';
 import { readListing } from '../../jobs/reader/results/results.ts';
-import { stateMarker } from '../../jobs/reader/store/item-states.ts';
+import { stateMarker } from '../../jobs/reader/states/item-states.ts';
 import { noticesBefore } from '../../jobs/pipelines/outdated.ts';
 
 /**

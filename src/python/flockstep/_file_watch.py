@@ -50,7 +50,7 @@ def foreign_folders(project: str) -> tuple[str, ...]:
 
 
 def listing_of(path: str) -> str:
-    """As jobs/reader/store/python-files.ts computes it. The last name may have one `*`."""
+    """As jobs/reader/states/python-files.ts computes it. The last name may have one `*`."""
     start, star, end = os.path.basename(path).partition("*")
     try:
         entries = os.listdir(OwnPath(os.path.dirname(path) if star else path))
@@ -65,7 +65,7 @@ def listing_of(path: str) -> str:
 
 
 def stamp_of_link(path: str) -> str | None:
-    """As jobs/reader/store/python-files.ts computes it."""
+    """As jobs/reader/states/python-files.ts computes it."""
     try:
         return name_of(os.fsencode(os.readlink(path)))
     except OSError:

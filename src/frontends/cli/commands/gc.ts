@@ -9,7 +9,7 @@ import { makeRoom } from '../../../jobs/gc/room.ts';
 import { StoreCollection } from '../../../jobs/gc/store-collection.ts';
 import { placeOfJob } from '../../../jobs/reader/locate.ts';
 import { portsOf } from '../../../jobs/reader/open.ts';
-import { refusePurged } from '../../../jobs/reader/store/purge.ts';
+import { refusePurged } from '../../../jobs/store/purge.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { silentLog, type Log } from '../../../base/ports/log.ts';
 import { FlockstepError, isFlockstepError, refuseUsage } from '../../../base/errors/errors.ts';

@@ -30,7 +30,7 @@ import { readHead } from '../../../host/fs/tail.ts';
 import { packageFile } from '../../../host/process/package-files.ts';
 import { isClosingLine } from '../../../base/strings/failure-message.ts';
 import { LastLines } from '../../../jobs/reader/logs/last-lines.ts';
-import { ResultRecords } from '../../../jobs/reader/results/records.ts';
+import { ResultRecords } from '../../../jobs/store/records.ts';
 
 const STANDARD_OUTPUT = '-';
 const BEGINNING_BYTES = 4096;

@@ -9,7 +9,7 @@ import { samplesOf } from '../../../jobs/reader/results/samples.ts';
 import { withProgress } from '../../../base/async/reading-progress.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import { NOT_BEGUN } from '../../../library/api/steering/queued.ts';
-import { openItemsOfExport } from '../../../jobs/reader/export/rivals.ts';
+import { openItemsOfExport } from '../../../jobs/export/rivals.ts';
 import { exportResults } from '../../run/export.ts';
 import { findingsTable } from './results-findings.ts';
 import type { FlagValues } from '../../../library/options/flags.ts';
@@ -24,7 +24,7 @@ import {
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedPlace } from '../place.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
-import { hasUnlisted, whyItemsLack } from '../../../jobs/reader/export/leftovers.ts';
+import { hasUnlisted, whyItemsLack } from '../../../jobs/export/leftovers.ts';
 import { fieldNamesOf, hasUnreadFields } from '../../../jobs/reader/results/fields.ts';
 import {
   builtInNamed,
@@ -33,11 +33,11 @@ import {
   readingFor,
   type Column,
 } from './results-columns.ts';
-import { ResultRecords } from '../../../jobs/reader/results/records.ts';
+import { ResultRecords } from '../../../jobs/store/records.ts';
 import { csvText, jsonLines, linesText, tableText, type TableRow } from './results-text.ts';
 import { streams } from '../../terminal/streams.ts';
 import { noticesBefore } from '../../../jobs/pipelines/outdated.ts';
-import { stateMarker } from '../../../jobs/reader/store/item-states.ts';
+import { stateMarker } from '../../../jobs/reader/states/item-states.ts';
 
 const COLUMNS_UNKNOWN = 80;
 const CHARACTERS_AT_ONCE = 64 * 1024;

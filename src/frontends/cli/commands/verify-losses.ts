@@ -4,7 +4,7 @@ import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { replacedItems } from '../../../jobs/gc/replaced.ts';
 import { RECORD_IS_MISSING, type Audit } from '../../../jobs/reader/audit.ts';
 import type { JobReader } from '../../../jobs/reader/open.ts';
-import { remakeAdvice } from '../../../jobs/reader/store/remake-line.ts';
+import { remakeAdvice } from '../../../jobs/reader/states/remake-line.ts';
 
 interface Judged {
   readonly findings: Audit['findings'];

@@ -17,8 +17,8 @@ import { NOT_BEGUN, openSubmission } from '../../../library/api/steering/queued.
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedPlace } from '../place.ts';
 import { printMessage, printRecord } from '../../terminal/output.ts';
-import { auditContents, auditRetired } from '../../../jobs/reader/store/content-audit.ts';
-import { ContentIndex } from '../../../jobs/reader/store/content-index.ts';
+import { auditContents, auditRetired } from '../../../jobs/reader/states/content-audit.ts';
+import { ContentIndex } from '../../../jobs/store/content-index.ts';
 import { judgeLosses } from './verify-losses.ts';
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import type { Finding } from '../../../runner/ledger/rules/invariants.ts';

@@ -2,9 +2,9 @@
 import { awaitEnd } from '../../../library/api/status/wait.ts';
 import { placeOfJob, type JobPlace } from '../../../jobs/reader/locate.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
-import { hasCalls } from '../../../jobs/reader/store/python-files.ts';
-import { readLostText } from '../../../jobs/reader/store/item-states.ts';
-import { remakeAdvice } from '../../../jobs/reader/store/remake-line.ts';
+import { hasCalls } from '../../../jobs/reader/states/python-files.ts';
+import { readLostText } from '../../../jobs/reader/states/item-states.ts';
+import { remakeAdvice } from '../../../jobs/reader/states/remake-line.ts';
 import { withLostRemedy } from '../../../runner/ledger/selection/lost-items.ts';
 import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { campaignLines, findingsHint } from '../../../display/text/campaign.ts';

@@ -10,7 +10,7 @@ import { storeError } from '../../../base/errors/errors.ts';
 import { isOfFileSystem } from '../../../base/errors/file-failure.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import { shellWords } from '../../../base/strings/words.ts';
-import { IS_DAMAGED, IS_MISSING } from '../store/damage.ts';
+import { IS_DAMAGED, IS_MISSING } from '../../store/damage.ts';
 
 const NO_COPY = 'no run makes it again, so restore it from a backup';
 

@@ -23,11 +23,11 @@ import {
 } from '../../../base/records/result.ts';
 import { fieldsOf } from '../results/fields.ts';
 import type { ResultField } from '../results/item-result.ts';
-import { readResultFile } from '../results/published.ts';
-import { readTables } from '../results/table-index.ts';
-import { isWholeStream } from '../store/damage.ts';
-import { readKeptLines, type KeptLine } from '../store/freed.ts';
-import { attemptKey } from '../store/short-keys.ts';
+import { readResultFile } from '../../store/published.ts';
+import { readTables } from '../../store/table-index.ts';
+import { isWholeStream } from '../../store/damage.ts';
+import { readKeptLines, type KeptLine } from '../../store/freed.ts';
+import { attemptKey } from '../../store/short-keys.ts';
 
 const TAIL_BYTES = TAIL_BYTES_MAX + MARKER_BYTES_MAX;
 

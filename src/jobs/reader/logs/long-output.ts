@@ -12,7 +12,7 @@ import {
   outputLayout,
   StageLayout,
 } from '../../../base/records/output-layout.ts';
-import { ResultRecords } from '../results/records.ts';
+import { ResultRecords } from '../../store/records.ts';
 import type { LogEntry } from './log-reader.ts';
 
 const READ_BYTES = 64 * 1024;

@@ -10,16 +10,16 @@
  */
 import { openForReading } from '../../../host/fs/open.ts';
 import { attemptIn } from '../../../base/records/result.ts';
-import { readAllResults, latestOf } from './published.ts';
+import { readAllResults, latestOf } from '../../store/published.ts';
 import { LastLines } from '../logs/last-lines.ts';
 import { coordinationOf, hasResults, type ResultsPlace } from '../locate.ts';
 import { findJob, requireJob, type JobReader } from '../open.ts';
 import { listingOfJob, type ListOptions } from './job-listing.ts';
 import { Listing, ListingBuilder } from './listing.ts';
 import { resultOf } from './rows.ts';
-import { Losses } from '../store/lost-results.ts';
-import { readRetired } from '../store/retired.ts';
-import { findPurge, purgeSeenIn } from '../store/purge.ts';
+import { Losses } from '../../store/lost-results.ts';
+import { readRetired } from '../states/retired.ts';
+import { findPurge, purgeSeenIn } from '../../store/purge.ts';
 import type { Loss } from '../../../base/ports/store.ts';
 import { plural } from '../../../base/strings/words.ts';
 

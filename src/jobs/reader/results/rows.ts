@@ -15,7 +15,7 @@ import { summaryStreamOf, type Result } from '../../../base/records/result.ts';
 import { LastLines } from '../logs/last-lines.ts';
 import type { ItemResult, ResultField, ResultsOptions } from './item-result.ts';
 import { NOT_MEASURED } from './measures.ts';
-import { ResultRecords } from './records.ts';
+import { ResultRecords } from '../../store/records.ts';
 
 interface ItemFacts {
   readonly status: ItemResult['status'];

@@ -1,6 +1,6 @@
 /** What `why`, `status` and the report say of results that are outdated or lost. */
 import type { JobReader } from '../../../jobs/reader/open.ts';
-import { readItemStates } from '../../../jobs/reader/store/item-states.ts';
+import { readItemStates } from '../../../jobs/reader/states/item-states.ts';
 import type { Why } from '../../../base/records/generated/why.ts';
 import { changeText } from '../../../display/text/progress.ts';
 import { outdatedBefore } from '../../../jobs/pipelines/outdated.ts';

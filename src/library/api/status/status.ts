@@ -9,7 +9,7 @@ import type { JobPlace } from '../../../jobs/reader/locate.ts';
 import { findJob, requireJob, type JobReader } from '../../../jobs/reader/open.ts';
 import { readState } from '../../../jobs/reader/state.ts';
 import { mayBeStep } from '../../../jobs/reader/step-record.ts';
-import { mayBeOutdated } from '../../../jobs/reader/store/present-line.ts';
+import { mayBeOutdated } from '../../../jobs/reader/states/present-line.ts';
 import { statusOf } from '../../../jobs/reader/status-record.ts';
 import type { Status } from '../../../base/records/generated/status.ts';
 import { statusBeforeJob, statusWithAllocations } from '../../../display/text/allocations.ts';

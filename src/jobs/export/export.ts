@@ -1,0 +1,417 @@
+/**
+ * Writes the output and files of each command into a directory, under the name of its input.
+ *
+ * Guarantee: a second run writes only what is missing, cut short or newer, and removes the files of
+ * replaced results. `ExportGuard` keeps the user's files. A non-empty directory without a manifest is
+ * refused.
+ */
+import { realpathSync } from 'node:fs';
+import { dirname, sep } from 'node:path';
+import { FlockstepError } from '../../base/errors/errors.ts';
+import { ExportGuard } from './guard.ts';
+import {
+  beginnerIn,
+  isBegun,
+  keyOf,
+  MANIFEST,
+  manifestBytes,
+  readManifest,
+  type ManifestEntry,
+} from './manifest.ts';
+import { ExportTree } from './tree.ts';
+import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
+import { itemLayout, type ItemLayout } from './item-layout.ts';
+import { withResultPickle } from './result-pickle.ts';
+import { callOf } from '../../base/records/items/python-call.ts';
+import { printable } from '../../base/strings/words.ts';
+import { isCut, type Result } from '../../base/records/result.ts';
+import type { ItemResult } from '../reader/results/item-result.ts';
+import type { Listing } from '../reader/results/listing.ts';
+import { withProgress } from '../../base/async/reading-progress.ts';
+import { ExportNames, plainNamesIn } from './names.ts';
+import type { ResultRecords } from '../store/records.ts';
+import { folderOfEntry, leftoverKindOf, type LeftoverKind, type Present } from './leftovers.ts';
+import { ExportLosses } from './losses.ts';
+import { hasViewsOf } from '../reader/records.ts';
+import { faultOfFile } from '../store/damage.ts';
+import { LOST_RECORD } from '../store/lost-results.ts';
+import { forEachConcurrently } from './concurrently.ts';
+import { writeErrorsFromLogs } from './logged-errors.ts';
+import { rivalsOf } from './rivals.ts';
+
+const HAS_FAILED =
+  'it has failed, so the files of its earlier success stay; remove them to export the failure';
+const TOO_LONG = 'a file of its {out} would get too long a path; try a shorter directory';
+
+const attemptOf = ({ startedAt, attempts, status }: ItemResult): string =>
+  `${status} ${startedAt} ${attempts}`;
+
+const grouped = (
+  written: Iterable<ManifestEntry>,
+  by: (entry: ManifestEntry) => string | undefined,
+): Map<string | undefined, ManifestEntry[]> => {
+  const found = new Map<string | undefined, ManifestEntry[]>();
+  for (const each of written) found.set(by(each), [...(found.get(by(each)) ?? []), each]);
+  return found;
+};
+
+/** A directory comes after everything in it. */
+const everyPathOf = ({ paths, directories = [] }: ManifestEntry): string[] => [
+  ...paths,
+  ...directories.toSorted().toReversed(),
+];
+
+/** Removes the directories of earlier exports that stand where a file or link now belongs. */
+const removeReplacedDirectories = (
+  { tree, guard }: { readonly tree: ExportTree; readonly guard: ExportGuard },
+  earlier: readonly ManifestEntry[],
+  { files }: ItemLayout,
+): void => {
+  for (const path of earlier.flatMap(everyPathOf))
+    for (let folder = path; folder !== '.'; folder = dirname(folder))
+      if (files.has(folder) && tree.isDirectory(folder)) guard.remove(path, dirname(folder));
+};
+
+export interface ExportSource {
+  readonly output: string;
+  /** Coordination directory; null if it was removed. */
+  readonly dir: string | null;
+  /** Null without the records of the job. */
+  readonly epoch: string | null;
+  readonly records: ResultRecords;
+  /** Has all ended items, including those that are not exported, and `openItemsOfExport`. */
+  readonly listing: Listing;
+  /** Only current results are exported, so they need not avoid the names of earlier ones. */
+  readonly isCurrentOnly: boolean;
+  /** Removes what earlier exports of this job wrote for items that are not current. */
+  readonly prunes: boolean;
+  /** Omits the summary, unless it reports a fault. */
+  readonly isQuiet?: boolean;
+}
+
+export class Export {
+  readonly tree: ExportTree;
+  readonly guard: ExportGuard;
+  readonly losses: ExportLosses;
+  readonly written: Map<string, ManifestEntry>;
+  private readonly exportedAtMs: number;
+  private readonly source: ExportSource;
+  private readonly names: ExportNames;
+  private readonly plainNames: ReadonlyMap<string, string>;
+  private readonly begin: ReturnType<typeof beginnerIn>;
+  /** Entries by their `stdout` path. Successive contents of one file share a directory. */
+  private readonly occupants: ReturnType<typeof grouped>;
+  private readonly byItem: ReturnType<typeof grouped>;
+  /** The entries of other jobs, by each of their files. */
+  private readonly foreign = new Map<string, ManifestEntry>();
+  /** The paths of standard errors that are only in the logs, by item. */
+  private readonly silent = new Map<string, { path: string; isRepair: boolean }>();
+  /** The items whose files this export has written, or has checked for the user's changes. */
+  private readonly checked = new Set<string>();
+  /** The chosen items that are not current. */
+  private readonly chosenEarlier = new Set<string>();
+  readonly fresh = new Map<ManifestEntry, ItemLayout['directories']>();
+  readonly refused: string[] = [];
+  /** The entries of other jobs that have lost a file. */
+  private readonly overwritten = new Set<ManifestEntry>();
+  readonly counts = { chosen: 0, cut: 0, missing: 0, removed: 0 };
+
+  constructor(root: string, chosen: Iterable<ItemResult>, source: ExportSource) {
+    this.written = readManifest(root);
+    this.tree = new ExportTree(root, faultOfFile);
+    this.losses = new ExportLosses(source, this.tree);
+    this.exportedAtMs = this.tree.statusOf(MANIFEST)?.mtimeMs ?? 0;
+    this.source = source;
+    this.plainNames = source.isCurrentOnly ? plainNamesIn(source.listing) : new Map();
+    this.names = new ExportNames(rivalsOf(chosen, source.listing, this.plainNames));
+    this.guard = new ExportGuard(this.tree, this.written.values());
+    this.begin = beginnerIn(root);
+    this.occupants = grouped(this.written.values(), ({ paths }) => paths[0]);
+    this.byItem = grouped(this.written.values(), ({ item }) => item);
+    for (const entry of this.written.values())
+      if (this.isForeign(entry)) for (const path of entry.paths) this.foreign.set(path, entry);
+  }
+
+  /** Brings the directory up to date. `chosen` are the rows that the constructor was given. */
+  async write(chosen: Iterable<ItemResult>): Promise<void> {
+    const { root } = this.tree;
+    if (
+      `${realpathSync(root)}${sep}`.startsWith(
+        `${realpathSync(this.source.output)}${sep}.flockstep`,
+      )
+    )
+      throw new FlockstepError('E_USAGE', `--export: ${root} belongs to the job itself`);
+    // Write the manifest first, or a second run after a failure would refuse the directory.
+    if (this.written.size === 0) await this.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });
+    await this.makeWay();
+    await forEachConcurrently(withProgress('exporting', chosen), (result) => this.put(result));
+    await this.finish();
+  }
+
+  private isForeign({ job }: ManifestEntry, epoch = this.source.epoch): boolean {
+    return job !== undefined && epoch !== null && job !== epoch;
+  }
+
+  /**
+   * Whether all files of the entry exist, and none is shorter than it was written. A file that has
+   * grown or kept its size counts as whole, because the user may have edited it on purpose.
+   */
+  private isWhole({ paths, sizes, digests, directories = [] }: ManifestEntry): boolean {
+    return (
+      sizes !== undefined &&
+      digests !== undefined &&
+      paths.every((path, at) => this.tree.has(path, sizes[at])) &&
+      directories.every((path) => this.tree.isDirectory(path))
+    );
+  }
+
+  /** The first two paths are the streams. */
+  private hasOutFiles({ paths }: ManifestEntry): boolean {
+    return paths.slice(2).some((path) => this.tree.has(path));
+  }
+
+  private uncheckedSinceMs(entry: ManifestEntry): number {
+    return entry.uncheckedSinceMs ?? this.exportedAtMs;
+  }
+
+  /** Whether a file that is a link to the store has been written since it was last checked. */
+  private mayBeEdited(entry: ManifestEntry, { state }: ItemResult): boolean {
+    const { paths, sizes = [] } = entry;
+    const sinceMs = this.uncheckedSinceMs(entry);
+    return paths.some((path, at) => {
+      const status = (sizes[at] ?? 0) > COPIED_BYTES_MAX ? this.tree.statusOf(path) : undefined;
+      if (status === undefined || status.nlink === 1) return false;
+      return state === 'lost' || status.size !== sizes[at] || status.mtimeMs >= sinceMs;
+    });
+  }
+
+  private noteChanged(entry: ManifestEntry, paths = entry.paths): void {
+    this.guard.noteChanged(paths, this.uncheckedSinceMs(entry));
+    this.checked.add(entry.item);
+  }
+
+  /**
+   * A file that is newer than the manifest is checked for the user's edits. The manifest is about to
+   * be rewritten, so an entry whose files were not checked, or were found edited, keeps the earlier
+   * time.
+   */
+  private withCheckTime(entry: ManifestEntry): ManifestEntry {
+    const { uncheckedSinceMs = this.exportedAtMs, ...rest } = entry;
+    const isClean =
+      this.checked.has(entry.item) && !entry.paths.some((path) => this.guard.kept.has(path));
+    return isClean ? rest : { ...rest, uncheckedSinceMs };
+  }
+
+  /** Null if the command has left nothing. An unusable result is counted or noted. */
+  private async wholeRecordOf(result: ItemResult): Promise<Result | null | 'unusable'> {
+    if (result.path === null) return null;
+    const { records, epoch } = this.source;
+    const found = records.of(result);
+    const isOther =
+      found?.epoch === epoch && (result.startedAt ?? found.startedAt) !== found.startedAt;
+    const record = found === null || isOther ? await this.losses.committedRecord(result) : found;
+    if (record === null) {
+      if (await this.losses.hasLostRecord(result)) this.losses.note(result, LOST_RECORD);
+      else this.counts.missing += 1;
+      return 'unusable';
+    }
+    const loss = await this.losses.check(record);
+    if (loss !== null) this.losses.note(result, loss);
+    return loss === null ? record : 'unusable';
+  }
+
+  /**
+   * Moves the results of another input directory away from the names of the current ones. They are
+   * not replaced, because they may be of another batch, and the job may have freed their files.
+   */
+  private async makeWay(): Promise<void> {
+    if (this.plainNames.size === 0) return;
+    const present = this.presentResults();
+    for (const item of this.plainNames.keys()) {
+      const folder = this.names.folderOf(item);
+      const occupants = this.occupants.get(`${folder}/stdout`) ?? [];
+      const entry = occupants.find(
+        (each) => present.get(each.item)?.current === false && !isBegun(each),
+      );
+      if (entry === undefined || this.isForeign(entry) || this.source.prunes) continue;
+      const aside = (path: string): string =>
+        `${folder}~${entry.item.slice(0, 12)}${path.slice(folder.length)}`;
+      const { paths, directories = [] } = entry;
+      const moved = { ...entry, paths: paths.map(aside), directories: directories.map(aside) };
+      await this.begin(moved);
+      for (const path of paths) this.guard.move(path, aside(path));
+      for (const path of moved.directories) this.tree.makeDirectory(path);
+      for (const path of everyPathOf(entry)) this.guard.remove(path);
+      this.written.set(entry.item, moved);
+      this.occupants.set(
+        `${folder}/stdout`,
+        occupants.filter((each) => each !== entry),
+      );
+    }
+  }
+
+  private async put(result: ItemResult): Promise<void> {
+    const { tree, guard, names, counts, source } = this;
+    const { item } = result;
+    counts.chosen += 1;
+    if (!result.current) this.chosenEarlier.add(item);
+    const before = this.written.get(item);
+    const folder = names.folderOf(item);
+    const of = attemptOf(result);
+    const occupants = this.occupants.get(`${folder}/stdout`) ?? [];
+    const isCurrent = before?.of === of && occupants.length === 1 && before === occupants[0];
+    // An older release has exported no pickles.
+    const isComplete = before?.withPickles === true || callOf(result) === null;
+    if (isCurrent && isComplete && this.isWhole(before) && !this.mayBeEdited(before, result))
+      return this.noteChanged(before);
+    if (
+      result.status === 'failed' &&
+      before?.of.startsWith('done ') === true &&
+      this.hasOutFiles(before)
+    )
+      return void this.refused.push(
+        `${printable(result.name ?? item)} is not exported: ${HAS_FAILED}`,
+      );
+    const record = await this.wholeRecordOf(result);
+    if (record === 'unusable') return;
+    const pathsOf = (left: readonly string[]): string[] => names.filesOf(item, left);
+    const place = { output: source.output, folder, pathsOf };
+    const layout = withResultPickle(itemLayout(record, place), record, place);
+    if (layout === null) return void (counts.missing += 1);
+    const [paths, directories] = [[...layout.files.keys()], [...layout.directories.keys()]];
+    const fits = [...paths, ...directories].every((path) => tree.fits(path));
+    if (!fits)
+      return void this.refused.push(
+        `${printable(result.name ?? item)} is not exported: ${TOO_LONG}`,
+      );
+    const job = source.epoch ?? record?.epoch;
+    const sizes = [...layout.files.values()].map(({ size }) => size);
+    const errors = `${folder}/stderr`;
+    const isInLogs = record === null && (result.stderrBytes ?? 0) > 0;
+    const digests = [...layout.files].map(([path, { digest }]) =>
+      isInLogs && path === errors ? '' : digest,
+    );
+    const isRepair = isCurrent && before.paths.join('\0') === paths.join('\0');
+    const about = { item, of, ...(job && { job }), ...(callOf(result) && { withPickles: true }) };
+    const planned = { ...about, paths, sizes, digests, directories };
+    const entry = isRepair ? { ...planned, ...before } : planned;
+    const due = new Set(paths.filter((path, at) => !isRepair || !tree.has(path, entry.sizes[at])));
+    this.noteChanged(
+      entry,
+      paths.filter((path) => !due.has(path)),
+    );
+    if (isRepair && this.isWhole(entry)) return void this.written.set(item, entry);
+    counts.cut += record === null ? 0 : [record.stdout, record.stderr].filter(isCut).length;
+    if (isInLogs && due.delete(errors)) this.silent.set(item, { path: errors, isRepair });
+    const earlier = this.earlierThan(entry);
+    for (const old of [...earlier, ...paths.flatMap((path) => this.foreign.get(path) ?? [])])
+      if (this.isForeign(old, job)) this.overwritten.add(old);
+    if (!isRepair) await this.begin(entry);
+    removeReplacedDirectories(this, earlier, layout);
+    for (const [path, content] of layout.files)
+      if (due.has(path)) await guard.put(path, content, isRepair);
+    const isEdited = due.size > 0 && [...due].every((path) => guard.kept.has(path));
+    if (isEdited && directories.every((path) => tree.isDirectory(path)))
+      this.written.set(item, entry);
+    else this.fresh.set(entry, layout.directories);
+  }
+
+  private earlierThan({ item, paths }: ManifestEntry): ManifestEntry[] {
+    return [
+      ...new Set([...(this.byItem.get(item) ?? []), ...(this.occupants.get(paths[0]) ?? [])]),
+    ];
+  }
+
+  /** The present result of each item in the manifest. */
+  private presentResults(): Map<string, Present> {
+    const items = new Set(Array.from(this.written.values(), ({ item }) => item));
+    const found = new Map<string, Present>();
+    for (const result of this.source.listing.latest())
+      if (items.has(result.item))
+        found.set(result.item, { of: attemptOf(result), current: result.current });
+    return found;
+  }
+
+  /** The directories that hold neither a current result nor one that was asked for. */
+  leftovers(): Map<LeftoverKind, Set<string>> {
+    const present = this.presentResults();
+    const found = new Map<LeftoverKind, Set<string>>();
+    for (const entry of this.written.values()) {
+      const kind = leftoverKindOf(entry, present.get(entry.item), this.source.epoch);
+      if (kind === null || (kind === 'earlier' && this.chosenEarlier.has(entry.item))) continue;
+      const folder = folderOfEntry(entry);
+      if (this.tree.isDirectory(folder))
+        found.set(kind, (found.get(kind) ?? new Set<string>()).add(folder));
+    }
+    return found;
+  }
+
+  /** The number of overwritten results, without those of retired jobs in the same directory. */
+  async countOverwritten(): Promise<number> {
+    const entries = [...this.overwritten];
+    const job = entries.length === 0 ? null : await this.losses.job();
+    const epochs = [...new Set(entries.map((entry) => entry.job ?? ''))];
+    const retired = epochs.filter((epoch) => job !== null && hasViewsOf(job.directory, epoch));
+    return entries.filter((entry) => !retired.includes(entry.job ?? '')).length;
+  }
+
+  /**
+   * The entries of this job whose items are not current. An entry that an earlier release has written
+   * names no job, so it counts as this job's only if it is of the item's present attempt.
+   */
+  private unwanted(): ManifestEntry[] {
+    const { epoch, prunes } = this.source;
+    if (!prunes || epoch === null) return [];
+    const known = this.presentResults();
+    return [...this.written.values()].filter(({ item, job, of }) => {
+      const result = known.get(item);
+      const isOwn = job === undefined ? result?.of === of : job === epoch;
+      return isOwn && result?.current !== true;
+    });
+  }
+
+  /**
+   * Notes the edited files of an earlier result that stay beside the new one. They would pass for a
+   * part of the new result, so every later export names them too.
+   */
+  private noteLeftFiles(listed: ReadonlySet<string>): void {
+    const { tree, guard, written } = this;
+    const isLeft = (path: string): boolean => !listed.has(path) && tree.has(path);
+    for (const [key, entry] of written) {
+      const earlier = this.earlierThan(entry);
+      const changed = earlier.flatMap(({ paths }) => paths.filter((path) => guard.kept.has(path)));
+      const left = [...changed, ...earlier.flatMap((each) => each.left ?? [])].filter(isLeft);
+      for (const path of left) guard.kept.add(path);
+      if (left.length > 0 || entry.left !== undefined) written.set(key, { ...entry, left });
+    }
+  }
+
+  /** Removes old files last: that also removes empty directories, which a running write may need. */
+  private async finish(): Promise<void> {
+    const { tree, guard, written, fresh } = this;
+    const logged = await writeErrorsFromLogs(this.source.dir, guard, this.silent);
+    const old = new Set([...fresh.keys()].flatMap((entry) => this.earlierThan(entry)));
+    for (const entry of old) written.delete(keyOf(entry));
+    for (const entry of fresh.keys()) {
+      const { item, sizes = [], digests = [] } = entry;
+      const errors = logged.get(item);
+      const known = errors && {
+        sizes: sizes.with(1, errors.size),
+        digests: digests.with(1, errors.digest),
+      };
+      written.set(item, { ...entry, ...known });
+    }
+    const unwanted = this.unwanted();
+    this.counts.removed = new Set(unwanted.map(({ item }) => item)).size;
+    for (const entry of unwanted) written.delete(keyOf(entry));
+    const kept = new Set([...written.values()].flatMap(everyPathOf));
+    const gone = [...old, ...unwanted];
+    for (const folder of new Set(gone.filter(isBegun).flatMap(({ paths }) => paths.map(dirname))))
+      for (const path of tree.temporariesIn(folder)) if (!kept.has(path)) tree.remove(path);
+    for (const path of gone.flatMap(everyPathOf)) if (!kept.has(path)) guard.remove(path);
+    this.noteLeftFiles(kept);
+    for (const directories of fresh.values()) guard.putDirectories(directories);
+    const entries = Array.from(written.values(), (entry) => this.withCheckTime(entry));
+    await tree.put(MANIFEST, { bytes: manifestBytes(entries) });
+  }
+}

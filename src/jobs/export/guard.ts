@@ -1,0 +1,114 @@
+/**
+ * Protects the user's files in an export directory.
+ *
+ * Guarantee: a file or link is replaced or removed only if it holds what the manifest lists for it,
+ * or a prefix of what replaces it. Any other is kept, under a new name if it is in the way.
+ *
+ * Not guaranteed: a path that the manifest lists without a digest counts as unchanged. So does, on
+ * FUSE, an empty or absent file whose attributes this client has cached.
+ */
+import { createHash } from 'node:crypto';
+import { readlinkSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { Attributes } from '../../base/ports/output-files.ts';
+import { bytesOfText } from '../../base/strings/bytes.ts';
+import { type ManifestEntry } from './manifest.ts';
+import { shortDigest } from '../store/file-digests.ts';
+import { checked, type Content, type ExportTree } from './tree.ts';
+import { digestOfFile } from '../store/file-digests.ts';
+
+const digestOfBytes = (bytes: Uint8Array, kind = ''): string =>
+  kind + shortDigest(createHash('sha256').update(bytes).digest('hex'));
+
+const LINK = 'link ';
+
+/** The digest of a content that is in memory, or of its first `size` bytes. */
+export const digestOf = (content: Exclude<Content, { path: string }>, size?: number): string =>
+  'bytes' in content
+    ? digestOfBytes(content.bytes.subarray(0, size))
+    : digestOfBytes(bytesOfText(content.target), LINK);
+
+export class ExportGuard {
+  /** The user's files that stayed where they were. */
+  readonly kept = new Set<string>();
+  /** The new paths of the user's files that were in the way. */
+  readonly moved: string[] = [];
+  /** The number of files that had been cut short. */
+  mended = 0;
+  private readonly tree: ExportTree;
+  private readonly digests = new Map<string, string[]>();
+
+  constructor(tree: ExportTree, entries: Iterable<ManifestEntry>) {
+    this.tree = tree;
+    for (const { paths, digests } of entries)
+      for (const [at, path] of paths.entries())
+        this.digests.set(path, [...(this.digests.get(path) ?? []), digests?.[at] ?? '']);
+  }
+
+  private digestAt(path: string): string | null {
+    const [status, host] = [this.tree.statusOf(path), this.tree.hostPath(path)];
+    if (status?.isSymbolicLink() === true) return digestOfBytes(readlinkSync(host, 'buffer'), LINK);
+    if (status?.isFile() !== true) return null;
+    const digest = digestOfFile(host, status.size);
+    // The file may have grown meanwhile, and a FUSE client learns its size only after a read.
+    return this.tree.statusOf(path)?.size === status.size ? digest : null;
+  }
+
+  private belongsToUser(path: string): boolean {
+    this.tree.refresh(path);
+    if (!this.tree.has(path)) return false;
+    const known = this.digests.get(path);
+    if (known === undefined) return true;
+    return !known.includes('') && !known.includes(this.digestAt(path) ?? '');
+  }
+
+  private isPrefix(path: string, content: Content): boolean {
+    const [found, size] = [this.digestAt(path), this.tree.statusOf(path)?.size ?? 0];
+    const wanted = 'path' in content ? digestOfFile(content.path, size) : digestOf(content, size);
+    return found !== null && found === wanted;
+  }
+
+  private makeDirectory(path: string): void {
+    if (this.tree.isDirectory(path)) return;
+    this.makeDirectory(dirname(path));
+    if (this.belongsToUser(path)) this.moved.push(this.tree.moveAside(path));
+    this.tree.makeDirectory(path);
+  }
+
+  /** `isRepair`: an earlier export has written this same content, so an edit stays in place. */
+  async put(path: string, content: Content, isRepair: boolean): Promise<void> {
+    this.makeDirectory(dirname(checked(path)));
+    if (isRepair) this.tree.refresh(path);
+    if (isRepair && this.tree.has(path)) {
+      if (!this.isPrefix(path, content)) return void this.kept.add(path);
+      this.mended += 1;
+    } else if (this.belongsToUser(path) && !this.isPrefix(path, content))
+      this.moved.push(this.tree.moveAside(path));
+    await this.tree.put(path, content);
+  }
+
+  /** Notes as kept those of the files that the user has changed since this time of the file system. */
+  noteChanged(paths: readonly string[], sinceMs: number): void {
+    for (const path of paths)
+      if ((this.tree.statusOf(path)?.mtimeMs ?? 0) >= sinceMs && this.belongsToUser(path))
+        this.kept.add(path);
+  }
+
+  putDirectories(directories: ReadonlyMap<string, Attributes>): void {
+    for (const path of directories.keys()) this.makeDirectory(checked(path));
+    this.tree.putDirectories(directories);
+  }
+
+  /** Moves a file or link that an export has written, with any edits of the user. */
+  move(path: string, target: string): void {
+    if (!this.tree.has(path)) return;
+    this.makeDirectory(dirname(checked(target)));
+    if (this.belongsToUser(target)) this.moved.push(this.tree.moveAside(target));
+    this.tree.move(path, target);
+  }
+
+  remove(path: string, kept?: string): void {
+    if (this.belongsToUser(path)) this.kept.add(path);
+    else this.tree.remove(path, kept);
+  }
+}

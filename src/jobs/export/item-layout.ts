@@ -1,0 +1,135 @@
+/**
+ * What the directory of one item holds in an export: `stdout`, `stderr`, and its {out} as the
+ * command left it. `ExportTree` writes it.
+ */
+import { readFileSync, realpathSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { storeError } from '../../base/errors/errors.ts';
+import { outputLayout, STAGE_DIRECTORY, StageLayout } from '../../base/records/output-layout.ts';
+import { inlineBytesOf, type Result } from '../../base/records/result.ts';
+import type { Attributes } from '../../base/ports/output-files.ts';
+import { digestOf } from './guard.ts';
+import { shortDigest } from '../store/file-digests.ts';
+import { exportPathOf, type Content } from './tree.ts';
+
+export type ItemFile = Content & { readonly size: number; readonly digest: string };
+
+export interface ItemLayout {
+  /** The files by their paths, beginning with `stdout` and `stderr`. */
+  readonly files: ReadonlyMap<string, ItemFile>;
+  readonly directories: ReadonlyMap<string, Attributes>;
+}
+
+export interface ItemPlace {
+  /** The job's output directory on this host. */
+  readonly output: string;
+  readonly folder: string;
+  /** The paths for all names in {out}, in their order. They must avoid `stdout` and `stderr`. */
+  readonly pathsOf: (names: readonly string[]) => readonly string[];
+  /** The stored contents of the links by their paths, if the caller has read them. */
+  readonly targets?: ReadonlyMap<string, Buffer> | undefined;
+}
+
+type Named = Pick<Result['files'][number], 'name' | 'nameBase64'>;
+
+const exactNameOf = ({ name, nameBase64 }: Named): string =>
+  nameBase64 === undefined ? name : exportPathOf(Buffer.from(nameBase64, 'base64'));
+
+const storedFile = (
+  output: string,
+  { sha256, bytes }: { readonly sha256: string; readonly bytes: number },
+): ItemFile & { readonly path: string } => ({
+  path: join(output, outputLayout.file(sha256)),
+  size: bytes,
+  digest: shortDigest(sha256),
+});
+
+const streamOf = (output: string, stream: Result['stdout' | 'stderr'] | undefined): ItemFile => {
+  if (stream?.file !== undefined) return storedFile(output, stream.file);
+  const bytes = stream === undefined ? Buffer.alloc(0) : inlineBytesOf(stream);
+  return { bytes, size: bytes.length, digest: digestOf({ bytes }) };
+};
+
+/**
+ * The name in {out} that a link leads to, or null if it leads elsewhere. Hosts mount the output
+ * directory at different paths, so an absolute target is recognised by the name of the stage.
+ */
+const nameInOut = ({ epoch, item, token }: Result, link: string, target: string): string | null => {
+  const path = target.startsWith('/') ? target : posix.join(posix.dirname(link), target);
+  const whole = `${posix.normalize(path).replace(/\/$/, '')}/`;
+  for (const stages of [new StageLayout(epoch), new StageLayout('')]) {
+    const [, below] = `/${whole}`.split(`/${stages.out(item, token)}/`);
+    if (below !== undefined) return below.replace(/\/$/, '');
+  }
+  return /^(\.\.)?\//.test(whole) ? null : whole.slice(0, -1);
+};
+
+/**
+ * Makes a relative target absolute if it leads out of the stages, as that of `ln -sr INPUT {out}`
+ * does: an export lies elsewhere.
+ */
+const anchored = (output: string, record: Result, link: string, target: string): string => {
+  if (target.startsWith('/')) return target;
+  const out = new StageLayout(record.epoch).out(record.item, record.token);
+  const path = posix.join(out, posix.dirname(link), target);
+  return path.split('/', 1)[0] === STAGE_DIRECTORY
+    ? target
+    : posix.join(realpathSync(output), path);
+};
+
+const readTarget = (path: string, known?: Buffer): string => {
+  try {
+    return exportPathOf(known ?? readFileSync(path));
+  } catch (error) {
+    throw storeError('read', path, error);
+  }
+};
+
+/** `record` is null for a command that left nothing. */
+export const itemLayout = (
+  record: Result | null,
+  { output, folder, pathsOf, targets }: ItemPlace,
+): ItemLayout => {
+  const files = new Map<string, ItemFile>();
+  for (const stream of ['stdout', 'stderr'] as const)
+    files.set(`${folder}/${stream}`, streamOf(output, record?.[stream]));
+  if (record === null) return { files, directories: new Map() };
+  const { directories = [] } = record;
+  const names = [...record.files, ...directories].map(exactNameOf);
+  const paths = pathsOf(names);
+  const topOf = (path: string): string => path.split('/', 1)[0] as string;
+  const tops = new Map(
+    names.map((name, at) => [topOf(name), topOf((paths[at] as string).slice(folder.length + 1))]),
+  );
+  /** Keeps the command's own spelling of a target wherever that still works. */
+  const retarget = (link: string, target: string): string => {
+    const name = nameInOut(record, link, target);
+    if (name === null) return anchored(output, record, link, target);
+    const moved = (each: string): string =>
+      (tops.get(topOf(each)) ?? topOf(each)) + each.slice(topOf(each).length);
+    const from = posix.dirname(`/${folder}/${moved(link)}`);
+    const to = posix.resolve(`/${folder}`, moved(name));
+    const isKept = !target.startsWith('/') && posix.resolve(from, target) === to;
+    return isKept ? target : posix.relative(from, to) || '.';
+  };
+  for (const [at, file] of record.files.entries()) {
+    const { link, mode, modifiedUs } = file;
+    const stored = storedFile(output, file);
+    const attributes =
+      mode === undefined || modifiedUs === undefined ? {} : { attributes: { mode, modifiedUs } };
+    const target =
+      link === true
+        ? retarget(names[at] as string, readTarget(stored.path, targets?.get(stored.path)))
+        : null;
+    files.set(
+      paths[at] as string,
+      target === null
+        ? { ...stored, ...attributes }
+        : { target, size: 0, digest: digestOf({ target }) },
+    );
+  }
+  const placed = directories.map(
+    (directory, at) => [paths[record.files.length + at] as string, directory] as const,
+  );
+  return { files, directories: new Map(placed) };
+};

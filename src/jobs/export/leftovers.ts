@@ -1,0 +1,81 @@
+/**
+ * What an export directory holds beside the present results: whether it may be removed, and how it is
+ * named.
+ */
+import { dirname, relative } from 'node:path';
+import type { JobReader } from '../reader/open.ts';
+import type { ManifestEntry } from './manifest.ts';
+import { readStep } from '../reader/step-record.ts';
+import { lastSelection, readRefusal } from '../../runner/ledger/selection/selections.ts';
+import { shellWords } from '../../base/strings/words.ts';
+
+/**
+ * Says why the last run may lack items that the user still wants, such as an input that it has
+ * refused. Such items are not current, but an export must keep their results. Null if there is no such
+ * reason.
+ */
+export const whyItemsLack = async ({ directory, view }: JobReader): Promise<string | null> => {
+  if ((await readRefusal(directory, view.epoch)) !== null) return 'refused some inputs';
+  const problems = (await readStep(directory))?.end?.problems ?? [];
+  return problems.length === 0 ? null : 'lacked results of an earlier step';
+};
+
+/**
+ * Whether a later run has not listed all its inputs yet. A run begins with no current item, so
+ * `--current` omits those that it has not reached.
+ */
+export const hasUnlisted = async ({ directory, view }: JobReader): Promise<boolean> => {
+  const { selection, isIncomplete } = await lastSelection(directory, view.epoch);
+  return isIncomplete && selection > 1;
+};
+
+/** The present result of an item in the manifest. */
+export interface Present {
+  readonly of: string;
+  readonly current: boolean;
+}
+
+export type LeftoverKind = 'older' | 'earlier' | 'foreign';
+
+/** `epoch` is null without the records of the job. Returns null if the entry has a current result. */
+export const leftoverKindOf = (
+  { job, of }: ManifestEntry,
+  present: Present | undefined,
+  epoch: string | null,
+): LeftoverKind | null => {
+  if (job !== undefined && epoch !== null && job !== epoch) return 'foreign';
+  if (present === undefined) return job === epoch ? 'older' : null;
+  if (present.of !== of) return 'older';
+  return present.current ? null : 'earlier';
+};
+
+export const folderOfEntry = ({ paths }: ManifestEntry): string => dirname(paths[0] ?? '');
+
+/**
+ * The warning about one kind of leftovers. It suggests a command only if that command would remove
+ * them.
+ */
+export const leftoverText = async (
+  kind: LeftoverKind,
+  job: JobReader | null,
+  { output, typed }: { readonly output: string; readonly typed: string },
+): Promise<string> => {
+  if (kind === 'older')
+    return 'these directories still hold older results, as their items are unfinished or were left out';
+  if (kind === 'foreign')
+    return 'these directories hold results of another job, or of one that was retired or removed';
+  const text = 'these directories hold results that are not current';
+  if (job === null || (await hasUnlisted(job)) || (await whyItemsLack(job)) !== null) return text;
+  const near = relative('.', output);
+  const place = /^(?:\.\.|-|$)/.test(near) ? output : near;
+  const line = shellWords([
+    'flockstep',
+    'results',
+    place,
+    '--done',
+    '--current',
+    '--export',
+    typed,
+  ]);
+  return `${text} (\`${line}\` removes them)`;
+};

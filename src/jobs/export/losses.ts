@@ -1,0 +1,128 @@
+/**
+ * Keeps an export from writing a result whose stored files are missing or damaged, and names those
+ * results.
+ */
+import { join } from 'node:path';
+import { freshStatus } from '../../host/fs/file-stamp.ts';
+import { findJob, type JobReader } from '../reader/open.ts';
+import type { ExportTree } from './tree.ts';
+import type { ItemResult } from '../reader/results/item-result.ts';
+import { ContentIndex } from '../store/content-index.ts';
+import { contentsOf } from '../store/contents.ts';
+import { faultOfFile, hasStamp } from '../store/damage.ts';
+import { Losses, LOST_RECORD } from '../store/lost-results.ts';
+import { remakeAdvice } from '../reader/states/remake-line.ts';
+import type { Loss } from '../../base/ports/store.ts';
+import type { ItemState } from '../../base/records/items/item.ts';
+import { parseInlineResult, type Result } from '../../base/records/result.ts';
+import { plural, printable } from '../../base/strings/words.ts';
+import { ResultRecords } from '../store/records.ts';
+import { shardOf } from '../../runner/ledger/rules/ledger.ts';
+import type { ResultsPlace } from '../reader/locate.ts';
+
+const NAMES_SHOWN = 10;
+
+export class ExportLosses {
+  readonly found: { readonly name: string; readonly loss: Loss }[] = [];
+  private readonly output: string;
+  private readonly tree: ExportTree;
+  private readonly losses: Losses;
+  private readonly records: ResultRecords;
+  private readonly dir: string | null;
+  /** Whether a result is of an item that the advised line does not run. */
+  private hasUnnamed = false;
+  private hasCurrent = false;
+  private opened: Promise<JobReader | null> | undefined;
+
+  constructor(
+    { output, dir, epoch }: ResultsPlace & { readonly epoch: string | null },
+    tree: ExportTree,
+  ) {
+    this.dir = epoch === null ? null : dir;
+    this.records = new ResultRecords(output);
+    this.output = output;
+    this.tree = tree;
+    this.losses = new Losses(output);
+  }
+
+  async job(): Promise<JobReader | null> {
+    return this.dir === null ? null : (this.opened ??= findJob(this.dir));
+  }
+
+  private async stateOf(job: JobReader, item: string): Promise<ItemState | undefined> {
+    const { states, shards } = await job.ledger();
+    return states[shardOf(item, shards)]?.items.get(item);
+  }
+
+  /**
+   * The ledger holds a small record until a master has published it. Null unless its files are stored.
+   */
+  async committedRecord({ item, status, startedAt }: ItemResult): Promise<Result | null> {
+    const job = status === 'done' ? await this.job() : null;
+    const sealed = job === null ? undefined : (await this.stateOf(job, item))?.sealed;
+    const record = sealed === undefined ? null : parseInlineResult(sealed);
+    return record?.startedAt === startedAt && this.records.isPublished(record) ? record : null;
+  }
+
+  /** Continues "N results could not be read". Only a master completes a record. */
+  async adviceForUnread(): Promise<string> {
+    const liveness = await (await this.job())?.members();
+    return liveness?.members.some(({ alive }) => alive) === false
+      ? ', and no master is alive: repeat the line that ran the job, then export again'
+      : ', try again';
+  }
+
+  /** For a row whose record was not found. False if a run may be writing or replacing that record. */
+  async hasLostRecord({ item }: ItemResult): Promise<boolean> {
+    const job = await this.job();
+    if (job === null) return true;
+    const { phase, grants: token = 0 } = (await this.stateOf(job, item)) ?? {};
+    if (phase !== 'done') return phase === 'failed';
+    return this.records.ofFinished({ epoch: job.view.epoch, item, token }) === null;
+  }
+
+  note({ name, item, status, current }: ItemResult, loss: Loss): void {
+    if (status === 'failed' || !current) this.hasUnnamed = true;
+    this.hasCurrent ||= current;
+    this.found.push({ name: name ?? item, loss });
+  }
+
+  /** Reads each file, unless it will be linked and has the stamp of its record. */
+  async check(record: Result): Promise<Loss | null> {
+    let reason: string | undefined;
+    for (const content of contentsOf(record, this.output)) {
+      const path = join(this.output, content.path);
+      const status = freshStatus(path);
+      if (status !== null && hasStamp(status, content) && this.tree.links(path, status, content))
+        continue;
+      const fault = await faultOfFile(path);
+      if (fault !== null) reason ??= `${content.label} ${fault}`;
+    }
+    return reason === undefined ? null : this.losses.explain(record, reason);
+  }
+
+  /** The lines for the user. Also sees to it that the advised run finds a damaged record. */
+  async conclude(): Promise<string[]> {
+    const { found } = this;
+    if (found.length === 0) return [];
+    const job = await this.job();
+    if (job !== null && found.some(({ loss }) => loss === LOST_RECORD))
+      await new ContentIndex(job.directory, job.view.epoch).discard();
+    const lines = found
+      .map(({ name, loss }) =>
+        printable(`${name} is ${loss.state}, and not exported: ${loss.reason}`),
+      )
+      .toSorted();
+    const more = lines.splice(NAMES_SHOWN).length;
+    if (more > 0)
+      lines.push(`and ${plural(more, 'more result')}; \`flockstep results\` lists their states`);
+    if (this.hasUnnamed)
+      lines.push(
+        '--done --current leaves out the failed items, and those that the last run did not name',
+      );
+    if (!this.hasCurrent) return lines;
+    const state = found.some(({ loss }) => loss.state === 'freed') ? 'freed' : 'lost';
+    const advice = remakeAdvice(job, 'the job', state);
+    return [...lines, `to remake ${found.length === 1 ? 'it' : 'them'}, ${advice}`];
+  }
+}

@@ -1,0 +1,120 @@
+/**
+ * Chooses the paths for `results --export`: each item gets a directory named after its input.
+ *
+ * Guarantee: whatever the names contain, every path is inside the export directory, no two items
+ * share a path, and no path is a file for one item and a directory for another. A name that had to
+ * be changed is marked with "~".
+ */
+import { createHash } from 'node:crypto';
+import { MANIFEST } from './manifest.ts';
+import type { ItemResult } from '../reader/results/item-result.ts';
+import type { Listing } from '../reader/results/listing.ts';
+
+/** The limit of most file systems, less room for the "~" suffix. */
+const COMPONENT_BYTES_MAX = 255 - 24;
+const PATH_BYTES_MAX = 2048;
+const STREAMS: ReadonlySet<string> = new Set(['stdout', 'stderr']);
+
+const digestOf = (text: string): string =>
+  createHash('sha256').update(text).digest('hex').slice(0, 12);
+
+const cut = (text: string): string => {
+  if (Buffer.byteLength(text) <= COMPONENT_BYTES_MAX) return text;
+  let kept = '';
+  for (const character of text) {
+    if (Buffer.byteLength(kept + character) > COMPONENT_BYTES_MAX) break;
+    kept += character;
+  }
+  return `${kept}~${digestOf(text)}`;
+};
+
+/** These names would collide with the manifest, or with the output of the item above. */
+const componentOf = (text: string, index: number): string =>
+  text === '..' || (index > 0 ? STREAMS.has(text) : text === MANIFEST) ? `${text}~` : cut(text);
+
+export const folderName = (name: string): string => {
+  const parts = name.split('/').filter((part) => part !== '' && part !== '.');
+  const folder = parts.map(componentOf).join('/');
+  if (folder === '') return `~${digestOf(name)}`;
+  return Buffer.byteLength(folder) <= PATH_BYTES_MAX ? folder : cut(parts.join(' '));
+};
+
+type Named = Pick<ItemResult, 'item' | 'name' | 'origin'>;
+
+/** Without the suffixes that tell equal names apart. */
+const foldersOf = ({ item, name, origin }: Named): string[] =>
+  [name ?? item, ...(origin === null ? [] : [origin])].map((text) =>
+    folderName(text).replaceAll(/~[0-9a-f]{12}/g, ''),
+  );
+
+/** Returns a test for the items whose directory may be that of one of `items`, or lie below it. */
+export const nearnessTo = (items: Iterable<Named>): ((other: Named) => boolean) => {
+  const folders = new Set<string>();
+  for (const item of items) for (const folder of foldersOf(item)) folders.add(folder);
+  const isInside = (path: string): boolean =>
+    folders.has(path) || (path.includes('/') && isInside(path.slice(0, path.lastIndexOf('/'))));
+  return (other) => foldersOf(other).some(isInside);
+};
+
+/** The names of the current items that share their name only with items that are not current. */
+export const plainNamesIn = (listing: Listing): Map<string, string> => {
+  const shared = new Set(listing.parts.marks.sharedNames);
+  const holders = new Map<string, string | null>();
+  for (const { item, name, current } of shared.size === 0 ? [] : listing.rows())
+    if (current && name !== null && shared.has(name))
+      holders.set(name, holders.has(name) ? null : item);
+  return new Map(
+    [...holders].flatMap(([name, item]) => (item === null ? [] : [[item, name] as const])),
+  );
+};
+
+const topOf = (name: string): string => name.split('/', 1)[0] ?? '';
+
+export class ExportNames {
+  private readonly folders = new Map<string, string>();
+  /** The directories of all items, and their ancestors. */
+  private readonly directories = new Set<string>();
+
+  /**
+   * `items` must include all items that `nearnessTo` finds for the exported ones, so that a path does
+   * not depend on which items are exported.
+   */
+  constructor(items: Iterable<Pick<ItemResult, 'item' | 'name'>>) {
+    const taken = new Set<string>();
+    for (const { item, name } of items) {
+      const wanted = folderName(name ?? item);
+      const folder = taken.has(wanted) ? `${wanted}~${item.slice(0, 12)}` : wanted;
+      taken.add(folder);
+      this.folders.set(item, folder);
+      for (let path = folder; path !== ''; path = path.slice(0, Math.max(0, path.lastIndexOf('/'))))
+        this.directories.add(path);
+    }
+  }
+
+  folderOf(item: string): string {
+    return this.folders.get(item) ?? item;
+  }
+
+  /** The paths for all files that the command left in {out}, in the order of `names`. */
+  filesOf(item: string, names: readonly string[]): string[] {
+    const folder = this.folderOf(item);
+    const tops = new Set(names.map(topOf));
+    const taken = new Set(tops);
+    const renamed = new Map<string, string>();
+    for (const top of tops) {
+      let free = top;
+      while (
+        STREAMS.has(free) ||
+        this.directories.has(`${folder}/${free}`) ||
+        (free !== top && taken.has(free))
+      )
+        free += '~';
+      taken.add(free);
+      renamed.set(top, free);
+    }
+    return names.map((name) => {
+      const top = topOf(name);
+      return `${folder}/${renamed.get(top)}${name.slice(top.length)}`;
+    });
+  }
+}

@@ -1,0 +1,318 @@
+/**
+ * Builds a tree of exported files, by copying small files and hard-linking large ones.
+ *
+ * Nothing is written or removed outside the root, no symbolic link below it is followed, and each
+ * file is replaced atomically. Editing a linked file also damages the stored content.
+ *
+ * Paths are text, so that JSON can hold them. In a name that is not UTF-8, each byte from 0x80 is
+ * written as a lone surrogate from U+DC80.
+ */
+import { isUtf8 } from 'node:buffer';
+import {
+  chmodSync,
+  constants,
+  createReadStream,
+  createWriteStream,
+  existsSync,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmdirSync,
+  unlinkSync,
+  utimesSync,
+  statSync,
+  type BigIntStats,
+  type Stats,
+} from 'node:fs';
+import { copyFile, link, symlink } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { FlockstepError, errnoOf, storeError } from '../../base/errors/errors.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { HOST_NAME_BYTES_MAX, HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
+import type { Attributes } from '../../base/ports/output-files.ts';
+import { bytesOfText } from '../../base/strings/bytes.ts';
+import {
+  isTemporaryName,
+  replaceBy,
+  replaceFile,
+  secondsOf,
+  syncFile,
+  temporaryName,
+  TEMPORARY_NAME_BYTES,
+} from '../../host/fs/user-files.ts';
+import { freshStatus, modifiedUsOf } from '../../host/fs/file-stamp.ts';
+import { RemovedPaths } from './removed-paths.ts';
+import { renewName } from '../../host/fs/name-cache.ts';
+import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
+
+export type Content =
+  | { readonly bytes: Uint8Array }
+  | { readonly path: string; readonly attributes?: Attributes }
+  /** A symbolic link. */
+  | { readonly target: string };
+
+const SURROGATE_BASE = 0xdc00;
+
+const textOfName = (latin1: string): string => {
+  const bytes = Buffer.from(latin1, 'latin1');
+  if (isUtf8(bytes)) return bytes.toString('utf8');
+  return latin1.replaceAll(/[\x80-\xff]/g, (byte) =>
+    String.fromCharCode(SURROGATE_BASE + byte.charCodeAt(0)),
+  );
+};
+
+/** Converts the bytes of a relative path to the text that `ExportTree` takes. */
+export const exportPathOf = (bytes: Buffer): string =>
+  bytes.toString('latin1').split('/').map(textOfName).join('/');
+
+const isPlain = (path: string): boolean =>
+  path.split('/').every((name) => name !== '' && name !== '.' && name !== '..');
+
+export const checked = (path: string): string => {
+  if (isPlain(path)) return path;
+  throw new FlockstepError('E_RECORD', `a result names the invalid path ${JSON.stringify(path)}`);
+};
+
+/** Node's recursive mkdir reports a full quota as ENOENT, and never returns below /proc. */
+const makeRoot = (path: string): void => {
+  if (existsSync(path)) return;
+  makeRoot(dirname(path));
+  try {
+    mkdirSync(path);
+  } catch (error) {
+    if (!existsSync(path)) throw storeError('make', path, error);
+  }
+};
+
+/** Whether the system accepts the path, and that of the temporary file beside it. */
+export const fitsBelow = (root: string, path: string): boolean => {
+  const bytesOf = (below: string): number => bytesOfText(join(root, below)).length;
+  const temporaryBytes = bytesOf(dirname(path)) + 1 + TEMPORARY_NAME_BYTES;
+  return (
+    Math.max(bytesOf(path), temporaryBytes) <= HOST_PATH_BYTES_MAX &&
+    path.split('/').every((name) => bytesOfText(name).length <= HOST_NAME_BYTES_MAX)
+  );
+};
+
+/** Resolves to null, or to a text such as "is damaged". */
+type FaultOf = (path: string) => Promise<string | null>;
+
+export class ExportTree {
+  readonly root: string;
+  /** Known to be real directories. A rename cannot replace a directory by a link. */
+  private readonly made = new Set<string>();
+  private readonly removed = new RemovedPaths((path) => this.hostPath(path));
+  /** The group that a setgid root gives to new files. */
+  private readonly group: bigint | null;
+  private takesLinks: boolean | undefined;
+  private readonly faultOf: FaultOf | undefined;
+
+  /** `faultOf` checks a file that `put` has to copy although `links` has said otherwise. */
+  constructor(root: string, faultOf?: FaultOf) {
+    this.root = root;
+    this.faultOf = faultOf;
+    makeRoot(root);
+    const { mode, gid } = statSync(root, { bigint: true });
+    this.group = (mode & 0o2000n) === 0n ? null : gid;
+  }
+
+  fits(path: string): boolean {
+    return fitsBelow(this.root, path);
+  }
+
+  /** Whether `put` will link this stored file, and so not read it. */
+  links(source: string, status: BigIntStats, attributes?: Partial<Attributes>): boolean {
+    return (
+      isLinkable(status, attributes) &&
+      !this.needsOtherGroup(status) &&
+      (this.takesLinks ??= this.triesLink(source))
+    );
+  }
+
+  private needsOtherGroup({ gid }: BigIntStats): boolean {
+    return this.group !== null && this.group !== gid;
+  }
+
+  /** Equal devices prove nothing: a GPFS fileset, a Lustre project and a bind mount refuse links too. */
+  private triesLink(source: string): boolean {
+    const temporary = temporaryName();
+    try {
+      linkSync(source, this.hostPath(temporary));
+    } catch (error) {
+      ignoreFailure(error);
+      return false;
+    }
+    this.remove(temporary);
+    return true;
+  }
+
+  /** Whether there is a file or link of at least this size. */
+  has(path: string, bytes = 0): boolean {
+    const status = this.statusOf(path);
+    return status !== undefined && !status.isDirectory() && status.size >= bytes;
+  }
+
+  isDirectory(path: string): boolean {
+    return path === '.' || this.made.has(path) || this.statusOf(path)?.isDirectory() === true;
+  }
+
+  /** Undefined if the name is absent, or lies below a link. */
+  statusOf(path: string): Stats | undefined {
+    if (!isPlain(path) || !this.isDirectory(dirname(path))) return undefined;
+    const status = lstatSync(this.hostPath(path), { throwIfNoEntry: false });
+    return status === undefined || this.removed.has(path, status) ? undefined : status;
+  }
+
+  /** Makes `statusOf` show what another client has done to the path. */
+  refresh(path: string): void {
+    renewName(this.hostPath(path));
+    if (this.statusOf(path)?.isFile() === true) freshStatus(this.hostPath(path));
+  }
+
+  hostPath(path: string): Buffer {
+    return bytesOfText(join(this.root, path));
+  }
+
+  async put(path: string, content: Content): Promise<void> {
+    this.makeDirectory(dirname(checked(path)));
+    const target = this.hostPath(path);
+    try {
+      if ('bytes' in content) await replaceFile(target, content.bytes);
+      else if ('target' in content)
+        await replaceBy(target, (temporary) => symlink(bytesOfText(content.target), temporary));
+      else await replaceBy(target, (temporary) => this.linkOrCopy(content, temporary));
+    } catch (error) {
+      throw storeError('write', String(target), error);
+    }
+  }
+
+  private async linkOrCopy(
+    { path: source, attributes }: Extract<Content, { path: string }>,
+    target: string | Buffer,
+  ): Promise<void> {
+    const status = lstatSync(source, { bigint: true });
+    if (this.links(source, status, attributes))
+      try {
+        return await link(source, target);
+      } catch (error) {
+        ignoreFailure(error);
+        if (errnoOf(error) === 'ENOENT') throw error;
+        const fault = (await this.faultOf?.(source)) ?? null;
+        if (fault !== null) throw new FlockstepError('E_RECORD', `${source} ${fault}`);
+      }
+    // From Node 22 on, `copyFile` gives the copy the group of its source.
+    if (this.needsOtherGroup(status))
+      await pipeline(
+        createReadStream(source, { highWaterMark: COPIED_BYTES_MAX }),
+        createWriteStream(target, { flags: 'wx', mode: Number(status.mode) & 0o777 }),
+      );
+    else await copyFile(source, target, constants.COPYFILE_FICLONE);
+    await syncFile(target);
+    if (attributes !== undefined) setAttributes(target, attributes);
+  }
+
+  /** Call this when their files are in place. The owner keeps all rights, for later exports. */
+  putDirectories(directories: ReadonlyMap<string, Attributes>): void {
+    for (const path of directories.keys()) this.makeDirectory(checked(path));
+    for (const [path, { mode, modifiedUs }] of directories)
+      try {
+        // The bit comes from the parent, and gives later files the group and quota of a project.
+        const setgid = lstatSync(this.hostPath(path)).mode & 0o2000;
+        setAttributes(this.hostPath(path), { mode: mode | 0o700 | setgid, modifiedUs });
+      } catch (error) {
+        throw storeError('write', String(this.hostPath(path)), error);
+      }
+  }
+
+  /** Removes a file, link or empty directory, and its parents below `kept` that become empty. */
+  remove(path: string, kept = '.'): void {
+    try {
+      const status = this.statusOf(path);
+      if (status === undefined) return;
+      if (!status.isDirectory()) unlinkSync(this.hostPath(path));
+      for (
+        let folder = status.isDirectory() ? path : dirname(path);
+        folder !== kept && folder !== '.';
+        folder = dirname(folder)
+      ) {
+        rmdirSync(this.hostPath(folder));
+        this.made.delete(folder);
+      }
+    } catch (error) {
+      // The file is already gone, or a directory has other entries.
+      ignoreFailure(error);
+    }
+  }
+
+  /** Gives a file or link a free name beside it, and returns that path. */
+  moveAside(path: string): string {
+    let free = `${path}.yours`;
+    for (let count = 2; this.statusOf(free) !== undefined; count += 1)
+      free = `${path}.yours${count}`;
+    this.move(path, free);
+    return free;
+  }
+
+  move(path: string, target: string): void {
+    try {
+      renameSync(this.hostPath(path), this.hostPath(target));
+    } catch (error) {
+      throw storeError('rename', String(this.hostPath(path)), error);
+    }
+  }
+
+  /** The temporary files that a killed export has left in a directory. */
+  temporariesIn(folder: string): string[] {
+    const names = this.isDirectory(folder) ? readdirSync(this.hostPath(folder)) : [];
+    return names.filter(isTemporaryName).map((name) => `${folder}/${name}`);
+  }
+
+  makeDirectory(path: string): void {
+    if (path === '.' || this.made.has(path)) return;
+    this.makeDirectory(dirname(path));
+    const target = this.hostPath(path);
+    const found = this.statusOf(path);
+    if (found?.isDirectory() !== true) {
+      try {
+        // An earlier export may have left a file or link where the directory belongs.
+        if (found !== undefined) unlinkSync(target);
+        mkdirSync(target);
+      } catch (error) {
+        throw storeError('make', String(target), error);
+      }
+    }
+    this.made.add(path);
+  }
+}
+
+
+
+/** A file system may have no modes, or give all files to one user, who alone may change them. */
+const REFUSALS: ReadonlySet<string> = new Set(['EPERM', 'EACCES', 'ENOTSUP', 'ENOSYS']);
+
+export const ignoreRefusal = (error: unknown): void => {
+  if (!REFUSALS.has(errnoOf(error) ?? '')) throw error;
+};
+
+const unlessRefused = (change: () => void): void => {
+  try {
+    change();
+  } catch (error) {
+    ignoreRefusal(error);
+  }
+};
+
+export const setAttributes = (path: string | Buffer, { mode, modifiedUs }: Attributes): void => {
+  unlessRefused(() => utimesSync(path, new Date(), secondsOf(modifiedUs)));
+  unlessRefused(() => chmodSync(path, mode));
+};
+
+/** Equal contents are stored once, with the attributes of the first, which all links would share. */
+const isLinkable = (status: BigIntStats, attributes?: Partial<Attributes>): boolean =>
+  status.size > COPIED_BYTES_MAX &&
+  (attributes === undefined ||
+    (attributes.mode === (Number(status.mode) & 0o7777) &&
+      attributes.modifiedUs === modifiedUsOf(status)));

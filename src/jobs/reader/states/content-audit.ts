@@ -1,0 +1,79 @@
+/** `verify --contents`: reads every stored file that a result or failure names, once. */
+import type { RealDirectory } from '../../../host/fs/directory.ts';
+import type { Finding } from '../../../runner/ledger/rules/invariants.ts';
+import { readingProgress } from '../../../base/async/reading-progress.ts';
+import { plural, sizeText } from '../../../base/strings/words.ts';
+import { readAllResults } from '../../store/published.ts';
+import { contentsOf } from '../../store/contents.ts';
+import { faultOfFile, IS_MISSING } from '../../store/damage.ts';
+import { existsNow } from '../../../host/fs/file-stamp.ts';
+import type { Audit, ResultFinding } from '../audit.ts';
+import { readRetired } from './retired.ts';
+import { readListing } from '../results/results.ts';
+import { outputLayout } from '../../../base/records/output-layout.ts';
+
+const PROGRESS_MS = 250;
+
+interface Content {
+  readonly bytes: number;
+  readonly owner: string;
+  readonly items: string[];
+}
+
+/** Omits missing files, which the audit of the records judges. */
+export const auditContents = async (
+  output: RealDirectory,
+): Promise<{ readonly files: number; readonly findings: ResultFinding[] }> => {
+  const contents = new Map<string, Content>();
+  for (const { result } of readAllResults(output))
+    for (const { path, bytes = 0, label } of contentsOf(result, output.root)) {
+      const items = contents.get(path)?.items ?? [];
+      items.push(result.item);
+      contents.set(path, { bytes, owner: `${result.name ?? result.item}: ${label}`, items });
+    }
+  const totalBytes = [...contents.values()].reduce((sum, { bytes }) => sum + bytes, 0);
+  const findings: ResultFinding[] = [];
+  let [files, checkedBytes] = [0, 0];
+  const show = (): void =>
+    readingProgress.listener?.onPass?.(
+      `checking contents: ${plural(files, 'file')}, ${sizeText(checkedBytes)} of ${sizeText(totalBytes)}`,
+    );
+  const timer = setInterval(show, PROGRESS_MS);
+  try {
+    for (const [path, { bytes, owner, items }] of contents) {
+      const fault = existsNow(output.hostPath(path))
+        ? await faultOfFile(output.hostPath(path))
+        : IS_MISSING;
+      checkedBytes += bytes;
+      show();
+      if (fault === IS_MISSING) continue;
+      files += 1;
+      if (fault !== null) findings.push({ path, text: `${owner} ${fault}`, items });
+    }
+  } finally {
+    clearInterval(timer);
+  }
+  return { files, findings };
+};
+
+/** The audit of a retired job, of which only the results are left. */
+export const auditRetired = async (output: RealDirectory): Promise<Audit | null> => {
+  const epoch = readRetired(output)?.epoch;
+  if (epoch === undefined) return null;
+  const listing = await readListing({ output: output.root, dir: null, lastLines: false });
+  const gap = listing.parts.unrecorded?.gap ?? null;
+  const findings: Finding[] = gap === null ? [] : [{ path: outputLayout.results, text: gap }];
+  let results = 0;
+  for (const { item, name, path, state, stateReason } of listing.latest(['done'])) {
+    results += 1;
+    if (state === 'lost' && path !== null)
+      findings.push({ path, text: `${name ?? item}: ${stateReason}` });
+  }
+  const none = { views: 0, evidence: 0, verified: 0, transactions: 0, items: 0 };
+  return {
+    epoch,
+    ...none,
+    results,
+    findings: findings.map((each) => ({ root: 'output', ...each })),
+  };
+};

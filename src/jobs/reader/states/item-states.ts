@@ -1,0 +1,159 @@
+/** The states of a job's finished items, for a reader outside the job. */
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { LostAttempts } from '../../../base/ports/store.ts';
+import type { Doubts } from '../../../runner/ledger/rules/doubts.ts';
+import { faultOfMade } from '../../../host/inputs/made-paths.ts';
+import { PathComparison } from '../../../host/inputs/path-states.ts';
+import {
+  changesIn,
+  countsOf,
+  doubtsIn,
+  type Change,
+} from '../../../runner/ledger/rules/counts.ts';
+import { finishedState, type FinishedState } from '../../../runner/ledger/rules/finished.ts';
+import { shardOf } from '../../../runner/ledger/rules/ledger.ts';
+import { isSelected } from '../../../runner/ledger/rules/selection.ts';
+import { lostText } from '../../../runner/ledger/selection/lost-items.ts';
+import { readAllRounds } from '../../../runner/ledger/selection/rounds.ts';
+import { findLosses, judgeResults, type LossSearch } from '../../../runner/master/judgement.ts';
+import type { JobReader } from '../open.ts';
+import type { ItemResult } from '../results/item-result.ts';
+import type { Listing } from '../results/listing.ts';
+import { workingDirectoryOfJob } from '../stored-line.ts';
+import { ContentIndex, isMarkedWhole } from '../../store/content-index.ts';
+import { REPLACED } from '../../store/lost-results.ts';
+import { mayBeOutdated, pathsOf, roundsNow, type PathOf } from './present-line.ts';
+import { hasCalls, readCallVerdicts } from './python-files.ts';
+import { listStore } from '../../store/store-names.ts';
+import { realStore } from '../../store/store-port.ts';
+
+export interface ItemStates {
+  /** Null unless the item is done. */
+  readonly of: (item: string) => FinishedState | null;
+  /** False if every done item is up to date. */
+  readonly mayDiffer: boolean;
+  readonly losses: LostAttempts;
+  /** The outdated items of the selection, by kind of change. */
+  readonly changes: () => Change[];
+  readonly doubts: () => Doubts;
+  /** Names the lost items of the selection, if it has any. */
+  readonly lostText: () => string | null;
+}
+
+const lossSearchOf = (
+  job: JobReader,
+  output: string | null,
+  {
+    rounds,
+    pathOf,
+    extendsIndex = false,
+  }: Pick<LossSearch, 'rounds'> & { pathOf: PathOf; extendsIndex?: boolean },
+): LossSearch => {
+  // If the job's working directory is only a guess, every path of `--makes` might seem to be missing.
+  const seesDeclared = rounds.at(-1)?.declared !== undefined && workingDirectoryOfJob(job) !== null;
+  return {
+    epoch: job.view.epoch,
+    rounds,
+    store: output === null ? undefined : realStore(job.ports, output, { extendsIndex }),
+    faultOfMade: seesDeclared
+      ? (made, since) => faultOfMade({ ...made, name: pathOf(made.name) }, since)
+      : undefined,
+  };
+};
+
+/** The `lostText` of `readItemStates`, without its look at each file that the items have read. */
+export const readLostText = async (
+  job: JobReader,
+  output: string | null,
+): Promise<string | null> => {
+  const { states } = await job.ledger();
+  const rounds = await readAllRounds(job.ports, job.view.epoch);
+  const search = lossSearchOf(job, output, { rounds, pathOf: pathsOf(job) });
+  return lostText(job.ports, states, await findLosses(job.ports, states, search));
+};
+
+/**
+ * The job must have a ledger. Without `output`, only a declared path can be lost. `workingDirectory`
+ * counts if the job has not stored its own.
+ */
+export const readItemStates = async (
+  job: JobReader,
+  output: string | null,
+  { workingDirectory = '.', extendsIndex = false } = {},
+): Promise<ItemStates> => {
+  const { ports } = job;
+  const pathOf = pathsOf(job, workingDirectory);
+  const rounds = await roundsNow(job, pathOf);
+  const { states, shards } = await job.ledger();
+  const facts = await judgeResults(ports, states, {
+    ...lossSearchOf(job, output, { rounds, pathOf, extendsIndex }),
+    // This host may not see all that the masters see.
+    files: { ...new PathComparison(pathOf).port, isGone: undefined },
+  });
+  const { changes, verdicts, losses, misfits } = facts;
+  for (const call of await readCallVerdicts(output, states)) verdicts.set(...call);
+  return {
+    of: (item) => {
+      const { items, selection = 0 } = states[shardOf(item, shards)] ?? {};
+      const state = items?.get(item);
+      if (state?.phase !== 'done') return null;
+      const found = finishedState(item, state, facts);
+      return found === REPLACED && !isSelected(state, selection)
+        ? { ...REPLACED, state: 'freed' }
+        : found;
+    },
+    mayDiffer: changes.size + verdicts.size + losses.size + misfits.size > 0,
+    losses,
+    changes: () => changesIn(states, facts),
+    doubts: () => doubtsIn(states, verdicts),
+    lostText: () => lostText(ports, states, losses),
+  };
+};
+
+/**
+ * Like a stored listing, the index is worth its files only for a large job, and only its owner writes
+ * it.
+ */
+const INDEXED_ITEMS_MIN = 20_000;
+
+/**
+ * Whether the done items with this digest are known to be up to date without the ledger, which takes
+ * more memory than all else. The files of single items and calls can only be compared one by one.
+ */
+const isKnownUpToDate = async (
+  job: JobReader,
+  output: string,
+  attempts: string,
+): Promise<boolean> => {
+  const files = new ContentIndex(job.directory, job.view.epoch).list();
+  if (files.marks.length === 0 || hasCalls(output) || (await mayBeOutdated(job))) return false;
+  const store = await listStore(resolve(output));
+  return store !== null && isMarkedWhole(files, { attempts, store });
+};
+
+/** Resolves to a function that gives a row its state, or to null if every row is up to date. */
+export const stateMarker = async (
+  job: JobReader | null,
+  { output, listing }: { readonly output: string; readonly listing: Listing },
+  /** Why the steps before the job make its current results outdated. */
+  earlier?: string,
+  onDoubts?: (doubts: Doubts) => void,
+): Promise<((row: ItemResult) => ItemResult) | null> => {
+  if (job === null) return null;
+  const attempts = earlier === undefined ? listing.parts.digests?.attempts : undefined;
+  if (attempts !== undefined && (await isKnownUpToDate(job, output, attempts))) return null;
+  const isLarge = countsOf((await job.ledger()).states).done >= INDEXED_ITEMS_MIN;
+  const extendsIndex = isLarge && statSync(job.directory.root).uid === process.geteuid?.();
+  const states = await readItemStates(job, output, { extendsIndex });
+  onDoubts?.(states.doubts());
+  if (!states.mayDiffer && earlier === undefined) return null;
+  return (row) => {
+    const found = row.status === 'done' ? states.of(row.item) : null;
+    if (found?.state === 'up-to-date' && row.current && earlier !== undefined)
+      return { ...row, state: 'outdated', stateReason: earlier };
+    return found === null || found.state === 'up-to-date'
+      ? row
+      : { ...row, state: found.state, stateReason: found.reason };
+  };
+};

@@ -1,0 +1,49 @@
+/**
+ * The list of what `gc` has freed, which tells that from a loss. Each line has a kind and the key of
+ * an attempt. Without the list, these results count as lost.
+ */
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import { linesOfTable, TABLE_BYTES_MAX } from '../../base/records/result.ts';
+import { ShortKeys } from './short-keys.ts';
+import { parseJson } from '../../base/strings/json.ts';
+
+type Output = Pick<SharedDirectory, 'readFresh'>;
+
+/** The option of `gc` that has freed the attempt. */
+type Kind = 'files' | 'replaced';
+
+export type Freed = Readonly<Record<Kind, ShortKeys>>;
+
+/** What `results` shows of a long output: its last line, and that line uncut if it has fields. */
+export type KeptLine = readonly [shown: string, object: string | null];
+
+export const freedLine = (kind: Kind, key: string, kept?: KeptLine): string =>
+  kept === undefined ? `${kind} ${key}\n` : `${kind} ${key} ${JSON.stringify(kept)}\n`;
+
+export const readFreedLines = (output: Output): string[] =>
+  Array.from(
+    linesOfTable(output.readFresh(outputLayout.freed, TABLE_BYTES_MAX) ?? Buffer.alloc(0)),
+    (line) => Buffer.from(line).toString(),
+  ).filter((line) => /^(?:files|replaced) [0-9a-f]{13}\s/.test(line));
+
+export const readFreed = (output: Output): Freed => {
+  const freed = { files: new ShortKeys(), replaced: new ShortKeys() };
+  for (const line of readFreedLines(output)) {
+    const [kind, key] = line.split(' ', 2) as [Kind, string];
+    freed[kind].add(key);
+  }
+  return freed;
+};
+
+/** The last lines of freed output, by the key of the attempt. */
+export const readKeptLines = (output: Output): Map<string, KeptLine> => {
+  const lines = new Map<string, KeptLine>();
+  for (const line of readFreedLines(output)) {
+    const [, key, json = 'null'] = /^files (\w+) (.*)/s.exec(line) ?? [];
+    const kept = parseJson(json);
+    if (key !== undefined && Array.isArray(kept))
+      lines.set(key, [String(kept[0]), typeof kept[1] === 'string' ? kept[1] : null]);
+  }
+  return lines;
+};

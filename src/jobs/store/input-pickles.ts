@@ -1,0 +1,54 @@
+/** Finds the files in `python/` that a call needs in order to run. */
+import { join } from 'node:path';
+import { readFilePart } from '../../host/fs/read.ts';
+import type { Parameters } from '../../base/records/items/item.ts';
+import { callOf, pickleNameIn, PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+
+/** The file of a function is a dictionary in protocol 4, which has an entry for its initializer. */
+const REFERENCE = /(initializer\x94\x8c |flockstep-array:)([0-9a-f]{32})/g;
+const CHUNK_BYTES = 1024 * 1024;
+/** Chunks overlap by more than the length of a reference. */
+const OVERLAP_BYTES = 64;
+
+type Role = 'function' | 'arguments' | 'initializer' | 'shared array';
+
+export class InputPickles {
+  /** What each file that was found so far holds. */
+  readonly roles = new Map<string, Role>();
+  private readonly folder: string;
+
+  constructor(output: string) {
+    this.folder = join(output, PYTHON_FOLDER);
+  }
+
+  /** Yields the files of the call that no earlier call has named. */
+  *newIn(input: { readonly parameters?: Parameters | undefined }): Generator<string> {
+    const call = callOf(input);
+    if (call === null) return;
+    yield* this.withReferences(call.function, 'function');
+    const name = pickleNameIn(call.arguments);
+    if (name !== undefined) yield* this.withReferences(name, 'arguments');
+    else if (!call.arguments.startsWith('['))
+      yield* this.referencesIn(Buffer.from(call.arguments, 'base64'));
+  }
+
+  private *withReferences(name: string, role: Role): Generator<string> {
+    if (this.roles.has(name)) return;
+    this.roles.set(name, role);
+    yield name;
+    if (role === 'shared array') return;
+    for (let offset = 0; ; offset += CHUNK_BYTES - OVERLAP_BYTES) {
+      const chunk = readFilePart(join(this.folder, name), offset, CHUNK_BYTES) ?? Buffer.alloc(0);
+      yield* this.referencesIn(chunk);
+      if (chunk.length < CHUNK_BYTES) return;
+    }
+  }
+
+  private *referencesIn(bytes: Uint8Array): Generator<string> {
+    for (const [, kind, name] of Buffer.from(bytes).toString('latin1').matchAll(REFERENCE))
+      yield* this.withReferences(
+        name as string,
+        kind === 'flockstep-array:' ? 'shared array' : 'initializer',
+      );
+  }
+}

@@ -1,0 +1,240 @@
+/**
+ * Finds the results whose record or files are gone. It lists each folder of the store once, and reads a
+ * record only if the index of contents lacks it or shows a loss. If neither the listings nor the done
+ * attempts have changed since a search that found no loss, it looks at no item.
+ *
+ * A job that is too small for an index has all its records read, so a folder of records is listed only
+ * if one of them is not found.
+ */
+import { basename, dirname, resolve } from 'node:path';
+import { RealDirectory } from '../../host/fs/directory.ts';
+import { yieldIfDue } from '../../host/fs/listing.ts';
+import { withProgress } from '../../base/async/reading-progress.ts';
+import {
+  NOT_COUNTED,
+  NOT_RUN,
+  type FinishedItems,
+  type LostAttempts,
+} from '../../base/ports/store.ts';
+import { isFlockstepError, storeErrnoOf } from '../../base/errors/errors.ts';
+import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
+import { outputLayout } from '../../base/records/output-layout.ts';
+import type { Result } from '../../base/records/result.ts';
+import { ResultRecords } from './records.ts';
+import {
+  ENTRIES_PER_LINE,
+  isMarkedWhole,
+  type ContentIndex,
+  type IndexFiles,
+} from './content-index.ts';
+import { contentsOf } from './contents.ts';
+import { CUT, cutLimitOf } from './cut-output.ts';
+import { FREED, LOST_RECORD, Losses, NEEDED, REPLACED, storedNames } from './lost-results.ts';
+import { attemptKey, ShortKeys, type Attempt } from './short-keys.ts';
+import { listStore, REQUESTS_AT_ONCE } from './store-names.ts';
+
+type Found = NonNullable<ReturnType<LostAttempts['get']>>;
+
+interface Job {
+  readonly output: string;
+  readonly epoch: string;
+  readonly index: ContentIndex;
+  /**
+   * Adds the records that had to be read to the index, and notes there if the search has found no
+   * loss.
+   */
+  readonly extendsIndex: boolean;
+  readonly streamBytesMax: number;
+  readonly needed: () => Promise<ShortKeys>;
+}
+
+interface Listings {
+  /** The names in each folder. */
+  readonly folders: ReadonlyMap<string, ShortKeys>;
+  /** False if they lack the folders of `results/`. */
+  readonly listsRecords: boolean;
+}
+
+/** Reading the clock for each item would take as long as checking it. */
+const ITEMS_PER_PAUSE = 256;
+
+class Search {
+  /**
+   * Whether every checked result was found in the listings and tables. Only then does it follow from
+   * unchanged listings that the next search would find no loss either.
+   */
+  isConfirmed: boolean;
+  readonly #job: Job;
+  readonly #output: RealDirectory;
+  readonly #listings: Listings;
+  readonly #losses: Losses;
+  readonly #records: ResultRecords;
+  /** The indexed attempts whose files are all listed, and the other ones. */
+  readonly #whole = new ShortKeys();
+  readonly #lacking = new ShortKeys();
+  /**
+   * The attempts with cut output. They count as lost for a run with a higher `--max-output`, so a job
+   * that has one is never marked as whole.
+   */
+  readonly #cut = new ShortKeys();
+
+  constructor(job: Job, output: RealDirectory, listings: Listings) {
+    this.isConfirmed = listings.listsRecords;
+    this.#job = job;
+    this.#output = output;
+    this.#listings = listings;
+    this.#losses = new Losses(output.root, listings.folders);
+    this.#records = new ResultRecords(output);
+  }
+
+  async sortIndexed(files: IndexFiles): Promise<void> {
+    let count = 0;
+    try {
+      for (const { key, paths, cutLimit } of this.#job.index.entries(files)) {
+        if (++count % ITEMS_PER_PAUSE === 0) await yieldIfDue();
+        if (cutLimit !== Infinity) this.#cut.add(key);
+        const isWhole =
+          this.#job.streamBytesMax <= cutLimit && paths.every((path) => this.#isListed(path));
+        (isWhole ? this.#whole : this.#lacking).add(key);
+      }
+    } catch (error) {
+      // The remaining records are read one by one, which reports a fault of the store.
+      if (!isExpectedFailure(error)) throw error;
+    }
+  }
+
+  async addLosses(items: FinishedItems, losses: Map<string, Found>): Promise<void> {
+    await this.#records.indexTables();
+    const doubtful: Attempt[] = [];
+    const judgeDoubtful = async (): Promise<void> => {
+      const attempts = doubtful.splice(0);
+      const all = await Promise.all(attempts.map((attempt) => this.#judge(attempt)));
+      for (const [at, found] of all.entries())
+        if (found !== null) losses.set((attempts[at] as Attempt).item, found);
+      await yieldIfDue();
+    };
+    let count = 0;
+    for (const [item, { grants, record }] of withProgress('checking results', items.done())) {
+      if (++count % ITEMS_PER_PAUSE === 0) await yieldIfDue();
+      const attempt = { epoch: this.#job.epoch, item, token: grants };
+      if (record === '' || this.#isPlainlyWhole(attempt)) continue;
+      if (doubtful.push(attempt) === REQUESTS_AT_ONCE) await judgeDoubtful();
+    }
+    await judgeDoubtful();
+  }
+
+  #isPlainlyWhole(attempt: Attempt): boolean {
+    try {
+      const key = attemptKey(attempt);
+      this.isConfirmed &&= !this.#cut.has(key);
+      return this.#whole.has(key) && this.#hasRecord(attempt);
+    } catch (error) {
+      // `#judge` meets the same error, and decides what it means.
+      if (isExpectedFailure(error)) return false;
+      throw error;
+    }
+  }
+
+  async #judge(attempt: Attempt): Promise<Found | null> {
+    try {
+      return await this.#lossOf(attempt);
+    } catch (error) {
+      this.isConfirmed = false;
+      // What this user may not read is not lost.
+      if (storeErrnoOf(error) === 'EACCES') return null;
+      if (isFlockstepError(error) && error.code === 'E_RECORD')
+        return { token: attempt.token, loss: LOST_RECORD };
+      throw error;
+    }
+  }
+
+  async #lossOf(attempt: Attempt): Promise<Found | null> {
+    const { index, extendsIndex } = this.#job;
+    const { freed } = this.#losses;
+    const { token } = attempt;
+    const key = attemptKey(attempt);
+    const isReplaced = freed.replaced.has(key);
+    if (isReplaced && !this.#hasRecord(attempt)) return { token, loss: REPLACED };
+    if (this.#lacking.has(key) && freed.files.has(key) && !isReplaced && this.#hasRecord(attempt))
+      return { token, loss: FREED };
+    const record = await this.#read(attempt);
+    const loss = this.#losses.ofRecord(record);
+    if (record === null) return loss && { token, loss };
+    const { root } = this.#output;
+    this.isConfirmed &&= contentsOf(record, root).every(({ path }) => this.#isListed(path));
+    const cutLimit = cutLimitOf(record);
+    this.isConfirmed &&= cutLimit === Infinity;
+    const isIndexed = this.#whole.has(key) || this.#lacking.has(key);
+    // A missing file may have named further files, so an entry for this record could be incomplete.
+    if (extendsIndex && !isIndexed && loss?.state !== 'lost') await index.note(record, root);
+    const found = loss ?? (this.#job.streamBytesMax > cutLimit ? CUT : null);
+    return found && { token, loss: found, name: record.name };
+  }
+
+  async #read(attempt: Attempt): Promise<Result | null> {
+    const [published = null] = await this.#records.readFinished([attempt]);
+    // Any other record may be in a place that was not listed, such as `history/`.
+    this.isConfirmed &&= published !== null && this.#hasRecord(attempt);
+    if (published !== null) return published;
+    // A listing makes an NFS client forget that the name was absent, or led to an earlier record.
+    if (!this.#listings.listsRecords) this.#losses.isListed(outputLayout.result(attempt.item));
+    return this.#records.ofFinished(attempt);
+  }
+
+  #hasRecord(attempt: Attempt): boolean {
+    if (this.#records.linesOf(attempt, 'done').length > 0) return true;
+    const path = outputLayout.result(attempt.item);
+    return this.#listings.listsRecords ? this.#isListed(path) : this.#losses.isListed(path);
+  }
+
+  #isListed(path: string): boolean {
+    return this.#listings.folders.get(dirname(path))?.has(basename(path)) === true;
+  }
+}
+
+const fillsIndexLine = (items: FinishedItems): boolean => {
+  let count = 0;
+  for (const _ of items.done()) if (++count === ENTRIES_PER_LINE) return true;
+  return false;
+};
+
+const raiseNeeded = async (losses: Map<string, Found>, job: Job): Promise<void> => {
+  let needed: ShortKeys | undefined;
+  for (const [item, found] of losses) {
+    if (found.loss !== FREED) continue;
+    needed ??= await job.needed();
+    if (needed.has(attemptKey({ epoch: job.epoch, item, token: found.token })))
+      losses.set(item, { ...found, loss: NEEDED });
+  }
+};
+
+/**
+ * An item that has failed because a file that it was given was missing, cut or changed counts as lost
+ * too, so that `--rerun changed` mends a whole pipeline. The output directory itself may be gone.
+ */
+export const findLosses = async (items: FinishedItems, job: Job): Promise<LostAttempts> => {
+  const losses = new Map<string, Found>();
+  for (const [item, { phase, grants: token, reason }] of items.failed())
+    if (phase === 'failed' && [NOT_RUN, NOT_COUNTED].some((mark) => reason.startsWith(mark)))
+      losses.set(item, { token, loss: { state: 'lost', reason } });
+  const notRun = losses.size;
+  const output = new RealDirectory(resolve(job.output));
+  const attempts = items.digest();
+  const files = job.index.list();
+  const listsRecords = files.parts.length > 0 || fillsIndexLine(items);
+  const folders = new Map<string, ShortKeys>();
+  const store = await listStore(
+    output.root,
+    (folder, names) => folders.set(folder, storedNames(names)),
+    listsRecords,
+  );
+  if (store !== null && isMarkedWhole(files, { attempts, store })) return losses;
+  const search = new Search(job, output, { folders, listsRecords });
+  await search.sortIndexed(files);
+  await search.addLosses(items, losses);
+  await raiseNeeded(losses, job);
+  const isWhole = losses.size === notRun && search.isConfirmed;
+  if (job.extendsIndex && isWhole && store !== null && attempts === items.digest())
+    await job.index.markWhole(files, { attempts, store });
+  return losses;
+};

@@ -1,0 +1,72 @@
+/**
+ * Judges whether the files of a result are gone. It lists each directory of the store at most once.
+ *
+ * Not guaranteed: that a listed file is whole. damage.ts renames one that turns out not to be.
+ */
+import { basename, dirname, resolve } from 'node:path';
+import { RealDirectory } from '../../host/fs/directory.ts';
+import type { Loss } from '../../base/ports/store.ts';
+import type { OutcomeFields } from '../../base/records/items/python-call.ts';
+import { DAMAGED_ENDING } from '../../base/records/output-layout.ts';
+import type { Result } from '../../base/records/result.ts';
+import { contentsOf } from './contents.ts';
+import { attemptKey, ShortKeys, type Attempt } from './short-keys.ts';
+import { readFreed, type Freed } from './freed.ts';
+
+export const LOST_RECORD: Loss = { state: 'lost', reason: 'its record is missing or damaged' };
+/** Readers show this as freed while the item is not current, and as lost once a run names it again. */
+export const REPLACED: Loss = { state: 'lost', reason: 'gc --replaced has removed it' };
+export const FREED: Loss = { state: 'freed', reason: 'gc --files has removed its files' };
+export const NEEDED: Loss = { state: 'lost', reason: `${FREED.reason}, which a later step needs` };
+
+const STORED_NAME = /^(?:[0-9a-f]{32}){1,2}(?:\.json)?$/;
+
+export const storedNames = (names: readonly string[]): ShortKeys =>
+  new ShortKeys(names.filter((name) => STORED_NAME.test(name)));
+
+export class Losses {
+  private readonly output: RealDirectory;
+  private readonly listings: Map<string, ShortKeys>;
+  private freedList: Freed | undefined;
+
+  /** The output directory itself may be gone. `listed` has the folders that the caller has listed. */
+  constructor(output: string, listed: ReadonlyMap<string, ShortKeys> = new Map()) {
+    this.listings = new Map(listed);
+    this.output = new RealDirectory(resolve(output));
+  }
+
+  /** `record` is null if it could not be read. Returns null if nothing is missing. */
+  ofRecord(record: Result | null, fields?: OutcomeFields | null): Loss | null {
+    if (record === null) return LOST_RECORD;
+    // A file may have been stored since its directory was listed.
+    const missing = contentsOf(record, this.output.root, fields).find(
+      ({ path }) => !this.isListed(path) && !this.exists(path),
+    );
+    if (missing === undefined) return null;
+    const fault = this.exists(missing.path + DAMAGED_ENDING) ? 'damaged' : 'missing';
+    return this.explain(record, `${missing.label} is ${fault}`);
+  }
+
+  /** The loss of an attempt that lacks a file. `reason` counts unless `gc` has removed the file. */
+  explain(attempt: Attempt, reason: string): Loss {
+    const key = attemptKey(attempt);
+    if (this.freed.replaced.has(key)) return REPLACED;
+    return this.freed.files.has(key) ? FREED : { state: 'lost', reason };
+  }
+
+  get freed(): Freed {
+    return (this.freedList ??= readFreed(this.output));
+  }
+
+  private exists(path: string): boolean {
+    return this.output.examine(path, 0).kind !== 'absent';
+  }
+
+  /** Lists the path's folder if it has not been listed yet. */
+  isListed(path: string): boolean {
+    const folder = dirname(path);
+    if (!this.listings.has(folder))
+      this.listings.set(folder, storedNames(this.output.listFresh(folder) ?? []));
+    return this.listings.get(folder)?.has(basename(path)) === true;
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * The freed results that a later step has asked for, which therefore count as lost. Each file of
+ * `derived/needed` has keys of attempts, one a line. A remade result has another key.
+ */
+import { randomBytes } from 'node:crypto';
+import { basename, dirname } from 'node:path';
+import { listInJob } from '../../runner/ledger/selection/selections.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { isExpectedFailure } from '../../base/errors/expected-failures.ts';
+import { layout } from '../../base/records/layout.ts';
+import { TABLE_BYTES_MAX } from '../../base/records/result.ts';
+import { ShortKeys } from './short-keys.ts';
+
+/** Only this process appends to the file of this name. */
+const OWN_NAME = randomBytes(8).toString('hex');
+
+/** Resolves to false if the job cannot be written, as that of another user. */
+export const noteNeeded = async (
+  directory: SharedDirectory,
+  epoch: string,
+  keys: readonly string[],
+): Promise<boolean> => {
+  const folder = layout.neededResults(epoch);
+  try {
+    // A job that was retired meanwhile must not reappear.
+    if (directory.listFresh(layout.state(epoch)) === null) return false;
+    await directory.makeDirectory(folder);
+    await directory.append(`${folder}/${OWN_NAME}`, Buffer.from(`\n${keys.join('\n')}\n`));
+    return true;
+  } catch (error) {
+    if (isExpectedFailure(error)) return false;
+    throw error;
+  }
+};
+
+export const readNeeded = async (directory: SharedDirectory, epoch: string): Promise<ShortKeys> => {
+  const folder = layout.neededResults(epoch);
+  const needed = new ShortKeys();
+  const derived = await listInJob(directory, epoch, dirname(folder));
+  const names = derived?.includes(basename(folder)) === true ? directory.listFresh(folder) : null;
+  for (const name of names ?? []) {
+    const reading = directory.examine(`${folder}/${name}`, TABLE_BYTES_MAX);
+    const text = reading.kind === 'bytes' ? Buffer.from(reading.bytes).toString('latin1') : '';
+    for (const [key] of text.matchAll(/^[0-9a-f]{13}$/gm)) needed.add(key);
+  }
+  return needed;
+};

@@ -1,0 +1,123 @@
+/** Finds and checks the pickles of Python calls, for `verify` and `--export`. */
+import { basename, join } from 'node:path';
+import { freshStatus } from '../../host/fs/file-stamp.ts';
+import { lastLinesOf, readLastLines } from '../../host/fs/tail.ts';
+import type { Finding } from '../../runner/ledger/rules/invariants.ts';
+import type { ItemState } from '../../base/records/items/item.ts';
+import {
+  callOf,
+  generationIn,
+  identityIn,
+  OUTCOME_BYTES_MAX,
+  outcomeFieldsIn,
+  pickleNameIn,
+  PYTHON_FOLDER,
+  type OutcomeFields,
+} from '../../base/records/items/python-call.ts';
+import { DAMAGED_ENDING, outputLayout } from '../../base/records/output-layout.ts';
+import { inlineBytesOf, type Result } from '../../base/records/result.ts';
+import { digestOfFile } from './file-digests.ts';
+import { InputPickles } from './input-pickles.ts';
+
+/** Null unless the record is that of a call whose last line can be read. */
+export const outcomeFieldsOf = (record: Result | null, output: string): OutcomeFields | null => {
+  if (record === null || callOf(record) === null) return null;
+  const { file } = record.stdout;
+  const lines = file
+    ? lastLinesOf(join(output, outputLayout.file(file.sha256)), OUTCOME_BYTES_MAX)
+    : inlineBytesOf(record.stdout).toString().trimEnd().split('\n');
+  return outcomeFieldsIn(lines.at(-1) ?? '');
+};
+
+/** Like `outcomeFieldsOf`, but blocks only on a quick medium. */
+export const readOutcomeFields = async (
+  record: Result,
+  output: string,
+): Promise<OutcomeFields | null> => {
+  const { file } = record.stdout;
+  if (!file || callOf(record) === null) return outcomeFieldsOf(record, output);
+  const path = join(output, outputLayout.file(file.sha256));
+  return outcomeFieldsIn((await readLastLines(path, file.bytes, OUTCOME_BYTES_MAX))?.at(-1) ?? '');
+};
+
+/** Undefined unless the record is that of a call that has raised, or whose result JSON cannot hold. */
+export const packedResultOf = (record: Result | null, output: string): string | undefined =>
+  outcomeFieldsOf(record, output)?.pickle;
+
+/** The files in `python/` that hold the value of a call, or its exception. */
+export const resultPicklesOf = (
+  record: Result,
+  output: string,
+  fields = outcomeFieldsOf(record, output),
+): string[] => {
+  const name = pickleNameIn(fields?.pickle);
+  return name === undefined ? [] : [name];
+};
+
+/** '' if the file is whole. No record has its size, so all of it is read. */
+const pickleFault = (path: string): string => {
+  const status = freshStatus(path);
+  if (status === null)
+    return freshStatus(path + DAMAGED_ENDING) === null ? 'is missing' : 'is damaged';
+  const digest = digestOfFile(path, Number(status.size));
+  if (digest === null) return 'cannot be read';
+  return digest === basename(path) ? '' : 'is damaged';
+};
+
+interface Needs {
+  readonly call: string;
+  readonly generation: number;
+  readonly parameters: ItemState['parameters'];
+  readonly result: string | undefined;
+}
+
+/** Checks the files of open calls, and of each call's newest result: a rerun mends a lost one. */
+export class PickleAudit {
+  private readonly output: string;
+  /** An open call by its key, and a result by its call's identity. */
+  private readonly needs = new Map<string, Needs>();
+
+  constructor(output: string) {
+    this.output = output;
+  }
+
+  noteItem(item: string, state: ItemState): void {
+    if (state.phase === 'pending' || state.phase === 'leased') this.note(item, item, state);
+  }
+
+  noteResult(result: Result): void {
+    this.note(identityIn(result.item), result.item, result, packedResultOf(result, this.output));
+  }
+
+  private note(key: string, item: string, input: ItemState | Result, packed?: string): void {
+    const call = callOf(input);
+    const generation = generationIn(item);
+    if (call === null || generation < (this.needs.get(key)?.generation ?? 0)) return;
+    const { name, parameters } = input;
+    this.needs.set(key, {
+      call: name ?? item,
+      generation,
+      parameters,
+      result: pickleNameIn(packed),
+    });
+  }
+
+  findings(): Finding[] {
+    const findings: Finding[] = [];
+    const checked = new Set<string>();
+    const check = (call: string, role: string, name?: string): void => {
+      if (name === undefined || checked.has(name)) return;
+      checked.add(name);
+      const path = `${PYTHON_FOLDER}/${name}`;
+      const fault = pickleFault(join(this.output, path));
+      if (fault !== '') findings.push({ path, text: `${fault}: it holds the ${role} of ${call}` });
+    };
+    const inputs = new InputPickles(this.output);
+    for (const needs of this.needs.values()) {
+      for (const name of inputs.newIn(needs))
+        check(needs.call, inputs.roles.get(name) as string, name);
+      check(needs.call, 'result', needs.result);
+    }
+    return findings;
+  }
+}

@@ -1,0 +1,60 @@
+/** Reads the records in an output directory without a ledger, and finds the latest of each item. */
+import { outputLayout } from '../../base/records/output-layout.ts';
+import { openResult, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
+import { readTables, type TabledResult, type TableFiles } from './table-index.ts';
+
+type Attempt = Pick<Result, 'epoch' | 'token' | 'startedAt'>;
+
+/** Within one job the token decides, because the clocks of hosts may differ. */
+export const isLaterAttempt = (attempt: Attempt, than: Attempt): boolean =>
+  attempt.epoch === than.epoch
+    ? attempt.token > than.token
+    : (attempt.startedAt ?? 0) > (than.startedAt ?? 0);
+
+/** What `keep` takes from the latest attempt of each item. */
+export const latestOf = <Found extends Pick<TabledResult, 'result'>, Kept>(
+  all: Iterable<Found>,
+  keep: (found: Found) => Kept,
+): Map<string, Kept> => {
+  const attempts = new Map<string, Attempt>();
+  const latest = new Map<string, Kept>();
+  for (const found of all) {
+    const { item, epoch, token, startedAt = 0 } = found.result;
+    const known = attempts.get(item);
+    if (known !== undefined && isLaterAttempt(known, found.result)) continue;
+    attempts.set(item, { epoch, token, startedAt });
+    latest.set(item, keep(found));
+  }
+  return latest;
+};
+
+/** Null unless the bytes are a whole record. */
+export const resultIn = (bytes: Uint8Array | null): Result | null => {
+  const opened = bytes === null ? null : openResult(bytes);
+  return opened?.ok === true ? opened.value : null;
+};
+
+/** Null if the file is absent, or is not a whole record. */
+export const readResultFile = (output: TableFiles, path: string): Result | null =>
+  resultIn(output.readFresh(path, RESULT_BYTES_MAX));
+
+const RECORD_NAME = /^[0-9a-f]{64}\.json$/;
+
+/** Yields every result and failure in the output directory, of any job. */
+export function* readAllResults(output: TableFiles): Generator<Omit<TabledResult, 'bytes'>> {
+  for (const folder of ['results', 'failures'] as const) {
+    yield* readTables(output, null, folder);
+    for (const shard of output.listFresh(outputLayout[folder]) ?? []) {
+      if (!/^[0-9a-f]{2}$/.test(shard)) continue;
+      for (const name of output.listFresh(`${outputLayout[folder]}/${shard}`) ?? []) {
+        const path = `${outputLayout[folder]}/${shard}/${name}`;
+        const result = RECORD_NAME.test(name) ? readResultFile(output, path) : null;
+        if (result !== null) yield { result, path };
+      }
+    }
+  }
+}
+
+/** The newest result of each item. */
+export const latestInTables = (output: TableFiles, epoch: string): Map<string, TabledResult> =>
+  latestOf(readTables(output, epoch), (found) => found);

@@ -1,0 +1,213 @@
+/** Reads the full record of an item: the command's output and the files that it left. */
+import { dirname } from 'node:path';
+import { openForReading } from '../../host/fs/open.ts';
+import { readWholeFile } from '../../host/fs/read.ts';
+import { withResultSlot } from '../../host/fs/sync-slots.ts';
+import type { EndedItem } from '../../runner/ledger/shard/follower.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import { outputLayout, StageLayout } from '../../base/records/output-layout.ts';
+import {
+  parseInlineResult,
+  RESULT_BYTES_MAX,
+  stagedOf,
+  type Result,
+} from '../../base/records/result.ts';
+import { TableIndex, type TableFiles, type TableLine } from './table-index.ts';
+import { TableReader } from './table-reader.ts';
+import { latestOf, readResultFile, resultIn } from './published.ts';
+import type { ItemResult } from '../reader/results/item-result.ts';
+
+type Output = TableFiles & Pick<SharedDirectory, 'examine' | 'hostPath'>;
+type Status = EndedItem['status'];
+type Attempt = Pick<EndedItem, 'epoch' | 'item' | 'token'>;
+
+const fileOf = ({ item }: Attempt, status: Status): string =>
+  status === 'done' ? outputLayout.result(item) : outputLayout.failure(item);
+
+const isOf = ({ epoch, token }: Attempt, record: Result | null): boolean =>
+  record?.epoch === epoch && record.token === token;
+
+export class ResultRecords {
+  readonly #output: Output;
+  readonly #tables: Readonly<Record<Status, TableIndex>>;
+  readonly #reader: TableReader;
+
+  constructor(output: string | Output) {
+    this.#output = typeof output === 'string' ? openForReading(output) : output;
+    this.#reader = new TableReader(this.#output);
+    this.#tables = {
+      done: new TableIndex(this.#output, outputLayout.results),
+      failed: new TableIndex(this.#output, outputLayout.failures),
+    };
+  }
+
+  /** Null if the item has left nothing, or while its record is being replaced. */
+  of({ path, item }: Pick<ItemResult, 'path' | 'item'>): Result | null {
+    if (path === null) return null;
+    if (!path.endsWith('.jsonl')) return readResultFile(this.#output, path);
+    const tables = this.#tables[dirname(path) === outputLayout.failures ? 'failed' : 'done'];
+    const found = tables.linesOf(item).flatMap((line) => {
+      const result = line.read();
+      return result === null ? [] : [{ result }];
+    });
+    return latestOf(found, ({ result }) => result).get(item) ?? null;
+  }
+
+  /**
+   * The record of exactly this attempt, also before it is published and after it was replaced. Null
+   * if the attempt has left nothing. 'unseen' if this host does not see the record yet, or if it was
+   * removed, as that of a failure is when the item ends again. Unless `isThorough`, the output
+   * directory is searched only where the record is published.
+   */
+  ofEnded(ended: EndedItem, isThorough = true): Result | null | 'unseen' {
+    const { state, status, ending } = ended;
+    if (state.cancelled === true || (status === 'done' && state.record === '')) return null;
+    const held = state.sealed === undefined ? null : parseInlineResult(state.sealed);
+    const found =
+      held ?? (isThorough ? this.ofAttempt(ended, status) : this.#published(ended, status));
+    if (found !== null) return found;
+    // The ledger does not say whether a failed command without output has left files.
+    const bytes = (ending?.result.stdout.bytes ?? 0) + (ending?.result.stderr.bytes ?? 0);
+    return status === 'failed' && bytes === 0 ? null : 'unseen';
+  }
+
+  /** Searches the output directory alone. Null if no record of the attempt is visible there. */
+  ofAttempt(attempt: Attempt, status: Status = 'done'): Result | null {
+    const inNewLines = (): Result | null => {
+      this.expireTables();
+      return this.#inTables(attempt, status);
+    };
+    return (
+      this.#published(attempt, status) ??
+      inNewLines() ??
+      this.#inFiles(attempt, status) ??
+      inNewLines()
+    );
+  }
+
+  /** Like `ofAttempt`, with fewer requests, for an item that the ledger has marked as done. */
+  ofFinished(attempt: Attempt): Result | null {
+    const record =
+      this.#published(attempt, 'done') ??
+      this.#inFile(attempt, outputLayout.replaced(attempt.item, attempt));
+    if (record !== null || this.#tables.done.isEmpty) return record;
+    this.expireTables();
+    return this.#inTables(attempt, 'done');
+  }
+
+  /**
+   * Makes the index of the tables without blocking. After an error, the next search of them reports
+   * it.
+   */
+  async indexTables(status: Status = 'done'): Promise<void> {
+    await this.#tables[status].updateWith(this.#reader).catch(ignoreFailure);
+  }
+
+  /**
+   * The published records of ended items, read several at a time and without blocking. Null for one
+   * that is elsewhere or cannot be read: `ofFinished` finds it, or throws the error.
+   */
+  async readFinished(
+    attempts: readonly Attempt[],
+    status: Status = 'done',
+  ): Promise<(Result | null)[]> {
+    if (attempts.length === 0) return [];
+    await this.indexTables(status);
+    return Promise.all(
+      attempts.map((attempt) => this.#readPublished(attempt, status).catch(onFailure(null))),
+    );
+  }
+
+  /** The record of a committing item from its stage, without blocking. Null once it has moved on. */
+  async readStaged(attempt: Attempt): Promise<Result | null> {
+    const sealed = new StageLayout(attempt.epoch).sealed(attempt.item, attempt.token);
+    return this.#readFile(attempt, sealed).catch(onFailure(null));
+  }
+
+  async #readPublished(attempt: Attempt, status: Status): Promise<Result | null> {
+    for (const line of this.linesOf(attempt, status)) {
+      const record = resultIn(await this.#reader.line(line));
+      if (record?.item === attempt.item) return record;
+    }
+    return this.#readFile(attempt, fileOf(attempt, status));
+  }
+
+  async #readFile(attempt: Attempt, file: string): Promise<Result | null> {
+    const path = this.#output.hostPath(file);
+    const record = resultIn(await withResultSlot(() => readWholeFile(path, RESULT_BYTES_MAX)));
+    return isOf(attempt, record) ? record : null;
+  }
+
+  /** Whether all contents that the record names are in `files/`. */
+  isPublished(record: Result): boolean {
+    return stagedOf(record).every(({ sha256 }) => this.#isVisible(outputLayout.file(sha256)));
+  }
+
+  /**
+   * The path on this host of a content that the record names; null if it is not visible. A path in a
+   * stage ends with the publication, so ask again if the file is gone.
+   */
+  contentPath(record: Result, sha256: string): string | null {
+    const published = outputLayout.file(sha256);
+    if (this.#isVisible(published)) return this.#output.hostPath(published);
+    const staged = stagedOf(record).find((file) => file.sha256 === sha256)?.path;
+    const paths = typeof staged === 'string' ? [staged, published] : [];
+    const path = paths.find((each) => this.#isVisible(each));
+    return path === undefined ? null : this.#output.hostPath(path);
+  }
+
+  /** The lines of tables that hold this attempt. */
+  linesOf({ item, epoch, token }: Attempt, status: Status): TableLine[] {
+    return this.#tables[status].linesOf(item, epoch).filter((line) => line.token === token);
+  }
+
+  /** Makes the next search of the tables see what was appended. */
+  expireTables(): void {
+    for (const tables of Object.values(this.#tables)) tables.expire();
+  }
+
+  #published(attempt: Attempt, status: Status): Result | null {
+    return this.#inTables(attempt, status) ?? this.#inFile(attempt, fileOf(attempt, status));
+  }
+
+  #inTables(attempt: Attempt, status: Status): Result | null {
+    for (const line of this.linesOf(attempt, status)) {
+      const record = line.read();
+      if (record?.item === attempt.item) return record;
+    }
+    return null;
+  }
+
+  #inFile(attempt: Attempt, path: string): Result | null {
+    const record = readResultFile(this.#output, path);
+    return isOf(attempt, record) ? record : null;
+  }
+
+  #inFiles(attempt: Attempt, status: Status): Result | null {
+    const { item, epoch, token } = attempt;
+    const published = fileOf(attempt, status);
+    const stages = [epoch, ''].map((owner) => new StageLayout(owner).sealed(item, token));
+    // In the order in which a record moves, so that no move between two reads hides it.
+    const places =
+      status === 'done'
+        ? [...stages, published, outputLayout.replaced(item, attempt)]
+        : [published];
+    let record: Result | null = null;
+    for (const path of places) record ??= this.#isListed(path) ? this.#inFile(attempt, path) : null;
+    return record;
+  }
+
+  #isVisible(path: string): boolean {
+    return this.#output.examine(path, 0).kind !== 'absent' || this.#isListed(path);
+  }
+
+  /** A listing also clears the client's cached absence of the name. */
+  #isListed(path: string): boolean {
+    const folder = dirname(path);
+    if (folder === '.') return this.#output.existsNow?.(path) ?? true;
+    const list = (): string[] | null => this.#output.listFresh(folder);
+    const names = list() ?? (this.#isListed(folder) ? list() : null);
+    return names?.includes(path.slice(folder.length + 1)) === true;
+  }
+}

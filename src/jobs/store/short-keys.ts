@@ -1,0 +1,45 @@
+/** Sets of digests, of which the first 52 bits count. A million take 8 MB. */
+import { hash } from 'node:crypto';
+import type { Result } from '../../base/records/result.ts';
+
+const DIGITS = 13;
+
+export type Attempt = Pick<Result, 'epoch' | 'item' | 'token'>;
+
+export const shortKey = (digest: string): string => digest.slice(0, DIGITS);
+
+export const attemptKey = ({ epoch, item, token }: Attempt): string =>
+  shortKey(hash('sha256', `${epoch} ${item} ${token}`));
+
+/** Fill it first and ask it afterwards, because the first `has` after an `add` sorts it. */
+export class ShortKeys {
+  private readonly numbers: number[] = [];
+  private isSorted = true;
+
+  constructor(digests: Iterable<string> = []) {
+    for (const digest of digests) this.add(digest);
+  }
+
+  add(digest: string): void {
+    this.numbers.push(Number.parseInt(shortKey(digest), 16));
+    this.isSorted = false;
+  }
+
+  has(digest: string): boolean {
+    const { numbers } = this;
+    if (!this.isSorted) {
+      // A typed array sorts without allocating an object for each number.
+      const sorted = Float64Array.from(numbers).sort();
+      for (const [at, number] of sorted.entries()) numbers[at] = number;
+      this.isSorted = true;
+    }
+    const wanted = Number.parseInt(shortKey(digest), 16);
+    let [low, high] = [0, numbers.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((numbers[middle] as number) < wanted) low = middle + 1;
+      else high = middle;
+    }
+    return numbers[low] === wanted;
+  }
+}

@@ -1,0 +1,76 @@
+/** Lists the folders that hold records and stored files, several at a time. */
+import { hash } from 'node:crypto';
+import { constants } from 'node:fs';
+import { callsFor, type FileCalls } from '../../host/fs/file-calls.ts';
+import { modifiedUsOf } from '../../host/fs/file-stamp.ts';
+import { yieldIfDue } from '../../host/fs/listing.ts';
+import { closeWith, isAbsent, openWith } from '../../host/fs/read.ts';
+import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
+import { isTableName, outputLayout } from '../../base/records/output-layout.ts';
+
+export const REQUESTS_AT_ONCE = 32;
+
+const FOLDER_NAME = /^[0-9a-f]{2}$/;
+
+const namesIn = (calls: FileCalls, path: string): Promise<string[]> =>
+  calls.readdir(path).then(
+    (names) => names.sort(),
+    (error: unknown) => {
+      if (isAbsent(error)) return [];
+      throw error;
+    },
+  );
+
+/** An NFS client asks its server for the attributes only when it opens the file. */
+const stampOf = async (calls: FileCalls, path: string): Promise<string> => {
+  const descriptor = await openWith(calls, path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    const status = await calls.fstat(descriptor);
+    return `${status.size} ${modifiedUsOf(status)}`;
+  } finally {
+    await closeWith(calls, descriptor);
+  }
+};
+
+/**
+ * Gives each folder's names to `onFolder`. Resolves to a digest that changes when a name comes or goes,
+ * or when a table is written to or cut. It is null if a request has failed; the caller's own request
+ * for that folder or table then reports the error. Without `listsRecords`, `results/` is left out.
+ */
+export const listStore = async (
+  output: string,
+  onFolder: (folder: string, names: readonly string[]) => void = () => undefined,
+  listsRecords = true,
+): Promise<string | null> => {
+  const calls = callsFor(output);
+  const digestAt = async (path: string): Promise<string> => {
+    if (path.endsWith('.jsonl')) return stampOf(calls, `${output}/${path}`);
+    const names = await namesIn(calls, `${output}/${path}`);
+    onFolder(path, names);
+    return hash('sha256', names.join('/'));
+  };
+  const below = async (folder: string): Promise<string[]> =>
+    (await namesIn(calls, `${output}/${folder}`))
+      .filter((name) => FOLDER_NAME.test(name) || isTableName(name))
+      .map((name) => `${folder}/${name}`);
+  let isWhole = true;
+  const noteFailure = (error: unknown): [] => {
+    ignoreFailure(error);
+    isWhole = false;
+    return [];
+  };
+  const tops = listsRecords ? [outputLayout.results, outputLayout.files] : [outputLayout.files];
+  const found = await Promise.all(tops.map((folder) => below(folder).catch(noteFailure)));
+  const paths = [PYTHON_FOLDER, ...found.flat()];
+  const digests: unknown[] = [];
+  const rest = paths.entries();
+  const work = async (): Promise<void> => {
+    for (const [at, path] of rest) {
+      digests[at] = await digestAt(path).catch(noteFailure);
+      await yieldIfDue();
+    }
+  };
+  await Promise.all(Array.from({ length: calls.isQuick ? 1 : REQUESTS_AT_ONCE }, work));
+  return isWhole ? hash('sha256', JSON.stringify([paths, digests])) : null;
+};

@@ -1,0 +1,249 @@
+/**
+ * Reads the tables of `--results table`: all lines in order, or those of one item. The index keeps their
+ * places and not their text, and an update reads only what was appended.
+ */
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import { listEvenIfNew } from '../../base/async/record-reader.ts';
+import { isTableName, outputLayout, stageOwnerOf } from '../../base/records/output-layout.ts';
+import {
+  linesOfTable,
+  openResult,
+  TABLE_BYTES_MAX,
+  type Result,
+} from '../../base/records/result.ts';
+
+export type TableFiles = Pick<
+  SharedDirectory,
+  'listFresh' | 'readFresh' | 'readPart' | 'existsNow'
+>;
+
+const SCAN_BYTES = 1024 * 1024;
+const SCANS_AT_ONCE = 8;
+/** Lines are mostly wanted in the order of their writing, so one read serves many. */
+const WINDOW_BYTES = 64 * 1024;
+const [ITEM_KEY, TOKEN_KEY] = [Buffer.from(',"item":"'), Buffer.from(',"token":')];
+const TOKEN_DIGITS_MAX = 16;
+const PAGE_LINES = 4096;
+
+/** The numbers that are kept of a line. `previous` is the line before it in its bucket, plus 1. */
+const FIELD = { high: 0, low: 1, token: 2, table: 3, offset: 4, bytes: 5, previous: 6 } as const;
+const FIELDS = Object.keys(FIELD).length;
+const BUCKETS = 2 ** 18;
+
+/**
+ * Takes 64 bits of an item's key, in addition to the 18 bits that choose its bucket. Half of them are
+ * from its beginning, because the keys of all calls of one Python function have the same ending.
+ */
+const shortKeyOf = (item: string): number[] =>
+  [item.slice(5, 13), item.slice(-8)].map((digits) => Number.parseInt(digits, 16));
+const bucketOf = (item: string): number => Number.parseInt(item.slice(0, 5), 16) % BUCKETS;
+
+const tablesIn = (files: TableFiles, folder: string, epoch: string | null): string[] =>
+  (listEvenIfNew(files, folder) ?? [])
+    .filter((name) => isTableName(name, epoch))
+    .map((name) => `${folder}/${name}`);
+
+const partOf = (files: TableFiles, path: string, offset: number, length: number): Buffer => {
+  const bytes =
+    (files.readPart === undefined
+      ? files.readFresh(path, TABLE_BYTES_MAX)?.subarray(offset, offset + length)
+      : files.readPart(path, offset, length)) ?? new Uint8Array();
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+};
+
+/** The complete lines of a table, from the one that begins at `start`. */
+function* linesFrom(files: TableFiles, path: string, start: number): Generator<Buffer> {
+  let offset = start;
+  for (let wanted = WINDOW_BYTES; ;) {
+    const from = offset;
+    const part = partOf(files, path, from, wanted);
+    for (const line of linesOfTable(part)) {
+      yield line as Buffer;
+      offset += line.length;
+    }
+    if (part.length < wanted || wanted >= TABLE_BYTES_MAX) return;
+    wanted = offset === from ? 2 * wanted : SCAN_BYTES;
+  }
+}
+
+export interface TabledResult {
+  readonly result: Result;
+  /** The sealed record. */
+  readonly bytes: Uint8Array;
+  /** Path of the table, relative to the output directory. */
+  readonly path: string;
+}
+
+/** Yields the intact records of one epoch, or of all if `epoch` is null, each table in write order. */
+export function* readTables(
+  files: TableFiles,
+  epoch: string | null,
+  folder: 'results' | 'failures' = 'results',
+): Generator<TabledResult> {
+  for (const path of tablesIn(files, outputLayout[folder], epoch))
+    for (const bytes of linesFrom(files, path, 0)) {
+      const opened = openResult(bytes);
+      if (opened.ok && opened.value.epoch === (epoch ?? opened.value.epoch))
+        yield { result: opened.value, bytes, path };
+    }
+}
+
+interface Table {
+  readonly path: string;
+  readonly number: number;
+  indexedBytes: number;
+  /** The offset of the lines that the last update has added. */
+  newFrom: number;
+  window: { readonly offset: number; readonly bytes: Buffer };
+}
+
+export interface TableLine {
+  /** Path of the table, relative to the output directory. */
+  readonly path: string;
+  readonly token: number;
+  readonly offset: number;
+  readonly bytes: number;
+  /** Null if the line is damaged. */
+  readonly read: () => Result | null;
+}
+
+export interface PartReader {
+  part(path: string, offset: number, length: number): Promise<Buffer>;
+}
+
+export class TableIndex {
+  readonly #files: TableFiles;
+  readonly #folder: string;
+  readonly #tables: Table[] = [];
+  readonly #pages: Uint32Array[] = [];
+  /** The last line of each bucket, plus 1. */
+  readonly #buckets = new Uint32Array(BUCKETS);
+  #lines = 0;
+  #isExpired = true;
+
+  constructor(files: TableFiles, folder: string) {
+    this.#files = files;
+    this.#folder = folder;
+  }
+
+  /** As of the last update. */
+  get isEmpty(): boolean {
+    return this.#tables.length === 0;
+  }
+
+  /** Makes the next search begin with an update. */
+  expire(): void {
+    this.#isExpired = true;
+  }
+
+  #update(): void {
+    this.#list();
+    for (const table of this.#tables) this.#scan(table);
+    this.#isExpired = false;
+  }
+
+  /** Makes an update that is due, and blocks only for one listing. Searches may run meanwhile. */
+  async updateWith(reader: PartReader): Promise<void> {
+    if (!this.#isExpired) return;
+    this.#list();
+    for (let at = 0; at < this.#tables.length; at += SCANS_AT_ONCE) {
+      const tables = this.#tables.slice(at, at + SCANS_AT_ONCE);
+      await Promise.all(tables.map((table) => this.#scanWith(reader, table)));
+    }
+    this.#isExpired = false;
+  }
+
+  async #scanWith(reader: PartReader, table: Table): Promise<void> {
+    for (let wanted = SCAN_BYTES; ;) {
+      const from = table.indexedBytes;
+      const part = await reader.part(table.path, from, wanted);
+      if (table.indexedBytes !== from) continue;
+      this.#addAll(table, linesOfTable(part));
+      if (part.length < wanted || wanted >= TABLE_BYTES_MAX) return;
+      wanted = table.indexedBytes === from ? 2 * wanted : SCAN_BYTES;
+    }
+  }
+
+  #list(): void {
+    const known = new Set(this.#tables.map(({ path }) => path));
+    for (const path of tablesIn(this.#files, this.#folder, null)) {
+      if (known.has(path)) continue;
+      const window = { offset: 0, bytes: Buffer.alloc(0) };
+      this.#tables.push({ path, number: this.#tables.length, indexedBytes: 0, newFrom: 0, window });
+    }
+  }
+
+  /** The lines of an item as of the last update, the last one first. With `epoch`, only that job's. */
+  linesOf(item: string, epoch = ''): TableLine[] {
+    if (this.#isExpired) this.#update();
+    const lines: TableLine[] = [];
+    const [high, low] = shortKeyOf(item);
+    for (let line = (this.#buckets[bucketOf(item)] ?? 0) - 1; line >= 0;) {
+      const page = this.#pages[Math.floor(line / PAGE_LINES)] as Uint32Array;
+      const start = (line % PAGE_LINES) * FIELDS;
+      const field = (name: keyof typeof FIELD): number => page[start + FIELD[name]] as number;
+      const table = this.#tables[field('table')] as Table;
+      if (
+        field('high') === high &&
+        field('low') === low &&
+        table.path.includes(`/${stageOwnerOf(epoch)}`)
+      ) {
+        const [offset, bytes] = [field('offset'), field('bytes')];
+        const read = (): Result | null => this.#read(table, offset, bytes);
+        lines.push({ path: table.path, token: field('token'), offset, bytes, read });
+      }
+      line = field('previous') - 1;
+    }
+    return lines;
+  }
+
+  #scan(table: Table): void {
+    table.newFrom = table.indexedBytes;
+    this.#addAll(table, linesFrom(this.#files, table.path, table.indexedBytes));
+  }
+
+  #addAll(table: Table, lines: Iterable<Uint8Array>): void {
+    for (const line of lines) {
+      this.#add(table, line as Buffer);
+      table.indexedBytes += line.length;
+    }
+  }
+
+  /** A quote inside a JSON string is escaped, so no text of a user can look like these keys. */
+  #add(table: Table, line: Buffer): void {
+    const textAfter = (key: Buffer, length: number): string => {
+      const at = line.indexOf(key);
+      return at < 0 ? '' : line.toString('latin1', at + key.length, at + key.length + length);
+    };
+    const item = textAfter(ITEM_KEY, 64);
+    const token = Number.parseInt(textAfter(TOKEN_KEY, TOKEN_DIGITS_MAX), 10);
+    const bucket = bucketOf(item);
+    if (Number.isNaN(bucket + token)) return;
+    if (this.#lines % PAGE_LINES === 0) this.#pages.push(new Uint32Array(PAGE_LINES * FIELDS));
+    const previous = this.#buckets[bucket] ?? 0;
+    const kept = [
+      ...shortKeyOf(item),
+      token,
+      table.number,
+      table.indexedBytes,
+      line.length,
+      previous,
+    ];
+    this.#pages.at(-1)?.set(kept, (this.#lines % PAGE_LINES) * FIELDS);
+    this.#buckets[bucket] = ++this.#lines;
+  }
+
+  #read(table: Table, offset: number, length: number): Result | null {
+    let { window } = table;
+    if (offset < window.offset || offset + length > window.offset + window.bytes.length) {
+      // Workers end out of order, so the next line that is wanted often lies a little before.
+      const from = Math.max(offset >= table.newFrom ? table.newFrom : 0, offset - WINDOW_BYTES / 2);
+      const bytes = offset - from + Math.max(length, WINDOW_BYTES);
+      window = { offset: from, bytes: partOf(this.#files, table.path, from, bytes) };
+    }
+    if (length <= WINDOW_BYTES) table.window = window;
+    const start = offset - window.offset;
+    const opened = openResult(window.bytes.subarray(start, start + length));
+    return opened.ok ? opened.value : null;
+  }
+}

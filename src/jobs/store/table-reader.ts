@@ -1,0 +1,47 @@
+/**
+ * Reads tables without blocking where the medium is not quick. Reads of nearby lines share one
+ * request.
+ */
+import { callsFor } from '../../host/fs/file-calls.ts';
+import { readFilePartWith } from '../../host/fs/read.ts';
+import type { SharedDirectory } from '../../base/ports/directory.ts';
+import type { PartReader, TableLine } from './table-index.ts';
+
+const BLOCK_BYTES = 64 * 1024;
+/** A block is read with this much of the next one, for the line that crosses its end. */
+const OVERLAP_BYTES = 4 * 1024;
+const BLOCKS_KEPT = 64;
+
+export class TableReader implements PartReader {
+  readonly #output: Pick<SharedDirectory, 'hostPath'>;
+  readonly #blocks = new Map<string, Promise<Buffer>>();
+
+  constructor(output: Pick<SharedDirectory, 'hostPath'>) {
+    this.#output = output;
+  }
+
+  async part(path: string, offset: number, length: number): Promise<Buffer> {
+    const file = this.#output.hostPath(path);
+    const bytes = (await readFilePartWith(callsFor(file), file, offset, length)) ?? Buffer.alloc(0);
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+
+  async line({ path, offset, bytes }: TableLine): Promise<Buffer> {
+    const start = offset % BLOCK_BYTES;
+    const block = await this.#block(path, offset - start);
+    // The line is long, or was appended after the block was read.
+    if (start + bytes > block.length) return this.part(path, offset, bytes);
+    return block.subarray(start, start + bytes);
+  }
+
+  #block(path: string, offset: number): Promise<Buffer> {
+    const key = `${offset} ${path}`;
+    let block = this.#blocks.get(key);
+    if (block === undefined) {
+      this.#blocks.set(key, (block = this.part(path, offset, BLOCK_BYTES + OVERLAP_BYTES)));
+      const [oldest = ''] = this.#blocks.keys();
+      if (this.#blocks.size > BLOCKS_KEPT) this.#blocks.delete(oldest);
+    }
+    return block;
+  }
+}
