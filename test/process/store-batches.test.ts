@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test, type TestContext } from 'node:test';
-import { KeptContents } from '../../src/host/inputs/kept.ts';
+import { KeptContents } from '../../src/host/inputs/submitted-contents.ts';
 import { command } from '../support/command.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 

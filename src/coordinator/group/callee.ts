@@ -18,7 +18,7 @@ import {
 } from '../../base/records/generated/member-call.ts';
 import type { MemberReply } from '../../base/records/generated/member-reply.ts';
 import { procedureOf, type GroupContext } from './context.ts';
-import { KeptProcedures } from './kept-procedures.ts';
+import { KeptProcedures } from './stateful-procedures.ts';
 import type { Declared, Question, Response, Served } from './served.ts';
 
 export const CALL = 'flockstep.call';

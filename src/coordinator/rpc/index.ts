@@ -3,7 +3,7 @@ export { checker, controlProcedures } from './control.ts';
 export { rankOfEndpoint } from './folders.ts';
 export { describeJournal, describeLife, describeOutbox } from './inspect/journal.ts';
 export { bellFacts, describeCall, describeReply } from './inspect/mail.ts';
-export { KeptState, type ApplyEffect } from './kept-state.ts';
+export { KeptState, type ApplyEffect } from './procedure-state.ts';
 export type { MailPace } from './mail.ts';
 export {
   type MemberCallContext,

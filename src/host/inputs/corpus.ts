@@ -4,7 +4,7 @@
  *   host/inputs/files/file-inputs.ts     inputs that are files
  *   host/inputs/values/value-inputs.ts   inputs that are values
  *   host/inputs/files/multiplied.ts      each file with each of the values
- *   host/inputs/kept.ts                  inputs submitted while the job runs
+ *   host/inputs/submitted-contents.ts                  inputs submitted while the job runs
  *   runner/commit/result-store.ts      the output of commands
  *
  * No path of this host enters a record, unless the user named an input by that path.
@@ -37,7 +37,7 @@ import type { InputSource } from './files/source.ts';
 import { InputStore, openStored } from './files/store.ts';
 import { Inputs, type InputsOptions } from './files/file-inputs.ts';
 import { MultipliedFiles, openFile } from './files/multiplied.ts';
-import { KeptContents, type Kept } from './kept.ts';
+import { KeptContents, type Kept } from './submitted-contents.ts';
 import { RealOutputFiles } from '../fs/output-files.ts';
 import { moveBesideLog } from '../fs/unpublished-output.ts';
 import { layout } from '../../base/records/layout.ts';
