@@ -157,12 +157,14 @@ test('a path stays with its item in later runs, and only a corrected row takes i
   await shell.expect(0, `${batch('tuesday')} --retry-failed`, 'cp {} out/{/}');
 
   const rows = 'run --output rows --table sheet.csv --makes fits/{sample}';
-  const fit = (rate: number) => {
+  const fit = (rate: number, more = '') => {
     shell.write('sheet.csv', `sample,rate\nann,${rate}\n`);
-    return shell.expect(0, rows, 'echo {rate} >fits/{sample}');
+    return shell.expect(0, rows + more, 'echo {rate} >fits/{sample}');
   };
   await fit(1);
   assert.match((await fit(2)).stderr, /fits\/ann \(--makes\) is overwritten; it was made for /);
+  await fit(3, ' --name {sample}');
+  assert.match((await fit(4, ' --name {sample}')).stderr, /made for other values of ann/);
 });
 
 test('--clean removes neither the input nor the output of another item', async (context) => {

@@ -160,3 +160,12 @@ sys.exit(2)`;
     assert.match(why().stdout, /^The run has failed: deadlock/);
   });
 });
+
+test('two masters run with the standard library alone', async (context) => {
+  const [python = '', ...module] = MPI;
+  const program = 'from mpi4py import MPI; print(MPI.COMM_WORLD.allreduce(1))';
+  const words = [python, '-S', ...module, '--masters', '2', '--dir', 'masters', '-c', program];
+  const line = [...inDirectory(temporaryDirectory(context)), ...words];
+  for (const { stdout, stderr } of await Promise.all([0, 1].map(() => start(context, line).ended)))
+    assert.equal(stdout, '2\n', stderr);
+});

@@ -27,6 +27,8 @@ export interface CommandWords {
   readonly words: readonly Word[];
   readonly written: readonly string[];
   readonly declared: readonly string[];
+  /** Those of `declared` that belong to no item. */
+  readonly common: readonly string[];
 }
 
 export type ItemValues = Omit<CommandValues, 'out' | 'scratch'> & {
@@ -41,10 +43,11 @@ const roleOf = ({ words }: ScriptCommand, at: number): Word['role'] => {
 const readBy = (command: ScriptCommand, index: number): Word[] => {
   const scripts = new Set(scriptsIn(command.words).map((script) => script.index));
   return [...command.words, ...command.reads].flatMap((word, at): Word[] => {
-    if (scripts.has(at)) return [];
+    const isOfLoop = command.words[0] === 'for' && at < 3;
+    if (scripts.has(at) || isOfLoop) return [];
     const place = `${index}.${at}`;
     if (at === 0 && PROGRAM_NAME.test(word)) return [{ text: word, place, role: 'program' }];
-    const isPath = at === 0 ? word.includes('/') : !word.startsWith('-');
+    const isPath = at === 0 ? /^[^=]*\//.test(word) : !word.startsWith('-');
     const paths = [...(isPath ? [word] : []), ...(ASSIGNMENT.exec(word)?.slice(2) ?? [])];
     return paths.map((text) => ({ text, place, role: roleOf(command, at) }));
   });
@@ -92,12 +95,12 @@ export const wordsFinder = (
     }));
     if (directory !== '.') words.push({ text: directory, place: 'workdir' });
     const isNamed = (text: string): boolean => text !== '';
+    const paths = declared(all).filter((each) => isNamed(each.path));
     return {
       words: [...words, ...commands.flatMap(readBy)].filter(({ text }) => isNamed(text)),
       written: commands.flatMap(writtenBy).filter(isNamed),
-      declared: declared(all)
-        .map((each) => each.path)
-        .filter(isNamed),
+      declared: paths.map((each) => each.path),
+      common: paths.filter(({ kind }) => kind === 'common').map((each) => each.path),
     };
   };
 };

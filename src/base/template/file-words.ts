@@ -30,6 +30,8 @@ export type Exemption =
   /** It is at or below a path of `--makes`, or the target of a redirection, `tee` or `mkdir`. */
   | 'declared'
   | 'written'
+  /** It is a path of `--makes` without a placeholder. */
+  | 'common'
   /** The working directory and its parents hold the job's own results. */
   | 'working-directory'
   | 'kernel'
@@ -74,7 +76,7 @@ interface Template {
 }
 
 /** The absolute paths that one item writes. */
-type Writes = Readonly<Record<'written' | 'declared', readonly string[]>>;
+type Writes = Readonly<Record<'written' | 'declared' | 'common', readonly string[]>>;
 
 /** Inputs and --workdir make paths absolute, but their records must move with the project. */
 const nameOf = ({ source, here }: Line, word: string, isOfInput = false): string => {
@@ -105,9 +107,10 @@ const templateOf = (
 const exemptionOf = (
   { source, here }: Line,
   path: string,
-  { written, declared }: Writes,
+  { written, declared, common }: Writes,
 ): Exemption | undefined => {
   const isWithin = (each: string): boolean => isAtOrBelow(path, each);
+  if (common.includes(path)) return 'common';
   if (declared.some(isWithin)) return 'declared';
   if (written.some(isWithin)) return 'written';
   if (path.includes(EXPANDED)) return 'expanded';
@@ -123,7 +126,11 @@ const pathsOf = (
   found: CommandWords,
 ): NamedPath[] => {
   const absolute = (text: string): string => resolve(line.here, text);
-  const writes = { written: found.written.map(absolute), declared: found.declared.map(absolute) };
+  const writes = {
+    written: found.written.map(absolute),
+    declared: found.declared.map(absolute),
+    common: found.common.map(absolute),
+  };
   const allWrites = [...new Set([...writes.written, ...writes.declared])];
   const isOfInput = values.from === undefined && textOfValues(values.parameters) === null;
   const inputFile = isOfInput && values.isDirectory !== true ? absolute(values.path) : null;

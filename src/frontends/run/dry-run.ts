@@ -46,7 +46,9 @@ const summaryLines = ({ items, first, job }: RunPreview, notices: readonly strin
   const { pending, failed } = counts;
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
   return [
-    ...first.map(({ name, path, reason }) => `would run: ${name ?? path}: ${reason}`),
+    ...first
+      .filter(({ refusal }) => refusal === undefined)
+      .map(({ name, path, reason }) => `would run: ${name ?? path}: ${reason}`),
     ...namesLines('done', job.done),
     ...namesLines('failed', job.failed),
     ...notices,

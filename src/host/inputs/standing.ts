@@ -21,6 +21,7 @@ const OF_LINE: Readonly<Record<Exemption, Reason>> = {
   input: 'input',
   shared: 'shared',
   declared: 'declared',
+  common: 'common',
   written: 'written',
   'working-directory': 'working-directory',
   kernel: 'special-file',

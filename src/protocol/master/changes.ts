@@ -20,7 +20,7 @@ import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { isResident } from '../../base/template/resident.ts';
 import type { ConflictOf, ListedValues } from '../../base/ports/inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
-import { notComparedTexts, undeclaredTexts } from '../../base/records/items/standing.ts';
+import { notComparedTexts, uncheckedOutputTexts } from '../../base/records/items/standing.ts';
 import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
 import { DeclaredOwners } from './declared-owners.ts';
 import { judgeResults, type Judgement } from './judgement.ts';
@@ -205,7 +205,7 @@ export class Changes {
     const facts = { isCreated, ...(this.reported.size === 0 && { isRecorded }) };
     const all = (await ports.versions?.standingsOf?.(first, facts)) ?? [];
     const texts = notComparedTexts(all.filter(({ reason }) => reason !== 'large-directory'));
-    for (const text of [...texts, ...(hasNothingToDo ? undeclaredTexts(all) : [])])
+    for (const text of [...texts, ...(hasNothingToDo ? uncheckedOutputTexts(all) : [])])
       ports.log.info({ isForPeople: true }, text);
   }
 

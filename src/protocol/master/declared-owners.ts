@@ -48,6 +48,9 @@ const isSameInput = (one: Identity, other: Identity): boolean =>
     ? one.origin === other.origin
     : one.name === other.name;
 
+const valuesText = ({ parameters }: Identity): string =>
+  JSON.stringify(valuesOf(parameters).filter((value) => !('origin' in value)));
+
 /** A corrected row of a table is a new item, and cannot be told from the row of another table. */
 const mayBeSameRow = (one: Identity, other: Identity): boolean => {
   const hasColumns = valuesOf(one.parameters).some(
@@ -87,13 +90,21 @@ export class DeclaredOwners {
         this.above.get(absolute),
       ]
         .filter((owner) => owner !== undefined)
-        .filter((owner) => owner.item !== item.item && !isSameInput(owner, item));
+        .filter((owner) => owner.item !== item.item)
+        .filter((owner) => !isSameInput(owner, item) || valuesText(owner) !== valuesText(item));
       if (others.length > 0 && isNumbered) await awaitListing().then(() => this.read());
       for (const owner of others) {
         const holding = await this.holdingOf(owner, item);
         if (holding === null) continue;
         const name = (owner.name === item.name ? owner.origin : owner.name) ?? owner.item;
         const made = owner.path === absolute ? path : owner.made.name;
+        // With --name, a row of another table has the name of the item that it replaces.
+        if (isSameInput(owner, item))
+          return {
+            notice: printable(
+              `${made} (--makes) is overwritten; it was made for other values of ${name}`,
+            ),
+          };
         if (!isNumbered && holding === 'set-aside' && mayBeSameRow(item, owner))
           return {
             notice: printable(

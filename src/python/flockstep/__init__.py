@@ -8,12 +8,24 @@
 a program take the items of a job itself.
 """
 from ._errors import BrokenExecutor, CallFailed, ResumeWarning
-from ._executor import Executor
 from ._iteration import IterationError
-from ._job import Job, open
 from ._master import Communicator, FlockstepError, Group, Item, Journal, Marked, Message
 from ._reads import reads
 from ._runtime_command import Master
+
+try:
+    from ._executor import Executor
+    from ._job import Job, open
+except ModuleNotFoundError as error:
+    # Only these need cloudpickle, so `flockstep.mpi` runs with the standard library alone.
+    if error.name != "cloudpickle":
+        raise
+
+    def __getattr__(name: str) -> object:
+        if name in __all__:
+            raise ModuleNotFoundError(f"flockstep.{name} needs cloudpickle", name="cloudpickle")
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+
 
 __all__ = [
     "BrokenExecutor",

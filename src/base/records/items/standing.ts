@@ -29,6 +29,7 @@ const COMPARED = {
 
 const OUTPUT = {
   declared: '--makes declares it',
+  common: '--makes declares it without a placeholder, so no item is lost without it',
   written: 'the script writes it',
   created: 'a command has made or filled it',
 } as const;
@@ -68,9 +69,17 @@ export const notComparedTexts = (all: readonly Standing[], shown = fewNames): st
     return names.length === 0 ? [] : [`not compared: ${shown(names)}: ${text}`];
   });
 
-/** The line for output that is not declared, whose edit or loss is not noticed. */
-export const undeclaredTexts = (all: readonly Standing[]): string[] => {
-  const names = namesWith(all, (reason) => reason === 'written' || reason === 'created');
-  const remedy = 'it is output; keep inputs elsewhere, and declare results with --makes';
-  return names.length === 0 ? [] : [`not compared: ${fewNames(names)}: ${remedy}`];
+/** The lines for output whose edit or loss is not noticed. */
+export const uncheckedOutputTexts = (all: readonly Standing[]): string[] => {
+  const line = (reasons: readonly Reason[], text: string): string[] => {
+    const names = namesWith(all, (reason) => reasons.includes(reason));
+    return names.length === 0 ? [] : [`not compared: ${fewNames(names)}: ${text}`];
+  };
+  return [
+    ...line(
+      ['written', 'created'],
+      'it is output; keep inputs elsewhere, and declare results with --makes',
+    ),
+    ...line(['common'], OUTPUT.common),
+  ];
 };
