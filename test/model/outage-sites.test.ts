@@ -111,7 +111,7 @@ test('P-98: an outage of two seconds ends no master, at whichever call it begins
   t.diagnostic(`${struck.size} sites`);
   for (const folder of ['commit', 'ledger', 'members', 'proof'])
     assert.ok(
-      [...struck].some((site) => site.includes(` in protocol/${folder}/`)),
+      [...struck].some((site) => site.includes(` in ${folder}/`)),
       folder,
     );
 });

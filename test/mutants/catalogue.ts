@@ -547,8 +547,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'agent-loads-exploration',
     file: 'frontends/cli/commands/agent.ts',
-    text: "{ runPlainMaster } from '../../../protocol/master/plain-master.ts'",
-    replacement: "{ runMaster as runPlainMaster } from '../../../protocol/master/master.ts'",
+    text: "{ runPlainMaster } from '../../../runner/master/plain-master.ts'",
+    replacement: "{ runMaster as runPlainMaster } from '../../../runner/master/master.ts'",
     tests: ['tidy/loaded-code'],
     pattern: /an agent loads/,
   },

@@ -30,13 +30,13 @@ const assertLacks = (bundle: string, own: string, unwanted: readonly RegExp[]): 
   );
 };
 
-const EXPLORATION = /^(protocol\/(explore\/|scheduler\/exploration)|host\/fuzzing\/)/;
+const EXPLORATION = /^(runner\/(explore\/|scheduler\/exploration)|host\/fuzzing\/)/;
 /** The part of a batch system that gives signals their meaning is needed (systems/enclosing.ts). */
 const BATCH_SYSTEMS =
   /^jobs\/batch\/(submission|queue|systems\/(known|slurm|pbs|lsf|grid-engine))\.ts/;
 /** A master reads its own results, to find those that are lost. */
 const READERS = /^(jobs\/reader\/(open|locate|logs|exploration)|library\/api\/(status|job)\/)/;
-const MASTER = /^protocol\/(master\/main-loop|rpc\/service|proof\/prover)\.ts/;
+const MASTER = /^(runner\/master\/main-loop|coordinator\/(rpc\/service|proof\/prover))\.ts/;
 
 test('an agent loads neither exploration, nor batch systems, nor readers', () => {
   const steps = /^jobs\/pipelines\/step/;
@@ -45,14 +45,14 @@ test('an agent loads neither exploration, nor batch systems, nor readers', () =>
 });
 
 test('flockstep/group loads only the client', () => {
-  const unwanted = [/^(protocol|display|frontends)\//, /^jobs\/(?!site\/)/, /\/agent\/agent\.ts/];
+  const unwanted = [/^(coordinator\/(?!wire\/)|(runner|display|frontends)\/)/, /^jobs\/(?!site\/)/, /\/agent\/agent\.ts/];
   assertLacks('library/group.js', 'library/api/join.ts', unwanted);
 });
 
 test('a command that reads a job, the lock process and the worker host load no master', () => {
   for (const name of ['status', 'results'])
     assertLacks(`src/commands/${name}.js`, `frontends/cli/commands/${name}.ts`, [MASTER]);
-  const above = [/^(protocol|jobs|library|frontends)\//];
+  const above = [/^(coordinator|runner|jobs|library|frontends)\//];
   assertLacks('src/fs/lock-process-child.js', 'host/fs/locks/locks.ts', above);
   assertLacks('src/workers/host.js', 'host/workers/host-main.ts', above);
 });

@@ -16,7 +16,6 @@ import {
 import { TableIndex, type TableFiles, type TableLine } from './table-index.ts';
 import { TableReader } from './table-reader.ts';
 import { latestOf, readResultFile, resultIn } from './published.ts';
-import type { ItemResult } from '../reader/results/item-result.ts';
 
 type Output = TableFiles & Pick<SharedDirectory, 'examine' | 'hostPath'>;
 type Status = EndedItem['status'];
@@ -43,7 +42,7 @@ export class ResultRecords {
   }
 
   /** Null if the item has left nothing, or while its record is being replaced. */
-  of({ path, item }: Pick<ItemResult, 'path' | 'item'>): Result | null {
+  of({ path, item }: { readonly path: string | null; readonly item: string }): Result | null {
     if (path === null) return null;
     if (!path.endsWith('.jsonl')) return readResultFile(this.#output, path);
     const tables = this.#tables[dirname(path) === outputLayout.failures ? 'failed' : 'done'];
