@@ -17,6 +17,7 @@ import {
 } from './members.ts';
 import { memberFiles } from '../host/fs/member-files.ts';
 import { writeWithParents } from '../host/fs/user-files.ts';
+import { within } from '../base/async/waiting.ts';
 
 const ENDING_MS_MAX = 60_000;
 
@@ -74,9 +75,7 @@ export const startInDirectory = async (
   };
   const close = async (): Promise<void> => {
     for (const channel of channels) channel.close();
-    const bound = new AbortController();
-    await Promise.race([Promise.all(ends), clock.sleep(ENDING_MS_MAX, bound.signal)]);
-    bound.abort();
+    await within(clock, ENDING_MS_MAX, Promise.all(ends));
   };
   const members = await Promise.all(
     Array.from({ length: options.masters }, (_, rank) => start(rank)),

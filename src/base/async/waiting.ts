@@ -16,6 +16,26 @@ export const unlessAborted = async <T>(work: Promise<T>, signal?: AbortSignal): 
   }
 };
 
+/** Waits for `work`, but for at most `limitMs`. No timer is left. */
+export const within = async (clock: Pick<Clock, 'sleep'>, limitMs: number, work: Promise<unknown> | undefined): Promise<void> => {
+  const timer = new AbortController();
+  try {
+    await Promise.race([work, clock.sleep(limitMs, timer.signal)]);
+  } finally {
+    timer.abort('ended');
+  }
+};
+
+/** Each call of the result gives the next pause: twice the one before, up to `mostMs`. */
+export const doublingPauses = (firstMs: number, mostMs: number): (() => number) => {
+  let nextMs = firstMs;
+  return () => {
+    const pauseMs = nextMs;
+    nextMs = Math.min(2 * nextMs, mostMs);
+    return pauseMs;
+  };
+};
+
 /** A condition variable, on which a procedure holds a call. */
 export class Condition {
   private readonly waiters = new Set<() => void>();

@@ -27,6 +27,7 @@ import {
 import { describe, mustPropagate } from '../../base/async/containment.ts';
 import { NONCE_FILE_BYTES_MAX, NONCE_BYTES, nonceIn, nonceLine } from './nonce-files.ts';
 import { NONCE } from '../../base/records/generated/nonce.ts';
+import { doublingPauses } from '../../base/async/waiting.ts';
 
 const POLL_MS_MAX = 10;
 
@@ -101,13 +102,14 @@ const runStep = async (
 /** Milliseconds until the predicate holds, or null if it does not hold by the deadline. */
 const delayUntil = async (clock: Clock, isSeen: () => boolean): Promise<number | null> => {
   const announcedMs = clock.now();
-  for (let pollMs = 1; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+  const nextPauseMs = doublingPauses(1, POLL_MS_MAX);
+  for (;;) {
     // Take the time before the read, because a slow read is not a delay of the write.
     const afterMs = clock.now() - announcedMs;
     if (afterMs > VISIBILITY_DEADLINE_MS) return null;
     // Rounded to microseconds.
     if (isSeen()) return Math.round(afterMs * 1000) / 1000;
-    await clock.sleep(pollMs);
+    await clock.sleep(nextPauseMs());
   }
 };
 

@@ -35,6 +35,7 @@ import {
   type ReplierSettings,
 } from './replier-options.ts';
 import { statisticsOf, type ReplierStatistics } from './replier-statistics.ts';
+import { doublingPauses, within } from '../../base/async/waiting.ts';
 
 const REOPEN_MS_MIN = 100;
 const REOPEN_MS_MAX = 5_000;
@@ -147,9 +148,7 @@ export class Replier {
     const { clock, journal } = this.context;
     this.stopping.abort();
     this.life?.askToStop();
-    const drained = new AbortController();
-    const settled = this.settled().finally(() => drained.abort());
-    await Promise.race([settled, clock.sleep(this.settings.drainMs, drained.signal)]);
+    await within(clock, this.settings.drainMs, this.settled());
     this.life?.end();
     this.life = null;
     journal?.close();
@@ -238,8 +237,9 @@ export class Replier {
   private async reopen(): Promise<void> {
     const { clock, log } = this.context;
     const { signal } = this.stopping;
-    for (let pauseMs = REOPEN_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, REOPEN_MS_MAX)) {
-      await clock.sleep(pauseMs, signal);
+    const nextPauseMs = doublingPauses(REOPEN_MS_MIN, REOPEN_MS_MAX);
+    for (;;) {
+      await clock.sleep(nextPauseMs(), signal);
       if (signal.aborted) return;
       try {
         await this.begin();

@@ -25,6 +25,7 @@ import type { Answer, ReplierState, Run, StepToRun } from './rules/replier/state
 import type { Change, PendingEffect } from './rules/replier/table.ts';
 import type { ReplierLife } from './replier-life.ts';
 import type { ReplierPoint } from './replier-options.ts';
+import { doublingPauses } from '../../base/async/waiting.ts';
 
 const APPLY_MS_MIN = 100;
 const APPLY_MS_MAX = 5_000;
@@ -185,7 +186,8 @@ export const applyPending = async (work: StepContext, pending: PendingEffect): P
   const { life, procedures, clock, log, reach } = work;
   const { mark, procedure: name, effect } = pending;
   const procedure = procedures.get(name);
-  for (let pauseMs = APPLY_MS_MIN; !life.hasEnded; pauseMs = Math.min(2 * pauseMs, APPLY_MS_MAX)) {
+  const nextPauseMs = doublingPauses(APPLY_MS_MIN, APPLY_MS_MAX);
+  while (!life.hasEnded) {
     try {
       if (procedure?.effect !== 'marked')
         throw new Error(`${name} is not registered as a procedure of class marked`);
@@ -196,7 +198,7 @@ export const applyPending = async (work: StepContext, pending: PendingEffect): P
       return;
     } catch (error) {
       log.warn({ mark, procedure: name, error: messageOf(error) }, 'an effect was not applied yet');
-      await clock.sleep(pauseMs, life.signal);
+      await clock.sleep(nextPauseMs(), life.signal);
     }
   }
 };

@@ -6,7 +6,6 @@
  * the end is recorded.
  */
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { eventLine } from '../../display/text/progress.ts';
 import { printable } from '../../base/strings/words.ts';
 import { NOTHING_LEFT } from '../../display/text/why.ts';
@@ -18,6 +17,7 @@ import type { MasterEvent, MasterOutcome } from '../../coordinator/members/event
 import { LogWriter } from '../../host/workers/log-writer.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { withinRealTime } from '../../host/process/clock.ts';
 
 const NOTES_MAX = 1_000;
 const TEXT_CHARACTERS_MAX = 1_000;
@@ -94,6 +94,6 @@ export class Notes {
   async end({ error }: MasterOutcome): Promise<void> {
     if (this.writer === null) return;
     this.add('ended', error?.message ?? NOTHING_LEFT, { code: error?.code ?? '' });
-    await Promise.race([this.writer.close().catch(ignoreFailure), sleep(CLOSE_MS)]);
+    await withinRealTime(CLOSE_MS, this.writer.close().catch(ignoreFailure));
   }
 }

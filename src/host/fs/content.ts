@@ -24,6 +24,7 @@ import { isMomentary } from '../../base/errors/file-failure.ts';
 import { closeAsync, writeAllAsync } from './descriptors.ts';
 import { renewInputDirectory, renewInputLink } from './name-cache.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { doublingPauses } from '../../base/async/waiting.ts';
 
 /**
  * An unreadable input is reported as refused, which must not happen because a server was busy for a
@@ -274,11 +275,12 @@ export const hashKnownFile = async (
   timeoutMs = OWN_NAME_TIMEOUT_MS,
 ): Promise<ContentFacts | ContentRefusal> => {
   const deadline = performance.now() + timeoutMs;
-  for (let pollMs = 1; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+  const nextPauseMs = doublingPauses(1, POLL_MS_MAX);
+  for (;;) {
     const found = await hashFile(path, options);
     if (found.kind !== 'absent' && found.kind !== 'unreadable') return found;
     if (performance.now() >= deadline) return found;
-    await sleep(pollMs);
+    await sleep(nextPauseMs());
     // The next attempt reports any error.
     await callsFor(path).readdir(directoryOf(path)).catch(ignoreFailure);
   }

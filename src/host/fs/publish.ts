@@ -40,6 +40,7 @@ import {
 import { blockingCalls, callsFor } from './file-calls.ts';
 import { readWholeFile, refreshNames } from './read.ts';
 import type { Batcher } from '../../base/async/queues.ts';
+import { doublingPauses } from '../../base/async/waiting.ts';
 
 const linkAsync = promisify(link);
 
@@ -123,7 +124,8 @@ const verify = async (
   const mayBeThere = reported === null || errnoOf(reported) === 'EEXIST';
   const sinceMs = performance.now();
   let prior: Uint8Array | null = null;
-  for (let pollMs = 1; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+  const nextPauseMs = doublingPauses(1, POLL_MS_MAX);
+  for (;;) {
     const found = await readTarget(request, maxBytes);
     if (found.bytes !== null) {
       if (Buffer.compare(found.bytes, bytes) === 0) return { outcome: 'created' };
@@ -143,7 +145,7 @@ const verify = async (
       throw storeError('publish', target, cause);
     }
     prior = found.bytes;
-    await delay(pollMs);
+    await delay(nextPauseMs());
     refreshNames(dirname(target));
   }
 };

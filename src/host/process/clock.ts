@@ -2,9 +2,10 @@
 import { setMaxListeners } from 'node:events';
 import { performance } from 'node:perf_hooks';
 import type { Clock } from '../../base/ports/clock.ts';
+import { within } from '../../base/async/waiting.ts';
 
 /** A longer delay would overflow the timer and fire at once. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
+export const TIMER_MS_MAX = 2 ** 31 - 1;
 
 const sleepOnce = (ms: number, signal?: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
@@ -38,3 +39,7 @@ export class RealClock implements Clock {
     }
   }
 }
+
+/** `within`, by the real clock. */
+export const withinRealTime = (limitMs: number, work: Promise<unknown> | undefined): Promise<void> =>
+  within(new RealClock(), limitMs, work);

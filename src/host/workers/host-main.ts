@@ -16,7 +16,6 @@
 import { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import { performance } from 'node:perf_hooks';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';
 import { assertNever } from '../../base/errors/assert.ts';
 import { shortened } from '../../base/strings/error-text.ts';
@@ -53,6 +52,7 @@ import { withChanges } from './setup-shell.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
 import { mapUncaughtErrors } from '../process/stack-traces.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { withinRealTime } from '../process/clock.ts';
 
 mapUncaughtErrors();
 
@@ -167,7 +167,7 @@ class Host {
     }
     // If the launch fails or is slow, the fallback starts the commands.
     const launched = this.starter.launch(pipes[0] as CapturePipe).catch(ignoreFailure);
-    void Promise.race([launched, sleep(STARTER_WAIT_MS_MAX)]).then(() => {
+    void withinRealTime(STARTER_WAIT_MS_MAX, launched).then(() => {
       for (const worker of this.workers) this.ready(worker);
     });
   }
@@ -490,7 +490,7 @@ class Host {
       await new Promise((resolve) => setTimeout(resolve, 10));
     const reaped = Promise.all(this.workers.map(async ({ resident }) => resident?.end()));
     killMarked(this.configuration.mark);
-    await Promise.race([reaped, sleep(ENDED_MS_MAX)]);
+    await withinRealTime(ENDED_MS_MAX, reaped);
     await Promise.all([this.log.close(), this.starter.reaped()]);
   }
 }

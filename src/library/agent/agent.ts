@@ -47,6 +47,7 @@ import { deferred, limitTo } from '../../base/async/queues.ts';
 import type { WriteFile } from './completion.ts';
 import { whyInexact } from '../../coordinator/wire/exact-json.ts';
 import { Wait, ignoreRefusal, type FailureReason } from '../../coordinator/wire/wait.ts';
+import { within } from '../../base/async/waiting.ts';
 
 export interface AgentWorld {
   readonly clock: Clock;
@@ -272,9 +273,7 @@ export class Agent {
         const isOrderly = this.isProgramOver || this.drain.signal.aborted || outcome.error === null;
         const closed = this.group?.close({ isInterrupted: !isOrderly });
         const limitMs = outcome.error === null ? CLEAN_CLOSE_MS : CLOSE_MS;
-        const timer = new AbortController();
-        await Promise.race([closed, this.world.clock.sleep(limitMs, timer.signal)]);
-        timer.abort('closed');
+        await within(this.world.clock, limitMs, closed);
         this.end(outcome);
       },
       (error: unknown) => {

@@ -14,6 +14,7 @@ import { FlockstepError } from '../../base/errors/errors.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { THREW } from '../../base/records/items/map-call.ts';
 import { inlineBytesOf, parseInlineResult, type Result } from '../../base/records/result.ts';
+import { doublingPauses } from '../../base/async/waiting.ts';
 
 export interface FollowerContext {
   readonly ledger: Ledger;
@@ -65,12 +66,13 @@ export class MapFollower {
 
   async next(signal: AbortSignal): Promise<MapOutcome[]> {
     const { ledger, clock } = this.context;
-    for (let pollMs = POLL_MS_MIN; !signal.aborted; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
+    const nextPauseMs = doublingPauses(POLL_MS_MIN, POLL_MS_MAX);
+    while (!signal.aborted) {
       const unread = ledger.owners.behind(true);
       if (unread !== null) await ledger.catchUp(unread);
       const outcomes = await this.poll();
       if (outcomes.length > 0) return outcomes;
-      await clock.sleep(pollMs, signal);
+      await clock.sleep(nextPauseMs(), signal);
     }
     return [];
   }

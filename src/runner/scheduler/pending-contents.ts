@@ -13,6 +13,7 @@ import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { textOfValues } from '../../base/records/items/values.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import type { Lease } from '../ledger/ledger.ts';
+import { doublingPauses } from '../../base/async/waiting.ts';
 
 const POLL_MS_MIN = 50;
 const POLL_MS_MAX = 1_000;
@@ -82,8 +83,9 @@ export class PendingContents {
     const sinceMs = clock.now();
     this.waiting += 1;
     try {
-      for (let pollMs = POLL_MS_MIN; ; pollMs = Math.min(2 * pollMs, POLL_MS_MAX)) {
-        await clock.sleep(pollMs);
+      const nextPauseMs = doublingPauses(POLL_MS_MIN, POLL_MS_MAX);
+      for (;;) {
+        await clock.sleep(nextPauseMs());
         if (isOver()) return 'over';
         const opened = await corpus.open(openedItemOf(lease));
         if (!('unseen' in opened)) return 'seen';

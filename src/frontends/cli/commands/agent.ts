@@ -21,7 +21,7 @@ import {
 import { processState, TICK_MS } from '../../../host/process/process-table.ts';
 import { FlockstepError, type ErrorCode } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
-import { RealClock } from '../../../host/process/clock.ts';
+import { RealClock, withinRealTime } from '../../../host/process/clock.ts';
 import { fileCorpusOptions, openPorts } from '../../../library/api/host.ts';
 import { reportOf } from '../../../jobs/reader/report-record.ts';
 import { jsonText } from '../../../display/text/format.ts';
@@ -123,7 +123,7 @@ class Program {
     if (performance.now() - this.signalledAtMs < SIGNALLED_MS) return false;
     if (process.ppid !== this.parent) return true;
     const probe: AgentMessage = { type: 'stopping', why: 'the client is gone' };
-    await Promise.race([printJson(probe).catch(ignoreFailure), sleep(DYING_MS)]);
+    await withinRealTime(DYING_MS, printJson(probe).catch(ignoreFailure));
     return DATA.stdout.isClosed;
   }
 }
@@ -181,7 +181,7 @@ const openAndRun = (
     });
     figures?.end();
     await Promise.all([notes.end(outcome), metrics.endMetrics(outcome.exitCode, outcome.summary)]);
-    await Promise.race([attempts.close(), sleep(LOG_CLOSE_MS)]);
+    await withinRealTime(LOG_CLOSE_MS, attempts.close());
     return outcome;
   };
 };
@@ -241,6 +241,6 @@ export const agent = async (parsed: Parsed): Promise<number> => {
   if (bound !== null) clearTimeout(bound);
   stop.dispose();
   guard.dispose();
-  await Promise.race([output.flushed(), new Promise((wake) => setTimeout(wake, 2000).unref())]);
+  await withinRealTime(2000, output.flushed());
   return exitCode;
 };

@@ -9,6 +9,7 @@ import type { Clock } from '../../../base/ports/clock.ts';
 import type { Wakeup } from '../../../base/ports/wakeup.ts';
 import type { Pace } from '../mount/medium.ts';
 import { RegisterWatcher } from './watcher.ts';
+import { TIMER_MS_MAX } from '../../process/clock.ts';
 
 export interface DirectoryWakeupOptions {
   readonly clock: Pick<Clock, 'now'>;
@@ -26,8 +27,6 @@ const POLL_MS_MAX = 5;
 /** The longest poll interval while the watcher sees all writers. */
 const WATCHED_POLL_MS_MAX = 25;
 
-/** A longer delay would overflow the timer and fire at once. Waking early is harmless. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** The poll interval in milliseconds after `attempt` polls without progress. */
 export const pollIntervalMs = (attempt: number, isWatched: boolean): number =>

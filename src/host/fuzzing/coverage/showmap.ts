@@ -29,12 +29,12 @@ import { bareDriverArgv, harnessOf, withExtension } from './harness.ts';
 import { returnMovedFiles, targetDirectory } from '../../workers/target-directory.ts';
 import { GROWTH_MS_MAX, TargetMemory } from './target-memory.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { TIMER_MS_MAX } from '../../process/clock.ts';
 
 export const SHOWMAP = 'afl-showmap';
 
 /** The time for a batch in addition to that of its inputs. */
 const START_MS = 60_000;
-const TIMER_MS_MAX = 2 ** 31 - 1;
 /** The time between TERM and KILL. */
 const STOP_MS = 2_000;
 /** The time limit in `#endsByItself`. A slower program gets `#oneByOne`, with the same results. */

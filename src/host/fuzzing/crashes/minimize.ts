@@ -13,12 +13,12 @@ import { Processes } from './processes.ts';
 import { removeBlocks } from './reduction.ts';
 import { runTmin } from './tmin.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { TIMER_MS_MAX } from '../../process/clock.ts';
 
 /** Each of the two runs of afl-tmin gets this share of the time, so that some is left to check them. */
 const TMIN_SHARE = 1 / 3;
 /** An input may crash in several ways, for example if the program reads uninitialised memory. */
 const START_TRIES = 5;
-const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export interface MinimizeOptions {
   readonly build: CoverageBuild;

@@ -30,13 +30,13 @@ import { KILL_WAIT_MS, type Processes } from './processes.ts';
 import { AFFECTS_CRASHES, sanitizerVariables } from './sanitizer-options.ts';
 import { RAW_FORMAT } from './symbolizer.ts';
 import { readHead } from '../../fs/tail.ts';
+import { TIMER_MS_MAX } from '../../process/clock.ts';
 
 /** A sanitizer or a debugger slows the program down. Unlike in AFL++, its start counts as run time. */
 const SLOWDOWN = 10;
 const START_MS = 20_000;
 /** For a sanitizer that must look up names itself, to apply suppressions. */
 const SYMBOLS_MS = 120_000;
-const TIMER_MS_MAX = 2 ** 31 - 1;
 /** An error is at the start of a log, and at the end of standard error. */
 const LOG_BYTES_MAX = 256 * 1024;
 const MESSAGES_BYTES_MAX = 64 * 1024;

@@ -12,7 +12,6 @@
  */
 import { readFileSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { below } from '../../../base/template/working-directory.ts';
 import { Child } from '../../process/child.ts';
 import type { Usage } from '../../../base/records/items/item.ts';
@@ -30,6 +29,7 @@ import { bytesOfText, hasRawBytes } from '../../../base/strings/bytes.ts';
 import { packageFile } from '../../process/package-files.ts';
 import { readHead } from '../../fs/tail.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { withinRealTime } from '../../process/clock.ts';
 
 /**
  * A child is found by its environment, which it has only after exec. That takes at most this time.
@@ -115,7 +115,7 @@ export class PythonStarter implements Starter {
    * only if it is reaped.
    */
   async reaped(): Promise<void> {
-    await Promise.race([this.child?.ended, sleep(REAP_MS_MAX)]);
+    await withinRealTime(REAP_MS_MAX, this.child?.ended);
   }
 
   share(environment: Readonly<Record<string, string>>): void {

@@ -10,6 +10,7 @@ import { mayBeTransient } from '../../../base/errors/file-failure.ts';
 import type { LedgerContext } from '../types.ts';
 import { isTransientStoreError } from '../../../base/async/retry-policy.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { doublingPauses } from '../../../base/async/waiting.ts';
 
 export const LOCK_TIMEOUT_MS = 1_000;
 const PAUSE_MS_MAX = 16;
@@ -61,7 +62,8 @@ export const acquireShardLock = async (
     counters.lockTimeouts++;
     return null;
   }
-  for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
+  const nextPauseMs = doublingPauses(1, PAUSE_MS_MAX);
+  for (;;) {
     const askedMs = ports.clock.now();
     // A lock by names creates a file, and throws if it cannot.
     const outcome = await descriptor.tryExclusive().catch((error: unknown) => {
@@ -92,7 +94,7 @@ export const acquireShardLock = async (
       break;
     }
     const jitter = Number.parseInt(ports.random.hex(1), 16) / 256;
-    const longerMs = Math.max(pauseMs, ROUND_TRIPS * roundTripMs);
+    const longerMs = Math.max(nextPauseMs(), ROUND_TRIPS * roundTripMs);
     await ports.clock.sleep(longerMs * (0.5 + jitter));
   }
   await releaseShardLock(context, shard, descriptor);

@@ -22,6 +22,7 @@ import { isSequentialTooSlow } from '../../../coordinator/members/parallel-reads
 import { Snapshots } from './snapshots.ts';
 import { applyDelta, listDeltas } from './deltas.ts';
 import { highestNumber, TRANSACTION_NAME } from '../../../base/records/segment.ts';
+import { doublingPauses } from '../../../base/async/waiting.ts';
 
 const READ_PAUSE_MS_MAX = 100;
 /** The most transactions that are read in parallel. */
@@ -197,7 +198,8 @@ export class ShardReader {
     const number = this.state.number + 1;
     const path = layout.transaction(epoch, this.#state, number);
     const beganMs = ports.clock.now();
-    for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, READ_PAUSE_MS_MAX)) {
+    const nextPauseMs = doublingPauses(1, READ_PAUSE_MS_MAX);
+    for (;;) {
       let timeoutMs = visibilityPatienceMs;
       const read = () => ports.directory.readFresh(path, TRANSACTION_BYTES_MAX);
       const bytes = await withRetry(ports.directory, read);
@@ -211,7 +213,7 @@ export class ShardReader {
         if (reason !== EMPTY) timeoutMs = Math.min(timeoutMs, DAMAGE_TIMEOUT_MS);
       }
       if (ports.clock.now() >= beganMs + timeoutMs) throw this.damaged(path, reason);
-      await ports.clock.sleep(pauseMs);
+      await ports.clock.sleep(nextPauseMs());
       if (bytes === null) await this.loadNewerSnapshot();
       // The writer loop may have applied this number meanwhile.
       if (this.state.number >= number) return;
