@@ -42,6 +42,7 @@ import { readTogether } from './registers/read-together.ts';
 import { createRegisterFile } from './registers/register.ts';
 import { createFrameFiles } from './registers/frame-files.ts';
 import { Batcher, SerialQueue } from '../../base/async/queues.ts';
+import { BoundedMap } from '../../base/async/bounded-map.ts';
 
 export interface RealDirectoryOptions {
   /**
@@ -70,7 +71,7 @@ export class RealDirectory implements SharedDirectory {
   readonly #syncRegisters: boolean | undefined;
   readonly #appender = new Batcher<Uint8Array>(appendChunks);
   readonly #directorySync = new Batcher(fsyncDirectory);
-  readonly #durableDirectories = new Set<string>();
+  readonly #durableDirectories = new BoundedMap<true>(KNOWN_DIRECTORIES_MAX);
   /** By path, so that callers who need a directory at the same time sync it once. */
   readonly #making = new SerialQueue();
   /**
@@ -243,8 +244,7 @@ export class RealDirectory implements SharedDirectory {
     // Later calls only check that it still exists.
     if (this.#durableDirectories.has(hostPath) && isDirectoryAt(hostPath)) return;
     await makeDirectoryDurable(hostPath);
-    if (this.#durableDirectories.size >= KNOWN_DIRECTORIES_MAX) this.#durableDirectories.clear();
-    this.#durableDirectories.add(hostPath);
+    this.#durableDirectories.set(hostPath, true);
   }
 
   examine(path: SharedPath, maxBytes: number): FileReading {

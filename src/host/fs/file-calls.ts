@@ -12,6 +12,8 @@ import * as fs from 'node:fs';
 import { promisify } from 'node:util';
 import { errnoOf } from '../../base/errors/errors.ts';
 import { keepsOwnTime } from './mount/mount.ts';
+import { BoundedMap } from '../../base/async/bounded-map.ts';
+import { isAtOrBelow } from '../../base/strings/paths.ts';
 
 type Path = string | Buffer;
 
@@ -99,23 +101,14 @@ export const pooledCalls: FileCalls = {
   utimes: (path, accessed, modified) => fs.promises.utimes(path, accessed, modified),
 };
 
-const isAtOrBelow = (path: string, directory: string): boolean =>
-  path.startsWith(directory) &&
-  (path.length === directory.length || path[directory.length] === '/');
-
 /** Bounds the table in a program that opens one job after another. */
 const DIRECTORIES_MAX = 64;
 
 /** The calls below each directory. Null until its mount has been looked up. */
-const directories = new Map<string, FileCalls | null>();
+const directories = new BoundedMap<FileCalls | null>(DIRECTORIES_MAX);
 
 /** Makes a job's directory known to `callsFor`. The path is absolute. */
-export const noteJobDirectory = (directory: string): void => {
-  directories.delete(directory);
-  directories.set(directory, null);
-  const [oldest] = directories.keys();
-  if (directories.size > DIRECTORIES_MAX && oldest !== undefined) directories.delete(oldest);
-};
+export const noteJobDirectory = (directory: string): void => void directories.set(directory, null);
 
 /** The calls for a path at or below a job's directory. Any other path gets those of the pool. */
 export const callsFor = (path: Path): FileCalls => {

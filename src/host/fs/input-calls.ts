@@ -11,6 +11,7 @@ import { directoryOf } from './file-names.ts';
 import { isOnLocalMount } from './mount/mount.ts';
 import { limitTo } from '../../base/async/queues.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
+import { BoundedMap } from '../../base/async/bounded-map.ts';
 
 type Path = string | Buffer;
 
@@ -47,18 +48,12 @@ export const makeInputDirectory = (path: Path): Promise<unknown> =>
   withThread(() => mkdir(path, { recursive: true }));
 
 const DIRECTORIES_REMEMBERED = 4096;
-const localDirectories = new Map<string, Promise<boolean>>();
+const localDirectories = new BoundedMap<Promise<boolean>>(DIRECTORIES_REMEMBERED);
 
 const isLocalDirectory = (directory: Path): Promise<boolean> => {
   const text = String(directory);
   const key = text.startsWith('/') ? text : `${process.cwd()}/${text}`;
-  let isLocal = localDirectories.get(key);
-  if (isLocal === undefined) {
-    if (localDirectories.size >= DIRECTORIES_REMEMBERED) localDirectories.clear();
-    isLocal = withThread(() => realpath(directory)).then(isOnLocalMount, onFailure(false));
-    localDirectories.set(key, isLocal);
-  }
-  return isLocal;
+  return localDirectories.remembered(key, () => withThread(() => realpath(directory)).then(isOnLocalMount, onFailure(false)));
 };
 
 const isInLocalDirectory = (path: Path): Promise<boolean> => isLocalDirectory(directoryOf(path));

@@ -19,6 +19,7 @@ import { directoryOf, pathBelow } from './file-names.ts';
 import { callsInDirectory } from './input-calls.ts';
 import { closeQuietly, closeWith, openFresh, openWith } from './read.ts';
 import { ignoreFailure, onFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
+import { BoundedMap } from '../../base/async/bounded-map.ts';
 
 type Path = string | Buffer;
 
@@ -28,7 +29,7 @@ const DIRECTORIES_REMEMBERED = 65_536;
 /** The limit of Linux for the links in one path. */
 const LINKS_MAX = 40;
 
-const renewed = new Set<string>();
+const renewed = new BoundedMap<true>(DIRECTORIES_REMEMBERED);
 const renewing = new Map<string, Promise<void>>();
 
 /** Call this when a run or a reading begins, because one process may make several. */
@@ -39,10 +40,7 @@ const keyOf = (directory: Path): string => {
   return text.startsWith('/') ? text : `${process.cwd()}/${text}`;
 };
 
-const markRenewed = (key: string): void => {
-  if (renewed.size >= DIRECTORIES_REMEMBERED) renewed.clear();
-  renewed.add(key);
-};
+const markRenewed = (key: string): void => void renewed.set(key, true);
 
 const isTop = (path: Path): boolean => String(directoryOf(path)) === String(path);
 

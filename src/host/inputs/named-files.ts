@@ -7,6 +7,7 @@ import { isOfFileSystem } from '../../base/errors/file-failure.ts';
 import type { NamedFile } from '../../base/records/items/item.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { BoundedMap } from '../../base/async/bounded-map.ts';
 
 export const namedFileOf = (name: string, status: BigIntStats | null): NamedFile | null =>
   status?.isFile() === true ? { name, ...stampOf(status) } : null;
@@ -32,7 +33,7 @@ const ANSWERS_REMEMBERED = 4096;
 
 /** Answers `namesFile` for the expansion of a command, which cannot wait, from lookups made ahead. */
 export class PathValues {
-  private readonly answers = new Map<string, boolean>();
+  private readonly answers = new BoundedMap<boolean>(ANSWERS_REMEMBERED);
   /** Collects the questions of a trial expansion. */
   private asked: Set<string> | null = null;
 
@@ -51,7 +52,6 @@ export class PathValues {
     } finally {
       this.asked = null;
     }
-    if (this.answers.size >= ANSWERS_REMEMBERED) this.answers.clear();
     for (const value of asked) {
       const exists = await lstatInput(bytesOfText(value)).then(
         (status) => status !== null,

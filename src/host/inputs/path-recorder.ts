@@ -30,13 +30,14 @@ import {
   filesExcept,
   headOf,
   isCheckpoint,
-  remember,
+  NAMES_REMEMBERED,
   stateAt,
   type Listing,
   type PathState,
   type Scope,
 } from './path-states.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
+import { BoundedMap } from '../../base/async/bounded-map.ts';
 
 const CREATED_REMEMBERED = 65_536;
 /** Up to this many files in an item's own directory get entries, and more share one digest. */
@@ -62,12 +63,12 @@ export class PathRecorder {
   private readonly finder = new FileFinder();
   private readonly clocks = new FileClocks();
   /** The last look at each recent path. */
-  private readonly looks = new Map<string, Look>();
+  private readonly looks = new BoundedMap<Look>(NAMES_REMEMBERED);
   /** The paths that were looked at since the last `expire`. */
   private readonly present = new Set<string>();
   private readonly digests = new WeakMap<Listing, ReturnType<typeof digestsOf>>();
   /** The paths that failed attempts have created. Their retries must record them as output too. */
-  private readonly created = new Set<string>();
+  private readonly created = new BoundedMap<true>(CREATED_REMEMBERED);
 
   /** Call this at each look at the programs. */
   expire(): void {
@@ -82,9 +83,8 @@ export class PathRecorder {
       end: () => watches.forEach((watch) => watch.end()),
       paths: async (hasFailed) => {
         const all = (await Promise.all(watches.map((watch) => watch.paths(hasFailed)))).flat();
-        if (this.created.size >= CREATED_REMEMBERED) this.created.clear();
         for (const { name, during } of hasFailed ? all : [])
-          if (during === 'created') this.created.add(name);
+          if (during === 'created') this.created.set(name, true);
         return all;
       },
     };
@@ -141,7 +141,7 @@ export class PathRecorder {
     const next = this.present.has(name) ? last : last?.then((state) => this.lookAgain(path, state));
     const look = next ?? this.lookFirst(path);
     this.present.add(name);
-    remember(this.looks, name, look);
+    this.looks.set(name, look);
     return look;
   }
 

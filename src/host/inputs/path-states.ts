@@ -27,10 +27,11 @@ import { DIRECTORY_NAMES_MAX } from '../../base/records/limits.ts';
 import { bytesOfText, textOfBytes } from '../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../base/strings/paths.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import { BoundedMap } from '../../base/async/bounded-map.ts';
 
 const HEAD_BYTES = 64 * 1024;
 /** Bounds the caches of paths. It is small, because each entry may hold the listing of a directory. */
-const NAMES_REMEMBERED = 512;
+export const NAMES_REMEMBERED = 512;
 /** Anybody may put files into a directory with this bit, such as /tmp. */
 const STICKY = 0o1000n;
 const OF_JOB = /^\.flockstep(?:-dir|-stage)?$/;
@@ -48,16 +49,6 @@ export const IGNORED =
  */
 export const isCheckpoint = (path: string): boolean =>
   /(?:^|\/)\.ipynb_checkpoints(?:\/|$)/.test(path);
-
-/** Forgets the key that was used longest ago, so that a directory which all items name stays. */
-export const remember = <T>(known: Map<string, T>, key: string, value: T): void => {
-  known.delete(key);
-  known.set(key, value);
-  for (const oldest of known.keys()) {
-    if (known.size <= NAMES_REMEMBERED) return;
-    known.delete(oldest);
-  }
-};
 
 export type StatusOf = (path: Buffer) => Promise<BigIntStats | null>;
 
@@ -229,7 +220,7 @@ const membersOf = ({ name, place }: ComparedPath, all: readonly ComparedPath[]):
 export class PathComparison {
   private readonly pathOf: (name: string) => string;
   /** Many items name the same reference. */
-  private readonly states = new Map<string, Promise<PathState | null>>();
+  private readonly states = new BoundedMap<Promise<PathState | null>>(NAMES_REMEMBERED);
   private readonly digests = new WeakMap<Listing, Map<string, boolean>>();
   private readonly gone = new WeakSet<ComparedPath>();
 
@@ -291,7 +282,7 @@ export class PathComparison {
             enters: (below) => !outputs.includes(below),
             except,
           }));
-    remember(this.states, key, state);
+    this.states.set(key, state);
     return state;
   }
 

@@ -7,6 +7,7 @@ import { constants, readdirSync, readlinkSync, type Stats } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { closeQuietly, isGone, openFresh } from '../../host/fs/read.ts';
+import { BoundedMap } from '../../base/async/bounded-map.ts';
 
 const FLAGS = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
 /** An export works on a few directories at a time. */
@@ -27,7 +28,7 @@ const isGoneFromServer = (path: Buffer, status: Stats): boolean => {
 export class RemovedPaths {
   private readonly hostPath: (path: string) => Buffer;
   /** The paths in each directory, the most recently used last. */
-  private readonly listings = new Map<string, ReadonlySet<string>>();
+  private readonly listings = new BoundedMap<ReadonlySet<string>>(LISTINGS_MAX);
 
   constructor(hostPath: (path: string) => Buffer) {
     this.hostPath = hostPath;
@@ -43,11 +44,6 @@ export class RemovedPaths {
 
   private listingOf(folder: string): ReadonlySet<string> {
     const list = (): string[] => unlessFailing(() => readdirSync(this.hostPath(folder))) ?? [];
-    const listing = this.listings.get(folder) ?? new Set(list().map((name) => join(folder, name)));
-    this.listings.delete(folder);
-    this.listings.set(folder, listing);
-    const [oldest] = this.listings.keys();
-    if (this.listings.size > LISTINGS_MAX && oldest !== undefined) this.listings.delete(oldest);
-    return listing;
+    return this.listings.remembered(folder, () => new Set(list().map((name) => join(folder, name))));
   }
 }

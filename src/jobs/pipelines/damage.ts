@@ -11,6 +11,7 @@ import type { BigIntStats } from 'node:fs';
 import { changeBetween, freshInputStatus } from '../../host/fs/file-stamp.ts';
 import { faultOfFile, hasStamp, IS_DAMAGED, IS_MISSING } from '../store/damage.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
+import { BoundedMap } from '../../base/async/bounded-map.ts';
 
 interface StoredFile {
   readonly path: string;
@@ -46,13 +47,10 @@ class FileHistory {
 }
 
 export class FileHistories {
-  private readonly all = new Map<string, FileHistory>();
+  private readonly all = new BoundedMap<FileHistory>(FILES_REMEMBERED);
 
   of(path: string): FileHistory {
-    if (this.all.size >= FILES_REMEMBERED && !this.all.has(path)) this.all.clear();
-    const history = this.all.get(path) ?? new FileHistory(path);
-    this.all.set(path, history);
-    return history;
+    return this.all.remembered(path, () => new FileHistory(path));
   }
 }
 

@@ -6,6 +6,7 @@ import { callsFor } from '../../host/fs/file-calls.ts';
 import { readFilePartWith } from '../../host/fs/read.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { PartReader, TableLine } from './table-index.ts';
+import { BoundedMap } from '../../base/async/bounded-map.ts';
 
 const BLOCK_BYTES = 64 * 1024;
 /** A block is read with this much of the next one, for the line that crosses its end. */
@@ -14,7 +15,7 @@ const BLOCKS_KEPT = 64;
 
 export class TableReader implements PartReader {
   readonly #output: Pick<SharedDirectory, 'hostPath'>;
-  readonly #blocks = new Map<string, Promise<Buffer>>();
+  readonly #blocks = new BoundedMap<Promise<Buffer>>(BLOCKS_KEPT);
 
   constructor(output: Pick<SharedDirectory, 'hostPath'>) {
     this.#output = output;
@@ -35,13 +36,6 @@ export class TableReader implements PartReader {
   }
 
   #block(path: string, offset: number): Promise<Buffer> {
-    const key = `${offset} ${path}`;
-    let block = this.#blocks.get(key);
-    if (block === undefined) {
-      this.#blocks.set(key, (block = this.part(path, offset, BLOCK_BYTES + OVERLAP_BYTES)));
-      const [oldest = ''] = this.#blocks.keys();
-      if (this.#blocks.size > BLOCKS_KEPT) this.#blocks.delete(oldest);
-    }
-    return block;
+    return this.#blocks.remembered(`${offset} ${path}`, () => this.part(path, offset, BLOCK_BYTES + OVERLAP_BYTES));
   }
 }

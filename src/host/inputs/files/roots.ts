@@ -13,6 +13,7 @@ import { matchRoots, type Match, type NamedDirectory } from './matching.ts';
 import { joinPath, resolvePath, type PlacedRoot } from './origins.ts';
 import { SerialQueue } from '../../../base/async/queues.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { BoundedMap } from '../../../base/async/bounded-map.ts';
 
 export interface RootsOptions {
   readonly catalog: SourceCatalog;
@@ -45,7 +46,7 @@ export class InputRoots {
   job: EnteredJob = { selection: 0, byName: false };
   private readonly options: RootsOptions;
   private readonly bases = new Set<string>();
-  private readonly realPaths = new Map<string, string>();
+  private readonly realPaths = new BoundedMap<string>(REAL_PATHS_MAX);
   private readonly updates = new SerialQueue();
   private match: Match | null = null;
   private latest: Promise<void> | null = null;
@@ -132,11 +133,6 @@ export class InputRoots {
   }
 
   private real(directory: string): string {
-    const known = this.realPaths.get(directory);
-    if (known !== undefined) return known;
-    if (this.realPaths.size >= REAL_PATHS_MAX) this.realPaths.clear();
-    const path = realPathOf(resolve(directory));
-    this.realPaths.set(directory, path);
-    return path;
+    return this.realPaths.remembered(directory, () => realPathOf(resolve(directory)));
   }
 }

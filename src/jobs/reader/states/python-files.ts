@@ -38,6 +38,7 @@ import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { shortDigest } from '../../store/file-digests.ts';
 import { outcomeFieldsOf } from '../../store/pickles.ts';
 import { ResultRecords } from '../../store/records.ts';
+import { BoundedMap } from '../../../base/async/bounded-map.ts';
 
 const COMPARISONS_REMEMBERED = 4096;
 /** Small files are written within one tick of the clock, so two of them can have one stamp. */
@@ -143,13 +144,6 @@ const COMPARE = {
   links: compareLink,
 };
 
-const remembered = <T>(known: Map<string, T>, key: string, find: () => T): T => {
-  const value = known.get(key) ?? find();
-  if (known.size === COMPARISONS_REMEMBERED) known.clear();
-  known.set(key, value);
-  return value;
-};
-
 const outputsIn = (fields: OutcomeFields): UsedFile[] =>
   OUTPUTS.flatMap((kind) => fields[kind] ?? []);
 
@@ -160,8 +154,8 @@ export class PythonFiles {
   private readonly output: string;
   private readonly project: string;
   private readonly states: () => readonly ShardState[];
-  private readonly compared = new Map<string, Promise<Comparison>>();
-  private readonly directories = new Map<string, Promise<PathState | null>>();
+  private readonly compared = new BoundedMap<Promise<Comparison>>(COMPARISONS_REMEMBERED);
+  private readonly directories = new BoundedMap<Promise<PathState | null>>(COMPARISONS_REMEMBERED);
   private readonly lastSelection: number | undefined;
   /**
    * The identities of the calls that have written each path. The key is "SELECTION PATH" for the calls
@@ -250,12 +244,12 @@ export class PythonFiles {
 
   private compare(kind: Kind, path: string, file: UsedFile): Promise<Comparison> {
     const [, stamp, , digest] = file;
-    return remembered(this.compared, `${kind} ${stamp} ${digest} ${path}`, async () => {
+    return this.compared.remembered(`${kind} ${stamp} ${digest} ${path}`, async () => {
       if (kind !== 'directories' && kind !== 'filled')
         return withInputSlot(() => COMPARE[kind](path, file));
       const look = (): Promise<PathState | null> =>
         withInputSlot(() => stateAt(path, freshInputStatus));
-      return compareDirectory(await remembered(this.directories, path, look), file);
+      return compareDirectory(await this.directories.remembered(path, look), file);
     });
   }
 
