@@ -5,6 +5,7 @@
 import type { Told } from '../../base/records/generated/told.ts';
 import { campaignLines, findingsHint, newBugsText } from '../text/campaign.ts';
 import type { Notice } from './notify.ts';
+import { SerialQueue } from '../../base/async/queues.ts';
 
 type Found = Omit<Extract<Told, { kind: 'bug' }>, 'schema' | 'kind'>;
 
@@ -23,7 +24,7 @@ export class BugNotices {
   /** The output directory, for the command that the message suggests. */
   private readonly output: string;
   private waiting: Found | null = null;
-  private sending: Promise<void> = Promise.resolve();
+  private readonly sending = new SerialQueue();
 
   constructor(send: (notice: Notice) => Promise<void>, output: string) {
     this.send = send;
@@ -32,7 +33,7 @@ export class BugNotices {
 
   add(found: Found): void {
     this.waiting = { ...found, count: found.count + (this.waiting?.count ?? 0) };
-    this.sending = this.sending.then(async () => {
+    void this.sending.run(async () => {
       const { waiting } = this;
       this.waiting = null;
       if (waiting !== null) await this.send(noticeOf(waiting, this.output));
@@ -41,6 +42,6 @@ export class BugNotices {
 
   /** Resolves when all bugs so far have been sent. */
   settled(): Promise<void> {
-    return this.sending;
+    return this.sending.idle();
   }
 }

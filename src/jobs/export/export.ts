@@ -18,7 +18,7 @@ import {
   readManifest,
   type ManifestEntry,
 } from './manifest.ts';
-import { ExportTree } from './tree.ts';
+import { ExportTree, WRITES_AT_ONCE } from './tree.ts';
 import { COPIED_BYTES_MAX } from '../store/file-digests.ts';
 import { itemLayout, type ItemLayout } from './item-layout.ts';
 import { withResultPickle } from './result-pickle.ts';
@@ -35,7 +35,7 @@ import { ExportLosses } from './losses.ts';
 import { hasViewsOf } from '../reader/records.ts';
 import { faultOfFile } from '../store/damage.ts';
 import { LOST_RECORD } from '../store/lost-results.ts';
-import { forEachConcurrently } from './concurrently.ts';
+import { forEachConcurrently } from '../../base/async/queues.ts';
 import { writeErrorsFromLogs } from './logged-errors.ts';
 import { rivalsOf } from './rivals.ts';
 
@@ -144,7 +144,7 @@ export class Export {
     // Write the manifest first, or a second run after a failure would refuse the directory.
     if (this.written.size === 0) await this.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });
     await this.makeWay();
-    await forEachConcurrently(withProgress('exporting', chosen), (result) => this.put(result));
+    await forEachConcurrently(withProgress('exporting', chosen), WRITES_AT_ONCE, (result) => this.put(result));
     await this.finish();
   }
 

@@ -2,7 +2,8 @@
 import { digestOf, type ExportGuard } from './guard.ts';
 import { findJob } from '../reader/open.ts';
 import { extractLog, type LogEntry } from '../reader/logs/log-reader.ts';
-import { forEachConcurrently } from './concurrently.ts';
+import { forEachConcurrently } from '../../base/async/queues.ts';
+import { WRITES_AT_ONCE } from './tree.ts';
 
 const logEntriesOf = async (
   dir: string,
@@ -41,8 +42,8 @@ export const writeErrorsFromLogs = async (
     written.set(item, { size: bytes.length, digest: digestOf({ bytes }) });
     if (place !== undefined) await guard.put(place.path, { bytes }, place.isRepair);
   };
-  await forEachConcurrently(lastErrors(dir === null ? [] : await logEntriesOf(dir, places)), write);
-  await forEachConcurrently(places.keys(), async (item) => {
+  await forEachConcurrently(lastErrors(dir === null ? [] : await logEntriesOf(dir, places)), WRITES_AT_ONCE, write);
+  await forEachConcurrently(places.keys(), WRITES_AT_ONCE, async (item) => {
     if (!written.has(item)) await write([item, Buffer.alloc(0)]);
   });
   return written;

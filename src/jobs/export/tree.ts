@@ -316,3 +316,6 @@ const isLinkable = (status: BigIntStats, attributes?: Partial<Attributes>): bool
   (attributes === undefined ||
     (attributes.mode === (Number(status.mode) & 0o7777) &&
       attributes.modifiedUs === modifiedUsOf(status)));
+
+/** Each file is synced, and a file system batches concurrent syncs. */
+export const WRITES_AT_ONCE = 16;

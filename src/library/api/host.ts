@@ -67,6 +67,7 @@ import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
 import { forgetRenewedNames, renewInputDirectory } from '../../host/fs/name-cache.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { deferred } from '../../base/async/queues.ts';
 
 export const directoriesOf = ({
   output,
@@ -268,8 +269,7 @@ const dependencyPorts = (
   { equipment: { setup } = {} }: HostOptions,
 ): Pick<MasterPorts, 'programs' | 'versions'> & Required<Pick<PoolOptions, 'onSetUp'>> => {
   let changed: Readonly<NodeJS.ProcessEnv> | undefined;
-  let markSetUp = (): void => undefined;
-  const setUp = new Promise<void>((resolve) => (markSetUp = resolve));
+  const { promise: setUp, resolve: markSetUp } = deferred();
   const companions = Object.values(options.shared ?? {}).flatMap(companionsOf);
   const findPrograms = (): Promise<Map<string, string>> =>
     programFiles(options.command, changed, options.workdir);

@@ -59,6 +59,7 @@ import {
 } from '../../base/records/result.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
 import { changedOutput, isChangedOutput, lostOutputErrno, lostSpool } from './stage-errors.ts';
+import { forEachConcurrently } from '../../base/async/queues.ts';
 
 /** A larger record is kept in the stage, because it would make the ledger long for every reader. */
 const INLINE_BYTES_MAX = 16 * 1024;
@@ -355,13 +356,8 @@ export class CommitPath {
     await this.#discardAll(staged);
   }
 
-  async #discardAll(leases: readonly LeaseName[]): Promise<void> {
-    const waiting = leases.values();
-    const series = Array.from({ length: DISCARDS_AT_ONCE }, async () => {
-      for (const { item, token } of waiting) await this.#context.corpus.discard(item, token);
-    });
-    for (const outcome of await Promise.allSettled(series))
-      if (outcome.status === 'rejected') throw outcome.reason;
+  #discardAll(leases: readonly LeaseName[]): Promise<void> {
+    return forEachConcurrently(leases.values(), DISCARDS_AT_ONCE, ({ item, token }) => this.#context.corpus.discard(item, token));
   }
 
   async #complete({ lease, summary, hasStage }: Attempt): Promise<Decision> {

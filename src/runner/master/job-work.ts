@@ -84,8 +84,7 @@ export class JobWork {
   /** Resolves once the workers can run commands, or at once if they start on demand. */
   private poolReady: Promise<unknown> = Promise.resolve();
   /** Resolves when the job is open. */
-  private readonly bring: Promise<Bring>;
-  private resolveBring: (bring: Bring) => void = () => undefined;
+  private readonly bring = deferred<Bring>();
   /** Null unless the pool can run maps. */
   private mapCalls: MapCalls | null = null;
   private readonly mapsOpen = deferred<MapCalls>();
@@ -114,7 +113,6 @@ export class JobWork {
       return this.run;
     });
     this.notices = new StartNotices(context.start);
-    this.bring = new Promise((resolve) => (this.resolveBring = resolve));
   }
 
   /** True once the ledger has been read and `poolReady` has resolved. */
@@ -158,7 +156,7 @@ export class JobWork {
         if (result.released !== true) control.onRan?.(result.durationMs);
         this.work?.workerResult(result);
       },
-      bring: async (input) => (await this.bring)(input),
+      bring: async (input) => (await this.bring.promise)(input),
       follow: async (calls) => (await this.mapsOpen.promise).follow(calls),
       died: (reason, cause) => {
         // If an immediate stop was requested, the worker process was killed on purpose.
@@ -241,7 +239,7 @@ export class JobWork {
     });
     this.ledger = ledger;
     this.work = work;
-    this.resolveBring(inputBringer(work, { corpus, ledger, clock, directory, epoch: view.epoch }));
+    this.bring.resolve(inputBringer(work, { corpus, ledger, clock, directory, epoch: view.epoch }));
     this.mapCalls = this.mapCallsOf(work, ledger, corpus);
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
   }
