@@ -238,8 +238,8 @@ test('a master begins from the image, and writes none until many runs have kept 
     const ledger = world.ledger({ incarnation: incarnationOf(view), ...options });
     await ledger.recover();
     ledger.compact(true);
-    await ledger.add(ledger.inputs.noteKept(items));
-    await ledger.inputs.kept.write();
+    await ledger.add(ledger.selector.noteKept(items));
+    await ledger.selector.kept.write();
     const leases = await ledger.claim(items.length);
     await Promise.all(leases.map((lease) => ledger.complete(lease, someResult)));
     await ledger.add([newItem(1000 + view)]);

@@ -171,9 +171,9 @@ export class JobHistory {
     this.versions[this.below(INPUTS)] = view;
     const inputs = this.versions.map((version, index) => inputOf(index, version));
     const named = inputs.filter(() => this.world.chance(0.8));
-    await this.ledger.add(this.ledger.inputs.noteKept(named));
+    await this.ledger.add(this.ledger.selector.noteKept(named));
     // Otherwise a later step writes them, so that readers see the selection without them first.
-    if (this.world.chance(0.5)) await this.ledger.inputs.kept.write();
+    if (this.world.chance(0.5)) await this.ledger.selector.kept.write();
   }
 
   async step(): Promise<void> {
@@ -193,11 +193,11 @@ export class JobHistory {
     const { item } = input;
     ledger.compact();
     const choice = this.below(12);
-    if (choice === 0) await ledger.inputs.submit({ kind: 'cancel', item, reason: 'cancelled' });
-    else if (choice === 1) await ledger.inputs.submit({ kind: 'retry', item });
+    if (choice === 0) await ledger.selector.submit({ kind: 'cancel', item, reason: 'cancelled' });
+    else if (choice === 1) await ledger.selector.submit({ kind: 'retry', item });
     else if (choice === 2) await ledger.add([inputOf(INPUTS - 1, this.below(4))]);
-    else if (choice < 5) await ledger.inputs.kept.write();
-    else if (choice < 7) await ledger.inputs.repeat(input);
+    else if (choice < 5) await ledger.selector.kept.write();
+    else if (choice < 7) await ledger.selector.repeat(input);
     else
       for (const lease of await claimSome(ledger, 1 + this.below(2))) await this.end(ledger, lease);
   }
@@ -215,7 +215,7 @@ export class JobHistory {
     const result = JSON.parse(JSON.stringify(known)) as AttemptResult;
     const choice = this.below(12);
     if (choice === 0) return ledger.miss(lease, 'gone');
-    if (choice === 1) return ledger.inputs.submit({ kind: 'withdraw', item, token });
+    if (choice === 1) return ledger.selector.submit({ kind: 'withdraw', item, token });
     if (choice < 5) return ledger.fail(lease, 'exit status 1', { result, final: choice === 2 });
     if (choice < 8) return ledger.complete(lease, result);
     const output = Buffer.from(`line ${this.startedAt}\n`);

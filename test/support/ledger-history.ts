@@ -163,7 +163,7 @@ export class History {
       case 0:
         return ledger.release(lease);
       case 1:
-        return ledger.inputs.submit({ kind: 'withdraw', item, token });
+        return ledger.selector.submit({ kind: 'withdraw', item, token });
       case 2:
       case 3:
         this.failedAt.set(`${item}-${token}`, result.startedAt);

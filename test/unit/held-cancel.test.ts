@@ -11,7 +11,7 @@ test('P-194: a cancellation waits for a valid proof, while a later addition is w
 
   isProved = false;
   const item = itemOf(0);
-  const cancelled = ledger.inputs.submit({ kind: 'cancel', item, reason: 'cancelled' });
+  const cancelled = ledger.selector.submit({ kind: 'cancel', item, reason: 'cancelled' });
   await ledger.add([newItem(1)]);
   assert.equal(ledger.item(item)?.phase, 'pending');
 

@@ -61,7 +61,7 @@ test('P-169: the ledger counts interruptions apart from attempts, and a retry fo
   const lease = await claim();
   assert.deepEqual([lease.attempts, lease.interruptions, lease.overruns], [1, 2, 1]);
   await ledger.fail(lease, 'too long', { final: true });
-  await ledger.inputs.retryFailed();
+  await ledger.selector.retryFailed();
   const again = await claim();
   assert.deepEqual([again.attempts, again.interruptions, again.overruns], [1, 3, undefined]);
 });

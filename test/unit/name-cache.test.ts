@@ -4,13 +4,13 @@ import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
 import { hashFile } from '../../src/host/fs/content.ts';
-import { freshInputStatus, freshStatus } from '../../src/host/fs/file-stamp.ts';
+import { freshStatusAsync, freshStatus } from '../../src/host/fs/file-stamp.ts';
 import { forgetRenewedNames } from '../../src/host/fs/name-cache.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 
 const LOOKS = {
   freshStatus: async (path: string) => freshStatus(path),
-  freshInputStatus,
+  freshStatusAsync,
   hashFile: (path: string) => hashFile(path, { maxBytes: 1, follow: true }),
 };
 

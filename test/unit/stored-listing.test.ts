@@ -101,8 +101,8 @@ test('a listing outlasts a run that selects the same items, and no other run', a
     };
     const ledger = history.world.ledger({ ...run, keptItemsMin: 0 }, { dead: false });
     await ledger.recover();
-    await ledger.add(ledger.inputs.noteKept(inputs.filter((_, at) => named.includes(at))));
-    await ledger.inputs.kept.write();
+    await ledger.add(ledger.selector.noteKept(inputs.filter((_, at) => named.includes(at))));
+    await ledger.selector.kept.write();
     await ledger.stop();
     return read();
   };

@@ -60,7 +60,7 @@ export interface ViewMembership {
   readonly rank: number;
   readonly resumed: boolean;
   /** The local observations that this master contributes to a proof. */
-  readonly inputs: LocalObservation;
+  readonly observation: LocalObservation;
   readonly lock: LockChoice;
   readonly startedAtMs: number;
   /** Fingerprint of the cluster key, or '' without one. */

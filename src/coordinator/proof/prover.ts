@@ -180,8 +180,8 @@ export class Prover {
       envelopeToken(token, view.digest),
       clock.now() + timeoutMs,
     );
-    return observedExchange(exchange, (renewalTotals) => {
-      if (!renewalTotals.ok && renewalTotals.silent === true) this.timedOut = true;
+    return observedExchange(exchange, (outcome) => {
+      if (!outcome.ok && outcome.silent === true) this.timedOut = true;
     });
   }
 

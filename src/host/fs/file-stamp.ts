@@ -16,7 +16,7 @@ import { constants, fstatSync, statSync, type BigIntStats } from 'node:fs';
 import type { FileIdentity } from '../../base/ports/locks.ts';
 import type { Stamp } from '../../base/records/items/stamp.ts';
 import { directoryOf } from './file-names.ts';
-import { callsForInput, lstatInput, statInput } from './input-calls.ts';
+import { callsForInput, lstatAsync, statAsync } from './input-calls.ts';
 import {
   inputTargetOf,
   renewInputDirectory,
@@ -80,36 +80,36 @@ export const freshStatus = (path: string | Buffer): BigIntStats | null => {
   }
 };
 
-/** Like `cachedStatus`, for a file of an item. The `…Input…` functions block only on a local disk. */
-export const cachedInputStatus = (path: string | Buffer): Promise<BigIntStats | null> =>
-  statInput(path).catch(onFailure(null));
+/** Like `cachedStatus`, for a file of an item. The `…Async` functions block only on a local disk. */
+export const cachedStatusAsync = (path: string | Buffer): Promise<BigIntStats | null> =>
+  statAsync(path).catch(onFailure(null));
 
-/** Like `statInput`, but it sees the names that other hosts have changed before this run began. */
-export const statRenewedInput = async (path: string | Buffer): Promise<BigIntStats | null> => {
+/** Like `statAsync`, but it sees the names that other hosts have changed before this run began. */
+export const renewedStatAsync = async (path: string | Buffer): Promise<BigIntStats | null> => {
   await renewInputDirectory(directoryOf(path));
-  const status = await lstatInput(path);
+  const status = await lstatAsync(path);
   if (status?.isSymbolicLink() !== true) return status;
   await renewInputLink(path);
-  return statInput(path);
+  return statAsync(path);
 };
 
-const foundInputStatus = async (path: string | Buffer): Promise<BigIntStats | null> => {
+const foundStatusAsync = async (path: string | Buffer): Promise<BigIntStats | null> => {
   try {
-    const status = await statRenewedInput(path);
+    const status = await renewedStatAsync(path);
     if (status !== null) return status;
   } catch (error) {
     ignoreFailure(error);
     if (!isGone(error)) return null;
   }
   const above = directoryOf(path);
-  if (String(above) === String(path) || (await freshInputStatus(above)) === null) return null;
+  if (String(above) === String(path) || (await freshStatusAsync(above)) === null) return null;
   const target = await inputTargetOf(path);
-  return target === null ? cachedInputStatus(path) : foundInputStatus(target);
+  return target === null ? cachedStatusAsync(path) : foundStatusAsync(target);
 };
 
 /** Like `freshStatus`, for a file of an item. */
-export const freshInputStatus = async (path: string | Buffer): Promise<BigIntStats | null> => {
-  const found = await foundInputStatus(path);
+export const freshStatusAsync = async (path: string | Buffer): Promise<BigIntStats | null> => {
+  const found = await foundStatusAsync(path);
   if (found === null || !(found.isFile() || found.isDirectory())) return found;
   const calls = await callsForInput(path);
   let descriptor: number | null = null;
@@ -118,7 +118,7 @@ export const freshInputStatus = async (path: string | Buffer): Promise<BigIntSta
     return await calls.fstat(descriptor);
   } catch (error) {
     ignoreFailure(error);
-    return await cachedInputStatus(path);
+    return await cachedStatusAsync(path);
   } finally {
     if (descriptor !== null) await closeWith(calls, descriptor);
   }

@@ -84,11 +84,11 @@ export const callsForInput = async (path: Path): Promise<FileCalls> => {
 };
 
 /** stat(2) of a user's file. Null for ENOENT. */
-export const statInput = async (path: Path): Promise<BigIntStats | null> => {
+export const statAsync = async (path: Path): Promise<BigIntStats | null> => {
   const status = await localStatus(path);
   return status === undefined ? pooledInputCalls.stat(path) : status;
 };
 
 /** lstat(2) of a user's file. Null for ENOENT. */
-export const lstatInput = async (path: Path): Promise<BigIntStats | null> =>
+export const lstatAsync = async (path: Path): Promise<BigIntStats | null> =>
   (await callsInDirectory(directoryOf(path))).lstat(path);

@@ -8,7 +8,7 @@ import { isAtOrBelow, pathsUpFrom } from '../../base/strings/paths.ts';
 import type { DeclaredPath } from '../../base/template/declared-paths.ts';
 import type { NamedPath } from '../../base/template/file-words.ts';
 import { EXPANDED } from '../../base/template/shell/syntax.ts';
-import { lstatInput } from '../fs/input-calls.ts';
+import { lstatAsync } from '../fs/input-calls.ts';
 import { marksJob } from './path-states.ts';
 
 export interface Kept {
@@ -24,7 +24,7 @@ const realOf = (path: string): Promise<string | null> =>
 
 /** Where the name itself is, whether or not it is a link. Null if there is no such name. */
 const placeOf = async (path: string): Promise<string | null> => {
-  if ((await lstatInput(bytesOfText(path)).catch(onFailure(null))) === null) return null;
+  if ((await lstatAsync(bytesOfText(path)).catch(onFailure(null))) === null) return null;
   if (/^\.{0,2}$/.test(basename(path))) return realOf(path);
   const folder = await realOf(dirname(path));
   return folder && join(folder, basename(path));
@@ -97,7 +97,7 @@ export const whyNotCleaned = async (
       if (await removes(place, kept)) return `--clean would remove ${kept}, ${what}`;
     }
     const isDirectory = (
-      await lstatInput(bytesOfText(place)).catch(onFailure(null))
+      await lstatAsync(bytesOfText(place)).catch(onFailure(null))
     )?.isDirectory();
     if (isDirectory === true && (await holdsJob(place)))
       return `--clean would remove the job in ${path}`;

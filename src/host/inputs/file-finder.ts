@@ -5,7 +5,7 @@
  * the working directory stays unchanged, one listing of it rules those out.
  */
 import { readdir } from 'node:fs/promises';
-import { cachedInputStatus, freshInputStatus, touchedNs, versionKey } from '../fs/file-stamp.ts';
+import { cachedStatusAsync, freshStatusAsync, touchedNs, versionKey } from '../fs/file-stamp.ts';
 import { Batcher } from '../../base/async/queues.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { FileClocks } from './files/file-clocks.ts';
@@ -37,13 +37,13 @@ export class FileFinder {
       await (this.checked ??= this.checks.add(''));
       if (this.names?.has(first) === false) return false;
     }
-    const status = await cachedInputStatus(path);
+    const status = await cachedStatusAsync(path);
     if (status === null) this.misses += 1;
     return status !== null;
   }
 
   private async checkDirectory(): Promise<void> {
-    const status = await freshInputStatus('.');
+    const status = await freshStatusAsync('.');
     const stamp = status === null ? 'absent' : versionKey(status);
     if (this.stamp !== '' && stamp !== this.stamp) {
       this.names = null;

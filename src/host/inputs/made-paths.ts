@@ -10,17 +10,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { DeclaredPath } from '../../base/template/declared-paths.ts';
 import { directoryOf } from '../fs/file-names.ts';
 import {
-  cachedInputStatus,
+  cachedStatusAsync,
   changeBetween,
   fileStatusOf,
-  freshInputStatus,
+  freshStatusAsync,
   isSameFile,
   keyAcrossMounts,
   modifiedUsOf,
   stampOf,
-  statRenewedInput,
+  renewedStatAsync,
 } from '../fs/file-stamp.ts';
-import { lstatInput, makeInputDirectory } from '../fs/input-calls.ts';
+import { lstatAsync, makeInputDirectory } from '../fs/input-calls.ts';
 import type { ConflictOf, FaultOfMade, Made, PreparedPaths } from '../../base/ports/inputs.ts';
 import { NOT_RUN } from '../../base/ports/store.ts';
 import { errnoOf } from '../../base/errors/errors.ts';
@@ -51,8 +51,8 @@ const clocks = new FileClocks();
 const WHOLE = { isWhole: true };
 
 const lookAt = async (path: string): Promise<Look | null> => {
-  const state = await stateAt(path, freshInputStatus, WHOLE);
-  const link = state && (await lstatInput(bytesOfText(path)).catch(onFailure(null)));
+  const state = await stateAt(path, freshStatusAsync, WHOLE);
+  const link = state && (await lstatAsync(bytesOfText(path)).catch(onFailure(null)));
   return state && { ...state, link: link ?? state.status };
 };
 
@@ -91,7 +91,7 @@ const prepare = async ({ path, kind }: DeclaredPath): Promise<Look | null> => {
   const before = kind === 'own' ? await lookAt(path) : null;
   if (before === null) {
     const parent = directoryOf(bytesOfText(path));
-    if ((await cachedInputStatus(parent))?.isDirectory() !== true) await makeInputDirectory(parent);
+    if ((await cachedStatusAsync(parent))?.isDirectory() !== true) await makeInputDirectory(parent);
     return null;
   }
   if (before.status.isFile()) await headOf(path, before.status);
@@ -177,7 +177,7 @@ const firstConflict = async (
 ): ReturnType<ConflictOf> => {
   let notice: Awaited<ReturnType<ConflictOf>> = null;
   for (const declared of paths.filter(({ kind }) => kind === 'own')) {
-    if (conflictOf === undefined || (await freshInputStatus(bytesOfText(declared.path))) === null)
+    if (conflictOf === undefined || (await freshStatusAsync(bytesOfText(declared.path))) === null)
       continue;
     const conflict = await conflictOf(declared);
     if (conflict !== null && 'refusal' in conflict) return conflict;
@@ -215,7 +215,7 @@ export const prepareDeclared = async (
 
 /** A path that this user may not look at does not count as missing. */
 const isDenied = (path: Buffer): Promise<boolean> =>
-  lstatInput(path).then(
+  lstatAsync(path).then(
     () => false,
     (error: unknown) => {
       ignoreFailure(error);
@@ -229,10 +229,10 @@ const isWrittenSince = async (
   status: BigIntStats,
   since: NonNullable<Parameters<FaultOfMade>[1]>,
 ): Promise<boolean> => {
-  const mark = await cachedInputStatus(bytesOfText(since.path));
+  const mark = await cachedStatusAsync(bytesOfText(since.path));
   if (mark === null) return false;
   const { listing } =
-    (status.isDirectory() ? await stateAt(path, freshInputStatus, WHOLE) : null) ?? {};
+    (status.isDirectory() ? await stateAt(path, freshStatusAsync, WHOLE) : null) ?? {};
   const statuses = listing
     ? filesExcept(listing, [])
         .filter(([below]) => !isCheckpoint(below))
@@ -247,14 +247,14 @@ export const faultOfMade: FaultOfMade = async ({ name: path, file, directory }, 
   const bytes = bytesOfText(path);
   // If only the existence of the path was recorded, a stat suffices, which saves opening the file.
   const found =
-    (file ?? directory ?? since) ? null : await statRenewedInput(bytes).catch(onFailure(null));
-  const status = found ?? (await freshInputStatus(bytes));
+    (file ?? directory ?? since) ? null : await renewedStatAsync(bytes).catch(onFailure(null));
+  const status = found ?? (await freshStatusAsync(bytes));
   if (status === null) return (await isDenied(bytes)) ? null : 'is missing';
   if (since !== undefined)
     return (await isWrittenSince(path, status, since)) ? 'has changed' : null;
   if (file !== undefined)
     return status.isFile() && !(await fileDiffers(path, file, status)) ? null : 'has changed';
   if (directory === undefined || directory.unlisted === true) return null;
-  const { listing } = (await stateAt(path, freshInputStatus, WHOLE)) ?? {};
+  const { listing } = (await stateAt(path, freshStatusAsync, WHOLE)) ?? {};
   return listing && hasDigests(filesExcept(listing, []), directory) ? null : 'has changed';
 };

@@ -1,7 +1,7 @@
 /** Says whether a value is the path of a file, relative to the working directory. */
 import { lstatSync, type BigIntStats } from 'node:fs';
 import { stampOf } from '../fs/file-stamp.ts';
-import { lstatInput } from '../fs/input-calls.ts';
+import { lstatAsync } from '../fs/input-calls.ts';
 import { errnoOf } from '../../base/errors/errors.ts';
 import { isOfFileSystem } from '../../base/errors/file-failure.ts';
 import type { NamedFile } from '../../base/records/items/item.ts';
@@ -53,7 +53,7 @@ export class PathValues {
       this.asked = null;
     }
     for (const value of asked) {
-      const exists = await lstatInput(bytesOfText(value)).then(
+      const exists = await lstatAsync(bytesOfText(value)).then(
         (status) => status !== null,
         isOutage,
       );

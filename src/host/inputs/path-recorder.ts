@@ -9,13 +9,13 @@
 import type { BigIntStats } from 'node:fs';
 import type { NamedPath } from '../../base/template/file-words.ts';
 import {
-  cachedInputStatus,
+  cachedStatusAsync,
   changeBetween,
   fileStatusOf,
-  freshInputStatus,
+  freshStatusAsync,
   keyAcrossMounts,
   stampOf,
-  statRenewedInput,
+  renewedStatAsync,
 } from '../fs/file-stamp.ts';
 import type { FilesOfCommand } from '../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../base/records/items/item.ts';
@@ -107,7 +107,7 @@ export class PathRecorder {
         if (isShared || before === null || before.listing === null) return;
         const enters = (below: string): boolean =>
           before.listing?.has(below) === true && !outputs.includes(below);
-        atEnd = stateAt(name, cachedInputStatus, { enters });
+        atEnd = stateAt(name, cachedStatusAsync, { enters });
       },
       paths: async (hasFailed) => {
         const entry = { name, ...(place !== undefined && { place }) };
@@ -131,7 +131,7 @@ export class PathRecorder {
 
   private async exists({ name, isLikePath }: NamedPath): Promise<boolean> {
     if (!isLikePath) return this.finder.exists(name);
-    return (await statRenewedInput(bytesOfText(name)).catch(onFailure(null))) !== null;
+    return (await renewedStatAsync(bytesOfText(name)).catch(onFailure(null))) !== null;
   }
 
   private look(path: NamedPath): Look {
@@ -147,7 +147,7 @@ export class PathRecorder {
 
   private async lookFirst(path: NamedPath): Look {
     if (!(await this.exists(path))) return null;
-    return stateAt(path.name, freshInputStatus, scopeOf(path));
+    return stateAt(path.name, freshStatusAsync, scopeOf(path));
   }
 
   /** A cached status suffices, because a command that has opened the file has refreshed the cache. */
@@ -155,7 +155,7 @@ export class PathRecorder {
     // A listing for each command would cost time in proportion to the square of their number.
     if (last?.listing === null || (last?.excepted?.length ?? 0) > DIRECTORY_NAMES_MAX) return last;
     if (last === null && !(await this.exists(path))) return null;
-    const now = await stateAt(path.name, cachedInputStatus, scopeOf(path));
+    const now = await stateAt(path.name, cachedStatusAsync, scopeOf(path));
     const isSame =
       last !== null && now !== null && changeBetween(last.status, now.status) === 'none';
     return isSame && now.listing === undefined ? last : now;

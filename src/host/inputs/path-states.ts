@@ -10,7 +10,7 @@ import { constants, type BigIntStats } from 'node:fs';
 import { resolve } from 'node:path';
 import {
   fileStatusOf,
-  freshInputStatus,
+  freshStatusAsync,
   identityKey,
   keyAcrossMounts,
   stampOf,
@@ -277,8 +277,8 @@ export class PathComparison {
     const state =
       this.states.get(key) ??
       (directory === undefined
-        ? freshInputStatus(bytesOfText(this.pathOf(name))).then((status) => status && { status })
-        : stateAt(this.pathOf(name), freshInputStatus, {
+        ? freshStatusAsync(bytesOfText(this.pathOf(name))).then((status) => status && { status })
+        : stateAt(this.pathOf(name), freshStatusAsync, {
             enters: (below) => !outputs.includes(below),
             except,
           }));

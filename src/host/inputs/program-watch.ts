@@ -12,7 +12,7 @@
 import type { BigIntStats } from 'node:fs';
 import { hashFile } from '../fs/content.ts';
 import { isUnchanged } from '../fs/file-stamp.ts';
-import { statInput } from '../fs/input-calls.ts';
+import { statAsync } from '../fs/input-calls.ts';
 import { isAbsent } from '../fs/read.ts';
 import { Batcher } from '../../base/async/queues.ts';
 import { ABSENT_PROGRAM, UNKNOWN_VERSION } from '../../base/records/items/item.ts';
@@ -32,7 +32,7 @@ export interface ProgramVersion {
 
 /** An outage of the file system is no change, and a later look shows whether there was one. */
 const statusAt = (path: Buffer, last: BigIntStats | null): Promise<BigIntStats | null> =>
-  statInput(path).catch((error: unknown) => {
+  statAsync(path).catch((error: unknown) => {
     ignoreFailure(error);
     return isAbsent(error) ? null : last;
   });

@@ -13,7 +13,7 @@ import { tidy } from '../../base/strings/paths.ts';
 import type { Exemption, FileWords, NamedPath } from '../../base/template/file-words.ts';
 import type { ItemValues } from '../../base/template/command-words.ts';
 import { EXPANDED } from '../../base/template/shell/syntax.ts';
-import { cachedInputStatus } from '../fs/file-stamp.ts';
+import { cachedStatusAsync } from '../fs/file-stamp.ts';
 import { listEntries } from '../fs/listing.ts';
 import { stateAt, type PathState } from './path-states.ts';
 
@@ -70,7 +70,7 @@ class Standings {
     if (exemption !== undefined) return this.add(name, OF_LINE[exemption]);
     if (isCreated?.(name) === true) return this.add(name, 'created');
     const enters = (below: string): boolean => !outputs.includes(below);
-    const state = await stateAt(name, cachedInputStatus, { enters, except });
+    const state = await stateAt(name, cachedStatusAsync, { enters, except });
     if (state === null) return this.judgeAbsent(path);
     const isDirectory = state.status.isDirectory();
     const reason = reasonOfState(state);
@@ -118,7 +118,7 @@ export const standingsOf = async (
   const paths = new Map<string, NamedPath>();
   const searched: NamedPath[] = [];
   for (const item of items) {
-    const isDirectory = (await cachedInputStatus(bytesOfText(item.path)))?.isDirectory() === true;
+    const isDirectory = (await cachedStatusAsync(bytesOfText(item.path)))?.isDirectory() === true;
     for (const path of wordsOf({ ...item, isDirectory }) ?? [])
       if (path.exemption === 'searched') searched.push(path);
       else if (!paths.has(path.name)) paths.set(path.name, path);
@@ -130,7 +130,7 @@ export const standingsOf = async (
   for (const path of [...searched, ...paths.values()]) {
     const isInPath = programs.some(([word, file]) => word === path.name && file !== '');
     // The name of a program in PATH is a path only if there is such a file here.
-    if (isInPath && (await cachedInputStatus(bytesOfText(path.name))) === null) continue;
+    if (isInPath && (await cachedStatusAsync(bytesOfText(path.name))) === null) continue;
     if (!standings.found.has(path.name)) await standings.judge(path);
   }
   return [...standings.found.values()];

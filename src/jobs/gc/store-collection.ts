@@ -29,6 +29,7 @@ import { addUsage, noUsage, usageOfTree } from './usage.ts';
 import { linkedFrom } from '../../host/fs/job-links.ts';
 import { checkUnread } from './readers.ts';
 import { writeNewFile } from '../../host/fs/durable.ts';
+import { FOR_PEOPLE } from '../../base/ports/log.ts';
 
 interface StoreOptions {
   readonly isDry: boolean;
@@ -139,7 +140,7 @@ export class StoreCollection {
     });
     if (isLongOver === true) return;
     log.info(
-      { isForPeople: true },
+      FOR_PEOPLE,
       `waiting ${VISIBILITY_TIMEOUT_MS / 1000} s, until this host sees all that the last run has stored`,
     );
     await clock.sleep(VISIBILITY_TIMEOUT_MS);

@@ -8,7 +8,7 @@
  * `verify --contents` finds such a write.
  */
 import type { BigIntStats } from 'node:fs';
-import { changeBetween, freshInputStatus } from '../../host/fs/file-stamp.ts';
+import { changeBetween, freshStatusAsync } from '../../host/fs/file-stamp.ts';
 import { faultOfFile, hasStamp, IS_DAMAGED, IS_MISSING } from '../store/damage.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
@@ -66,7 +66,7 @@ const faultSince = async (
   path: string,
   { before, history, links }: Linked,
 ): Promise<string | null> => {
-  const now = await freshInputStatus(path);
+  const now = await freshStatusAsync(path);
   if (before === null || now === null || before.mode !== now.mode) return faultOfFile(path);
   const change = changeBetween(before, now);
   const isExplained = before.nlink !== now.nlink || history.links !== links;
@@ -85,7 +85,7 @@ export class DamageCheck {
 
   /** Resolves like `faultOfFile`. */
   async beforeLink({ path, size, attributes }: StoredFile): Promise<string | null> {
-    const status = await freshInputStatus(path);
+    const status = await freshStatusAsync(path);
     const isAsStored = status !== null && hasStamp(status, { bytes: size, ...attributes });
     return isAsStored ? null : this.histories.of(path).faultOf(status);
   }
@@ -98,14 +98,14 @@ export class DamageCheck {
 
   /** Many attempts may copy one large file, so it is read only once for each size and time. */
   async beforeLargeCopy(path: string): Promise<string | null> {
-    return this.histories.of(path).faultOf(await freshInputStatus(path));
+    return this.histories.of(path).faultOf(await freshStatusAsync(path));
   }
 
   /** Call this after each link, which sets the file's status change time. */
   async afterLink(path: string, label: string): Promise<void> {
     const history = this.histories.of(path);
     const links = (history.links += 1);
-    this.linked.set(path, { label, history, links, before: await freshInputStatus(path) });
+    this.linked.set(path, { label, history, links, before: await freshStatusAsync(path) });
   }
 
   /** Resolves to the cause of a failure, or to null. */

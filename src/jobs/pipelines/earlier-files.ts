@@ -3,7 +3,7 @@
  * them.
  */
 import { basename, join } from 'node:path';
-import { cachedInputStatus } from '../../host/fs/file-stamp.ts';
+import { cachedStatusAsync } from '../../host/fs/file-stamp.ts';
 import { callsForInput } from '../../host/fs/input-calls.ts';
 import { readWholeFile } from '../../host/fs/read.ts';
 import { findJob } from '../reader/open.ts';
@@ -99,7 +99,7 @@ export const hasItsFiles = async (
   output: string,
 ): Promise<boolean> => {
   for (const { sha256 } of stagedOf(record))
-    if ((await cachedInputStatus(join(output, outputLayout.file(sha256)))) === null)
+    if ((await cachedStatusAsync(join(output, outputLayout.file(sha256)))) === null)
       return records.isPublished(record);
   return true;
 };

@@ -1,6 +1,6 @@
 /** Polls earlier jobs until they have ended. */
 import type { EnteredJob, ScanShare } from '../../base/ports/inputs.ts';
-import type { Log } from '../../base/ports/log.ts';
+import { type Log, FOR_PEOPLE } from '../../base/ports/log.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { goesOn } from './activity.ts';
 import type { EarlierResults } from './earlier-results.ts';
@@ -41,7 +41,7 @@ export async function* follow(
     for (const { job, activity } of earlier) {
       if (activity === null || !goesOn(activity)) continue;
       const text = `following ${job.name}, which is ${activity.kind}`;
-      if (!said.has(text)) log.info({ isForPeople: true }, text);
+      if (!said.has(text)) log.info(FOR_PEOPLE, text);
       said.add(text);
     }
     pauseMs = hasNews ? POLL_MS.least : Math.min(POLL_MS.most, POLL_GROWTH * pauseMs);

@@ -18,7 +18,7 @@ import type {
   StepPreview,
   StepSource,
 } from '../../base/ports/inputs.ts';
-import type { Log } from '../../base/ports/log.ts';
+import { type Log, DESPITE_QUIET } from '../../base/ports/log.ts';
 import { NOT_COUNTED } from '../../base/ports/store.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
 import type { ScanContext } from './following.ts';
@@ -241,7 +241,7 @@ export const stepSource = (
 ): StepSource => {
   const said = new Set<string>();
   const warn = (text: string): void => {
-    if (!said.has(text)) log.warn({ overridesQuiet: true }, text);
+    if (!said.has(text)) log.warn(DESPITE_QUIET, text);
     said.add(text);
   };
   const onValues = valuesChecker(source, log, namesFile);

@@ -36,7 +36,7 @@ import {
 } from '../../base/records/limits.ts';
 import type { JournalFiles } from '../../base/ports/journal.ts';
 import type { RootObserver } from '../../base/ports/locks.ts';
-import { silentLog, type Log } from '../../base/ports/log.ts';
+import { silentLog, type Log, FOR_PEOPLE, PROGRESS } from '../../base/ports/log.ts';
 import { graceWithin } from '../../runner/master/rules/deadline.ts';
 import { timeText } from '../../base/strings/error-text.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
@@ -218,7 +218,7 @@ export const fileCorpusOptions = async (
   forgetRenewedNames();
   await renewInputDirectory(dirname(output));
   if ((options.rank ?? 0) === 0) await refusePurged(directory);
-  const remark = (text: string): void => log.info({ isForPeople: true }, text);
+  const remark = (text: string): void => log.info(FOR_PEOPLE, text);
   if (host.watch === true && usesDirectory(options))
     log.warn(
       {},
@@ -240,7 +240,7 @@ export const fileCorpusOptions = async (
     declared: declarationsOf(options),
     outputs: declaredOutputsOf(host, options, { directory, output }),
     rehash: host.rehash,
-    progress: (text) => log.info({ isForPeople: true, isProgress: true }, text),
+    progress: (text) => log.info(PROGRESS, text),
     results: host.results ?? 'files',
     outBytesMax: host.maxOutBytes,
     outputFilesMax: host.maxOutFiles,

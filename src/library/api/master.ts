@@ -11,7 +11,7 @@ import { directoriesOf, fileCorpusOptions, openPorts } from './host.ts';
 import type { CorpusOptions } from '../../host/inputs/corpus.ts';
 import { requireLinux } from '../../host/process/platform.ts';
 import { ITEM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
-import { silentLog } from '../../base/ports/log.ts';
+import { silentLog, FOR_PEOPLE } from '../../base/ports/log.ts';
 import type { ControlPorts, MasterPorts } from '../../base/ports/master.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
@@ -43,7 +43,7 @@ export const stepOf = async (
   options: MasterOptions,
 ): Promise<Step | null> => {
   const own = directoriesOf(host);
-  const say = (text: string): void => host.log?.info({ isForPeople: true }, text);
+  const say = (text: string): void => host.log?.info(FOR_PEOPLE, text);
   if (host.step !== undefined) {
     const shared = (host.step.shared ?? []).map(({ given }) => given);
     const paths = [

@@ -13,7 +13,7 @@ import type { Loaded } from '../../host/inputs/values/loaded.ts';
 import { Values } from '../../host/inputs/values/value-inputs.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 import type { HostOptions } from '../options/host-options.ts';
-import { silentLog } from '../../base/ports/log.ts';
+import { silentLog, FOR_PEOPLE, DESPITE_QUIET } from '../../base/ports/log.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
 import { checkColumns } from '../../jobs/pipelines/columns.ts';
 import { allEntries } from '../../jobs/pipelines/source.ts';
@@ -29,7 +29,7 @@ export const checkedValues = async (
   const common = {
     command: textsWithColumns(options),
     shared: Object.keys(options.shared ?? {}),
-    remark: (text: string) => log.info({ isForPeople: true }, text),
+    remark: (text: string) => log.info(FOR_PEOPLE, text),
     copies,
     hasOtherColumns: isResident(options.command),
   };
@@ -39,7 +39,7 @@ export const checkedValues = async (
     const others = hasResults ? 'results' : hasFiles ? 'files' : 'values';
     const notice = noticeOfUnnamed(options, { others, columns, added });
     if (notice?.isPassed === true) common.remark(notice.text);
-    else if (notice !== null) log.warn({ overridesQuiet: true }, notice.text);
+    else if (notice !== null) log.warn(DESPITE_QUIET, notice.text);
   };
   // Only a master that may become the root checks the values, because only the root reads them.
   const checks = (options.rank ?? 0) === 0;

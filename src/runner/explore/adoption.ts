@@ -80,6 +80,6 @@ export class Adoption {
 
   async #add(items: readonly NewItem[]): Promise<void> {
     const { ledger, onAdopted } = this.#context;
-    onAdopted((await ledger.inputs.adopt(items)).added);
+    onAdopted((await ledger.selector.adopt(items)).added);
   }
 }

@@ -217,7 +217,7 @@ export class Seeds {
       if (file === undefined) this.#unmeasurable.add(seed.item);
       return file === undefined ? [] : [{ ...seed, rank: this.#rankOf(file) }];
     });
-    await ledger.inputs.rank(ranked);
+    await ledger.selector.rank(ranked);
   }
 
   #rankOf({ content, finding }: MeasuredFile): number {

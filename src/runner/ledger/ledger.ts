@@ -75,7 +75,7 @@ export class Ledger {
   readonly #freezes = new Set<'ballot' | 'view'>();
   readonly lost: LostLeases;
   #revocationChecks = 0;
-  readonly inputs: Selector;
+  readonly selector: Selector;
   readonly addedInputs = new AddedInputs();
   /** Called when a request that ends a lease has been queued. */
   onMove: (lease: LeaseName) => void = () => undefined;
@@ -127,7 +127,7 @@ export class Ledger {
     const writer: Writer = { incarnation, view, members, selection: options.selection ?? 0 };
     this.#logs = Array.from({ length: shards }, (_, shard) => new ShardLog(context, shard, writer));
     this.owners = new ShardOwners(this.#logs, { rank: this.#rank, size: this.#size, view });
-    this.inputs = new Selector(options, {
+    this.selector = new Selector(options, {
       log: ports.log,
       logs: this.#logs,
       readAll: () => this.recoverDeferred(),
@@ -142,7 +142,7 @@ export class Ledger {
       clock: ports.clock,
       members: () => this.#members,
       owners: this.owners,
-      isAheadOfList: (item) => this.inputs.isAheadOfList(item),
+      isAheadOfList: (item) => this.selector.isAheadOfList(item),
       submit: (log, request) => this.#submit(log, request),
     });
   }
@@ -157,14 +157,14 @@ export class Ledger {
       await this.#ports.directory.makeDirectory(layout.locks(epoch));
       const job = this.#options.origin === undefined ? await readJob(this.#ports, epoch) : null;
       const origin = this.#options.origin ?? job?.incarnation ?? '';
-      if (job !== null) this.inputs.identity = identityRuleOf(job);
+      if (job !== null) this.selector.identity = identityRuleOf(job);
       const isNew = this.#members.has(origin) && this.isFounder;
       const isDeferred = isNew || isFollower(this.#rank);
       for (const log of this.#logs)
         await log.recover(origin, isDeferred && !this.owners.isOwn(log.state.shard));
       for (const { state } of this.#logs) this.claims.waits.noteSnapshot(state);
       if (isNew || !isDeferred)
-        this.addedInputs.begin(this.#members.has(origin) ? 0 : this.inputs.count);
+        this.addedInputs.begin(this.#members.has(origin) ? 0 : this.selector.count);
     } catch (error) {
       this.#fail(error);
       throw error;
@@ -176,7 +176,7 @@ export class Ledger {
   async recoverDeferred(): Promise<void> {
     if (this.addedInputs.isRead) return;
     await this.refresh();
-    this.addedInputs.begin(this.inputs.count);
+    this.addedInputs.begin(this.selector.count);
   }
 
   get isFounder(): boolean {
@@ -194,7 +194,7 @@ export class Ledger {
     this.#rank = view.members.indexOf(incarnation);
     this.#size = view.members.length;
     invariant(this.#rank >= 0, 'the writer is a member of its view');
-    this.inputs.selection = view.selection ?? 0;
+    this.selector.selection = view.selection ?? 0;
     this.owners.enterView({ rank: this.#rank, size: this.#size });
     for (const log of this.#logs) log.enterView({ incarnation, ...view });
   }
@@ -293,7 +293,7 @@ export class Ledger {
   /** See `Selector.add`. */
   async add(items: readonly NewItem[], signal?: AbortSignal): Promise<Added> {
     this.#checkAlive();
-    return this.inputs.add(items, signal);
+    return this.selector.add(items, signal);
   }
 
   /**

@@ -1,6 +1,6 @@
 /** Tells of the files that have appeared among the inputs while the commands of a run were at work. */
 import type { AppearedFiles, InputPort } from '../../base/ports/inputs.ts';
-import type { Log } from '../../base/ports/log.ts';
+import { type Log, DESPITE_QUIET } from '../../base/ports/log.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 import { escapeRawBytes } from '../../base/strings/bytes.ts';
 import { printable, shellWords } from '../../base/strings/words.ts';
@@ -29,5 +29,5 @@ export const warnOfAppeared = async (
 ): Promise<void> => {
   // The items are done, so an input directory that is gone by now is no fault.
   const appeared = await inputs.findAppeared().catch(onFailure(null));
-  if (appeared !== null) log.warn({ overridesQuiet: true }, appearedText(appeared, options));
+  if (appeared !== null) log.warn(DESPITE_QUIET, appearedText(appeared, options));
 };

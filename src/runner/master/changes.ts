@@ -25,6 +25,7 @@ import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
 import { DeclaredOwners } from './declared-owners.ts';
 import { judgeResults, type Judgement } from './judgement.ts';
 import { MissingOutputs, restoredText } from './undeclared-outputs.ts';
+import { FOR_PEOPLE, DESPITE_QUIET } from '../../base/ports/log.ts';
 
 const LISTING_POLL_MS = 250;
 /** A watched directory is never listed to its end. */
@@ -40,7 +41,7 @@ export interface Listed {
 export class Changes {
   /** With `--rerun changed`, filled before any input is selected. */
   readonly verdicts = new Map<string, Verdict>();
-  private readonly start: Membership;
+  private readonly firstMembership: Membership;
   private readonly fatal: (error: unknown) => void;
   private readonly round: () => JobRound;
   /** How far each shard went before this master began to work. */
@@ -55,14 +56,14 @@ export class Changes {
   private missing: MissingOutputs | null = null;
   private readonly reported = new Set<string>();
 
-  constructor(start: Membership, fatal: (error: unknown) => void, round: () => JobRound) {
-    this.start = start;
+  constructor(firstMembership: Membership, fatal: (error: unknown) => void, round: () => JobRound) {
+    this.firstMembership = firstMembership;
     this.fatal = fatal;
     this.round = round;
   }
 
   get recording(): DependenciesContext | undefined {
-    const { ports, view, options } = this.start;
+    const { ports, view, options } = this.firstMembership;
     const awaitsSetup = options.rerun === 'changed' && ports.versions?.setUp !== undefined;
     return (
       ports.versions && {
@@ -81,7 +82,7 @@ export class Changes {
 
   /** Call this once the ledger is recovered. */
   async load(ledger: Ledger): Promise<void> {
-    const reruns = this.start.options.rerun === 'changed';
+    const reruns = this.firstMembership.options.rerun === 'changed';
     if (reruns) await ledger.recoverDeferred();
     this.until = ledger.states().map(({ number }) => number);
     this.ledger = ledger;
@@ -89,7 +90,7 @@ export class Changes {
   }
 
   private async awaitSetup(): Promise<void> {
-    const { versions } = this.start.ports;
+    const { versions } = this.firstMembership.ports;
     if (versions === undefined) return;
     await versions.setUp;
     this.afterSetup = await presentPrograms(versions);
@@ -118,7 +119,7 @@ export class Changes {
 
   /** Root only, once all inputs are listed: tells of the lost and outdated results that this run keeps. */
   async report(ledger: Ledger, listed: Listed): Promise<void> {
-    const { options, ports } = this.start;
+    const { options, ports } = this.firstMembership;
     // A Python executor judges each call itself.
     if (isResident(options.command)) return;
     if (options.rerun === 'changed') await this.reportNeighbours(ledger);
@@ -139,7 +140,7 @@ export class Changes {
 
   /** Root only, when no item is left: tells of the paths that have changed while commands ran. */
   async reportDoubts(ledger: Ledger): Promise<void> {
-    const { ports, view } = this.start;
+    const { ports, view } = this.firstMembership;
     if (ports.versions === undefined) return;
     const all = [this.earlier?.verdicts ?? new Map<string, Verdict>()];
     if (await isMarked(ports, view.epoch, 'doubts')) {
@@ -161,22 +162,22 @@ export class Changes {
       all.push(own);
     }
     for (const text of doubtsTexts(doubtsIn(ledger.states(), ...all)))
-      ports.log.warn({ overridesQuiet: true }, text);
+      ports.log.warn(DESPITE_QUIET, text);
   }
 
   private async reportUndeclared(ledger: Ledger): Promise<void> {
-    const { options, ports } = this.start;
+    const { options, ports } = this.firstMembership;
     if (this.missing === null || this.isNewJob) return;
     await ledger.catchUp(ledger.owners.knownPositions());
     const states = ledger.states();
     // With feedback, items that commands have left may share a name without being contents of one input.
     const restored = options.feedback ? null : await restoredText(ports, states);
     for (const text of [this.missing.text(states), restored])
-      if (text !== null) ports.log.warn({ overridesQuiet: true }, text);
+      if (text !== null) ports.log.warn(DESPITE_QUIET, text);
   }
 
   private async reportNeighbours(ledger: Ledger): Promise<void> {
-    const { ports } = this.start;
+    const { ports } = this.firstMembership;
     if (this.isNewJob) return;
     const files = (await ports.versions?.besideScripts?.()) ?? [];
     if (files.length === 0) return;
@@ -186,18 +187,18 @@ export class Changes {
   }
 
   private async reportLosses(ledger: Ledger, judgement: Judgement | null): Promise<void> {
-    const { ports } = this.start;
+    const { ports } = this.firstMembership;
     if (judgement === null || judgement.losses.size === 0) return;
     await ledger.catchUp(ledger.owners.knownPositions());
     const text = await withRetry(ports.directory, () =>
       lostText(ports, ledger.states(), judgement.losses),
     );
-    if (text !== null) ports.log.warn({ overridesQuiet: true }, withLostRemedy(text));
+    if (text !== null) ports.log.warn(DESPITE_QUIET, withLostRemedy(text));
   }
 
   /** Names the paths for which the kept results do not vouch. `reportDoubts` names the large directories. */
   private async reportStandings(ledger: Ledger, { first, hasNothingToDo }: Listed): Promise<void> {
-    const { ports, options } = this.start;
+    const { ports, options } = this.firstMembership;
     const { done, earlier = 0 } = ledger.counts();
     if (this.earlier === null || this.isNewJob || done === earlier || options.feedback) return;
     const { isCreated, isRecorded } = this.earlier;
@@ -206,7 +207,7 @@ export class Changes {
     const all = (await ports.versions?.standingsOf?.(first, facts)) ?? [];
     const texts = notComparedTexts(all.filter(({ reason }) => reason !== 'large-directory'));
     for (const text of [...texts, ...(hasNothingToDo ? uncheckedOutputTexts(all) : [])])
-      ports.log.info({ isForPeople: true }, text);
+      ports.log.info(FOR_PEOPLE, text);
   }
 
   private async tellKept(ledger: Ledger, judgement: Judgement | null): Promise<void> {
@@ -221,14 +222,14 @@ export class Changes {
     for (const change of changesIn(ledger.states(), { ...this.round(), ...facts })) {
       const key = JSON.stringify([change.edited, change.misfits]);
       if (!this.reported.has(key))
-        this.start.control.onEvent({ kind: 'command-changed', ...change });
+        this.firstMembership.control.onEvent({ kind: 'command-changed', ...change });
       this.reported.add(key);
     }
   }
 
   /** Null if the ports cannot compare files, as those of an agent. */
   private async judge(ledger: Ledger): Promise<Judgement | null> {
-    const { ports, options, view } = this.start;
+    const { ports, options, view } = this.firstMembership;
     const { versions, store } = ports;
     if (versions === undefined) return null;
     const { faultOfMade } = versions;
@@ -248,19 +249,19 @@ export class Changes {
   }
 
   private conflictOf(lease: Lease, isOver: () => boolean): ConflictOf {
-    const { ledger, start } = this;
-    const { versions, clock } = start.ports;
+    const { ledger, firstMembership } = this;
+    const { versions, clock } = firstMembership.ports;
     // In a new job, the scan has compared the paths of all items.
     if (ledger === null || versions === undefined || this.isNewJob) return async () => null;
     this.owners ??= new DeclaredOwners({
-      ports: start.ports,
+      ports: firstMembership.ports,
       rounds: this.round().rounds,
       faultOfMade: versions.faultOfMade,
       absolute: versions.compare().absolute,
       readStates: () => ledger.refresh().then(() => ledger.states()),
     });
     return this.owners.conflictsOf(lease, async () => {
-      const untilMs = clock.now() + (start.options.rerun === undefined ? 0 : LISTING_PATIENCE_MS);
+      const untilMs = clock.now() + (firstMembership.options.rerun === undefined ? 0 : LISTING_PATIENCE_MS);
       while (ledger.owners.all?.imported !== true && clock.now() < untilMs && !isOver())
         await clock.sleep(LISTING_POLL_MS);
     });

@@ -25,8 +25,8 @@ export const statisticsOf = (
 ): PayloadStatistics => ({
   schema: 'flockstep-payload-statistics-v1',
   rank: membership.rank,
-  host: boundedText(membership.inputs.identity?.host ?? ''),
-  client: membership.inputs.identity?.client ?? '',
+  host: boundedText(membership.observation.identity?.host ?? ''),
+  client: membership.observation.identity?.client ?? '',
   workers: membership.options.workers,
   attempts: counters?.attempts ?? 0,
   published: counters?.published ?? 0,
@@ -87,7 +87,7 @@ export const finalReportOf = (
     masters: view.members.length,
     clients: qualification?.clients ?? 0,
     syntheticTopology:
-      (qualification?.syntheticTopology ?? false) || membership.inputs.identity?.synthetic === true,
+      (qualification?.syntheticTopology ?? false) || membership.observation.identity?.synthetic === true,
     verified: lost === null && qualification?.verified === true,
     ...(qualification?.lock === undefined ? {} : { lock: qualification.lock }),
     generation: lost?.generation ?? String(qualification?.generation ?? 0n),

@@ -9,7 +9,7 @@ import type { Exploring } from './exploring.ts';
 import type { Membership } from './membership.ts';
 
 interface Parts extends Pick<HybridContext, 'hasValidProof' | 'fatal'> {
-  readonly start: Membership;
+  readonly firstMembership: Membership;
   readonly exploring: Exploring;
   readonly explorer: Explorer;
   readonly corpus: CorpusPort;
@@ -18,9 +18,9 @@ interface Parts extends Pick<HybridContext, 'hasValidProof' | 'fatal'> {
 
 /** Null unless the campaign is hybrid. */
 export const hybridOf = (parts: Parts): HybridPort | null => {
-  const { start, exploring, explorer, corpus, work, hasValidProof, fatal } = parts;
-  const { ports, incarnation, own } = start;
-  const { epoch } = start.view;
+  const { firstMembership, exploring, explorer, corpus, work, hasValidProof, fatal } = parts;
+  const { ports, incarnation, own } = firstMembership;
+  const { epoch } = firstMembership.view;
   if (ports.hybrid === undefined) return null;
   return ports.hybrid({
     epoch,

@@ -54,7 +54,7 @@ type Run = JobRound & { readonly selection: number };
 
 export interface JobWorkContext {
   /** The membership in this master's first view. */
-  readonly start: Membership;
+  readonly firstMembership: Membership;
   /** See WorkContext. */
   readonly awaitValidProof: () => Promise<void>;
   readonly hasValidProof: () => boolean;
@@ -108,11 +108,11 @@ export class JobWork {
 
   constructor(context: JobWorkContext) {
     this.context = context;
-    this.changes = new Changes(context.start, context.fatal, () => {
+    this.changes = new Changes(context.firstMembership, context.fatal, () => {
       invariant(this.run !== null, 'the job is open');
       return this.run;
     });
-    this.notices = new StartNotices(context.start);
+    this.notices = new StartNotices(context.firstMembership);
   }
 
   /** True once the ledger has been read and `poolReady` has resolved. */
@@ -122,7 +122,7 @@ export class JobWork {
 
   startWorkers(): void {
     if (this.pool !== null) return;
-    const { ports, view, incarnation, control } = this.context.start;
+    const { ports, view, incarnation, control } = this.context.firstMembership;
     const pool = ports.workers(view.epoch, incarnation);
     this.pool = pool;
     const started = pool.startsOnDemand === true ? null : this.startPool(pool);
@@ -137,7 +137,7 @@ export class JobWork {
   private starterOnDemand(pool: WorkerPool): (() => void) | undefined {
     const onFailure = (error: unknown): void => {
       // A launcher's signal to all processes ends a worker host that is still booting.
-      if (isProgrammingError(error) || !isAskedToStop(this.context.start.control))
+      if (isProgrammingError(error) || !isAskedToStop(this.context.firstMembership.control))
         this.context.fatal(error);
     };
     if (pool.startsOnDemand !== true) return undefined;
@@ -145,7 +145,7 @@ export class JobWork {
   }
 
   private startPool(pool: WorkerPool): Promise<void> {
-    const { control } = this.context.start;
+    const { control } = this.context.firstMembership;
     return pool.start({
       ready: (worker) => {
         if (this.work === null) this.readyEarly.push(worker);
@@ -193,7 +193,7 @@ export class JobWork {
         members: view.members.map((member) => member.incarnation),
         maxAttempts: options.maxAttempts,
         retryDelaysMs: options.retryDelaysMs ?? [],
-        host: membership.inputs.identity?.host ?? '',
+        host: membership.observation.identity?.host ?? '',
         round,
         outdated,
         verdicts: this.changes.verdicts,
@@ -216,7 +216,7 @@ export class JobWork {
       options,
       workload: this.openWorkload(ledger, corpus),
       epoch: view.epoch,
-      host: membership.inputs.identity?.host ?? '',
+      host: membership.observation.identity?.host ?? '',
       clock,
       asksServer: () => ports.readsQuickly?.() === false,
       corpus,
@@ -230,7 +230,7 @@ export class JobWork {
       awaitValidProof: this.context.awaitValidProof,
       hasValidProof: this.context.hasValidProof,
       awaitMayStart: this.context.awaitMayStart,
-      isSilent: () => this.context.start.own.isSilent,
+      isSilent: () => this.context.firstMembership.own.isSilent,
       isTimeUp: () => isTimeUp(control),
       warn: (text) => ports.log.warn({}, text),
       stop: this.context.stop,
@@ -246,13 +246,13 @@ export class JobWork {
 
   private mapCallsOf(work: Work, ledger: Ledger, corpus: CorpusPort): MapCalls | null {
     if (work.slots.wants === null) return null;
-    const { options, ports, resumed: isResumed } = this.context.start;
+    const { options, ports, resumed: isResumed } = this.context.firstMembership;
     const patienceMs = contentTimeoutMs(options.memberTtlMs);
     return new MapCalls(work, { corpus, ledger, clock: ports.clock, patienceMs, isResumed });
   }
 
   private heldCancels(corpus: CorpusPort): Pick<SelectorOptions, 'heldCancels' | 'onHeldCancel'> {
-    const { ports, requests, view } = this.context.start;
+    const { ports, requests, view } = this.context.firstMembership;
     let held: ReturnType<typeof readHeldCancels> | undefined;
     return {
       heldCancels: () => {
@@ -265,12 +265,12 @@ export class JobWork {
   }
 
   private openWorkload(ledger: Ledger, corpus: CorpusPort): Workload {
-    const { start, hasValidProof } = this.context;
-    const { options } = start;
+    const { firstMembership, hasValidProof } = this.context;
+    const { options } = firstMembership;
     const hasStages = usesOut(options) || corpus.isStep?.() === true;
     if (options.explore === undefined)
       return options.feedback ? feedbackWorkload(corpus) : plainWorkload(hasStages);
-    const { exploring } = start.control;
+    const { exploring } = firstMembership.control;
     invariant(exploring !== undefined, 'a master that explores has the code for it');
     const explorer = new exploring.Explorer(this.explorerContext(options.explore, ledger, corpus));
     this.explorer = explorer;
@@ -289,8 +289,8 @@ export class JobWork {
     ledger: Ledger,
     corpus: CorpusPort,
   ): ExplorerContext {
-    const { start, awaitValidProof, stop, fatal } = this.context;
-    const { options, ports, incarnation, view } = start;
+    const { firstMembership, awaitValidProof, stop, fatal } = this.context;
+    const { options, ports, incarnation, view } = firstMembership;
     const { workers } = options;
     if (ports.children === undefined)
       throw new FlockstepError('E_USAGE', 'these ports cannot explore: they lack `children`');
@@ -305,7 +305,7 @@ export class JobWork {
       ledger,
       children: ports.children(),
       awaitValidProof,
-      onEntry: newBugEvents(start),
+      onEntry: newBugEvents(firstMembership),
       isListed: () => this.isListed,
       onAdopted: (count) => {
         if (this.work !== null) this.work.counters.adopted += count;
@@ -320,14 +320,14 @@ export class JobWork {
   ready(): Promise<void> {
     this.load ??= (async () => {
       if (this.ledger !== null) await this.recover(this.ledger);
-      if (this.ledger !== null && this.context.start.ports.versions !== undefined)
+      if (this.ledger !== null && this.context.firstMembership.ports.versions !== undefined)
         await this.changes.load(this.ledger);
       if (this.ledger !== null) this.notices.load(this.ledger, this.run);
       this.work?.imports.enterJob();
       await this.poolReady;
       this.isLoaded = true;
       if (this.context.isOpen()) this.work?.setHold('view', false);
-      this.context.start.ports.wakeup.nudge();
+      this.context.firstMembership.ports.wakeup.nudge();
     })();
     // Callers that await the promise handle the rejection.
     this.load.catch(handledElsewhere);
@@ -337,7 +337,7 @@ export class JobWork {
   private recover(ledger: Ledger): Promise<void> {
     const recovered = ledger.recover();
     const states = recovered.then(() => ledger.states(), handledElsewhere);
-    this.context.start.control.onLedger?.(states.then((read) => read ?? []));
+    this.context.firstMembership.control.onLedger?.(states.then((read) => read ?? []));
     return recovered;
   }
 
@@ -364,21 +364,21 @@ export class JobWork {
       this.hybrid?.enterView(view);
       // The scans that follow may reopen items, which an earlier request must not cancel afterwards.
       await this.context.awaitRequests();
-      if (members[0] === this.context.start.incarnation) await this.selectAdditions();
+      if (members[0] === this.context.firstMembership.incarnation) await this.selectAdditions();
     });
   }
 
   /** Each master does this when it first is root, because its predecessor may not have [P-246]. */
   private async selectAdditions(): Promise<void> {
-    const { ports, view, requests } = this.context.start;
+    const { ports, view, requests } = this.context.firstMembership;
     if (this.hasSelectedAdditions || this.run === null) return;
     this.hasSelectedAdditions = true;
     const run = { epoch: view.epoch, selection: this.run.selection };
-    const applied = { end: requests.end, until: this.ledger?.inputs.applied ?? 0 };
+    const applied = { end: requests.end, until: this.ledger?.selector.applied ?? 0 };
     for await (const { items, kept } of additionsOf(ports, run, applied)) {
       await this.ledger?.readShards(() => true);
       await this.ledger?.add(items);
-      if (kept !== undefined && this.ledger !== null) await selectKept(this.ledger.inputs, kept);
+      if (kept !== undefined && this.ledger !== null) await selectKept(this.ledger.selector, kept);
     }
   }
 
@@ -442,10 +442,10 @@ export class JobWork {
   beginRun(): void {
     this.queueBackgroundTask(async () => {
       await this.ready();
-      const { inputs } = this.ledger ?? {};
-      if (this.work?.slots.bringsInputs === true) await inputs?.selectAddedByPrograms();
-      if (this.context.start.options.retryFailed === true && !this.namesInputs)
-        await inputs?.retryFailed();
+      const { selector } = this.ledger ?? {};
+      if (this.work?.slots.bringsInputs === true) await selector?.selectAddedByPrograms();
+      if (this.context.firstMembership.options.retryFailed === true && !this.namesInputs)
+        await selector?.retryFailed();
     });
   }
 
@@ -466,7 +466,7 @@ export class JobWork {
   }
 
   private async endListing(): Promise<void> {
-    const { ports, view } = this.context.start;
+    const { ports, view } = this.context.firstMembership;
     const { ledger, run } = this;
     if (ledger === null || run === null) return;
     if (this.namesInputs) await markListed(ports.directory, view.epoch, run.selection);
@@ -497,7 +497,7 @@ export class JobWork {
     this.backgroundTaskCount += 1;
     this.backgroundTasks = this.backgroundTasks.then(task).then(() => {
       this.backgroundTaskCount -= 1;
-      this.context.start.ports.wakeup.nudge();
+      this.context.firstMembership.ports.wakeup.nudge();
     });
     this.backgroundTasks.catch((error: unknown) => this.context.fatal(error));
   }

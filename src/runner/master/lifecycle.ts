@@ -56,20 +56,20 @@ export class MasterLifecycle {
   readonly memberCalls: MemberCallService | null;
   /** Identities of the state root and lock files, which must not change between proofs. */
   readonly proved: ProvedFiles = noFiles();
-  private readonly start: Membership;
+  private readonly firstMembership: Membership;
   private current: MasterState;
   private provedView: ProvedView | null = null;
   private readonly waiting = new Set<() => void>();
 
-  constructor(start: Membership, failure: FirstError) {
-    this.start = start;
+  constructor(firstMembership: Membership, failure: FirstError) {
+    this.firstMembership = firstMembership;
     this.failure = failure;
     this.current = initialState({
-      mayChange: start.options.failFast !== true,
-      isFounded: start.view.cause.kind === 'founded',
+      mayChange: firstMembership.options.failFast !== true,
+      isFounded: firstMembership.view.cause.kind === 'founded',
     });
     this.job = new JobWork({
-      start,
+      firstMembership,
       awaitValidProof: () => this.awaitValidProof(),
       hasValidProof: () => this.hasValidProof,
       awaitMayStart: () => this.waitUntil(() => this.current.mayStart),
@@ -77,18 +77,18 @@ export class MasterLifecycle {
       fatal: (error) => this.fatal(error),
       stop: () => this.dispatch({ kind: 'stop-requested', stopRequest: 'drain' }),
       isOpen: () => this.current.mayStart,
-      isKilling: () => this.start.control.now.aborted || stopOf(this.current) === 'now',
+      isKilling: () => this.firstMembership.control.now.aborted || stopOf(this.current) === 'now',
     });
-    this.steering = new Steering(start, this);
-    const { control, own, ports, peers } = start;
+    this.steering = new Steering(firstMembership, this);
+    const { control, own, ports, peers } = firstMembership;
     this.partners = control.calls === undefined ? null : new Partners({ ...ports, own }, peers);
-    this.memberCalls = linkMember(start, {
+    this.memberCalls = linkMember(firstMembership, {
       mayAct: () => this.mayAct,
       tally: this.callTally,
       partners: this.partners,
     });
     failure.listen((cause) => this.dispatch({ kind: 'failed', cause }));
-    start.own.setSilenceListener({
+    firstMembership.own.setSilenceListener({
       holdsWork: () => holdsWork(this.current),
       onSilence: (cause) => this.suspend(cause),
     });
@@ -109,7 +109,7 @@ export class MasterLifecycle {
     const isNewRequest = state.stopRequest !== this.current.stopRequest;
     this.current = state;
     if (isNewRequest)
-      this.start.control.onEvent({
+      this.firstMembership.control.onEvent({
         kind: 'draining',
         why: DRAINING_TEXTS[state.stopRequest],
         ...(effects.some(({ kind }) => kind === 'kill') ? { isImmediate: true } : {}),
@@ -117,7 +117,7 @@ export class MasterLifecycle {
     for (const effect of effects) this.applyEffect(effect);
     this.publishState();
     this.wakeAll();
-    this.start.ports.wakeup.nudge();
+    this.firstMembership.ports.wakeup.nudge();
   }
 
   private applyEffect(effect: MasterEffect): void {
@@ -145,7 +145,7 @@ export class MasterLifecycle {
 
   /** Writes the lifecycle and the stop request to the register if either changed. */
   private publishState(): void {
-    const { own } = this.start;
+    const { own } = this.firstMembership;
     const lifecycle = lifecycleOf(this.current) ?? own.current.lifecycle;
     const kind = stopOf(this.current);
     const stop = kind === null ? null : { kind };
@@ -168,7 +168,7 @@ export class MasterLifecycle {
    * Suspends publication because the proof is no longer valid, although the lock has not failed [P-180].
    */
   suspend(cause: FlockstepError, expectsViewChange = true): void {
-    const { options, ports } = this.start;
+    const { options, ports } = this.firstMembership;
     const timeoutMs = 2 * options.memberTtlMs + options.clusterTimeoutMs;
     const { stage } = this.current;
     this.dispatch({
@@ -191,12 +191,12 @@ export class MasterLifecycle {
    * request.
    */
   checkStopRequest(): void {
-    if (isAskedToStop(this.start.control)) this.dispatch({ kind: 'halted' });
+    if (isAskedToStop(this.firstMembership.control)) this.dispatch({ kind: 'halted' });
   }
 
   /** True if a result may be published right now. */
   private get hasValidProof(): boolean {
-    if (this.start.own.isSilent) return false;
+    if (this.firstMembership.own.isSilent) return false;
     if (isFaultInjected('publish-without-proof')) return this.current.mayStart;
     return this.current.mayPublish && this.provedView?.isProofValid === true;
   }
@@ -214,7 +214,7 @@ export class MasterLifecycle {
 
   private async waitUntil(isAllowed: () => boolean): Promise<void> {
     for (;;) {
-      this.start.own.checkSilence();
+      this.firstMembership.own.checkSilence();
       this.steering.checkStall();
       this.checkStopRequest();
       const isOver = isAllowed();
@@ -228,7 +228,7 @@ export class MasterLifecycle {
   get mayAct(): boolean {
     return (
       this.current.stage === 'working' &&
-      !this.start.own.isSilent &&
+      !this.firstMembership.own.isSilent &&
       this.provedView?.isProofValid === true
     );
   }

@@ -244,7 +244,7 @@ export class Session {
     const mayLackInputs = !hasImported || work.imports.isOpen || work.imports.awaitsOthers;
     if ((isListing && mayLackInputs) || !(await member.hasLeft())) return null;
     await ledger.refresh();
-    const counts = countsOf(ledger.inputs.states);
+    const counts = countsOf(ledger.selector.states);
     return counts.pending + counts.leased === 0 ? counts : null;
   }
 

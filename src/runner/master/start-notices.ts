@@ -5,18 +5,18 @@ import { duration, plural } from '../../base/strings/words.ts';
 import type { Membership } from './membership.ts';
 
 export class StartNotices {
-  private readonly start: Membership;
+  private readonly firstMembership: Membership;
   /** The token of each item's attempt whose wait was stored before this master began. */
   private stored: ReadonlyMap<string, number> = new Map();
 
-  constructor(start: Membership) {
-    this.start = start;
+  constructor(firstMembership: Membership) {
+    this.firstMembership = firstMembership;
   }
 
   /** Call this once the ledger is recovered. */
   load(ledger: Ledger, round: JobRound | null): void {
     this.stored = ledger.claims.waits.tokens();
-    const { options, ports, view, incarnation, isReturning = false } = this.start;
+    const { options, ports, view, incarnation, isReturning = false } = this.firstMembership;
     const beginsRun = ledger.isFounder || view.members[0]?.incarnation === incarnation;
     // The masters of a submission all have the command line that has begun the run.
     if (beginsRun || isReturning || options.join === undefined || options.submission !== undefined)
@@ -36,7 +36,7 @@ export class StartNotices {
 
   /** Root only, once all inputs are listed. */
   async reportWaits(ledger: Ledger): Promise<void> {
-    const { ports, options } = this.start;
+    const { ports, options } = this.firstMembership;
     if (this.stored.size === 0 || options.retryDelaysMs === undefined) return;
     await ledger.catchUp(ledger.owners.knownPositions());
     const nowMs = ports.clock.now();

@@ -70,7 +70,7 @@ class SteeringProcedures {
   }
 
   private get applied(): number | undefined {
-    return this.lifecycle.job.ledger?.inputs.applied;
+    return this.lifecycle.job.ledger?.selector.applied;
   }
 
   /** The position comes from a caller, so it is not read before a listing shows it. */

@@ -24,6 +24,7 @@ import type { JobWork } from './job-work.ts';
 import type { Membership } from './membership.ts';
 import type { LifecycleEvent, MasterState } from './rules/lifecycle.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
+import { FOR_PEOPLE } from '../../base/ports/log.ts';
 
 /** The least interval between listings of the log, and that while a command is ringing. */
 const LISTING_MS = { usual: 1_000, called: 200 };
@@ -234,7 +235,7 @@ export class Steering {
     this.isPauseLogged = paused;
     // A joined master has a log of its own.
     if (rank === 0 || options.join !== undefined)
-      ports.log.info({ isForPeople: true }, paused ? PAUSED : RESUMED);
+      ports.log.info(FOR_PEOPLE, paused ? PAUSED : RESUMED);
   }
 
   private publish(patch: Partial<Followed>): void {
@@ -294,8 +295,8 @@ export class Steering {
     const { epoch } = view;
     return {
       ports,
-      run: { epoch, selection: ledger.inputs.selection },
-      selector: ledger.inputs,
+      run: { epoch, selection: ledger.selector.selection },
+      selector: ledger.selector,
       results: ports.corpus(epoch),
       selectsDone: true,
       onCancelled: async (item) => {

@@ -17,9 +17,9 @@ const withdrawIfFailed = async (
   item: string,
   name: string,
 ): Promise<void> => {
-  const state = ledger.inputs.stateOf(item);
+  const state = ledger.selector.stateOf(item);
   if (state?.phase !== 'failed' || state.name !== name) return;
-  const outcome = await ledger.inputs.submit({ kind: 'withdraw', item, token: state.grants });
+  const outcome = await ledger.selector.submit({ kind: 'withdraw', item, token: state.grants });
   if (outcome.kind === 'moved') await corpus.supersede?.(item, state.grants + 1);
 };
 
@@ -37,7 +37,7 @@ export const inputBringer = (
     if ('refused' in kept) return { kind: 'refused', text: kept.refused };
     const { id: item, bytes } = kept;
     if (name !== null)
-      await (loaded ??= ledger.refresh().then(() => names.load(ledger.inputs.states)));
+      await (loaded ??= ledger.refresh().then(() => names.load(ledger.selector.states)));
     const atNs = names.nextTime(clock.wall());
     const time = name === null ? {} : { watchedNs: String(atNs) };
     const { added } = await ledger.add([

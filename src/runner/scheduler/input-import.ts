@@ -133,7 +133,7 @@ export class InputImport {
 
   constructor(context: ImportContext) {
     this.context = context;
-    this.corrected = new CorrectedInputs(context.ledger.inputs);
+    this.corrected = new CorrectedInputs(context.ledger.selector);
     this.rewritten = new RewrittenInputs(context);
     const sources = context.corpus.sources?.() ?? null;
     if (sources === null) return;
@@ -152,7 +152,7 @@ export class InputImport {
     const refresh = async (): Promise<void> => {
       if (ledger.owners.masters > 1) await ledger.refresh();
     };
-    corpus.enterJob?.(enteredJob(ledger.inputs, refresh));
+    corpus.enterJob?.(enteredJob(ledger.selector, refresh));
   }
 
   /** See `InputPort.findAppeared`. */
@@ -238,12 +238,12 @@ export class InputImport {
     const { ledger, clock, corpus } = this.context;
     await ledger.recoverDeferred();
     await ledger.catchUp(ledger.owners.knownPositions());
-    const isKnown = ledger.inputs.lookup('selection');
+    const isKnown = ledger.selector.lookup('selection');
     const unlisted = ledger.addedInputs.takeNames();
     const taken = new Set<string>();
     this.found = 0;
     const only = (name: string, origin?: string): boolean => {
-      const identity = ledger.inputs.identityOf(name, origin);
+      const identity = ledger.selector.identityOf(name, origin);
       unlisted.delete(identity);
       if (isKnown(identity)) this.found += 1;
       else if (!this.refused.has(name)) taken.add(identity);
@@ -251,7 +251,7 @@ export class InputImport {
     };
     const { signal } = this.ending;
     const { persist } = this;
-    const known = { count: ledger.inputs.count, has: () => false };
+    const known = { count: ledger.selector.count, has: () => false };
     const digest = listingDigest();
     const all = { rank: 0, size: 1, signal, only, known, persist, listed: digest.add };
     for await (const entry of corpus.scan({ ...all, flush: this.flushForScan, overlaps: true })) {
@@ -305,7 +305,7 @@ export class InputImport {
         const digest = listingDigest();
         const about = {
           signal,
-          known: knownTo(ledger.inputs, ledger.addedInputs.before),
+          known: knownTo(ledger.selector, ledger.addedInputs.before),
           persist: this.persist,
           listed: digest.add,
           flush: this.flushForScan,
@@ -388,7 +388,7 @@ export class InputImport {
     const items = this.batch.map(newItemOf);
     this.batch = [];
     if (items.length === 0) return;
-    for (const part of inWritingOrder(ledger.inputs.noteKept(items), ledger, this.sharers)) {
+    for (const part of inWritingOrder(ledger.selector.noteKept(items), ledger, this.sharers)) {
       const { added, again } = await ledger.add(part, this.ending.signal);
       counters.imported += added + again;
       this.added += added;
@@ -400,7 +400,7 @@ export class InputImport {
   /** Also selects the finished items, which costs least once all inputs of the share are found. */
   private async flushAll(share?: Share): Promise<void> {
     await this.flush();
-    await this.context.ledger.inputs.kept.write(share);
+    await this.context.ledger.selector.kept.write(share);
     this.context.nudge();
   }
 
@@ -436,7 +436,7 @@ export class InputImport {
     const { ledger, clock, watchIdleMs } = this.context;
     this.firstPauseMs ??= clock.now();
     if (this.batch.length > 0) await this.flush();
-    await ledger.inputs.kept.write();
+    await ledger.selector.kept.write();
     if (this.isOpen) await this.rewritten.follow();
     // An idle import may be frozen at any moment, and then must not write.
     if (this.isOpen) await this.removeFailures(await this.rewritten.withdrawFailed());

@@ -79,8 +79,8 @@ export class MapCalls {
     const reused = isResumed ? items.filter(isStored).length : 0;
     // Also selects the finished calls, if this run has begun a selection.
     await this.write(async () => {
-      const others = ledger.inputs.noteKept(items);
-      await Promise.all([ledger.add(others), ledger.inputs.kept.write()]);
+      const others = ledger.selector.noteKept(items);
+      await Promise.all([ledger.add(others), ledger.selector.kept.write()]);
     });
     const follower = new MapFollower(items, {
       ledger,
@@ -90,7 +90,7 @@ export class MapCalls {
       patienceMs,
       isEarlierFailure: (state) => this.isEarlierFailure(state),
       add: (absent) => this.write(() => this.addAgain(absent)),
-      repeat: (item) => this.write(() => ledger.inputs.repeat(item)),
+      repeat: (item) => this.write(() => ledger.selector.repeat(item)),
     });
     return { reused, next: (signal) => follower.next(signal) };
   }
@@ -118,9 +118,9 @@ export class MapCalls {
     const state = ledger.item(item);
     if (state === null) return;
     const token = state.grants;
-    if (state.phase === 'pending') await ledger.inputs.submit({ kind: 'retract', item, token });
+    if (state.phase === 'pending') await ledger.selector.submit({ kind: 'retract', item, token });
     if (!this.isEarlierFailure(state)) return;
-    const outcome = await ledger.inputs.submit({ kind: 'withdraw', item, token });
+    const outcome = await ledger.selector.submit({ kind: 'withdraw', item, token });
     if (outcome.kind === 'moved') await corpus.supersede?.(item, token + 1);
   }
 }

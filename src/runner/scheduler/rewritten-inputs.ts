@@ -65,7 +65,7 @@ export class RewrittenInputs {
   private update(series: Series): void {
     const { clock } = this.context;
     for (const key of series.open) {
-      const phase = this.ledger.inputs.stateOf(key)?.phase ?? 'pending';
+      const phase = this.ledger.selector.stateOf(key)?.phase ?? 'pending';
       if (phase === 'pending') continue;
       series.ranAtMs = clock.now();
       series.ranAtWallMs = clock.wall();
@@ -147,7 +147,7 @@ export class RewrittenInputs {
     const { failed } = this.ledger.counts();
     if (this.latest.size === 0 || failed === this.failed) return [];
     await this.refresh();
-    const corrected = new CorrectedInputs(this.ledger.inputs);
+    const corrected = new CorrectedInputs(this.ledger.selector);
     const withdrawn = await corrected.withdrawFailed([...this.latest.values()]);
     this.failed = failed - withdrawn.length;
     return withdrawn;

@@ -19,8 +19,8 @@ import { fileName, pathBelow, type FileName } from '../../fs/file-names.ts';
 import { isJobDirectory } from './job-places.ts';
 import { listEntries, yieldToEventLoop, type Listed } from '../../fs/listing.ts';
 import { isAbsent } from '../../fs/read.ts';
-import { lstatInput } from '../../fs/input-calls.ts';
-import { cachedInputStatus, identityKey, touchedNs, versionKey } from '../../fs/file-stamp.ts';
+import { lstatAsync } from '../../fs/input-calls.ts';
+import { cachedStatusAsync, identityKey, touchedNs, versionKey } from '../../fs/file-stamp.ts';
 import { overlapping } from './overlapping-reads.ts';
 import { Rechecks } from './rechecks.ts';
 import type { WalkEntry } from '../../fs/walk.ts';
@@ -81,7 +81,7 @@ export interface Share {
 }
 
 const statusOf = (path: string | Buffer): Promise<BigIntStats | null> =>
-  lstatInput(path).catch((error: unknown) => {
+  lstatAsync(path).catch((error: unknown) => {
     if (errnoOf(error) === 'ESTALE') return null;
     throw error;
   });
@@ -93,7 +93,7 @@ const fingerprintOf = async (path: string | Buffer): Promise<string> => {
   try {
     const own = await statusOf(path);
     if (own === null) return GONE;
-    const file = own.isSymbolicLink() ? ((await cachedInputStatus(path)) ?? own) : own;
+    const file = own.isSymbolicLink() ? ((await cachedStatusAsync(path)) ?? own) : own;
     const later = touchedNs(file) > touchedNs(own) ? file : own;
     return `${versionKey(file)} ${touchedNs(later)}`;
   } catch (error) {

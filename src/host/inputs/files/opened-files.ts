@@ -7,7 +7,7 @@
  */
 import type { BigIntStats } from 'node:fs';
 import { hashFile } from '../../fs/content.ts';
-import { cachedInputStatus, changeBetween, isUnchanged } from '../../fs/file-stamp.ts';
+import { cachedStatusAsync, changeBetween, isUnchanged } from '../../fs/file-stamp.ts';
 import type { OpenedContent } from '../../../base/ports/inputs.ts';
 import { SLOW_READ_BYTES } from './identifier.ts';
 
@@ -43,7 +43,7 @@ export class OpenedFiles {
   async hasChanged(opened: OpenedContent): Promise<boolean> {
     const checked = this.checked.get(opened);
     if (checked === undefined || performance.now() - checked.atMs < UNCHECKED_MS) return false;
-    const now = await cachedInputStatus(checked.path);
+    const now = await cachedStatusAsync(checked.path);
     if (now === null) return false;
     const { path, status, sha256, signal } = checked;
     const change = changeBetween(status, now);

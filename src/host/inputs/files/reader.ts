@@ -8,8 +8,8 @@
  */
 import { constants, statSync } from 'node:fs';
 import { access } from 'node:fs/promises';
-import { cachedInputStatus } from '../../fs/file-stamp.ts';
-import { lstatInput, statInput } from '../../fs/input-calls.ts';
+import { cachedStatusAsync } from '../../fs/file-stamp.ts';
+import { lstatAsync, statAsync } from '../../fs/input-calls.ts';
 import type { OpenedItem, ScanEntry, ScanShare } from '../../../base/ports/inputs.ts';
 import { directoryContent } from '../../../base/records/items/item-key.ts';
 import { inputFileOf } from '../../../base/records/items/values.ts';
@@ -57,7 +57,7 @@ interface Reading {
 }
 
 export const isDirectoryAt = async (path: string | Buffer): Promise<boolean> =>
-  (await cachedInputStatus(path))?.isDirectory() === true;
+  (await cachedStatusAsync(path))?.isDirectory() === true;
 
 /**
  * Whether an item is a listed directory, identified by its origin or, in an older job, by its name.
@@ -134,7 +134,7 @@ export class InputReader {
   /** Whether a file takes long to read, and any master could read it in place and accept it. */
   async isLongRead(path: string | Buffer, isListed = false): Promise<boolean> {
     try {
-      const size = (await statInput(path))?.size ?? 0n;
+      const size = (await statAsync(path))?.size ?? 0n;
       if (size < LONG_READ_BYTES || size > this.options.bytesMax) return false;
       await access(path, constants.R_OK);
     } catch (error) {
@@ -170,8 +170,8 @@ export class InputReader {
   private async isOnSharedDevice(path: string): Promise<boolean> {
     this.device ??= statSync(this.options.directory, { bigint: true }).dev;
     try {
-      const status = await lstatInput(path);
-      const target = status?.isSymbolicLink() === true ? await statInput(path) : status;
+      const status = await lstatAsync(path);
+      const target = status?.isSymbolicLink() === true ? await statAsync(path) : status;
       if (status === null || target === null) return true;
       return status.dev === this.device && target.dev === this.device;
     } catch (error) {

@@ -27,7 +27,7 @@ import type { InputOrder, Place } from '../files/order.ts';
 import { isDirectoryItem, type InputReader } from '../files/reader.ts';
 import { overlapping } from '../files/overlapping-reads.ts';
 import { rankOfName } from '../../../base/records/items/input-share.ts';
-import { cachedInputStatus } from '../../fs/file-stamp.ts';
+import { cachedStatusAsync } from '../../fs/file-stamp.ts';
 import { yieldToEventLoop } from '../../fs/listing.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
@@ -149,7 +149,7 @@ export class ListedInputs {
   private async isLongRead(line: Line, bases: Bases): Promise<boolean> {
     const paths = [...candidatesOf(line, bases)].map((candidate) => fileOf(candidate).path);
     for (const path of paths)
-      if (paths.length === 1 || (await cachedInputStatus(path)) !== null)
+      if (paths.length === 1 || (await cachedStatusAsync(path)) !== null)
         return this.reader.isLongRead(path, true);
     return false;
   }

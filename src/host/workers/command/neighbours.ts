@@ -1,6 +1,6 @@
 /** Lists the files beside a command's scripts, which a script most likely reads without naming them. */
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { cachedInputStatus, cachedStatus, isSameFile } from '../../fs/file-stamp.ts';
+import { cachedStatusAsync, cachedStatus, isSameFile } from '../../fs/file-stamp.ts';
 import { listEntries } from '../../fs/listing.ts';
 import type { Neighbour } from '../../../base/ports/inputs.ts';
 import { DIRECTORY_NAMES_MAX } from '../../../base/records/limits.ts';
@@ -25,7 +25,7 @@ export const besideScripts = async (
       const [name, isSource] = [join(directory, base), SCRIPT_EXTENSION.test(base)];
       const isWanted = isSource || listed.length <= DIRECTORY_NAMES_MAX;
       if (!isWanted || /^[.#]|~$/.test(base) || known.has(resolve(name))) return;
-      const status = await cachedInputStatus(bytesOfText(name));
+      const status = await cachedStatusAsync(bytesOfText(name));
       if (status?.isFile() === true && !streams.some((each) => isSameFile(each, status)))
         found.push({ name, script, isSource, modifiedMs: Number(status.mtimeMs) });
     };

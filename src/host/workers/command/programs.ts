@@ -22,7 +22,7 @@ import {
   PROGRAM_NAME,
   scriptCommands,
 } from '../../../base/template/shell/script-commands.ts';
-import { freshInputStatus } from '../../fs/file-stamp.ts';
+import { freshStatusAsync } from '../../fs/file-stamp.ts';
 import { renewName } from '../../fs/name-cache.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
@@ -95,7 +95,7 @@ const filesIn = async (
       const file = files.get(word) ?? (await programAt(word, environment['PATH'], how));
       if (file !== null && files.size < PROGRAMS_MAX && !files.has(word)) {
         // Later looks are mere stats, which show an edit on another host only after an open.
-        await freshInputStatus(bytesOfText(file));
+        await freshStatusAsync(bytesOfText(file));
         files.set(word, file);
       }
       awaitsScript = INTERPRETER.test(basename(word));

@@ -4,13 +4,13 @@ import { readdirSync, statSync, type BigIntStats } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { hashFile } from '../../../host/fs/content.ts';
 import {
-  freshInputStatus,
+  freshStatusAsync,
   identityKey,
   isUnchanged,
   stampOf,
-  statRenewedInput,
+  renewedStatAsync,
 } from '../../../host/fs/file-stamp.ts';
-import { statInput } from '../../../host/fs/input-calls.ts';
+import { statAsync } from '../../../host/fs/input-calls.ts';
 import { listEntries, yieldIfDue } from '../../../host/fs/listing.ts';
 import { overlapping } from '../../../host/inputs/files/overlapping-reads.ts';
 import { IGNORED, isCheckpoint } from '../../../host/inputs/path-states.ts';
@@ -40,14 +40,14 @@ const throwIfOutage = (path: string, error: unknown): void => {
   if (isOfFileSystem(errnoOf(error) ?? '')) throw storeError('read', path, error);
 };
 
-const statusAt = (path: string, statOf = statInput): Promise<BigIntStats | null> =>
+const statusAt = (path: string, statOf = statAsync): Promise<BigIntStats | null> =>
   statOf(bytesOfText(path)).catch((error: unknown) => {
     throwIfOutage(path, error);
     return null;
   });
 
 const freshStatusAt = async (path: string): Promise<BigIntStats | null> =>
-  (await freshInputStatus(bytesOfText(path))) ?? statusAt(path);
+  (await freshStatusAsync(bytesOfText(path))) ?? statusAt(path);
 
 const digestAt = async (
   path: string,
@@ -72,7 +72,7 @@ export const listFiles = async (root: string): Promise<SharedFile[]> => {
   const visit = async (name: string, above: readonly string[]): Promise<void> => {
     await yieldIfDue();
     const path = join(root, name);
-    const status = await statusAt(path, statRenewedInput);
+    const status = await statusAt(path, renewedStatAsync);
     if (status?.isFile() === true) files.push({ name, stamp: stampOf(status) });
     if (status?.isDirectory() !== true || above.includes(identityKey(status))) return;
     const entries = await listEntries(bytesOfText(path)).catch((error: unknown) =>

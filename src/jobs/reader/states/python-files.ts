@@ -7,7 +7,7 @@ import { realpathSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { hashFile } from '../../../host/fs/content.ts';
-import { existsNow, freshInputStatus } from '../../../host/fs/file-stamp.ts';
+import { existsNow, freshStatusAsync } from '../../../host/fs/file-stamp.ts';
 import { pooledInputCalls } from '../../../host/fs/input-calls.ts';
 import { yieldIfDue } from '../../../host/fs/listing.ts';
 import { withInputSlot } from '../../../host/fs/sync-slots.ts';
@@ -91,7 +91,7 @@ const compareFile = async (path: string, file: UsedFile): Promise<Comparison> =>
     follow: true,
     onStatus: (status) => (seen.now = namedFileOf(path, status)),
   });
-  const now = seen.now ?? namedFileOf(path, await freshInputStatus(name));
+  const now = seen.now ?? namedFileOf(path, await freshStatusAsync(name));
   if (now === null) return 'absent';
   const comparison = compareStamp(file, now);
   if (comparison !== null) return comparison;
@@ -118,7 +118,7 @@ const compareFolder = async (path: string, [, digest]: UsedFile): Promise<Compar
 
 const compareLink = async (path: string, [, digest]: UsedFile): Promise<Comparison> => {
   // An NFS client forgets a replaced link when it sees that the directory has changed.
-  await freshInputStatus(bytesOfText(dirname(path)));
+  await freshStatusAsync(bytesOfText(dirname(path)));
   return pooledInputCalls.readlink(bytesOfText(path)).then(
     (target) => (hash('sha256', target).startsWith(digest) ? 'same' : 'changed'),
     (error: unknown) => {
@@ -165,7 +165,7 @@ export class PythonFiles {
   /** The outputs of the calls that the present run has made so far. */
   private readonly writtenInRun = new Set<string>();
 
-  /** `lastSelection` is that of the last run, if `states` show the present one's. */
+  /** During a run, `states` have that run's selection, and `lastSelection` gives that of the run before. */
   constructor(output: string, states: () => readonly ShardState[], lastSelection?: number) {
     this.lastSelection = lastSelection;
     this.output = output;
@@ -248,7 +248,7 @@ export class PythonFiles {
       if (kind !== 'directories' && kind !== 'filled')
         return withInputSlot(() => COMPARE[kind](path, file));
       const look = (): Promise<PathState | null> =>
-        withInputSlot(() => stateAt(path, freshInputStatus));
+        withInputSlot(() => stateAt(path, freshStatusAsync));
       return compareDirectory(await this.directories.remembered(path, look), file);
     });
   }

@@ -181,7 +181,7 @@ class Draft {
     const formerKind = former === undefined ? ungrouped?.kind : this.bugs.get(former)?.kind;
     if (this.#decided.has(content)) return;
     if (formerKind === undefined) return this.take({ ...candidate, source: 'again' });
-    // That a crash which never repeated does not repeat now shows no fix.
+    // This input crashed only once, so a run without a crash does not show that it is fixed.
     if (finding === undefined && formerKind === 'unreproduced') return;
     const isUnclear = examination === 'unexamined' || (finding && examination === 'unreproduced');
     if (isUnclear === true && (former !== undefined || finding === undefined)) return;

@@ -21,7 +21,7 @@ import type { Program } from '../../../base/records/record-kinds.ts';
 import { matcherOf } from '../../../base/template/output-patterns.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
 
-/** It replaces what the round says about the attempt with this token. */
+/** Whether the attempt with this token is outdated. Without a verdict, the attempt's round decides that. */
 export interface Verdict extends Partial<Doubts> {
   readonly token: number;
   /** The programs and files that differ now. Empty if the result is up to date. */
