@@ -1,17 +1,22 @@
 /**
- * The work loop of one master: claims leases, assigns them to workers, and passes each result to
+ * The work loop of one master: claims leases, passes each to attempt-start.ts, and each result to
  * attempt-outcome.ts. runner/commit/commit.ts lists the steps after that, and what a crash after each
  * leaves. What differs between kinds of jobs is in workload.ts, and between pools in slots.ts.
+ *
+ * Four parts decide how much the loop claims and starts. Each `tick` asks all of them.
+ *
+ *   part      while                                   the loop                      until
+ *   gate      a hold is placed, or the master drains  claims and starts nothing     the hold is lifted
+ *   prefetch  commands are quick                      claims leases ahead           they are slow, or others idle
+ *   backlog   too many outcomes are not stored yet    starts nothing                they are stored
+ *   backoff   only this host's commands fail at once  claims one item now and then  one succeeds, or all fail
  */
 import { CommitPath } from '../commit/commit.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
-import { lossesAlone } from '../ledger/rules/lease.ts';
-import type { CommandResult, StartTurns } from '../../base/ports/workers.ts';
-import { assignmentBuilder, type AssignmentBuilder } from './assignment.ts';
+import type { CommandResult } from '../../base/ports/workers.ts';
 import { failureOf, noCounters, type WorkCounters } from './attempt.ts';
 import { admittedNeeds, limitsOf } from './attempt-limits.ts';
-import { DependencyRecorder } from './attempt-dependencies.ts';
 import { Backlog } from './backlog.ts';
 import { FairShare } from './fair-share.ts';
 import { Admission } from './admission.ts';
@@ -44,17 +49,14 @@ import {
   type Hold,
 } from './rules/gate.ts';
 import { merged } from '../../base/errors/merged.ts';
-import { contentOf } from '../ledger/rules/requests.ts';
-import type { PreparedPaths, StartingAttempt } from '../../base/ports/inputs.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
+import { AttemptStart } from './attempt-start.ts';
 
 /**
  * The batching delay while all workers are busy, so that commands that end together share a
  * transaction.
  */
 const BATCH_DELAY_MS = 80;
-/** How soon a lease that waits for its turn notices a stop, a pause or its cancellation. */
-const TURN_POLL_MS = 250;
 
 const leaseKey = ({ item, token }: Pick<Lease, 'item' | 'token'>): string => `${item} ${token}`;
 
@@ -66,7 +68,6 @@ export class Work {
     track: (task) => this.track(task),
     endAttempt: (running, result, judged) => this.endAttempt(running, result, judged),
   };
-  private readonly assignmentOf: AssignmentBuilder;
   private readonly warnOfPipe: ReturnType<typeof pipeNotice>;
   readonly slots: Slots;
   private readonly running = new Map<string, Running>();
@@ -82,7 +83,7 @@ export class Work {
   /** Null unless items have their own needs for resources. */
   readonly admission: Admission | null;
   private readonly interruptions: Interruptions;
-  private readonly dependencies: DependencyRecorder | undefined;
+  private readonly start: AttemptStart;
   private gate: Gate = CLOSED_GATE;
   /** The number of leases between the queue and their command. */
   private starting = 0;
@@ -112,11 +113,8 @@ export class Work {
     const needs = admittedNeeds(context.options);
     this.admission = needs === null ? null : new Admission(context, needs);
     context.ledger.claims.limits = this.admission;
-    this.assignmentOf = assignmentBuilder(context, this.admission);
     this.warnOfPipe = pipeNotice(context.warn);
     this.interruptions = new Interruptions(context);
-    this.dependencies =
-      context.dependencies && new DependencyRecorder(context, context.dependencies);
     const masters = (): number => context.ledger.owners.masters;
     // With needs, a free worker may lack the resources for an item that was chosen earlier.
     const mayTakeAhead = this.admission === null && !context.workload.claimsPerResult;
@@ -150,6 +148,14 @@ export class Work {
       interruptions: this.interruptions,
       isDraining: () => this.draining,
       release: (leases) => this.queue.release(leases),
+    });
+    const { admission, backlog, contents, outcome, queue, slots } = this;
+    this.start = new AttemptStart(context, {
+      admission, backlog, contents, outcome, queue, slots,
+      gate: () => this.gate,
+      tick: () => this.tick(),
+      isRunning: (lease) => this.running.has(leaseKey(lease)),
+      assign: (running) => this.assign(running),
     });
   }
 
@@ -382,7 +388,7 @@ export class Work {
       if (this.context.ledger.wasRevoked(lease)) continue;
       const worker = this.slots.take();
       this.starting += 1;
-      this.track(this.startIfAdmitted(worker, lease).finally(() => (this.starting -= 1)));
+      this.track(this.start.startIfAdmitted(worker, lease).finally(() => (this.starting -= 1)));
     }
   }
 
@@ -523,120 +529,15 @@ export class Work {
     while (this.tasks.size > 0) await Promise.all(this.tasks);
   }
 
-  private startIfAdmitted(worker: number, lease: Lease): Promise<void> {
-    const { admission } = this;
-    if (admission === null) return this.start(worker, lease);
-    if (!admission.admit(lease)) return this.cancelStart(worker, lease, false);
-    return this.start(worker, lease).finally(() => {
-      if (!this.running.has(leaseKey(lease))) admission.dismiss(lease);
-    });
-  }
-
-  private async start(worker: number, lease: Lease): Promise<void> {
-    const { corpus, options, pool, workload } = this.context;
-    const losses = lossesAlone(lease) ?? 0;
-    if (losses >= options.maxAttempts) {
-      this.slots.giveBack(worker);
-      return this.outcome.failAfterLosses(lease, losses, worker);
-    }
-    const opened = await this.contents.open(lease);
-    if (!('path' in opened)) {
-      this.slots.giveBack(worker);
-      if (!('unseen' in opened)) this.backlog.noteFailure(0, false);
-      if ('missing' in opened) return this.outcome.miss(lease, opened);
-      if ('changed' in opened) return this.outcome.replace(lease, opened.changed);
-      this.tick();
-      return this.awaitContent(lease);
-    }
-    const out = workload.stagesOut ? await corpus.stage(lease.item, lease.token) : null;
-    const isOver = (): boolean => this.draining || this.context.ledger.wasRevoked(lease);
-    const laidOut = (lease.from ?? options.shared) && (await corpus.layOut?.(lease, isOver));
-    const copied = workload.copyInput && (await workload.copyInput(lease, opened.path));
-    const found = { ...opened, ...laidOut, ...copied };
-    const input = {
-      ...found,
-      ...('refusal' in found ? {} : await this.prepareDeclared(lease, found, out, isOver)),
-    };
-    this.contents.prefetch(this.queue.leases.slice(0, pool.size));
-    // A command must not start under a lease that may have expired. Any file call can hang for longer
-    // than a lease lives, so `awaitMayStart` comes both before and after the file calls of `begin`. Even
-    // after that, a synchronous file call for another item may block the event loop before this function
-    // resumes. The loop's condition therefore asks once more whether this master is silent, and nothing
-    // is awaited between that condition and the assignment.
-    let dependenciesAtEnd: Running['dependenciesAtEnd'];
-    const { turns } = this.slots;
-    const isWanted = (): boolean => mayStart(this.gate) && !this.context.ledger.wasRevoked(lease);
-    do {
-      if (turns !== undefined) await this.awaitTurn(turns, isOver);
-      await this.context.awaitMayStart();
-      dependenciesAtEnd = await this.dependencies?.begin(lease, opened);
-      await this.context.awaitMayStart();
-    } while (this.context.isSilent?.() === true || (isWanted() && turns?.take(lease) === false));
-    if (!isWanted()) return this.cancelStart(worker, lease, out !== null);
-    const assignment = 'refusal' in input ? input : this.assignmentOf(lease, input, out);
-    if ('refusal' in assignment) {
-      turns?.end(lease);
-      this.slots.giveBack(worker);
-      this.backlog.noteFailure(0, true);
-      if (out !== null) await corpus.discard(lease.item, lease.token);
-      return this.outcome.fail(lease, assignment.refusal, { final: true });
-    }
-    const key = leaseKey(lease);
-    invariant(!this.running.has(key), 'a lease is assigned once');
-    const findDamage = laidOut && 'findDamage' in laidOut ? laidOut.findDamage : undefined;
-    const findMade = 'findMade' in input ? input.findMade : undefined;
-    this.running.set(key, { worker, lease, assignment, dependenciesAtEnd, findDamage, findMade });
+  private assign(running: Running): void {
+    const { worker, lease, assignment } = running;
+    const { pool, workload } = this.context;
+    invariant(!this.running.has(leaseKey(lease)), 'a lease is assigned once');
+    this.running.set(leaseKey(lease), running);
     this.status.began(worker, lease);
     this.interruptions.noteStart(lease);
     pool.assign(worker, workload.equip(worker, assignment));
     this.slots.noteAssigned(worker);
-  }
-
-  private async prepareDeclared(
-    lease: Lease,
-    { path, shared }: Pick<StartingAttempt, 'path' | 'shared'>,
-    out: string | null,
-    isOver: () => boolean,
-  ): Promise<PreparedPaths | undefined> {
-    const { corpus, options, dependencies } = this.context;
-    if (options.makes === undefined) return undefined;
-    // A master that has lost the lease must not remove what the next holder writes.
-    if (options.clean === true) await this.context.awaitMayStart();
-    if (isOver()) return undefined;
-    const attempt = { ...lease, id: contentOf(lease), path, shared, out };
-    const prepared = await corpus.prepareDeclared?.(
-      attempt,
-      dependencies?.conflictOf?.(lease, isOver),
-    );
-    if (prepared !== undefined && 'notice' in prepared)
-      this.outcome.warnOnce('replaced', prepared.notice);
-    return prepared;
-  }
-
-  private async awaitTurn(turns: StartTurns, isOver: () => boolean): Promise<void> {
-    for (
-      let ms = turns.waitMs();
-      ms > 0 && !isOver() && !this.isHeldBy('user');
-      ms = turns.waitMs()
-    )
-      await this.context.clock.sleep(Math.min(ms, TURN_POLL_MS));
-  }
-
-  /** Waits for an input that is not yet visible on this host, without occupying a worker. */
-  private async awaitContent(lease: Lease): Promise<void> {
-    const { ledger } = this.context;
-    const isOver = (): boolean => this.draining || ledger.wasRevoked(lease);
-    const visibility = await this.contents.await(lease, isOver);
-    if (typeof visibility === 'object')
-      return this.outcome.fail(lease, visibility.lost, { final: true });
-    if (visibility === 'seen' && !isOver()) this.queue.addFirst(lease);
-    else if (!ledger.wasRevoked(lease)) await this.queue.release([lease]);
-  }
-
-  private async cancelStart(worker: number, lease: Lease, staged: boolean): Promise<void> {
-    this.slots.giveBack(worker);
-    if (!this.context.ledger.wasRevoked(lease)) await this.queue.release([lease]);
-    if (staged) await this.context.corpus.discard(lease.item, lease.token);
   }
 
   /** A result for a lease that its worker does not hold shows a faulty pool, and is fatal. */

@@ -1,0 +1,161 @@
+/**
+ * Takes a lease from the queue to its command: opens the input, makes the stage, prepares the declared
+ * paths, and records what the command depends on. attempt-outcome.ts continues when the command has ended.
+ */
+import type { PreparedPaths, StartingAttempt } from '../../base/ports/inputs.ts';
+import type { StartTurns } from '../../base/ports/workers.ts';
+import type { Lease } from '../ledger/ledger.ts';
+import { lossesAlone } from '../ledger/rules/lease.ts';
+import { contentOf } from '../ledger/rules/requests.ts';
+import type { Admission } from './admission.ts';
+import { assignmentBuilder, type AssignmentBuilder } from './assignment.ts';
+import { DependencyRecorder } from './attempt-dependencies.ts';
+import type { AttemptOutcome } from './attempt-outcome.ts';
+import type { Backlog } from './backlog.ts';
+import type { WorkContext } from './context.ts';
+import type { LeaseQueue } from './lease-queue.ts';
+import type { PendingContents } from './pending-contents.ts';
+import { isDraining, mayStart, type Gate } from './rules/gate.ts';
+import type { Slots } from './slots.ts';
+import type { Running } from './workload.ts';
+
+/** How soon a lease that waits for its turn notices a stop, a pause or its cancellation. */
+const TURN_POLL_MS = 250;
+
+interface Parts {
+  readonly admission: Admission | null;
+  readonly backlog: Backlog;
+  readonly contents: PendingContents;
+  readonly outcome: AttemptOutcome;
+  readonly queue: LeaseQueue;
+  readonly slots: Slots;
+  readonly gate: () => Gate;
+  readonly tick: () => void;
+  readonly isRunning: (lease: Lease) => boolean;
+  /** Gives the command to its worker, without awaiting anything. */
+  readonly assign: (running: Running) => void;
+}
+
+export class AttemptStart {
+  private readonly context: WorkContext;
+  private readonly parts: Parts;
+  private readonly assignmentOf: AssignmentBuilder;
+  private readonly dependencies: DependencyRecorder | undefined;
+
+  constructor(context: WorkContext, parts: Parts) {
+    this.context = context;
+    this.parts = parts;
+    this.assignmentOf = assignmentBuilder(context, parts.admission);
+    this.dependencies = context.dependencies && new DependencyRecorder(context, context.dependencies);
+  }
+
+  startIfAdmitted(worker: number, lease: Lease): Promise<void> {
+    const { admission } = this.parts;
+    if (admission === null) return this.start(worker, lease);
+    if (!admission.admit(lease)) return this.cancelStart(worker, lease, false);
+    return this.start(worker, lease).finally(() => {
+      if (!this.parts.isRunning(lease)) admission.dismiss(lease);
+    });
+  }
+
+  private async start(worker: number, lease: Lease): Promise<void> {
+    const { corpus, options, pool, workload } = this.context;
+    const losses = lossesAlone(lease) ?? 0;
+    if (losses >= options.maxAttempts) {
+      this.parts.slots.giveBack(worker);
+      return this.parts.outcome.failAfterLosses(lease, losses, worker);
+    }
+    const opened = await this.parts.contents.open(lease);
+    if (!('path' in opened)) {
+      this.parts.slots.giveBack(worker);
+      if (!('unseen' in opened)) this.parts.backlog.noteFailure(0, false);
+      if ('missing' in opened) return this.parts.outcome.miss(lease, opened);
+      if ('changed' in opened) return this.parts.outcome.replace(lease, opened.changed);
+      this.parts.tick();
+      return this.awaitContent(lease);
+    }
+    const out = workload.stagesOut ? await corpus.stage(lease.item, lease.token) : null;
+    const isOver = (): boolean => isDraining(this.parts.gate()) || this.context.ledger.wasRevoked(lease);
+    const laidOut = (lease.from ?? options.shared) && (await corpus.layOut?.(lease, isOver));
+    const copied = workload.copyInput && (await workload.copyInput(lease, opened.path));
+    const found = { ...opened, ...laidOut, ...copied };
+    const input = {
+      ...found,
+      ...('refusal' in found ? {} : await this.prepareDeclared(lease, found, out, isOver)),
+    };
+    this.parts.contents.prefetch(this.parts.queue.leases.slice(0, pool.size));
+    // A command must not start under a lease that may have expired. Any file call can hang for longer
+    // than a lease lives, so `awaitMayStart` comes both before and after the file calls of `begin`. Even
+    // after that, a synchronous file call for another item may block the event loop before this function
+    // resumes. The loop's condition therefore asks once more whether this master is silent, and nothing
+    // is awaited between that condition and the assignment.
+    let dependenciesAtEnd: Running['dependenciesAtEnd'];
+    const { turns } = this.parts.slots;
+    const isWanted = (): boolean => mayStart(this.parts.gate()) && !this.context.ledger.wasRevoked(lease);
+    do {
+      if (turns !== undefined) await this.awaitTurn(turns, isOver);
+      await this.context.awaitMayStart();
+      dependenciesAtEnd = await this.dependencies?.begin(lease, opened);
+      await this.context.awaitMayStart();
+    } while (this.context.isSilent?.() === true || (isWanted() && turns?.take(lease) === false));
+    if (!isWanted()) return this.cancelStart(worker, lease, out !== null);
+    const assignment = 'refusal' in input ? input : this.assignmentOf(lease, input, out);
+    if ('refusal' in assignment) {
+      turns?.end(lease);
+      this.parts.slots.giveBack(worker);
+      this.parts.backlog.noteFailure(0, true);
+      if (out !== null) await corpus.discard(lease.item, lease.token);
+      return this.parts.outcome.fail(lease, assignment.refusal, { final: true });
+    }
+    const findDamage = laidOut && 'findDamage' in laidOut ? laidOut.findDamage : undefined;
+    const findMade = 'findMade' in input ? input.findMade : undefined;
+    this.parts.assign({ worker, lease, assignment, dependenciesAtEnd, findDamage, findMade });
+  }
+
+  private async prepareDeclared(
+    lease: Lease,
+    { path, shared }: Pick<StartingAttempt, 'path' | 'shared'>,
+    out: string | null,
+    isOver: () => boolean,
+  ): Promise<PreparedPaths | undefined> {
+    const { corpus, options, dependencies } = this.context;
+    if (options.makes === undefined) return undefined;
+    // A master that has lost the lease must not remove what the next holder writes.
+    if (options.clean === true) await this.context.awaitMayStart();
+    if (isOver()) return undefined;
+    const attempt = { ...lease, id: contentOf(lease), path, shared, out };
+    const prepared = await corpus.prepareDeclared?.(
+      attempt,
+      dependencies?.conflictOf?.(lease, isOver),
+    );
+    if (prepared !== undefined && 'notice' in prepared)
+      this.parts.outcome.warnOnce('replaced', prepared.notice);
+    return prepared;
+  }
+
+  private async awaitTurn(turns: StartTurns, isOver: () => boolean): Promise<void> {
+    for (
+      let ms = turns.waitMs();
+      ms > 0 && !isOver() && !this.parts.gate().holds.has('user');
+      ms = turns.waitMs()
+    )
+      await this.context.clock.sleep(Math.min(ms, TURN_POLL_MS));
+  }
+
+  /** Waits for an input that is not yet visible on this host, without occupying a worker. */
+  private async awaitContent(lease: Lease): Promise<void> {
+    const { ledger } = this.context;
+    const isOver = (): boolean => isDraining(this.parts.gate()) || ledger.wasRevoked(lease);
+    const visibility = await this.parts.contents.await(lease, isOver);
+    if (typeof visibility === 'object')
+      return this.parts.outcome.fail(lease, visibility.lost, { final: true });
+    if (visibility === 'seen' && !isOver()) this.parts.queue.addFirst(lease);
+    else if (!ledger.wasRevoked(lease)) await this.parts.queue.release([lease]);
+  }
+
+  private async cancelStart(worker: number, lease: Lease, staged: boolean): Promise<void> {
+    this.parts.slots.giveBack(worker);
+    if (!this.context.ledger.wasRevoked(lease)) await this.parts.queue.release([lease]);
+    if (staged) await this.context.corpus.discard(lease.item, lease.token);
+  }
+}
