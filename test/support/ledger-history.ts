@@ -107,7 +107,7 @@ export class History {
 
   /** Names most of the finished items again, as a scan does, while other work goes on. */
   async #list(ledger: Ledger): Promise<void> {
-    const { inputs } = ledger;
+    const { selector } = ledger;
     const size = 1 + this.below(3);
     const finished = Array.from({ length: INPUTS }, (_, index) => this.someInput(index)).filter(
       (input) => ['done', 'failed'].includes(ledger.item(inputs.keyOf(input))?.phase ?? ''),
@@ -116,10 +116,10 @@ export class History {
       const named = finished.filter(
         (input) => rankOfOrigin(identityOf(input) ?? '', size) === rank && this.world.chance(0.9),
       );
-      await ledger.add(inputs.noteKept(named));
+      await ledger.add(selector.noteKept(named));
       await this.#step(ledger);
-      const expected = new Set([...this.#selected(), ...named.map((input) => inputs.keyOf(input))]);
-      await inputs.kept.write(size === 1 ? undefined : { rank, size });
+      const expected = new Set([...this.#selected(), ...named.map((input) => selector.keyOf(input))]);
+      await selector.kept.write(size === 1 ? undefined : { rank, size });
       assert.deepEqual(new Set(this.#selected()), expected);
     }
   }
@@ -131,8 +131,8 @@ export class History {
   }
 
   async #step(ledger: Ledger): Promise<unknown> {
-    const { inputs } = ledger;
-    const item = inputs.keyOf(this.someInput());
+    const { selector } = ledger;
+    const item = selector.keyOf(this.someInput());
     switch (this.below(8)) {
       case 0:
       case 1:
@@ -141,10 +141,10 @@ export class History {
       case 3:
         return this.#held.push(...(await claimSome(ledger, 1 + this.below(24))));
       case 4:
-        return inputs.submit({ kind: 'cancel', item, reason: 'cancelled' });
+        return selector.submit({ kind: 'cancel', item, reason: 'cancelled' });
       case 5:
         await Promise.all(ledger.committing().map((each) => ledger.finishCommit(each)));
-        return this.world.chance(0.2) ? inputs.retryFailed() : null;
+        return this.world.chance(0.2) ? selector.retryFailed() : null;
       default:
         return Promise.all(this.#held.splice(0, 20).map((lease) => this.#end(ledger, lease)));
     }

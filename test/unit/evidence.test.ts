@@ -90,7 +90,7 @@ const SCENARIOS: Readonly<Record<string, Scenario>> = {
         client: 'b',
         overrides: (input) => ({
           ...input,
-          inputs: { ...input.inputs, identity: null, localError: 'no boot id' },
+          observation: { ...input.observation, identity: null, localError: 'no boot id' },
         }),
       },
     ],

@@ -97,7 +97,7 @@ test('a failed item keeps its {#} when it is retried from a changed list', async
   const world = new World(1);
   const before = await alone(world, { selection: 1 });
   await before.add([listed(2)]);
-  await before.inputs.submit({ kind: 'cancel', item: listed(2).item, reason: 'cancelled' });
+  await before.selector.submit({ kind: 'cancel', item: listed(2).item, reason: 'cancelled' });
   const ledger = await alone(world, {
     incarnation: second,
     view: 2,

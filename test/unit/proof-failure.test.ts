@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { layout } from '../../src/base/records/layout.ts';
-import { containProof, observeInputs } from '../../src/coordinator/proof/inputs.ts';
+import { containProof, observeHost } from '../../src/coordinator/proof/observation.ts';
 import type { ProofInput } from '../../src/coordinator/proof/prove.ts';
 import type { ProofResult } from '../../src/coordinator/proof/rules/result.ts';
 import type { Capability } from '../../src/base/ports/identity.ts';
@@ -11,7 +11,7 @@ import {
   Client,
   Disk,
   EPOCH,
-  inputsFor,
+  observationFor,
   rootObserver,
   runGeneration,
   VirtualClock,
@@ -32,10 +32,10 @@ const failsAlike = (outcome: Outcome, masters: number): string => {
 };
 
 const withInputs =
-  (change: Partial<ProofInput['inputs']>) =>
+  (change: Partial<ProofInput['observation']>) =>
   (input: ProofInput): ProofInput => ({
     ...input,
-    inputs: { ...input.inputs, ...change },
+    observation: { ...input.observation, ...change },
   });
 
 test('one local probe failure reaches everybody, without a lock round', async () => {
@@ -65,7 +65,7 @@ test('of several failures the lowest rank is told, on all masters alike', async 
 
 test('a stale root identity fails before lock rounds', async (t) => {
   const disk = new Disk();
-  const { capability } = inputsFor(disk, 'b');
+  const { capability } = observationFor(disk, 'b');
   const stale: Capability = {
     operations: capability?.operations ?? [],
     roots: [{ label: 'state root', ...disk.rootIdentity, device: '8' }],
@@ -80,7 +80,7 @@ test('a stale root identity fails before lock rounds', async (t) => {
 
 test('a capability without every operation is refused by name', async (t) => {
   const disk = new Disk();
-  const { capability } = inputsFor(disk, 'b');
+  const { capability } = observationFor(disk, 'b');
   const partial: Capability = {
     operations: ['file_fsync', 'directory_fsync', 'advisory_lock_exclusion'],
     roots: capability?.roots ?? [],
@@ -282,7 +282,7 @@ test('the boundary contains exceptions of every make, bounded', async (t) => {
   }
   const about = {
     generation: 3n,
-    inputs: { ...inputsFor(new Disk(), 'a'), localError: '' },
+    observation: { ...observationFor(new Disk(), 'a'), localError: '' },
   };
   const contain = (error: unknown): Promise<ProofResult> =>
     containProof(about, async () => {
@@ -291,7 +291,7 @@ test('the boundary contains exceptions of every make, bounded', async (t) => {
   const plain = await contain(new LookupError('no such master'));
   assert.equal(plain.error, 'cluster lock qualification raised: LookupError: no such master');
   assert.equal(plain.generation, 3n);
-  assert.equal(plain.capability, about.inputs.capability);
+  assert.equal(plain.capability, about.observation.capability);
   assert.equal(plain.elapsedMs, 0);
   assert.deepEqual(
     [plain.members, plain.representatives, plain.transcript, plain.rounds],
@@ -318,12 +318,12 @@ test('input observation turns ordinary failures into text and asks each source o
   const disk = new Disk();
   const { locks } = new Client(disk);
   const roots = [rootObserver('state root', locks, layout.state(EPOCH))];
-  const { identity, capability } = inputsFor(disk, 'a');
+  const { identity, capability } = observationFor(disk, 'a');
   assert.ok(identity !== null && capability !== null);
   let probes = 0;
   let observations = 0;
   const observe = (probe: () => unknown, identify: () => unknown) =>
-    observeInputs({
+    observeHost({
       localError: '',
       capability: {
         probe: () => {
@@ -390,11 +390,11 @@ test('input observation turns ordinary failures into text and asks each source o
 });
 
 test('a renewal brings the capability of the start, and never runs the probes', async () => {
-  const { identity, capability } = inputsFor(new Disk(), 'a');
+  const { identity, capability } = observationFor(new Disk(), 'a');
   assert.ok(identity !== null);
   const port = { observe: () => identity };
   const known = (value: unknown, localError = '') =>
-    observeInputs({
+    observeHost({
       localError,
       capability: { known: value as Capability | null },
       identity: port,

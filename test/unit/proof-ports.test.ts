@@ -9,7 +9,7 @@ import { RealClock } from '../../src/host/process/clock.ts';
 import { realRandom } from '../../src/host/process/random.ts';
 import { exchangeToken, lockIdentity, lockRecord } from '../../src/coordinator/proof/rules/digest.ts';
 import { layout } from '../../src/base/records/layout.ts';
-import { observeInputs } from '../../src/coordinator/proof/inputs.ts';
+import { observeHost } from '../../src/coordinator/proof/observation.ts';
 import { prove, type ProofInput } from '../../src/coordinator/proof/prove.ts';
 import type { ProofResult } from '../../src/coordinator/proof/rules/result.ts';
 import { LOCAL_OPERATIONS } from '../../src/base/ports/identity.ts';
@@ -30,7 +30,7 @@ const simulated = (faults: Partial<FaultPlan>): Promise<ProofResult[]> =>
     const exits = masters.map((master, rank) =>
       master.run(async (ports) => {
         const { locks, directory, random, identity, roots } = ports;
-        const inputs = await observeInputs({
+        const observation = await observeHost({
           localError: '',
           capability: { probe: ports.probes, roots },
           identity,
@@ -47,7 +47,7 @@ const simulated = (faults: Partial<FaultPlan>): Promise<ProofResult[]> =>
           random,
           clock: ports.clock,
           deadlineMs: 30_000,
-          inputs,
+          observation,
           roots,
         });
       }),
@@ -132,7 +132,7 @@ test('on real files the proof is complete, repeatable and leaves only the lock f
       random: realRandom,
       clock,
       deadlineMs,
-      inputs: {
+      observation: {
         localError: '',
         capability: {
           operations: LOCAL_OPERATIONS,

@@ -16,7 +16,7 @@ import {
   Client,
   Disk,
   EPOCH,
-  inputsFor,
+  observationFor,
   rootObserver,
   runGeneration,
   testRandom,
@@ -75,14 +75,14 @@ class World {
       random: testRandom,
       log: silentLog,
       roots: [rootObserver('state root', locks, layout.state(EPOCH))],
-      identity: { observe: () => inputsFor(disk, this.clients[rank] ?? '').identity },
+      identity: { observe: () => observationFor(disk, this.clients[rank] ?? '').identity },
     };
     const membership = {
       rank,
       ports,
       options: { ...OPTIONS, renewIntervalMs: INTERVAL_MS },
       view: { epoch: EPOCH, view: 1, digest: VIEW, members },
-      inputs: inputsFor(disk, clients[rank] ?? ''),
+      observation: observationFor(disk, clients[rank] ?? ''),
       own: {
         update: ({ renewal }: { renewal: object }) => (this.request = renewal),
         flush: () => undefined,

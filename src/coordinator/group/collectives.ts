@@ -33,8 +33,9 @@ type Recovered = AgentMessageOf<'recovered'>;
 type Meeting = Regrouping & Pick<Outcome, 'view' | 'number'>;
 
 /**
- * How long a member keeps its own failure from the others, unless it begins another operation. A
- * program that ends because of the failure is then gone, which is a failure that they can repeat.
+ * How long a member waits before it tells the others that its own operation has failed, unless it
+ * begins another operation. If its program ends meanwhile, the others see only that a member has
+ * left, and can recover from that and repeat their collective.
  */
 const LINGER_MS = 2_000;
 export const RECOVER = 'all members must call recover() before the next collective';

@@ -43,10 +43,10 @@ export const linkMember = (
   start: Start,
   shared: Pick<MemberCallContext, 'mayAct' | 'tally' | 'partners'>,
 ): MemberCallService | null => {
-  const { control, ports, view, incarnation, own, peers, inputs, options } = start;
+  const { control, ports, view, incarnation, own, peers, observation, options } = start;
   if (control.member === undefined) return null;
   const { epoch } = view;
-  const host = inputs.identity?.host ?? '';
+  const host = observation.identity?.host ?? '';
   const context = {
     epoch,
     incarnation,

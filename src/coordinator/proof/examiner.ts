@@ -104,7 +104,7 @@ export class Examiner implements Examination {
   }
 
   private async examine(invitation: Invitation, { client }: Joiner): Promise<ProbationVerdict> {
-    const { view, options, ports, inputs, lock } = this.membership;
+    const { view, options, ports, observation, lock } = this.membership;
     const clients = new Set(this.members.map(({ client }) => client)).size;
     const own = this.openRegister(invitation.id);
     try {
@@ -114,7 +114,7 @@ export class Examiner implements Examination {
       const path = invitationPath(view.run, invitation);
       await ports.directory.createOnce(path, Buffer.from('\n'), { durable: false, alone: true });
       const { signal } = this.stop;
-      const side = { invitation, view, options, ports, inputs, lock, own, clients, signal };
+      const side = { invitation, view, options, ports, observation, lock, own, clients, signal };
       const countFailure = (): number => this.failedClients.add(client).size;
       return await runProbation({ ...side, countFailure, rank: EXAMINER });
     } finally {

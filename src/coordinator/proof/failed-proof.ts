@@ -31,7 +31,7 @@ const slow = (result: ProofResult, clusterTimeoutMs: number): FlockstepError => 
 };
 
 export const failedProof = async (
-  { inputs, options, peers, ports, view }: ViewMembership,
+  { observation, options, peers, ports, view }: ViewMembership,
   result: ProofResult,
   /** Whether a peer's failure with this code ends all masters. By default every failure does. */
   counts?: (code: string) => boolean,
@@ -44,13 +44,13 @@ export const failedProof = async (
     peers.get(rank).silentForMs(now) >= options.memberTtlMs / 3;
   const peerFailure = peers.failure(counts);
   const hasPeerFailed = peerFailure !== null && peerFailure.code !== 'E_SLOW';
-  if (isTimeout && inputs.localCode === undefined && !hasPeerFailed && !polled.some(isSilent))
+  if (isTimeout && observation.localCode === undefined && !hasPeerFailed && !polled.some(isSilent))
     return slow(result, options.clusterTimeoutMs);
   const isFirst = view.cause.kind === 'founded';
   const atStart = blamesTaskLimit(result.error) ? 'E_LIMIT' : 'E_NOT_QUALIFIED';
   const failed: ErrorCode = isFirst ? atStart : 'E_CONTROL';
   const otherwise = isFullDisk(result.error) ? 'E_NO_SPACE' : failed;
-  const code = inputs.localCode ?? (hasPeerFailed ? peerFailure.code : otherwise);
+  const code = observation.localCode ?? (hasPeerFailed ? peerFailure.code : otherwise);
   const where = isFirst ? '' : 'proving the lock again failed: ';
   const text =
     isTimeout && hasPeerFailed

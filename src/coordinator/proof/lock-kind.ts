@@ -20,7 +20,7 @@ import type { ControlPorts } from '../../base/ports/master.ts';
 import { LOCK_TEXTS, isLocalOrMissing } from '../../base/records/lock-texts.ts';
 import { LockChoice } from '../members/lock-choice.ts';
 import { newestEvidence } from './evidence.ts';
-import { observeInputs } from './inputs.ts';
+import { observeHost } from './observation.ts';
 import { failedResult, type ProofResult } from './rules/result.ts';
 
 /** Leaves room for the advice after it, and for the rank that the peers put before it. */
@@ -39,7 +39,7 @@ const probe = (ports: ProbePorts, kind: LockKind): Promise<LocalObservation> => 
   const run = async (): Promise<string> =>
     isOffered ? probes() : `the lock port of this program lacks the kind ${kind}`;
   const capability = { probe: run, roots: ports.roots, kind };
-  return observeInputs({ localError: '', capability, identity: ports.identity });
+  return observeHost({ localError: '', capability, identity: ports.identity });
 };
 
 /** The kind of lock in the newest evidence, if that is a clean proof of this view; otherwise null. */
@@ -55,7 +55,7 @@ export const lockOfView = (directory: SharedDirectory, view: View): LockKind | n
 
 export interface LocalLock {
   readonly lock: LockChoice;
-  readonly inputs: LocalObservation;
+  readonly observation: LocalObservation;
 }
 
 /**
@@ -69,26 +69,26 @@ export const probeAtStart = async (
 ): Promise<LocalLock> => {
   const asking = async (wish: LockOption): Promise<LocalLock> => {
     const lock = new LockChoice(wish);
-    return { lock, inputs: await probe(ports, lock.kind) };
+    return { lock, observation: await probe(ports, lock.kind) };
   };
   const first = await asking(option);
-  if (option !== 'auto' || !isLocalOrMissing(first.inputs.localError)) return first;
+  if (option !== 'auto' || !isLocalOrMissing(first.observation.localError)) return first;
   if (await joinsByNames()) return asking('names');
   const second = await asking('fcntl');
-  if (second.inputs.localError === '') return second;
-  const localError = `${first.inputs.localError.slice(0, LOCAL_ERROR_CHARACTERS_MAX)}${LOCK_TEXTS.bothFailed}`;
-  return { ...first, inputs: { ...first.inputs, localError } };
+  if (second.observation.localError === '') return second;
+  const localError = `${first.observation.localError.slice(0, LOCAL_ERROR_CHARACTERS_MAX)}${LOCK_TEXTS.bothFailed}`;
+  return { ...first, observation: { ...first.observation, localError } };
 };
 
 /** This master's contribution to a proof of `kind`. The local probes pass once for each kind. */
-const inputsFor = async (
-  { lock, inputs, ports }: LocalLock & { readonly ports: ProbePorts },
+const observationFor = async (
+  { lock, observation, ports }: LocalLock & { readonly ports: ProbePorts },
   kind: LockKind,
 ): Promise<LocalObservation> => {
-  if (kind === lock.probedFirst) return inputs;
+  if (kind === lock.probedFirst) return observation;
   const known = lock.probedLater.get(kind);
   if (known !== undefined)
-    return observeInputs({ localError: '', capability: { known }, identity: ports.identity });
+    return observeHost({ localError: '', capability: { known }, identity: ports.identity });
   const probed = await probe(ports, kind);
   if (probed.capability !== null) lock.probedLater.set(kind, probed.capability);
   return probed;
@@ -97,7 +97,7 @@ const inputsFor = async (
 /** What differs between the proofs of the kinds. */
 export interface Attempt {
   readonly lock: LockKind;
-  readonly inputs: LocalObservation;
+  readonly observation: LocalObservation;
   /** Keeps the messages of this attempt apart from those of the one before. */
   readonly ofAttempt: (exchange: Exchange) => Exchange;
 }
@@ -114,7 +114,7 @@ export const proveSomeKind = async (
   const run = async (lock: LockKind): Promise<ProofResult> => {
     const ofAttempt = (exchange: Exchange): Exchange =>
       lock === 'flock' ? exchange : (phase, payload) => exchange(`${lock}-${phase}`, payload);
-    return attempt({ lock, inputs: await inputsFor(own, lock), ofAttempt });
+    return attempt({ lock, observation: await observationFor(own, lock), ofAttempt });
   };
   const [kind, fallback] = kindsToTry(wishes);
   if (kind === undefined) {

@@ -42,7 +42,7 @@ export interface ProbationSide {
   readonly view: View;
   readonly options: MembershipOptions;
   readonly ports: ControlPorts;
-  readonly inputs: LocalObservation;
+  readonly observation: LocalObservation;
   readonly lock: LockChoice;
   /** The register in which this side writes its messages. */
   readonly own: OwnRegister;
@@ -93,7 +93,7 @@ const exchangeFailures = async (exchange: Exchange, side: ProbationSide): Promis
 };
 
 const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
-  const { rank, invitation, view, options, ports, inputs } = side;
+  const { rank, invitation, view, options, ports, observation } = side;
   const deadlineMs = ports.clock.now() + options.clusterTimeoutMs;
   let isSilent = false;
   const exchange = observedExchange(exchangeOf(side, deadlineMs), ({ ok }) => (isSilent ||= !ok));
@@ -101,7 +101,7 @@ const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
   if (terms === null) return { kind: 'undecided', why: 'the other side did not answer' };
   const hosts = await exchangeFacts(exchange, {
     rank,
-    identity: inputs.identity,
+    identity: observation.identity,
     roundTripMs: 0,
     lock: side.lock.wish,
   });
@@ -121,7 +121,7 @@ const examine = async (side: ProbationSide): Promise<ProbationVerdict> => {
         exchange: attempt.ofAttempt(exchange),
         deadlineMs,
         lock: attempt.lock,
-        inputs: attempt.inputs,
+        observation: attempt.observation,
         nonceFiles,
       }),
     );

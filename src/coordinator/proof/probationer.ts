@@ -32,7 +32,7 @@ export class Probationer implements CandidateProbation {
 
   /** A master whose local probes failed names no client, so that it always gets a probation. */
   get client(): string {
-    const { identity, localError } = this.context.inputs;
+    const { identity, localError } = this.context.observation;
     return localError === '' ? (identity?.client ?? '') : '';
   }
 

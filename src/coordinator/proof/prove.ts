@@ -36,7 +36,7 @@ import {
   type ResultFacts,
   type WriteDelay,
 } from './rules/result.ts';
-import { containProof, localErrorOf, memberOf } from './inputs.ts';
+import { containProof, localErrorOf, memberOf } from './observation.ts';
 import type { LocalObservation } from '../../base/ports/identity.ts';
 import { ProofSteps, type ProofSources } from './steps.ts';
 
@@ -49,8 +49,8 @@ export interface ProofInput extends ProofSources {
   readonly exchange: Exchange;
   /** One deadline for all phases, on the monotonic clock. */
   readonly deadlineMs: number;
-  /** The result of `observeInputs`. */
-  readonly inputs: LocalObservation;
+  /** The result of `observeHost`. */
+  readonly observation: LocalObservation;
   /** The roots that the capability names, which the proof checks again. */
   readonly roots: readonly RootObserver[];
   readonly admitted?: (members: readonly Member[]) => void;
@@ -107,11 +107,11 @@ class ProofRun {
   }
 
   async run(): Promise<ProofResult> {
-    const { rank, members, inputs, generation, isWhole = false } = this.#input;
+    const { rank, members, observation, generation, isWhole = false } = this.#input;
     if (!isExpectedTopology(members, rank)) return this.#failed('invalid expected master topology');
     const localStartMs = this.#input.clock.now();
     const localError = await localErrorOf(this.#input, this.#steps.bounded);
-    const message = membershipMessage(memberOf(rank, inputs), localError);
+    const message = membershipMessage(memberOf(rank, observation), localError);
     const joined = await this.#exchange(MEMBERSHIP, message, localStartMs);
     if (!joined.ok) return this.#failed(joined.error);
     const admitted = admitMembership(members, joined.payloads, { generation, isWhole });
@@ -164,11 +164,11 @@ class ProofRun {
    */
   async #commit(progress: Progress): Promise<ProofResult> {
     const failed = (error: string): ProofResult => this.#failedAt(progress, error);
-    const { rank, epoch, generation, clock, inputs, lock } = this.#input;
+    const { rank, epoch, generation, clock, observation, lock } = this.#input;
     const { topology, counts, ways } = progress;
     const localStartMs = clock.now();
     const holders = holdersIn(progress);
-    const { capability } = inputs;
+    const { capability } = observation;
     const evidence = { ...topology, ...counts, generation, holders, ways, capability, lock };
     const refusal = verificationRefusal(evidence);
     if (refusal !== '') {
@@ -215,11 +215,11 @@ class ProofRun {
   }
 
   #facts(): ResultFacts {
-    const { clock, generation, inputs, lock } = this.#input;
+    const { clock, generation, observation, lock } = this.#input;
     return {
       ...(lock === undefined ? {} : { lock }),
       generation,
-      capability: inputs.capability,
+      capability: observation.capability,
       phases: this.#phases,
       ...(this.#delays === null ? {} : { delays: this.#delays }),
       elapsedMs: clock.now() - this.#startMs,

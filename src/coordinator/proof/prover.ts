@@ -190,9 +190,9 @@ export class Prover {
    * stored.
    */
   async proveFirst(): Promise<ProofResult> {
-    const { options, ports, view, rank, inputs, control, own } = this.context.membership;
+    const { options, ports, view, rank, observation, control, own } = this.context.membership;
     const { directory, random, clock } = ports;
-    const { localCode, localError } = inputs;
+    const { localCode, localError } = observation;
     const beganMs = clock.now();
     await this.exchangeFacts(this.exchange(options.clusterTimeoutMs));
     const neededMs = this.neededMs(view.members.length);
@@ -246,7 +246,7 @@ export class Prover {
   }
 
   private proveKind(
-    { lock, inputs, ofAttempt }: Attempt,
+    { lock, observation, ofAttempt }: Attempt,
     deadlineMs: number,
   ): Promise<ProofResult> {
     const { ports, view, rank } = this.context.membership;
@@ -266,7 +266,7 @@ export class Prover {
       random,
       clock,
       deadlineMs,
-      inputs,
+      observation,
       roots,
       proved: this.proved,
       log: ports.log,
@@ -296,9 +296,9 @@ export class Prover {
    */
   private async exchangeFacts(exchange: Exchange): Promise<void> {
     const { membership } = this.context;
-    const { rank, inputs, ports, view } = membership;
+    const { rank, observation, ports, view } = membership;
     try {
-      const { identity } = inputs;
+      const { identity } = observation;
       const roundTripMs = this.roundTripMs();
       this.known = await exchangeFacts(exchange, {
         rank,

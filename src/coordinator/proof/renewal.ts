@@ -32,7 +32,7 @@ import {
 import { boundedBy, describe, mustPropagate } from '../../base/async/containment.ts';
 import { observedExchange } from '../members/exchange.ts';
 import type { ProvedFiles } from './descriptors.ts';
-import { observeInputs } from './inputs.ts';
+import { observeHost } from './observation.ts';
 import { isFullDisk } from '../../base/errors/file-failure.ts';
 import { prove } from './prove.ts';
 import type { ViewMembership } from '../members/membership.ts';
@@ -210,7 +210,7 @@ export class Renewal {
       random: ports.random,
       clock,
       deadlineMs,
-      inputs: await observeInputs({
+      observation: await observeHost({
         localError: await this.heartbeatError(deadlineMs),
         capability: { known: this.first.capability },
         identity: ports.identity,

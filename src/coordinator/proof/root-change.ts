@@ -11,7 +11,7 @@ import { layout } from '../../base/records/layout.ts';
 import { bindingError } from './rules/result.ts';
 import { boundedBy, describe, mustPropagate } from '../../base/async/containment.ts';
 import { sameFile, type ProvedFiles } from './descriptors.ts';
-import { observeRoots } from './inputs.ts';
+import { observeRoots } from './observation.ts';
 import type { ViewMembership } from '../members/membership.ts';
 
 /** Errors that a replaced directory, or a mount on top of it, may cause. */
@@ -36,14 +36,14 @@ export const isObservedChange = (change: string): boolean =>
  * change, nor is a failing server or connection.
  */
 export const rootChange = async (
-  { ports, inputs, view }: ViewMembership,
+  { ports, observation, view }: ViewMembership,
   proved: ProvedFiles,
 ): Promise<string> => {
   const { clock, roots, locks } = ports;
   const bounded = boundedBy(clock, clock.now() + ROOTS_MS_MAX);
   try {
     const observed = await bounded('observing the roots', () => observeRoots(roots));
-    const change = bindingError(inputs.capability?.roots ?? observed, observed);
+    const change = bindingError(observation.capability?.roots ?? observed, observed);
     if (change !== '' || proved.root === null) return change;
   } catch (error) {
     if (mustPropagate(error)) throw error;

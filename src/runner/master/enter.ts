@@ -111,10 +111,10 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
     const startedAtMs = ports.clock.now();
     const { incarnation } = ports;
     await given.requests?.begin(ports);
-    const { lock, inputs } = await probeLocally(entry);
+    const { lock, observation } = await probeLocally(entry);
     own = await openRegister(entry, carrier, failure);
-    const joined = await join(entry, own, { lock, inputs }).catch((error: unknown) => {
-      throw withMountHint(error, inputs.identity, entry.isolatedCode);
+    const joined = await join(entry, own, { lock, observation }).catch((error: unknown) => {
+      throw withMountHint(error, observation.identity, entry.isolatedCode);
     });
     const { view, rank } = joined;
     own.update({
@@ -138,7 +138,7 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
       own,
       peers,
       ...joined,
-      inputs,
+      observation,
       lock,
       startedAtMs,
       clusterKey,
@@ -204,7 +204,7 @@ const probeLocally = async (entry: Entry<MembershipOptions, ControlPorts>): Prom
   // the mount.
   if (isAskedToStop(control)) throw stoppedEarly();
   // A joiner whose lock probe has failed still takes the probation, so that the members learn of it.
-  if (!local.inputs.localError.includes(LOCK_TEXTS.probe)) checkFitToJoin(options, local.inputs);
+  if (!local.observation.localError.includes(LOCK_TEXTS.probe)) checkFitToJoin(options, local.observation);
   return local;
 };
 
@@ -224,9 +224,9 @@ const joinsByNames = async ({
 /**
  * A joining master whose local probes failed must enter no view, because it would fail its proof.
  */
-const checkFitToJoin = (options: MembershipOptions, inputs: LocalObservation): void => {
-  if (options.join === undefined || inputs.localError === '') return;
-  throw new FlockstepError(inputs.localCode ?? 'E_NOT_QUALIFIED', inputs.localError);
+const checkFitToJoin = (options: MembershipOptions, observation: LocalObservation): void => {
+  if (options.join === undefined || observation.localError === '') return;
+  throw new FlockstepError(observation.localCode ?? 'E_NOT_QUALIFIED', observation.localError);
 };
 
 /**
@@ -287,17 +287,17 @@ const openRegister = async (
 const join = async (
   entry: Entry<MembershipOptions, ControlPorts>,
   own: OwnRegister,
-  { lock, inputs }: LocalLock,
+  { lock, observation }: LocalLock,
 ): Promise<Joined> => {
   const { options, ports, control, configuration, clusterKey } = entry;
-  const { identity } = inputs;
-  const probation = new Probationer({ options, ports, inputs, lock, own });
+  const { identity } = observation;
+  const probation = new Probationer({ options, ports, observation, lock, own });
   const joining = rendezvous({
     ...ports,
     own,
     probation,
     beforeFounding: async (latest) => {
-      checkFitToJoin(options, inputs);
+      checkFitToJoin(options, observation);
       await entry.requests?.checkNotStopped(ports);
       await entry.beforeFounding?.(latest);
     },

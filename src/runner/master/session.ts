@@ -24,7 +24,7 @@ import { renewalCountersOf, type MasterCounters } from './counters.ts';
 import { timeLimitReason, outcomeErrorOf } from './deadline.ts';
 import { isAskedToStop } from './enter.ts';
 import { MasterLifecycle } from './lifecycle.ts';
-import { observeInputs } from '../../coordinator/proof/inputs.ts';
+import { observeHost } from '../../coordinator/proof/observation.ts';
 import { shutdownStep, recordAbort, type FirstError } from '../../coordinator/members/membership.ts';
 import type { Membership } from './membership.ts';
 import {
@@ -350,7 +350,7 @@ const nextMembership = async (
   view: View,
   imported: boolean,
 ): Promise<Membership> => {
-  const { ports, own, incarnation, inputs, peers } = before;
+  const { ports, own, incarnation, observation, peers } = before;
   const rank = rankIn(view, incarnation);
   invariant(rank !== null, 'a master enters only a view that names it');
   invariant(view.view > before.view.view, 'view numbers increase');
@@ -378,9 +378,9 @@ const nextMembership = async (
     view,
     rank,
     peers: next,
-    inputs: await observeInputs({
+    observation: await observeHost({
       localError: '',
-      capability: { known: inputs.capability },
+      capability: { known: observation.capability },
       identity: ports.identity,
     }),
   };

@@ -410,7 +410,7 @@ export class ViewRun implements ProvedView {
 
   private openCalls(loop: MainLoop): CallService {
     const { membership, prover, lifecycle } = this;
-    const { view, rank, incarnation, inputs, own, peers, ports, control, options } = membership;
+    const { view, rank, incarnation, observation, own, peers, ports, control, options } = membership;
     const controls = controlProcedures({
       rank,
       view: view.view,
@@ -433,7 +433,7 @@ export class ViewRun implements ProvedView {
       epoch: view.epoch,
       rank,
       incarnation,
-      host: inputs.identity?.host ?? '',
+      host: observation.identity?.host ?? '',
       own,
       peers,
       ports: { ...ports, ...ports.calls },

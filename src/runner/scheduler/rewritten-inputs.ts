@@ -76,11 +76,11 @@ export class RewrittenInputs {
 
   /** False, with a warning, if this content must not run. Call this before `note`. */
   admits(item: NewItem): boolean {
-    const { inputs } = this.ledger;
+    const { selector } = this.ledger;
     const { name, watchedNs } = item;
-    const key = inputs.keyOf(item);
+    const key = selector.keyOf(item);
     const before = this.latest.get(name);
-    if (before !== undefined && inputs.keyOf(before) === key) return true;
+    if (before !== undefined && selector.keyOf(before) === key) return true;
     const series = this.series.get(name) ?? {
       changes: 0,
       open: new Set<string>(),
@@ -118,26 +118,26 @@ export class RewrittenInputs {
 
   /** Call this before the item is added. Resolves to the number of items that run again. */
   async note(item: NewItem): Promise<number> {
-    const { inputs } = this.ledger;
+    const { selector } = this.ledger;
     const before = this.latest.get(item.name);
     this.latest.set(item.name, item);
     this.failed = 0;
     await this.refresh();
-    const key = inputs.keyOf(item);
-    const known = inputs.stateOf(key);
+    const key = selector.keyOf(item);
+    const known = selector.stateOf(key);
     if (known === undefined) return 0;
     // At a file's first change, only the content that was found first is selected.
     const isUnchanged =
-      before === undefined ? isSelected(known, inputs.selection) : inputs.keyOf(before) === key;
-    return isUnchanged ? 0 : (await inputs.repeat(item)).again;
+      before === undefined ? isSelected(known, selector.selection) : selector.keyOf(before) === key;
+    return isUnchanged ? 0 : (await selector.repeat(item)).again;
   }
 
   /** An earlier content is withdrawn only when an attempt has found it replaced, or failed for good. */
   private endWaitsOfEarlier(): void {
-    const { claims, inputs } = this.ledger;
-    claims.waits.endWhere(inputs.states, (key, { name }) => {
+    const { claims, selector } = this.ledger;
+    claims.waits.endWhere(selector.states, (key, { name }) => {
       const latest = this.latest.get(name);
-      return latest !== undefined && inputs.keyOf(latest) !== key;
+      return latest !== undefined && selector.keyOf(latest) !== key;
     });
   }
 

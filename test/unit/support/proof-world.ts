@@ -343,7 +343,7 @@ export interface Outcome {
   readonly clock: VirtualClock;
 }
 
-export const inputsFor = (disk: Disk, client: string, synthetic = false): LocalObservation => ({
+export const observationFor = (disk: Disk, client: string, synthetic = false): LocalObservation => ({
   localError: '',
   capability: {
     operations: LOCAL_OPERATIONS,
@@ -388,7 +388,7 @@ export const runGeneration = async (scenario: Scenario): Promise<Outcome> => {
       random: testRandom,
       clock,
       deadlineMs,
-      inputs: inputsFor(disk, plan.client, plan.synthetic),
+      observation: observationFor(disk, plan.client, plan.synthetic),
       roots: [rootObserver('state root', client.locks, layout.state(EPOCH))],
     };
     const input = plan.overrides?.(plain) ?? plain;

@@ -54,7 +54,7 @@ export interface InputSources {
 }
 
 /** Queries each source at most once, even if an earlier one failed. */
-export const observeInputs = async (sources: InputSources): Promise<LocalObservation> => {
+export const observeHost = async (sources: InputSources): Promise<LocalObservation> => {
   const errors = sources.localError === '' ? [] : [sources.localError];
   let full = false;
   const capability = await observeCapability(sources.capability, errors, () => (full = true));
@@ -123,7 +123,7 @@ const isIdentity = (value: unknown): value is ClientIdentity =>
  */
 export const localErrorOf = async (
   about: {
-    readonly inputs: LocalObservation;
+    readonly observation: LocalObservation;
     readonly generation: Generation;
     readonly epoch: string;
     readonly roots: readonly RootObserver[];
@@ -133,8 +133,8 @@ export const localErrorOf = async (
   },
   bounded: Bounded,
 ): Promise<string> => {
-  const { inputs, generation, epoch, roots, lock } = about;
-  const { capability, identity, localError } = inputs;
+  const { observation, generation, epoch, roots, lock } = about;
+  const { capability, identity, localError } = observation;
   const client = identity?.client;
   const error = preconditionError({ localError, generation, client, epoch, capability, lock });
   if (error !== '' || capability === null) return error;
@@ -149,24 +149,24 @@ export const localErrorOf = async (
   }
 };
 
-export const memberOf = (rank: number, inputs: LocalObservation): Member => {
-  const client = inputs.identity?.client;
+export const memberOf = (rank: number, observation: LocalObservation): Member => {
+  const client = observation.identity?.client;
   return {
     rank,
     client: isClient(client) ? client : '',
-    synthetic: inputs.identity?.synthetic === true,
+    synthetic: observation.identity?.synthetic === true,
   };
 };
 
 /** Turns an escaped exception into a failed result that contains no measurements. */
 export const containProof = async (
-  about: { readonly generation: Generation; readonly inputs: LocalObservation },
+  about: { readonly generation: Generation; readonly observation: LocalObservation },
   run: () => Promise<ProofResult>,
 ): Promise<ProofResult> => {
   try {
     return await run();
   } catch (error) {
     if (mustPropagate(error)) throw error;
-    return raisedResult(about.generation, about.inputs.capability, describe(error));
+    return raisedResult(about.generation, about.observation.capability, describe(error));
   }
 };
