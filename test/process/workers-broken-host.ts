@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { Socket } from 'node:net';
 import { spawn } from 'node:child_process';
-import { shutdownToken } from '../../src/coordinator/proof/rules/digest.ts';
+import { shutdownToken } from '../../src/host/workers/rules/shutdown.ts';
 import { basename } from 'node:path';
 
 const socket = new Socket({ fd: 3, readable: true, writable: true, allowHalfOpen: true });

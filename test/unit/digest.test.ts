@@ -38,7 +38,6 @@ interface Vectors {
     identity: number;
     value: string;
   }[];
-  readonly shutdownToken: { seed: string; worker: number; value: string }[];
 }
 
 // Tests run from the repository root, compiled below dist/; the vectors are data, not compiled.
@@ -177,11 +176,6 @@ test('golden vectors: proof transcript', () => {
     );
 });
 
-test('golden vectors: shutdown token', () => {
-  for (const { seed, worker, value } of vectors.shutdownToken)
-    assert.equal(digest.shutdownToken(seed, worker), value);
-});
-
 test('a malformed epoch or generation still has an identity to report under', () => {
   const invalid = createHash('sha256').update('symcc-cluster-lock-v1\0invalid-epoch').digest('hex');
   for (const epoch of ['', 'A'.repeat(64), 'a'.repeat(63), null, 7])
@@ -224,5 +218,4 @@ test('arguments out of bounds are refused', () => {
   bad(() => digest.jitterDigest(A, 0n));
   bad(() => digest.renewalRequestToken(A, 2n ** 63n, A));
   bad(() => digest.renewalRequestToken('A', 1n, A));
-  bad(() => digest.shutdownToken(A, 0));
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import { shutdownToken } from '../../src/coordinator/proof/rules/digest.ts';
+import { shutdownToken } from '../../src/host/workers/rules/shutdown.ts';
 import {
   beginShutdown,
   classifyAck,
@@ -51,6 +51,7 @@ test('the token of worker 1 is the golden one', () => {
   const golden = JSON.parse(readFileSync(path, 'utf8')) as {
     shutdownToken: { seed: string; worker: number; value: string }[];
   };
+  assert.throws(() => shutdownToken(SEED, 0), /workers are numbered from 1/);
   for (const { seed, worker, value } of golden.shutdownToken) {
     const { effects } = beginShutdown(
       { seed, graceMs: 1, workers: worker, ready: new Set([worker]) },

@@ -221,10 +221,3 @@ export const proofTranscript = (facts: ProofFacts): Token => {
     ...((facts.lock ?? 'flock') === 'flock' ? [] : [ascii(`lock=${facts.lock}`)]),
   );
 };
-
-/** The token that a worker must echo to acknowledge its stop. `seed` is fresh for each shutdown. */
-export const shutdownToken = (seed: Token, worker: number): Token => {
-  check(isToken(seed), 'a shutdown seed is 64 lowercase hex characters');
-  check(Number.isSafeInteger(worker) && worker >= 1, 'workers are numbered from 1');
-  return sha256('symcc-shutdown-v1', ascii(`${seed}\0${worker}`));
-};

@@ -8,8 +8,19 @@
  *
  * Not guaranteed: that a pending worker has ended. The pool kills its process groups.
  */
+import { hash } from 'node:crypto';
 import { check } from '../../../base/errors/assert.ts';
-import { shutdownToken } from '../../../coordinator/proof/rules/digest.ts';
+import { isToken, type Token } from '../../../base/records/ids.ts';
+
+/**
+ * The token that a worker must echo to acknowledge its stop. `seed` is fresh for each shutdown. The
+ * hashed text is that of the reference MPI system (test/unit/vectors/golden.json).
+ */
+export const shutdownToken = (seed: Token, worker: number): Token => {
+  check(isToken(seed), 'a shutdown seed is 64 lowercase hex characters');
+  check(Number.isSafeInteger(worker) && worker >= 1, 'workers are numbered from 1');
+  return hash('sha256', `symcc-shutdown-v1\0${seed}\0${worker}`, 'hex');
+};
 
 export type WorkerPhase = 'busy' | 'ready' | 'stopping' | 'stopped';
 
