@@ -28,7 +28,11 @@ export type {
   ResultOf,
   ServedProcedure,
 } from './library/client/procedures.ts';
-export { NdArray, type ElementType, type NumericArray } from './coordinator/wire/values/nd-array.ts';
+export {
+  NdArray,
+  type ElementType,
+  type NumericArray,
+} from './coordinator/wire/values/nd-array.ts';
 export {
   Communicator,
   type MessageFilter,
@@ -36,12 +40,7 @@ export {
 } from './library/client/communicator.ts';
 export type { FailureReason, WaitOptions } from './coordinator/wire/wait.ts';
 export type { CompletionOptions, Item } from './library/client/item.ts';
-export type {
-  IterateOptions,
-  IterationError,
-  RoundPlace,
-  Step,
-} from './library/client/iterate.ts';
+export type { IterateOptions, IterationError, RoundPlace, Step } from './library/client/iterate.ts';
 export type { MapOptions } from './library/client/map/maps.ts';
 export type { MapError } from './library/client/map/outcomes.ts';
 export type { LockOption } from './base/records/lock-kinds.ts';

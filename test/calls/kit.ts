@@ -1,7 +1,11 @@
 /** What the rows are written with: one who asks, his sessions, and the standard observations. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { credentialOf, signed, principalOf } from '../../src/coordinator/rpc/rules/authentication.ts';
+import {
+  credentialOf,
+  signed,
+  principalOf,
+} from '../../src/coordinator/rpc/rules/authentication.ts';
 import {
   PROCEDURE_STEPS,
   PROGRAM,

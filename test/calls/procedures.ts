@@ -1,5 +1,9 @@
 /** Procedures that the rows call, the same at every level. */
-import type { Mark, Procedure, ProcedureOutcome } from '../../src/coordinator/rpc/rules/procedure.ts';
+import type {
+  Mark,
+  Procedure,
+  ProcedureOutcome,
+} from '../../src/coordinator/rpc/rules/procedure.ts';
 
 export interface ProcedureHooks {
   /** Resolves or throws when the row releases the gate. */

@@ -109,7 +109,12 @@ test('P-98: an outage of two seconds ends no master, at whichever call it begins
     isNew = outages.length > 0;
   }
   t.diagnostic(`${struck.size} sites`);
-  for (const folder of ['runner/commit', 'runner/ledger', 'coordinator/members', 'coordinator/proof'])
+  for (const folder of [
+    'runner/commit',
+    'runner/ledger',
+    'coordinator/members',
+    'coordinator/proof',
+  ])
     assert.ok(
       [...struck].some((site) => site.includes(` in ${folder}/`)),
       folder,

@@ -12,7 +12,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineProcedure, openHost, runMaster } from 'flockstep';
 import { silentLog } from '../../src/base/ports/log.ts';
-import { envelopeToken, exchangeToken, lockIdentity } from '../../src/coordinator/proof/rules/digest.ts';
+import {
+  envelopeToken,
+  exchangeToken,
+  lockIdentity,
+} from '../../src/coordinator/proof/rules/digest.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { HEARTBEAT_MS, registerCapacityBytes } from '../../src/base/records/limits.ts';
 import { CarrierControl } from '../../src/coordinator/members/carrier.ts';

@@ -11,7 +11,10 @@ import { RealClock } from '../../src/host/process/clock.ts';
 import { realRandom } from '../../src/host/process/random.ts';
 import { Journal } from '../../src/coordinator/rpc/journal.ts';
 import { Requester, type RequesterOutbox } from '../../src/coordinator/rpc/requester.ts';
-import type { CallOutcome, RequesterTiming } from '../../src/coordinator/rpc/rules/requester/state.ts';
+import type {
+  CallOutcome,
+  RequesterTiming,
+} from '../../src/coordinator/rpc/rules/requester/state.ts';
 import { ListingMail } from './listing-mail.ts';
 import { serve } from '../calls/child-link.ts';
 import {

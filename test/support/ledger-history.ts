@@ -110,7 +110,7 @@ export class History {
     const { selector } = ledger;
     const size = 1 + this.below(3);
     const finished = Array.from({ length: INPUTS }, (_, index) => this.someInput(index)).filter(
-      (input) => ['done', 'failed'].includes(ledger.item(inputs.keyOf(input))?.phase ?? ''),
+      (input) => ['done', 'failed'].includes(ledger.item(selector.keyOf(input))?.phase ?? ''),
     );
     for (let rank = 0; rank < size; rank++) {
       const named = finished.filter(
@@ -118,7 +118,10 @@ export class History {
       );
       await ledger.add(selector.noteKept(named));
       await this.#step(ledger);
-      const expected = new Set([...this.#selected(), ...named.map((input) => selector.keyOf(input))]);
+      const expected = new Set([
+        ...this.#selected(),
+        ...named.map((input) => selector.keyOf(input)),
+      ]);
       await selector.kept.write(size === 1 ? undefined : { rank, size });
       assert.deepEqual(new Set(this.#selected()), expected);
     }

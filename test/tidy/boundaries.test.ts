@@ -27,7 +27,8 @@ const ORDER = Object.entries(GROUPS).flatMap(([group, folders]) => [
 ]);
 
 /** This code also runs in the simulation, so it reaches the host through ports alone. */
-const PORTABLE = /^src\/(base|coordinator|runner|testing\/sim|library\/(client|agent)|display\/(text|html))\//;
+const PORTABLE =
+  /^src\/(base|coordinator|runner|testing\/sim|library\/(client|agent)|display\/(text|html))\//;
 const PORTABLE_MODULES = /^node:(async_hooks|crypto|events|os|path|util|vm|zlib)$/;
 
 /** The clock, the timers and the randomness of the host, which one seed would not repeat. */

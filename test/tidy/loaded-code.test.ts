@@ -45,7 +45,11 @@ test('an agent loads neither exploration, nor batch systems, nor readers', () =>
 });
 
 test('flockstep/group loads only the client', () => {
-  const unwanted = [/^(coordinator\/(?!wire\/)|(runner|display|frontends)\/)/, /^jobs\/(?!site\/)/, /\/agent\/agent\.ts/];
+  const unwanted = [
+    /^(coordinator\/(?!wire\/)|(runner|display|frontends)\/)/,
+    /^jobs\/(?!site\/)/,
+    /\/agent\/agent\.ts/,
+  ];
   assertLacks('library/group.js', 'library/api/join.ts', unwanted);
 });
 

@@ -5,7 +5,11 @@ import { storeError } from '../../src/base/errors/errors.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { EVIDENCE_KEPT_MAX } from '../../src/base/records/limits.ts';
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
-import { EvidenceStore, auditEvidence, exchangeFacts } from '../../src/coordinator/proof/evidence.ts';
+import {
+  EvidenceStore,
+  auditEvidence,
+  exchangeFacts,
+} from '../../src/coordinator/proof/evidence.ts';
 import type { ProofResult } from '../../src/coordinator/proof/rules/result.ts';
 import { failsWith } from '../support/fs.ts';
 import { golden, goldenError } from '../support/golden.ts';

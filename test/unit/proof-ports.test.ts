@@ -7,7 +7,11 @@ import { openCoordinationDirectory } from '../../src/host/fs/open.ts';
 import { FileLocks } from '../../src/host/fs/locks/locks.ts';
 import { RealClock } from '../../src/host/process/clock.ts';
 import { realRandom } from '../../src/host/process/random.ts';
-import { exchangeToken, lockIdentity, lockRecord } from '../../src/coordinator/proof/rules/digest.ts';
+import {
+  exchangeToken,
+  lockIdentity,
+  lockRecord,
+} from '../../src/coordinator/proof/rules/digest.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { observeHost } from '../../src/coordinator/proof/observation.ts';
 import { prove, type ProofInput } from '../../src/coordinator/proof/prove.ts';

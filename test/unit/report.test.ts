@@ -18,7 +18,11 @@ import { shellWords } from '../../src/base/strings/words.ts';
 import { projectRoot } from '../tidy/files.ts';
 import { noCounters } from '../../src/runner/scheduler/attempt.ts';
 import { withRefusedInputs } from '../../src/runner/master/final-report.ts';
-import type { MasterEvent, MasterOutcome, RunSummary } from '../../src/coordinator/members/events.ts';
+import type {
+  MasterEvent,
+  MasterOutcome,
+  RunSummary,
+} from '../../src/coordinator/members/events.ts';
 import { golden } from '../support/golden.ts';
 
 const statistics = (rank: number): RunSummary['statistics'][number] => ({

@@ -14,11 +14,7 @@ import {
   type ShardState,
 } from '../../src/runner/ledger/rules/ledger.ts';
 import { prepare } from '../../src/runner/ledger/rules/requests.ts';
-import {
-  continuesRound,
-  jobRoundOf,
-  roundRequest,
-} from '../../src/runner/ledger/rules/rounds.ts';
+import { continuesRound, jobRoundOf, roundRequest } from '../../src/runner/ledger/rules/rounds.ts';
 import {
   decodeSnapshot,
   difference,

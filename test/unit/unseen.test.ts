@@ -8,10 +8,7 @@ import type { Lease } from '../../src/base/records/items/item.ts';
 import type { Claims } from '../../src/runner/ledger/claims.ts';
 import type { CommitBatch } from '../../src/runner/ledger/commit-batch.ts';
 import type { Ledger } from '../../src/runner/ledger/ledger.ts';
-import {
-  PendingContents,
-  contentTimeoutMs,
-} from '../../src/runner/scheduler/pending-contents.ts';
+import { PendingContents, contentTimeoutMs } from '../../src/runner/scheduler/pending-contents.ts';
 import { Work } from '../../src/runner/scheduler/work.ts';
 import { plainWorkload } from '../../src/runner/scheduler/workload.ts';
 import { defaults } from '../model/cluster.ts';

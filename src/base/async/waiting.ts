@@ -17,7 +17,11 @@ export const unlessAborted = async <T>(work: Promise<T>, signal?: AbortSignal): 
 };
 
 /** Waits for `work`, but for at most `limitMs`. No timer is left. */
-export const within = async (clock: Pick<Clock, 'sleep'>, limitMs: number, work: Promise<unknown> | undefined): Promise<void> => {
+export const within = async (
+  clock: Pick<Clock, 'sleep'>,
+  limitMs: number,
+  work: Promise<unknown> | undefined,
+): Promise<void> => {
   const timer = new AbortController();
   try {
     await Promise.race([work, clock.sleep(limitMs, timer.signal)]);

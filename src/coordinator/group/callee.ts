@@ -4,12 +4,7 @@
  * size and need not be objects.
  */
 import { setMaxListeners } from 'node:events';
-import {
-  OWN_PREFIX,
-  type CallContext,
-  type CallResult,
-  type Procedure,
-} from '../rpc/index.ts';
+import { OWN_PREFIX, type CallContext, type CallResult, type Procedure } from '../rpc/index.ts';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';
 import {
   isMemberCall,

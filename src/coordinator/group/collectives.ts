@@ -7,12 +7,7 @@
  * member contributes to no round until all have recovered.
  */
 import { deferred, SerialQueue, type Deferred } from '../../base/async/queues.ts';
-import {
-  FlockstepError,
-  boundedText,
-  messageOf,
-  refuseUsage,
-} from '../../base/errors/errors.ts';
+import { FlockstepError, boundedText, messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import type { GroupReply } from '../../base/records/generated/group-reply.ts';
 import type { GroupRequest, Position } from '../../base/records/generated/group-request.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../wire/messages.ts';

@@ -17,10 +17,7 @@ import {
   whyGroupMessage,
   type GroupMessage,
 } from '../../base/records/generated/group-message.ts';
-import {
-  isGroupMessages,
-  whyGroupMessages,
-} from '../../base/records/generated/group-messages.ts';
+import { isGroupMessages, whyGroupMessages } from '../../base/records/generated/group-messages.ts';
 import type { MemberState } from '../../base/records/generated/member-state.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../wire/messages.ts';
 import { type Wait } from '../wire/wait.ts';

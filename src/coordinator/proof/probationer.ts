@@ -7,7 +7,7 @@ import type { CandidateProbation } from '../members/roster-reader.ts';
 import { runProbation, type ProbationSide } from './probation.ts';
 import { CANDIDATE } from './rules/probation.ts';
 
-type Context = Pick<ProbationSide, 'options' | 'ports' | 'inputs' | 'lock' | 'own'>;
+type Context = Pick<ProbationSide, 'options' | 'ports' | 'observation' | 'lock' | 'own'>;
 
 /** After this many probations without a verdict, the join timeout runs again. */
 const AWAITED_MAX = 3;

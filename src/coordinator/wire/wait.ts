@@ -66,4 +66,3 @@ export class Wait {
     this.timer.abort('ended');
   }
 }
-

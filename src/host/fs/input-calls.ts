@@ -53,7 +53,9 @@ const localDirectories = new BoundedMap<Promise<boolean>>(DIRECTORIES_REMEMBERED
 const isLocalDirectory = (directory: Path): Promise<boolean> => {
   const text = String(directory);
   const key = text.startsWith('/') ? text : `${process.cwd()}/${text}`;
-  return localDirectories.remembered(key, () => withThread(() => realpath(directory)).then(isOnLocalMount, onFailure(false)));
+  return localDirectories.remembered(key, () =>
+    withThread(() => realpath(directory)).then(isOnLocalMount, onFailure(false)),
+  );
 };
 
 const isInLocalDirectory = (path: Path): Promise<boolean> => isLocalDirectory(directoryOf(path));

@@ -41,5 +41,7 @@ export class RealClock implements Clock {
 }
 
 /** `within`, by the real clock. */
-export const withinRealTime = (limitMs: number, work: Promise<unknown> | undefined): Promise<void> =>
-  within(new RealClock(), limitMs, work);
+export const withinRealTime = (
+  limitMs: number,
+  work: Promise<unknown> | undefined,
+): Promise<void> => within(new RealClock(), limitMs, work);

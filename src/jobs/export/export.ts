@@ -144,7 +144,9 @@ export class Export {
     // Write the manifest first, or a second run after a failure would refuse the directory.
     if (this.written.size === 0) await this.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });
     await this.makeWay();
-    await forEachConcurrently(withProgress('exporting', chosen), WRITES_AT_ONCE, (result) => this.put(result));
+    await forEachConcurrently(withProgress('exporting', chosen), WRITES_AT_ONCE, (result) =>
+      this.put(result),
+    );
     await this.finish();
   }
 

@@ -42,7 +42,11 @@ export const writeErrorsFromLogs = async (
     written.set(item, { size: bytes.length, digest: digestOf({ bytes }) });
     if (place !== undefined) await guard.put(place.path, { bytes }, place.isRepair);
   };
-  await forEachConcurrently(lastErrors(dir === null ? [] : await logEntriesOf(dir, places)), WRITES_AT_ONCE, write);
+  await forEachConcurrently(
+    lastErrors(dir === null ? [] : await logEntriesOf(dir, places)),
+    WRITES_AT_ONCE,
+    write,
+  );
   await forEachConcurrently(places.keys(), WRITES_AT_ONCE, async (item) => {
     if (!written.has(item)) await write([item, Buffer.alloc(0)]);
   });

@@ -44,6 +44,9 @@ export class RemovedPaths {
 
   private listingOf(folder: string): ReadonlySet<string> {
     const list = (): string[] => unlessFailing(() => readdirSync(this.hostPath(folder))) ?? [];
-    return this.listings.remembered(folder, () => new Set(list().map((name) => join(folder, name))));
+    return this.listings.remembered(
+      folder,
+      () => new Set(list().map((name) => join(folder, name))),
+    );
   }
 }

@@ -288,8 +288,6 @@ export class ExportTree {
   }
 }
 
-
-
 /** A file system may have no modes, or give all files to one user, who alone may change them. */
 const REFUSALS: ReadonlySet<string> = new Set(['EPERM', 'EACCES', 'ENOTSUP', 'ENOSYS']);
 

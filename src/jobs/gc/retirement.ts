@@ -16,7 +16,11 @@ import { closedSubmissions } from '../batch/submission.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { countsOf } from '../../runner/ledger/rules/counts.ts';
-import { isRetirement, retirementAfter, type ViewBody } from '../../coordinator/members/rules/view.ts';
+import {
+  isRetirement,
+  retirementAfter,
+  type ViewBody,
+} from '../../coordinator/members/rules/view.ts';
 import type { SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
 import { sealRecord } from '../../base/records/envelope.ts';
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';

@@ -36,6 +36,8 @@ export class TableReader implements PartReader {
   }
 
   #block(path: string, offset: number): Promise<Buffer> {
-    return this.#blocks.remembered(`${offset} ${path}`, () => this.part(path, offset, BLOCK_BYTES + OVERLAP_BYTES));
+    return this.#blocks.remembered(`${offset} ${path}`, () =>
+      this.part(path, offset, BLOCK_BYTES + OVERLAP_BYTES),
+    );
   }
 }

@@ -2,9 +2,11 @@
 import { boundedText } from '../../base/errors/errors.ts';
 import { assertNever } from '../../base/errors/assert.ts';
 import type { MasterEvent, MasterOutcome } from '../../coordinator/members/events.ts';
-import { FAIL_FAST, type AgentMessage, type AgentMessageOf } from '../../coordinator/wire/messages.ts';
-
-
+import {
+  FAIL_FAST,
+  type AgentMessage,
+  type AgentMessageOf,
+} from '../../coordinator/wire/messages.ts';
 
 /** The field of `ended` for a master whose last proof of the lock has failed. */
 export const failedRenewalOf = ({

@@ -10,7 +10,12 @@ import { Communicator } from './communicator.ts';
 import { GroupClient } from './group-client.ts';
 import { IterationClient, type IterateOptions, type Step } from './iterate.ts';
 import { RoundCommunicator } from './round-communicator.ts';
-import { FAIL_FAST, ITERATION_NOTICE, type AgentMessage, type AgentMessageOf } from '../../coordinator/wire/messages.ts';
+import {
+  FAIL_FAST,
+  ITERATION_NOTICE,
+  type AgentMessage,
+  type AgentMessageOf,
+} from '../../coordinator/wire/messages.ts';
 import { Item } from './item.ts';
 import { Lines, errorOfEnd } from './lines.ts';
 import { Maps, type MapOptions } from './map/maps.ts';

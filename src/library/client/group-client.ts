@@ -7,12 +7,7 @@
  */
 import type { CallOptions, CallResult } from '../../coordinator/rpc/index.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
-import {
-  boundedText,
-  isFlockstepError,
-  messageOf,
-  refuseUsage,
-} from '../../base/errors/errors.ts';
+import { boundedText, isFlockstepError, messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import { CallSite } from './call-site.ts';
 import { orAbort, type Lines, type Question } from './lines.ts';
 import {

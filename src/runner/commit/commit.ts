@@ -357,7 +357,9 @@ export class CommitPath {
   }
 
   #discardAll(leases: readonly LeaseName[]): Promise<void> {
-    return forEachConcurrently(leases.values(), DISCARDS_AT_ONCE, ({ item, token }) => this.#context.corpus.discard(item, token));
+    return forEachConcurrently(leases.values(), DISCARDS_AT_ONCE, ({ item, token }) =>
+      this.#context.corpus.discard(item, token),
+    );
   }
 
   async #complete({ lease, summary, hasStage }: Attempt): Promise<Decision> {

@@ -261,7 +261,8 @@ export class Changes {
       readStates: () => ledger.refresh().then(() => ledger.states()),
     });
     return this.owners.conflictsOf(lease, async () => {
-      const untilMs = clock.now() + (firstMembership.options.rerun === undefined ? 0 : LISTING_PATIENCE_MS);
+      const untilMs =
+        clock.now() + (firstMembership.options.rerun === undefined ? 0 : LISTING_PATIENCE_MS);
       while (ledger.owners.all?.imported !== true && clock.now() < untilMs && !isOver())
         await clock.sleep(LISTING_POLL_MS);
     });

@@ -204,7 +204,8 @@ const probeLocally = async (entry: Entry<MembershipOptions, ControlPorts>): Prom
   // the mount.
   if (isAskedToStop(control)) throw stoppedEarly();
   // A joiner whose lock probe has failed still takes the probation, so that the members learn of it.
-  if (!local.observation.localError.includes(LOCK_TEXTS.probe)) checkFitToJoin(options, local.observation);
+  if (!local.observation.localError.includes(LOCK_TEXTS.probe))
+    checkFitToJoin(options, local.observation);
   return local;
 };
 

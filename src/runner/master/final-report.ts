@@ -87,7 +87,8 @@ export const finalReportOf = (
     masters: view.members.length,
     clients: qualification?.clients ?? 0,
     syntheticTopology:
-      (qualification?.syntheticTopology ?? false) || membership.observation.identity?.synthetic === true,
+      (qualification?.syntheticTopology ?? false) ||
+      membership.observation.identity?.synthetic === true,
     verified: lost === null && qualification?.verified === true,
     ...(qualification?.lock === undefined ? {} : { lock: qualification.lock }),
     generation: lost?.generation ?? String(qualification?.generation ?? 0n),

@@ -70,14 +70,27 @@ export interface JobWorkContext {
   readonly isKilling: () => boolean;
 }
 
+/** What a master has once the job is open. */
+interface OpenJob extends Explorers {
+  readonly ledger: Ledger;
+  readonly work: Work;
+  /** A later view may bring another one. */
+  run: Run;
+  /** Null unless the pool can run maps. */
+  readonly mapCalls: MapCalls | null;
+}
+
+interface Explorers {
+  /** Null unless the job explores. */
+  readonly explorer: Explorer | null;
+  /** Null unless it does so beside AFL++. */
+  readonly hybrid: HybridPort | null;
+}
+
 export class JobWork {
   pool: WorkerPool | null = null;
-  ledger: Ledger | null = null;
-  work: Work | null = null;
-  /** Null unless the job explores. */
-  explorer: Explorer | null = null;
-  /** Null unless it does so beside AFL++. */
-  hybrid: HybridPort | null = null;
+  /** Null until the job is open. */
+  opened: OpenJob | null = null;
   /** Recent failures of all members. Filled only while this master is root. */
   readonly failures = new LatestFailures();
   private readonly context: JobWorkContext;
@@ -85,8 +98,6 @@ export class JobWork {
   private poolReady: Promise<unknown> = Promise.resolve();
   /** Resolves when the job is open. */
   private readonly bring = deferred<Bring>();
-  /** Null unless the pool can run maps. */
-  private mapCalls: MapCalls | null = null;
   private readonly mapsOpen = deferred<MapCalls>();
   private isLoaded = false;
   private load: Promise<void> | null = null;
@@ -97,8 +108,6 @@ export class JobWork {
   private backgroundTaskCount = 0;
   private scans: Scans = NO_SCANS;
   private importing: Promise<void> = Promise.resolve();
-  /** Null until the job is open. */
-  run: Run | null = null;
   private namesInputs = false;
   /** True once this master, as root, knows that all inputs are listed [P-163]. */
   private isListed = false;
@@ -108,11 +117,14 @@ export class JobWork {
 
   constructor(context: JobWorkContext) {
     this.context = context;
-    this.changes = new Changes(context.firstMembership, context.fatal, () => {
-      invariant(this.run !== null, 'the job is open');
-      return this.run;
-    });
+    this.changes = new Changes(context.firstMembership, context.fatal, () => this.parts.run);
     this.notices = new StartNotices(context.firstMembership);
+  }
+
+  /** For callers that run only once the job is open. */
+  get parts(): OpenJob {
+    invariant(this.opened !== null, 'the job is open');
+    return this.opened;
   }
 
   /** True once the ledger has been read and `poolReady` has resolved. */
@@ -148,13 +160,13 @@ export class JobWork {
     const { control } = this.context.firstMembership;
     return pool.start({
       ready: (worker) => {
-        if (this.work === null) this.readyEarly.push(worker);
-        else this.work.workerReady(worker);
+        if (this.opened === null) this.readyEarly.push(worker);
+        else this.opened.work.workerReady(worker);
       },
-      recall: (worker) => this.work?.slots.recall(worker) ?? false,
+      recall: (worker) => this.opened?.work.slots.recall(worker) ?? false,
       result: (result) => {
         if (result.released !== true) control.onRan?.(result.durationMs);
-        this.work?.workerResult(result);
+        this.opened?.work.workerResult(result);
       },
       bring: async (input) => (await this.bring.promise)(input),
       follow: async (calls) => (await this.mapsOpen.promise).follow(calls),
@@ -171,9 +183,9 @@ export class JobWork {
   /** Creates the ledger and the work layer on the first call. Later calls only update the run. */
   open({ shards, ...run }: { readonly shards: number } & Run, membership: Membership): void {
     const { round, outdated, selection } = run;
-    const isOtherSelection = selection !== this.run?.selection;
-    this.run = run;
-    if (this.work !== null) {
+    if (this.opened !== null) {
+      const isOtherSelection = selection !== this.opened.run.selection;
+      this.opened.run = run;
       // A root that never had the job open has begun a new selection, which lacks this master's
       // inputs.
       if (isOtherSelection && this.hasBegun) this.scan({ rank: 0, size: 1 });
@@ -203,7 +215,7 @@ export class JobWork {
         ...this.heldCancels(corpus),
         isFirstView: view.cause.kind === 'founded',
         mayPublish: this.context.hasValidProof,
-        batchDelayMs: () => this.work?.batchDelayMs ?? 0,
+        batchDelayMs: () => this.opened?.work.batchDelayMs ?? 0,
         // The failure limit counts failures in the ledger, so with a limit they must not be
         // delayed.
         batchesFailures: options.maxFailures === undefined,
@@ -212,9 +224,10 @@ export class JobWork {
       { directory, locks, clock, random, log },
     );
     invariant(this.pool !== null, 'the workers are started before the job is opened');
+    const { workload, ...explorers } = this.openWorkload(ledger, corpus);
     const work = new Work({
       options,
-      workload: this.openWorkload(ledger, corpus),
+      workload,
       epoch: view.epoch,
       host: membership.observation.identity?.host ?? '',
       clock,
@@ -224,7 +237,7 @@ export class JobWork {
       startWorkers: this.starterOnDemand(this.pool),
       ledger,
       emit: control.onEvent,
-      markRefused: (text) => markRefused(directory, view.epoch, this.run?.selection ?? 0, text),
+      markRefused: (text) => markRefused(directory, view.epoch, this.parts.run.selection, text),
       attempts: control.attempts,
       dependencies: this.changes.recording,
       awaitValidProof: this.context.awaitValidProof,
@@ -237,10 +250,9 @@ export class JobWork {
       nudge: () => ports.wakeup.nudge(),
       fatal: this.context.fatal,
     });
-    this.ledger = ledger;
-    this.work = work;
+    const mapCalls = this.mapCallsOf(work, ledger, corpus);
+    this.opened = { ledger, work, run, mapCalls, ...explorers };
     this.bring.resolve(inputBringer(work, { corpus, ledger, clock, directory, epoch: view.epoch }));
-    this.mapCalls = this.mapCallsOf(work, ledger, corpus);
     for (const worker of this.readyEarly.splice(0)) work.workerReady(worker);
   }
 
@@ -264,24 +276,27 @@ export class JobWork {
     };
   }
 
-  private openWorkload(ledger: Ledger, corpus: CorpusPort): Workload {
+  private openWorkload(ledger: Ledger, corpus: CorpusPort): Explorers & { workload: Workload } {
     const { firstMembership, hasValidProof } = this.context;
     const { options } = firstMembership;
     const hasStages = usesOut(options) || corpus.isStep?.() === true;
-    if (options.explore === undefined)
-      return options.feedback ? feedbackWorkload(corpus) : plainWorkload(hasStages);
+    if (options.explore === undefined) {
+      const workload = options.feedback ? feedbackWorkload(corpus) : plainWorkload(hasStages);
+      return { workload, explorer: null, hybrid: null };
+    }
     const { exploring } = firstMembership.control;
     invariant(exploring !== undefined, 'a master that explores has the code for it');
     const explorer = new exploring.Explorer(this.explorerContext(options.explore, ledger, corpus));
-    this.explorer = explorer;
-    this.hybrid = hybridOf({ ...this.context, exploring, explorer, corpus, work: () => this.work });
-    return new exploring.Exploration({
+    const work = (): Work | null => this.opened?.work ?? null;
+    const hybrid = hybridOf({ ...this.context, exploring, explorer, corpus, work });
+    const workload = new exploring.Exploration({
       options,
       ledger,
       hasValidProof,
       explorer,
-      hybrid: this.hybrid,
+      hybrid,
     });
+    return { workload, explorer, hybrid };
   }
 
   private explorerContext(
@@ -308,7 +323,7 @@ export class JobWork {
       onEntry: newBugEvents(firstMembership),
       isListed: () => this.isListed,
       onAdopted: (count) => {
-        if (this.work !== null) this.work.counters.adopted += count;
+        this.parts.work.counters.adopted += count;
       },
       warn: (text) => ports.log.warn({}, text),
       stop,
@@ -319,14 +334,15 @@ export class JobWork {
   /** Reads the ledger, once per process, and waits for `poolReady`. */
   ready(): Promise<void> {
     this.load ??= (async () => {
-      if (this.ledger !== null) await this.recover(this.ledger);
-      if (this.ledger !== null && this.context.firstMembership.ports.versions !== undefined)
-        await this.changes.load(this.ledger);
-      if (this.ledger !== null) this.notices.load(this.ledger, this.run);
-      this.work?.imports.enterJob();
+      const { ledger, work } = this.parts;
+      await this.recover(ledger);
+      if (this.context.firstMembership.ports.versions !== undefined)
+        await this.changes.load(ledger);
+      this.notices.load(ledger, this.parts.run);
+      work.imports.enterJob();
       await this.poolReady;
       this.isLoaded = true;
-      if (this.context.isOpen()) this.work?.setHold('view', false);
+      if (this.context.isOpen()) work.setHold('view', false);
       this.context.firstMembership.ports.wakeup.nudge();
     })();
     // Callers that await the promise handle the rejection.
@@ -343,25 +359,25 @@ export class JobWork {
 
   /** Called when `view` is proved: moves the ledger into it and resumes work. */
   resume(view: View): void {
-    const { ledger, work } = this;
+    const { ledger, work, run, mapCalls, explorer, hybrid } = this.parts;
     const members = view.members.map((member) => member.incarnation);
-    if (ledger !== null && ledger.view !== view.view)
-      ledger.enterView({ view: view.view, members, selection: this.run?.selection ?? 0 });
-    this.mapCalls?.enterView(members);
-    ledger?.thaw('view');
-    if (this.isLoaded) work?.setHold('view', false);
+    if (ledger.view !== view.view)
+      ledger.enterView({ view: view.view, members, selection: run.selection });
+    mapCalls?.enterView(members);
+    ledger.thaw('view');
+    if (this.isLoaded) work.setHold('view', false);
     const loaded = this.ready();
     this.queueBackgroundTask(async () => {
       await loaded;
-      await ledger?.fence();
-      if (this.mapCalls !== null) {
-        await this.mapCalls.withdrawLeftovers();
-        this.mapsOpen.resolve(this.mapCalls);
+      await ledger.fence();
+      if (mapCalls !== null) {
+        await mapCalls.withdrawLeftovers();
+        this.mapsOpen.resolve(mapCalls);
       }
       // Publishes what the masters dropped by this view had committed [P-58].
-      await work?.replayCommitting();
-      await this.explorer?.enterView(members);
-      this.hybrid?.enterView(view);
+      await work.replayCommitting();
+      await explorer?.enterView(members);
+      hybrid?.enterView(view);
       // The scans that follow may reopen items, which an earlier request must not cancel afterwards.
       await this.context.awaitRequests();
       if (members[0] === this.context.firstMembership.incarnation) await this.selectAdditions();
@@ -371,26 +387,27 @@ export class JobWork {
   /** Each master does this when it first is root, because its predecessor may not have [P-246]. */
   private async selectAdditions(): Promise<void> {
     const { ports, view, requests } = this.context.firstMembership;
-    if (this.hasSelectedAdditions || this.run === null) return;
+    if (this.hasSelectedAdditions) return;
     this.hasSelectedAdditions = true;
-    const run = { epoch: view.epoch, selection: this.run.selection };
-    const applied = { end: requests.end, until: this.ledger?.selector.applied ?? 0 };
+    const { ledger } = this.parts;
+    const run = { epoch: view.epoch, selection: this.parts.run.selection };
+    const applied = { end: requests.end, until: ledger.selector.applied };
     for await (const { items, kept } of additionsOf(ports, run, applied)) {
-      await this.ledger?.readShards(() => true);
-      await this.ledger?.add(items);
-      if (kept !== undefined && this.ledger !== null) await selectKept(this.ledger.selector, kept);
+      await ledger.readShards(() => true);
+      await ledger.add(items);
+      if (kept !== undefined) await selectKept(ledger.selector, kept);
     }
   }
 
   /** Starts no command and writes no transaction until `resume`. */
   pause(): void {
-    this.work?.setHold('view', true);
-    void this.ledger?.freeze('view');
+    this.opened?.work.setHold('view', true);
+    void this.opened?.ledger.freeze('view');
   }
 
   /** Freezes the ledger and resolves once no transaction is in flight. Call only while paused. */
   async freezeLedger(): Promise<void> {
-    await this.ledger?.freeze('view');
+    await this.opened?.ledger.freeze('view');
   }
 
   /** True once an input scan was requested, which happens when work begins in the first view. */
@@ -409,7 +426,7 @@ export class JobWork {
   }
 
   private async import(share: Share): Promise<void> {
-    const isWhole = await this.work?.imports.requestScan(share);
+    const isWhole = await this.parts.work.imports.requestScan(share);
     this.scans = stepScans(this.scans, isWhole === false ? 'abandoned' : 'completed');
   }
 
@@ -418,9 +435,8 @@ export class JobWork {
    * [P-155].
    */
   rescan(): void {
-    const { work, importing } = this;
-    if (work === null) return;
-    this.importing = Promise.all([importing, work.imports.rescan()]).then(() => undefined);
+    const { imports } = this.parts.work;
+    this.importing = Promise.all([this.importing, imports.rescan()]).then(() => undefined);
     this.importing.catch((error: unknown) => this.context.fatal(error));
   }
 
@@ -442,10 +458,10 @@ export class JobWork {
   beginRun(): void {
     this.queueBackgroundTask(async () => {
       await this.ready();
-      const { selector } = this.ledger ?? {};
-      if (this.work?.slots.bringsInputs === true) await selector?.selectAddedByPrograms();
+      const { ledger, work } = this.parts;
+      if (work.slots.bringsInputs) await ledger.selector.selectAddedByPrograms();
       if (this.context.firstMembership.options.retryFailed === true && !this.namesInputs)
-        await selector?.retryFailed();
+        await ledger.selector.retryFailed();
     });
   }
 
@@ -456,8 +472,8 @@ export class JobWork {
 
   /** Root only, on each main loop iteration: detects when all masters' inputs are in the ledger. */
   checkListing(): void {
-    const { ledger, work } = this;
-    if (this.isListed || ledger === null || work === null) return;
+    if (this.isListed) return;
+    const { ledger, work } = this.parts;
     const areAllImported =
       this.hasImported && !work.imports.isOpen && ledger.owners.all?.imported === true;
     if (!areAllImported && !work.imports.hasWatched) return;
@@ -467,13 +483,12 @@ export class JobWork {
 
   private async endListing(): Promise<void> {
     const { ports, view } = this.context.firstMembership;
-    const { ledger, run } = this;
-    if (ledger === null || run === null) return;
+    const { ledger, work, run } = this.parts;
     if (this.namesInputs) await markListed(ports.directory, view.epoch, run.selection);
     const { pending, leased } = ledger.counts();
     await this.changes.report(ledger, {
-      first: this.work?.imports.firstValues() ?? [],
-      hasNothingToDo: pending + leased === 0 && this.work?.counters.attempts === 0,
+      first: work.imports.firstValues(),
+      hasNothingToDo: pending + leased === 0 && work.counters.attempts === 0,
     });
     await this.notices.reportWaits(ledger);
   }
@@ -485,12 +500,12 @@ export class JobWork {
   async endRun({ ports, view, options }: Membership): Promise<void> {
     if (!this.isListed) await this.endListing();
     this.isListed = true;
-    const { ledger, run, work } = this;
-    if (ledger !== null && run !== null) await this.changes.reportDoubts(ledger);
+    const { ledger, run, work } = this.parts;
+    await this.changes.reportDoubts(ledger);
     // Root does not know how many commands the other masters have run.
-    if (work !== null && (view.members.length > 1 || work.counters.attempts > 0))
+    if (view.members.length > 1 || work.counters.attempts > 0)
       await warnOfAppeared(work.imports, options, ports.log);
-    if (run !== null && run.outdated.size > 0) await endRound(ports, view.epoch, run.round);
+    if (run.outdated.size > 0) await endRound(ports, view.epoch, run.round);
   }
 
   private queueBackgroundTask(task: () => Promise<void>): void {

@@ -131,15 +131,16 @@ export class MasterLifecycle {
         job.pause();
         return;
       case 'drain':
-        job.work?.drain();
+        job.opened?.work.drain();
         return;
       case 'kill':
-        job.work?.stopNow();
+        job.opened?.work.stopNow();
         return;
       case 'fail':
         this.failure.set(effect.cause);
         // The ledger is now frozen, so a caller that waits for it to be read would wait forever.
-        if (!job.isReady && this.failure.error !== null) job.ledger?.abandon(this.failure.error);
+        if (!job.isReady && this.failure.error !== null)
+          job.opened?.ledger.abandon(this.failure.error);
     }
   }
 

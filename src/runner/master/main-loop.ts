@@ -99,8 +99,7 @@ export class MainLoop {
 
   constructor(context: LoopContext) {
     const { membership, lifecycle } = context;
-    const { ledger, work } = lifecycle.job;
-    invariant(ledger !== null && work !== null, 'the job is open before the main loop');
+    const { ledger, work } = lifecycle.job.parts;
     this.context = context;
     this.ledger = ledger;
     this.work = work;
@@ -389,7 +388,7 @@ export class MainLoop {
     if (membership.rank !== 0 || this.isLastBallotOverdue) return false;
     if (timeLimitReason(membership.control) === '' || lifecycle.state.stage !== 'working')
       return false;
-    if (job.isListing || this.work.imports.wasCutShort || job.explorer !== null) return false;
+    if (job.isListing || this.work.imports.wasCutShort || job.parts.explorer !== null) return false;
     const { pending, leased, committing } = this.ledger.counts();
     return pending + leased + committing === 0;
   }
@@ -505,7 +504,7 @@ export class MainLoop {
     const { admission } = work;
     const active = work.status.busy(work.active);
     const running = membership.rank === 0 ? busyOfAll(active, membership.peers) : null;
-    const { explorer } = lifecycle.job;
+    const { explorer } = lifecycle.job.parts;
     const isOpening = !ledger.owners.hasTotals || explorer?.hasFigures === false;
     membership.control.onEvent({
       kind: 'progress',

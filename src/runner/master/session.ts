@@ -25,7 +25,11 @@ import { timeLimitReason, outcomeErrorOf } from './deadline.ts';
 import { isAskedToStop } from './enter.ts';
 import { MasterLifecycle } from './lifecycle.ts';
 import { observeHost } from '../../coordinator/proof/observation.ts';
-import { shutdownStep, recordAbort, type FirstError } from '../../coordinator/members/membership.ts';
+import {
+  shutdownStep,
+  recordAbort,
+  type FirstError,
+} from '../../coordinator/members/membership.ts';
 import type { Membership } from './membership.ts';
 import {
   stoppedEarly,
@@ -84,8 +88,8 @@ export class Session {
       return await this.fail();
     } finally {
       this.lifecycle.partners?.close();
-      await this.lifecycle.job.hybrid?.stop();
-      await this.lifecycle.job.explorer?.close();
+      await this.lifecycle.job.opened?.hybrid?.stop();
+      await this.lifecycle.job.opened?.explorer?.close();
       for (const signal of signals) signal?.removeEventListener('abort', onStop);
     }
   }
@@ -109,7 +113,7 @@ export class Session {
     await viewRun.end();
     if (lifecycle.failure.error !== null) throw lifecycle.failure.error;
     this.takeShares(view);
-    lifecycle.job.ledger?.owners.forgetPending();
+    lifecycle.job.opened?.ledger.owners.forgetPending();
     lifecycle.partners?.endView();
     const next = await nextMembership(membership, view, lifecycle.job.hasImported);
     this.membership = next;
@@ -154,7 +158,7 @@ export class Session {
       const rank = rankIn(membership.view, incarnation) ?? 0;
       return membership.peers.frame(rank)?.work?.imported !== true;
     };
-    const isDone = lifecycle.job.ledger?.owners.all?.imported === true;
+    const isDone = lifecycle.job.opened?.ledger.owners.all?.imported === true;
     if (isDone || !membership.view.members.some(hasUnfinishedShare)) return;
     const rank = staying.findIndex(({ incarnation }) => incarnation === membership.incarnation);
     lifecycle.job.scan(shareOf(rank, staying.length));
@@ -171,11 +175,13 @@ export class Session {
     if (alone) await Promise.all([viewRun.endCalls(), this.stopWork()]);
     viewRun.prover.reportRenewals();
     const isStopped = this.proof === null && !alone;
-    const failures = isStopped ? ((await lifecycle.job.work?.failures.afterStop()) ?? null) : null;
-    const { explorer } = lifecycle.job;
+    const failures = isStopped
+      ? ((await lifecycle.job.opened?.work.failures.afterStop()) ?? null)
+      : null;
+    const explorer = lifecycle.job.opened?.explorer;
     await explorer?.report();
     const clean = await this.shutdownWorkers();
-    const counters = lifecycle.job.work?.counters ?? null;
+    const counters = lifecycle.job.opened?.work.counters ?? null;
     const ownStatistics = withRefusedInputs(
       statisticsOf(this.membership, counters, clean),
       counters,
@@ -184,7 +190,7 @@ export class Session {
     this.statistics = alone ? [ownStatistics] : await viewRun.exchangeStatistics(ownStatistics);
     await explorer?.refresh();
     const final = this.proof === null && failures === null ? await this.countsIfOver() : null;
-    await lifecycle.job.ledger?.stop();
+    await lifecycle.job.opened?.ledger.stop();
     if (!clean)
       throw new FlockstepError(
         'E_SHUTDOWN',
@@ -239,8 +245,9 @@ export class Session {
    */
   private async countsIfOver(): Promise<LedgerCounts | null> {
     const { member } = this.membership.control;
-    const { ledger, work, isReady, isListing, hasImported } = this.lifecycle.job;
-    if (member === undefined || ledger === null || work === null || !isReady) return null;
+    const { opened, isReady, isListing, hasImported } = this.lifecycle.job;
+    if (member === undefined || opened === null || !isReady) return null;
+    const { ledger, work } = opened;
     const mayLackInputs = !hasImported || work.imports.isOpen || work.imports.awaitsOthers;
     if ((isListing && mayLackInputs) || !(await member.hasLeft())) return null;
     await ledger.refresh();
@@ -249,7 +256,7 @@ export class Session {
   }
 
   private stopWork(): Promise<void> {
-    const stopped = async (): Promise<void> => this.lifecycle.job.work?.stopped();
+    const stopped = async (): Promise<void> => this.lifecycle.job.opened?.work.stopped();
     return shutdownStep(this.membership.ports, 'waiting for the work in progress', stopped);
   }
 
@@ -292,7 +299,7 @@ export class Session {
     own.update({ failure: { failedGeneration, code: error.code, text }, lifecycle: 'stopping' });
     own.flush();
     // From here on nothing is published: the ledger refuses requests and the commands are killed.
-    lifecycle.job.ledger?.abandon(error);
+    lifecycle.job.opened?.ledger.abandon(error);
     const calls = Promise.all([this.viewRun.endCalls(), this.endMemberCalls({ isOrderly: false })]);
     lifecycle.job.pool?.killAll();
     // A generation in flight ends by its deadline, or as soon as a peer reports a failure, so all
@@ -314,7 +321,7 @@ export class Session {
     own.flush();
     if (this.statistics.length === 0)
       this.statistics = [
-        statisticsOf(this.membership, lifecycle.job.work?.counters ?? null, false),
+        statisticsOf(this.membership, lifecycle.job.opened?.work.counters ?? null, false),
       ];
     const ended = this.outcome(error, this.finalReport());
     return isSeenEviction(error) ? { ...ended, othersGoOn: true } : ended;
@@ -331,10 +338,10 @@ export class Session {
   }
 
   private finalReport(): RunSummary {
-    const { explorer } = this.lifecycle.job;
+    const { explorer, ledger = null } = this.lifecycle.job.opened ?? {};
     return finalReportOf(this.membership, {
       qualification: this.viewRun.prover.latest,
-      ledger: this.lifecycle.job.ledger,
+      ledger,
       isIncomplete: this.isIncomplete,
       campaign: explorer?.isOpen === true ? explorer.campaign : undefined,
       statistics: this.statistics,

@@ -14,7 +14,7 @@ export class StartNotices {
   }
 
   /** Call this once the ledger is recovered. */
-  load(ledger: Ledger, round: JobRound | null): void {
+  load(ledger: Ledger, round: JobRound): void {
     this.stored = ledger.claims.waits.tokens();
     const { options, ports, view, incarnation, isReturning = false } = this.firstMembership;
     const beginsRun = ledger.isFounder || view.members[0]?.incarnation === incarnation;
@@ -27,7 +27,7 @@ export class StartNotices {
         {},
         `--retry-failed ${noEffect}; \`flockstep add --retry-failed\` runs its failed items again`,
       );
-    if (options.rerun !== undefined && options.rerun !== round?.rounds.at(-1)?.rerun)
+    if (options.rerun !== undefined && options.rerun !== round.rounds.at(-1)?.rerun)
       ports.log.warn(
         {},
         `--rerun ${options.rerun} ${noEffect}; give it again when that run has ended`,

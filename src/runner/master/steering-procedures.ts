@@ -70,7 +70,7 @@ class SteeringProcedures {
   }
 
   private get applied(): number | undefined {
-    return this.lifecycle.job.ledger?.selector.applied;
+    return this.lifecycle.job.opened?.ledger.selector.applied;
   }
 
   /** The position comes from a caller, so it is not read before a listing shows it. */
@@ -87,7 +87,7 @@ class SteeringProcedures {
     if (steering.followed.applied < position) return { status: 'busy', positions: [] };
     const effect = steering.effects.get(position) ?? {};
     const fits = (effect.outcomes?.length ?? 0) <= OUTCOMES_MAX;
-    const positions = job.ledger?.owners.knownPositions() ?? [];
+    const positions = job.opened?.ledger.owners.knownPositions() ?? [];
     return { status: 'applied', positions, ...(fits ? effect : {}) };
   }
 
@@ -126,7 +126,7 @@ class SteeringProcedures {
     const { job, steering } = this.lifecycle;
     const performed = !job.isReady
       ? null
-      : job.work?.perform(async () => {
+      : job.opened?.work.perform(async () => {
           const [stored] = await Promise.allSettled([store()]);
           if (stored.status === 'fulfilled')
             await steering.applyUntil(stored.value.record.position);

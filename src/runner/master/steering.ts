@@ -211,12 +211,13 @@ export class Steering {
 
   private obey(): void {
     const { ports, rank, options, view } = this.membership;
-    const { work, ledger, pool } = this.master.job;
+    const { opened, pool } = this.master.job;
+    const { work, ledger } = opened ?? {};
     const { stop, end } = this.log;
     const { paused } = this.state;
     const before = this.followed;
     // A stop ends a pause, so it must come first.
-    if (stop !== null && work !== null)
+    if (stop !== null && opened !== null)
       this.master.dispatch({ kind: 'stop-requested', stopRequest: stop });
     if (this.isBehind) work?.setHold('requests', true);
     work?.setHold('user', paused);
@@ -253,11 +254,11 @@ export class Steering {
    */
   followItems(): void {
     const { job } = this.master;
-    const { ledger, work } = job;
-    if (this.applying !== null || !job.isReady || ledger === null) return;
+    if (this.applying !== null || !job.isReady) return;
+    const { ledger, work } = job.parts;
     const { applied } = this.ofRoot;
     let task: Promise<void> | null | undefined = null;
-    if (this.hasPending) task = work?.perform((outcome) => this.applyAsRoot(ledger, outcome));
+    if (this.hasPending) task = work.perform((outcome) => this.applyAsRoot(ledger, outcome));
     else if (applied > this.followed.applied) task = this.readLeases(ledger, applied);
     if (task) this.applying = this.inBackground(() => task).finally(() => (this.applying = null));
   }

@@ -82,7 +82,7 @@ export class ViewRun implements ProvedView {
         : new ViewChange({
             membership,
             isGroup: membership.control.member !== undefined,
-            settled: () => lifecycle.job.work?.settled ?? true,
+            settled: () => lifecycle.job.opened?.work.settled ?? true,
             mayJoin: () =>
               this.loop?.mayJoin === true &&
               lifecycle.state.stage === 'working' &&
@@ -105,7 +105,7 @@ export class ViewRun implements ProvedView {
       heartbeat: async () => {
         own.beat();
         own.flush();
-        return lifecycle.job.work?.lostLeases() ?? [];
+        return lifecycle.job.opened?.work.lostLeases() ?? [];
       },
       fatal: (error) => {
         if (this.isCurrent) lifecycle.fatal(error);
@@ -173,7 +173,7 @@ export class ViewRun implements ProvedView {
       isFlockstepError(error) &&
       error.code === 'E_EVICTED' &&
       (isLeaving(lifecycle.state) || this.membership.control.leave?.aborted === true) &&
-      (lifecycle.job.work?.settled ?? true)
+      (lifecycle.job.opened?.work.settled ?? true)
     );
   }
 
@@ -214,7 +214,7 @@ export class ViewRun implements ProvedView {
       }
       this.lifecycle.checkStopRequest();
       this.lifecycle.steering.poll();
-      this.lifecycle.job.work?.tick();
+      this.lifecycle.job.opened?.work.tick();
       const why = this.interruptReason();
       if (why !== '') this.interrupt(new FlockstepError('E_CONTROL', why));
       else await ports.clock.sleep(pauseMs, signal);
@@ -240,7 +240,7 @@ export class ViewRun implements ProvedView {
     const isFounded = view.cause.kind === 'founded';
     const opened = await agree({ exchange, rank, failure }, 'job-open', async () => {
       if (rank !== 0) return null;
-      return openAsRoot(membership, lifecycle.job.run, lifecycle.steering);
+      return openAsRoot(membership, lifecycle.job.opened?.run ?? null, lifecycle.steering);
     });
     const { shards, round = 1, selection = 0 } = opened;
     lifecycle.job.open(
@@ -270,7 +270,7 @@ export class ViewRun implements ProvedView {
     if (rank === 0) lifecycle.job.beginRun();
     // A joiner may have inputs of its own, so it adds all that it sees. In a large view, one with
     // the same sources as root does not read them all again [P-184].
-    const sources = lifecycle.job.work?.imports.sources;
+    const { sources } = lifecycle.job.parts.work.imports;
     const hasRootSources = sources !== undefined && sources === peers.root?.frame?.work?.sources;
     const shares = view.cause.kind === 'founded' || (hasRootSources && isFollower(rank));
     lifecycle.job.scan(shares ? shareOf(rank, view.members.length) : { rank: 0, size: 1 });
@@ -324,9 +324,9 @@ export class ViewRun implements ProvedView {
     this.examiner = new Examiner(membership, prover.latest?.members ?? [], (error) =>
       lifecycle.fatal(error),
     );
-    const { ledger } = lifecycle.job;
-    const writesOverview = membership.rank === 0 && ledger !== null;
-    const overview = writesOverview ? new OverviewWriter(membership, ledger, lifecycle.job) : null;
+    const { ledger } = lifecycle.job.parts;
+    const overview =
+      membership.rank === 0 ? new OverviewWriter(membership, ledger, lifecycle.job) : null;
     this.loop = new MainLoop({
       membership,
       lifecycle,
@@ -362,17 +362,16 @@ export class ViewRun implements ProvedView {
     return end;
   }
 
-  private sweepOf(): Sweep | null {
+  private sweepOf(): Sweep {
     const { membership, lifecycle } = this;
     const { ports, view, options, rank } = membership;
-    if (lifecycle.job.ledger === null) return null;
     return new Sweep({
       fatal: (error) => this.lifecycle.fatal(error),
       isRoot: rank === 0,
       ports,
       view,
       memberTtlMs: options.memberTtlMs,
-      lost: lifecycle.job.ledger.lost,
+      lost: lifecycle.job.parts.ledger.lost,
       corpus: ports.corpus(view.epoch),
     });
   }
@@ -399,7 +398,7 @@ export class ViewRun implements ProvedView {
       membership.options.memberTtlMs / 2,
       isQuick ? CALLER_LISTING_MS : Infinity,
     );
-    const { calling = [], mailed = false } = lifecycle.job.ledger?.owners.all ?? {};
+    const { calling = [], mailed = false } = lifecycle.job.opened?.ledger.owners.all ?? {};
     const isAsked = membership.rank === 0 || mailed;
     return {
       pollMs,
@@ -410,14 +409,15 @@ export class ViewRun implements ProvedView {
 
   private openCalls(loop: MainLoop): CallService {
     const { membership, prover, lifecycle } = this;
-    const { view, rank, incarnation, observation, own, peers, ports, control, options } = membership;
+    const { view, rank, incarnation, observation, own, peers, ports, control, options } =
+      membership;
     const controls = controlProcedures({
       rank,
       view: view.view,
-      statistics: () => statisticsOf(membership, lifecycle.job.work?.counters ?? null, true),
+      statistics: () => statisticsOf(membership, lifecycle.job.opened?.work.counters ?? null, true),
       vote: () => ({
         ...loop.vote(),
-        active: lifecycle.job.work?.active ?? 0,
+        active: lifecycle.job.opened?.work.active ?? 0,
         stopping: stopOf(lifecycle.state),
       }),
       stopping: () => stopOf(lifecycle.state),
@@ -425,8 +425,8 @@ export class ViewRun implements ProvedView {
       nextRenewal: () => prover.renewal?.next() ?? { refusal: 'nothing is renewed in this view' },
       renewedUpTo: () => prover.renewal?.begunOrAsked ?? 0n,
       renew: (generation) => prover.renewal?.ask(generation),
-      unstartedLeases: () => lifecycle.job.work?.queuedCount ?? 0,
-      releaseLeases: async (count) => lifecycle.job.work?.releaseQueued(count),
+      unstartedLeases: () => lifecycle.job.opened?.work.queuedCount ?? 0,
+      releaseLeases: async (count) => lifecycle.job.opened?.work.releaseQueued(count),
     });
     const { calls = {} } = control;
     const service = new CallService({
@@ -486,7 +486,7 @@ export class ViewRun implements ProvedView {
       );
       return [own];
     }
-    await lifecycle.job.ledger?.readFailed(FAILED_ITEMS_LISTED);
+    await lifecycle.job.opened?.ledger.readFailed(FAILED_ITEMS_LISTED);
     return collected.payloads.filter((payload) => isPayloadStatistics(payload));
   }
 

@@ -74,7 +74,7 @@ export class WorkPublisher {
       unbegun: work.queuedCount,
       imported: lifecycle.job.hasImported,
       ...work.imports.report,
-      ...(lifecycle.job.explorer?.reportsMeasuring === true && { measuring: true }),
+      ...(lifecycle.job.opened?.explorer?.reportsMeasuring === true && { measuring: true }),
       published,
       failed,
       attempts,

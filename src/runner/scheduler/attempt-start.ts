@@ -46,7 +46,8 @@ export class AttemptStart {
     this.context = context;
     this.parts = parts;
     this.assignmentOf = assignmentBuilder(context, parts.admission);
-    this.dependencies = context.dependencies && new DependencyRecorder(context, context.dependencies);
+    this.dependencies =
+      context.dependencies && new DependencyRecorder(context, context.dependencies);
   }
 
   startIfAdmitted(worker: number, lease: Lease): Promise<void> {
@@ -75,7 +76,8 @@ export class AttemptStart {
       return this.awaitContent(lease);
     }
     const out = workload.stagesOut ? await corpus.stage(lease.item, lease.token) : null;
-    const isOver = (): boolean => isDraining(this.parts.gate()) || this.context.ledger.wasRevoked(lease);
+    const isOver = (): boolean =>
+      isDraining(this.parts.gate()) || this.context.ledger.wasRevoked(lease);
     const laidOut = (lease.from ?? options.shared) && (await corpus.layOut?.(lease, isOver));
     const copied = workload.copyInput && (await workload.copyInput(lease, opened.path));
     const found = { ...opened, ...laidOut, ...copied };
@@ -91,7 +93,8 @@ export class AttemptStart {
     // is awaited between that condition and the assignment.
     let dependenciesAtEnd: Running['dependenciesAtEnd'];
     const { turns } = this.parts.slots;
-    const isWanted = (): boolean => mayStart(this.parts.gate()) && !this.context.ledger.wasRevoked(lease);
+    const isWanted = (): boolean =>
+      mayStart(this.parts.gate()) && !this.context.ledger.wasRevoked(lease);
     do {
       if (turns !== undefined) await this.awaitTurn(turns, isOver);
       await this.context.awaitMayStart();

@@ -151,7 +151,12 @@ export class Work {
     });
     const { admission, backlog, contents, outcome, queue, slots } = this;
     this.start = new AttemptStart(context, {
-      admission, backlog, contents, outcome, queue, slots,
+      admission,
+      backlog,
+      contents,
+      outcome,
+      queue,
+      slots,
       gate: () => this.gate,
       tick: () => this.tick(),
       isRunning: (lease) => this.running.has(leaseKey(lease)),

@@ -343,7 +343,11 @@ export interface Outcome {
   readonly clock: VirtualClock;
 }
 
-export const observationFor = (disk: Disk, client: string, synthetic = false): LocalObservation => ({
+export const observationFor = (
+  disk: Disk,
+  client: string,
+  synthetic = false,
+): LocalObservation => ({
   localError: '',
   capability: {
     operations: LOCAL_OPERATIONS,

@@ -36,7 +36,10 @@ const digestOf = (options: readonly string[], values: readonly unknown[]): strin
 
 /** An option that is left out counts as null. */
 export const optionsDigest = (values: Partial<Record<(typeof OPTIONS)[number], unknown>>): string =>
-  digestOf(OPTIONS, OPTIONS.map((name) => values[name] ?? null));
+  digestOf(
+    OPTIONS,
+    OPTIONS.map((name) => values[name] ?? null),
+  );
 
 /** The digest of the options that schedule renewals of the proof. */
 export const timingDigest = (timing: {

@@ -9,7 +9,10 @@ import {
   type Verification,
 } from '../../../base/records/generated/verification.ts';
 import { auditDirectory, type Audit } from '../../../jobs/reader/audit.ts';
-import { auditKeptFiles, auditRetiredCopies } from '../../../jobs/reader/exploration/corpus-files.ts';
+import {
+  auditKeptFiles,
+  auditRetiredCopies,
+} from '../../../jobs/reader/exploration/corpus-files.ts';
 import { placeOfJob } from '../../../jobs/reader/locate.ts';
 import { findJob } from '../../../jobs/reader/open.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';

@@ -27,7 +27,6 @@ const POLL_MS_MAX = 5;
 /** The longest poll interval while the watcher sees all writers. */
 const WATCHED_POLL_MS_MAX = 25;
 
-
 /** The poll interval in milliseconds after `attempt` polls without progress. */
 export const pollIntervalMs = (attempt: number, isWatched: boolean): number =>
   Math.min(

@@ -2,10 +2,7 @@
  * What a row says because of other rows: that its file has a later content, or that another file has
  * its name. Only rows that share a name or an origin are compared, and digests find those.
  */
-import {
-  keyOfName,
-  type Publications,
-} from '../../../runner/ledger/selection/published-names.ts';
+import { keyOfName, type Publications } from '../../../runner/ledger/selection/published-names.ts';
 import { supersededAmong, type FileVersion } from './superseded.ts';
 import { placeOf, valuesOf } from '../../../base/records/items/values.ts';
 import type { Sources } from '../../../base/records/record-kinds.ts';

@@ -26,11 +26,7 @@ import { ShardReader } from '../../../runner/ledger/shard/reader.ts';
 import { listInJob } from '../../../runner/ledger/selection/selections.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import { openRecord, sealedDigest, sealRecord } from '../../../base/records/envelope.ts';
-import {
-  ignoreFailure,
-  onFailure,
-  unlessFailing,
-} from '../../../base/errors/expected-failures.ts';
+import { ignoreFailure, onFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import {
   STORED_LISTING,
   type StoredListing,

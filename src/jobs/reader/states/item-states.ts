@@ -5,12 +5,7 @@ import type { LostAttempts } from '../../../base/ports/store.ts';
 import type { Doubts } from '../../../runner/ledger/rules/doubts.ts';
 import { faultOfMade } from '../../../host/inputs/made-paths.ts';
 import { PathComparison } from '../../../host/inputs/path-states.ts';
-import {
-  changesIn,
-  countsOf,
-  doubtsIn,
-  type Change,
-} from '../../../runner/ledger/rules/counts.ts';
+import { changesIn, countsOf, doubtsIn, type Change } from '../../../runner/ledger/rules/counts.ts';
 import { finishedState, type FinishedState } from '../../../runner/ledger/rules/finished.ts';
 import { shardOf } from '../../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../../runner/ledger/rules/selection.ts';

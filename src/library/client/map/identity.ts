@@ -11,7 +11,13 @@ import type { MapCall, MapOutcome } from '../../../base/ports/map-calls.ts';
 import { FlockstepError, isFlockstepError } from '../../../base/errors/errors.ts';
 import { mapCallKeyOf } from '../../../base/records/items/map-call.ts';
 import { withoutMiddle } from '../../../coordinator/wire/reasons.ts';
-import { jsonTextOf, packParts, partsOf, sizeOf, type Parts } from '../../../coordinator/wire/values/pack.ts';
+import {
+  jsonTextOf,
+  packParts,
+  partsOf,
+  sizeOf,
+  type Parts,
+} from '../../../coordinator/wire/values/pack.ts';
 
 const SHOWN_CHARACTERS_MAX = 200;
 

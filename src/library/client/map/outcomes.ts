@@ -11,7 +11,13 @@ import { callForeign } from '../../../base/errors/expected-failures.ts';
 import type { ItemFiles } from '../../../coordinator/wire/channel.ts';
 import { stacksOf, type Item } from '../item.ts';
 import { REASON_CHARACTERS_MAX, withoutMiddle } from '../../../coordinator/wire/reasons.ts';
-import { damagedValue, packParts, partsOf, sizeOf, unpack } from '../../../coordinator/wire/values/pack.ts';
+import {
+  damagedValue,
+  packParts,
+  partsOf,
+  sizeOf,
+  unpack,
+} from '../../../coordinator/wire/values/pack.ts';
 
 /** The error with which a map rejects if a call has failed. */
 export interface MapError extends Error {
