@@ -1014,6 +1014,20 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['unit/gc-revocation'],
   },
   {
+    name: 'dry-run-reads-every-file',
+    file: 'host/inputs/preview.ts',
+    text: 'readFilesMax: count',
+    replacement: 'readFilesMax: Infinity',
+    tests: ['unit/dry-run-paths'],
+  },
+  {
+    name: 'dry-run-counts-a-file-that-is-too-large',
+    file: 'host/inputs/files/identifier.ts',
+    text: 'fileStatus(file.path, { maxBytes: this.options.bytesMax,',
+    replacement: 'fileStatus(file.path, { maxBytes: Infinity,',
+    tests: ['process/dry-run-counts'],
+  },
+  {
     name: 'swapped-input-counts-as-unchanged',
     file: 'host/inputs/files/identifier.ts',
     text: 'item.inode === String(status.inode)',

@@ -65,7 +65,7 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
   readonly step?: StepSource | undefined;
   /** Present with `declared`. */
   readonly outputs?: DeclaredOutputs | undefined;
-  /** For `--dry-run`: a step does not wait for its earlier job, and writes nothing. */
+  /** For `--dry-run`: a scan waits neither for new files nor for an earlier job, and writes nothing. */
   readonly isPreview?: boolean;
   /** This master was restarted, and its earlier process has already read the pipes among the inputs. */
   readonly skipsPipes?: boolean;
@@ -128,7 +128,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
         bytesMax: options.itemBytesMax ?? Number.MAX_SAFE_INTEGER,
         sources: Array.isArray(input) ? input : [input],
         catalog: this.catalog,
-        watch: options.watch ?? false,
+        watch: options.watch === true && options.isPreview !== true,
         patterns: options.patterns ?? { include: [], exclude: [] },
         isNull: options.isNull ?? false,
         isLocal: options.isLocal ?? false,

@@ -1,25 +1,25 @@
 /**
- * Counts the items that a run would begin with, and describes the first few. It creates, copies and
- * stores nothing, and reads at most the files of those few.
+ * Counts the items that the scan of a run yields, and describes the first few. It creates, copies and
+ * stores nothing, and reads only a few files, however many there are.
  */
-import { Readable } from 'node:stream';
 import type { CommandValues } from '../../base/template/expansion.ts';
-import type { InputPort, FoundInput, OpenedContent, ScanEntry } from '../../base/ports/inputs.ts';
+import type { InputPort, FoundInput, OpenedContent, ScanShare } from '../../base/ports/inputs.ts';
 import { ITEM_BYTES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import { outputLayout, StageLayout } from '../../base/records/output-layout.ts';
 import type { Parameters } from '../../base/records/items/item.ts';
-import { PLACE, textOfValues } from '../../base/records/items/values.ts';
+import { textOfValues } from '../../base/records/items/values.ts';
 import { hashFile } from '../fs/content.ts';
 import { RealCorpus, type CorpusOptions } from './corpus.ts';
-import { readList } from './lists/list.ts';
 import { InputStore } from './files/store.ts';
 import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files.ts';
-import type { InputSource } from './files/source.ts';
 
 export interface Preview {
   readonly items: number;
-  /** The placeholder values for the commands of the first items. */
-  readonly first: readonly CommandValues[];
+  /** The placeholder values of the first items. Each says why it would run, unless the job is new. */
+  readonly first: readonly (CommandValues & {
+    readonly reason?: string;
+    readonly refusal?: string;
+  })[];
   readonly refused: readonly { readonly name: string; readonly text: string }[];
 }
 
@@ -35,8 +35,6 @@ export interface OpenItem {
 export type OnOpen = (parameters: Parameters, item: OpenItem) => void;
 
 export type PreviewOptions = Omit<CorpusOptions, 'epoch'>;
-
-type Refused = Extract<ScanEntry, { kind: 'refused' }>;
 
 /** Remembers the paths of the files that a run would copy, instead of copying them. */
 class NoStore extends InputStore {
@@ -86,25 +84,26 @@ export const commandValuesOf = async (
   return { ...input, path: opened.path, out: `${output}/${out}` };
 };
 
-/** Buffers pipes and standard input, because the preview scans its inputs twice. */
-const repeatable = async ({
-  input,
-  isNull = false,
-}: PreviewOptions): Promise<() => InputSource[]> => {
-  const sources = [input].flat();
-  const texts = new Map<InputSource, Buffer>();
-  for (const source of sources) {
-    if (source.kind !== 'stdin' && source.kind !== 'pipe') continue;
-    texts.set(source, await readList(source, { isNull }));
+/** Gives each input of a run with a single master to `onInput`. Resolves to the refused inputs. */
+export const scanInputs = async (
+  corpus: InputPort,
+  onInput: (input: FoundInput) => Promise<void> | void,
+  known?: ScanShare['known'],
+): Promise<Preview['refused']> => {
+  const refused: Preview['refused'][number][] = [];
+  for await (const entry of corpus.scan({ rank: 0, size: 1, ...(known && { known }) })) {
+    if (entry.kind === 'input') await onInput(entry.input);
+    if (entry.kind === 'refused') refused.push(entry);
   }
-  return () =>
-    sources.map((source) => {
-      const text = texts.get(source);
-      return text === undefined ? source : { kind: 'stdin', stream: Readable.from([text]) };
-    });
+  return refused;
 };
 
-const ALL = { rank: 0, size: 1 };
+/** The scan reads the first files that it lists, which are not always the first that it yields. */
+const withDigest = async (corpus: InputPort, input: FoundInput): Promise<FoundInput> => {
+  const { unhashed, ...facts } = input;
+  const opened = unhashed && (await corpus.open({ adopted: false, stored: false, ...input }));
+  return opened && 'changed' in opened ? { ...facts, ...opened.changed } : input;
+};
 
 /** `count` is the number of items to describe. `onOpen` gets all items. */
 export const preview = async (
@@ -112,44 +111,19 @@ export const preview = async (
   count: number,
   onOpen?: OnOpen,
 ): Promise<Preview> => {
-  const { output, itemBytesMax } = options;
-  const inputs = await repeatable(options);
-  const corpusOf = (bytesMax: number | undefined): RealCorpus =>
-    previewCorpus({ ...options, epoch: '', input: inputs(), itemBytesMax: bytesMax });
-  const refused: Refused[] = [];
+  const corpus = previewCorpus({ ...options, epoch: '', readFilesMax: count });
+  const described: FoundInput[] = [];
   let items = 0;
-  const hasFiles = (options.values ?? null) === null && options.step?.hasResults !== true;
-  if (hasFiles)
-    // With a size limit of 0, no content is read. Files refused only as too large count as items.
-    for await (const entry of corpusOf(0).scan(ALL))
-      if (entry.kind === 'refused' && entry.reason !== 'too-large') refused.push(entry);
-      else items += 1;
-  const corpus = corpusOf(itemBytesMax);
-  const first: CommandValues[] = [];
-  // A file that is refused makes no items, so all files are read if values multiply them.
-  const readsAll = options.values?.multipliesFiles === true;
-  let [seen, found] = [0, 0];
-  const refusedNames = new Set(refused.map(({ name }) => name));
-  const only = (name: string, origin?: string): boolean => {
-    seen += 1;
-    if (hasFiles && !refusedNames.has(name)) {
-      const parameters: Parameters = [{ name: PLACE, value: `${seen}` }];
-      onOpen?.(parameters, { name, origin, parameters });
-    }
-    return readsAll || seen <= count || (onOpen !== undefined && !hasFiles);
-  };
-  for await (const entry of corpus.scan({ ...ALL, only })) {
-    if (entry.kind === 'refused' && !refused.some(({ name }) => name === entry.name)) {
-      refused.push(entry);
-      if (entry.reason === 'too-large') items -= 1;
-    }
-    if (entry.kind !== 'input') continue;
-    const { name, origin, parameters } = entry.input;
-    if (!hasFiles) onOpen?.(parameters ?? [], { name, origin, parameters });
-    found += 1;
-    if (!hasFiles && (readsAll ? found : seen) > count) continue;
-    const values = await commandValuesOf(corpus, entry.input, output);
-    if (values !== null) first.push(values);
+  const refused = await scanInputs(corpus, (input) => {
+    const { name, origin, parameters } = input;
+    onOpen?.(parameters ?? [], { name, origin, parameters });
+    if (items++ < count) described.push(input);
+  });
+  const first: Preview['first'][number][] = [];
+  for (const input of described) {
+    const values = await commandValuesOf(corpus, await withDigest(corpus, input), options.output);
+    const refusal = values && (await options.outputs?.refusalOf(values));
+    if (values !== null) first.push({ ...values, ...(refusal && { refusal }) });
   }
-  return { items: hasFiles ? items : readsAll ? found : seen, first, refused };
+  return { items, first, refused };
 };

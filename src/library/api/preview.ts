@@ -1,6 +1,6 @@
 /**
  * Predicts what a run would do, without writing anything. If the output directory holds a job,
- * every input is selected in a copy of the ledger; otherwise only the first inputs are examined.
+ * every input is selected in a copy of the ledger; otherwise the inputs are only counted.
  * A large file that the job has never hashed is read only if its digest matters.
  */
 import { resolve } from 'node:path';
@@ -10,6 +10,7 @@ import {
   commandValuesOf,
   preview,
   previewCorpus,
+  scanInputs,
   type OnOpen,
   type Preview,
   type PreviewOptions,
@@ -17,10 +18,14 @@ import {
 import { searchPathOf } from './host.ts';
 import { corpusOptions } from './master.ts';
 import type { HostOptions } from '../options/host-options.ts';
-import type { InputPort, StandingFacts, ListedValues } from '../../base/ports/inputs.ts';
+import type {
+  FoundInput,
+  InputPort,
+  StandingFacts,
+  ListedValues,
+} from '../../base/ports/inputs.ts';
 import { silentLog, type Log } from '../../base/ports/log.ts';
 import { catalogInMemory } from '../../base/ports/sources.ts';
-import type { CommandValues } from '../../base/template/expansion.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { contentOf, type NewItem } from '../../runner/ledger/rules/requests.ts';
 import { changesIn, doubtsIn, countsOf, type Change } from '../../runner/ledger/rules/counts.ts';
@@ -74,11 +79,6 @@ export interface Names {
 }
 
 export interface RunPreview extends Preview {
-  /** Each says why it would run, unless the job is new. */
-  readonly first: readonly (CommandValues & {
-    readonly reason?: string;
-    readonly refusal?: string;
-  })[];
   /** Why the earlier steps are incomplete. */
   readonly earlierProblems?: readonly string[];
   /** Left out where there is no job yet. */
@@ -127,7 +127,6 @@ const selectInputs = async (
   Pick<Preview, 'refused'> & { done: Names; failed: Names; oldest: number; listed: ListedValues[] }
 > => {
   const listed: ListedValues[] = [];
-  const refused: { name: string; text: string }[] = [];
   const done: Names = { count: 0, first: [] };
   const failed: Names = { count: 0, first: [] };
   let oldest = Infinity;
@@ -146,14 +145,12 @@ const selectInputs = async (
     }
   };
   const batch: NewItem[] = [];
-  const known = knownTo(selector, selector.count);
-  for await (const entry of corpus.scan({ rank: 0, size: 1, known })) {
-    if (entry.kind === 'input') batch.push(newItemOf(entry.input));
-    if (entry.kind === 'input' && listed.length < namesMax && corpus.valuesOf !== undefined)
-      listed.push(corpus.valuesOf(entry.input));
-    if (entry.kind === 'refused') refused.push(entry);
+  const take = async (input: FoundInput): Promise<void> => {
+    batch.push(newItemOf(input));
+    if (listed.length < namesMax && corpus.valuesOf) listed.push(corpus.valuesOf(input));
     if (batch.length === BATCH) await select(batch.splice(0));
-  }
+  };
+  const refused = await scanInputs(corpus, take, knownTo(selector, selector.count));
   await select(batch);
   return { done, failed, refused, oldest, listed };
 };
@@ -253,20 +250,6 @@ const findChanges = async (
     faultOfMade,
     limits: lineLimitsOf(options),
   });
-};
-
-const previewNew = async (
-  inputs: PreviewOptions,
-  count: number,
-  onOpen?: OnOpen,
-): Promise<RunPreview> => {
-  const found = await preview(inputs, count, onOpen);
-  const first: RunPreview['first'][number][] = [];
-  for (const values of found.first) {
-    const refusal = await inputs.outputs?.refusalOf(values);
-    first.push({ ...values, ...(refusal && { refusal }) });
-  }
-  return { ...found, first };
 };
 
 const ownersIn = (
@@ -375,7 +358,6 @@ export const previewHost = async (
 ): Promise<RunPreview> => {
   const inputs = {
     ...(await corpusOptions(host, options)),
-    watch: false,
     isLocal: true,
     // With feedback, a new input may equal a file that a command has left.
     ...(options.feedback ? {} : { hashedBytesMax: SLOW_READ_BYTES }),
@@ -383,7 +365,7 @@ export const previewHost = async (
   checkCommand(options, searchPathOf(host));
   const stored = await storedJob(inputs.directory, host.log ?? silentLog);
   const found = await (stored === null
-    ? previewNew(inputs, count, onOpen)
+    ? preview(inputs, count, onOpen)
     : previewInJob(stored, { inputs, options, setup: host.equipment?.setup }, count, onOpen));
   const step = await inputs.step?.previewed();
   return step === undefined ? found : { ...found, earlierProblems: step.problems };

@@ -31,6 +31,8 @@ export interface IdentifierOptions {
   readonly rehash?: boolean | undefined;
   /** Default: HASHED_BYTES_MAX. */
   readonly hashedBytesMax?: number | undefined;
+  /** For a dry run: a scan reads only this many files, and yields the others as `unhashed`. */
+  readonly readFilesMax?: number;
   /** See FileClocks. */
   readonly justWritten?: string | undefined;
   /** Receives a line now and then while large files are read. */
@@ -80,6 +82,7 @@ export class ContentIdentifier {
   private readonly clocks: FileClocks;
   private readonly progress: ReadingProgress;
   private readonly slowReads = new SerialQueue();
+  private scannedFiles = 0;
 
   constructor(options: IdentifierOptions, entered: { readonly job: EnteredJob }) {
     this.options = options;
@@ -90,6 +93,7 @@ export class ContentIdentifier {
 
   /** The content of a file that a scan has found. */
   async identify(file: InputFile, copying?: Copying): Promise<Identified> {
+    if (this.scannedFiles++ >= (this.options.readFilesMax ?? Infinity)) return this.unread(file);
     const status = await this.statusOrContent(file, copying);
     if (status.kind !== 'status') return status;
     const identify = async (): Promise<Identified> => {
@@ -128,6 +132,13 @@ export class ContentIdentifier {
       item.inode === String(status.inode);
     if (!isUnchanged) return this.read(file, status);
     return { kind: 'content', sha256: item.id, bytes: status.bytes };
+  }
+
+  private async unread(file: InputFile): Promise<Identified> {
+    const status = await fileStatus(file.path, { maxBytes: this.options.bytesMax, follow: true });
+    if (status.kind !== 'status') return status;
+    const sha256 = unhashedContent(this.identityOf(file), status);
+    return { kind: 'content', sha256, bytes: status.bytes, unhashed: true };
   }
 
   private async statusOrContent(
