@@ -24,6 +24,16 @@ const contentsIn = (output: string): Map<string, string> =>
     resultsIn(output).map(({ name, files }) => [name, contentIn(output, files[0]?.sha256 ?? '')]),
   );
 
+const runScript = (cwd: string, ...words: string[]): { stdout: string; stderr: string } =>
+  spawnSync(PYTHON, ['-B', ...words], {
+    cwd,
+    env: { ...cleanEnvironment, FLOCKSTEP: CLI, PYTHONPATH: PACKAGE_PATH },
+    encoding: 'utf8',
+  });
+
+/** Another version of Python counts as changed code. */
+const isPythonOfArchives = (): boolean => execFileSync(PYTHON, ['--version']).includes(' 3.11.');
+
 for (const { archive, unfinished } of RELEASES) {
   test(`a killed second step of ${archive} runs only the items that had not ended`, async (context) => {
     const cwd = unpack(context, archive, 'pipeline');
@@ -45,19 +55,41 @@ for (const { archive, unfinished } of RELEASES) {
     { skip: missingCloudpickle },
     (context) => {
       const cwd = unpack(context, archive, 'python');
-      const { stdout, stderr } = spawnSync(PYTHON, ['-B', 'sweep.py', '20'], {
-        cwd,
-        env: { ...cleanEnvironment, FLOCKSTEP: CLI, PYTHONPATH: PACKAGE_PATH },
-        encoding: 'utf8',
-      });
+      const { stdout, stderr } = runScript(cwd, 'sweep.py', '20');
       assert.equal(stdout, '2470 95000\n', stderr);
       assert.equal(linesIn(join(cwd, 'ran')).toSorted().join(' '), '12 13 14 15 16 17 18 19');
-      // Another version of Python counts as changed code.
-      if (execFileSync(PYTHON, ['--version']).includes(' 3.11.'))
-        assert.doesNotMatch(stderr, /ResumeWarning/);
+      if (isPythonOfArchives()) assert.doesNotMatch(stderr, /ResumeWarning/);
     },
   );
 }
+
+test(
+  'a Python script whose calls name the package’s own definitions runs none of them again',
+  { skip: missingCloudpickle },
+  (context) => {
+    const cwd = unpack(context, 'state-399451b-python.tgz', 'definitions');
+    // A batch job that is still queued starts the stored command.
+    const [, worker] =
+      /src\/python\/(\S+)/.exec(readFileSync(join(cwd, 'out/join.sh'), 'utf8')) ?? [];
+    assert.ok(worker !== undefined && existsSync(join(PACKAGE_PATH, worker)), worker);
+    const rerun = isPythonOfArchives() ? ['changed'] : [];
+    const { stdout, stderr } = runScript(cwd, 'script.py', ...rerun);
+    assert.deepEqual(
+      stdout.split('\n'),
+      [
+        "('data.txt', 2, (Group(rank=0, size=1, members=('a',), gone=(), joined=()), " +
+          "('initial_state', 'decide'), ('prepare', 'apply', 'is_applied')))",
+        "('content', Message(source=0, tag=3, data='data'))",
+        "Refusal('7: no')",
+        "FlockstepError('no [E_USAGE]')",
+        '22',
+        '',
+      ],
+      stderr,
+    );
+    assert.equal(existsSync(join(cwd, 'ran')), false);
+  },
+);
 
 const SHARED_STEPS = [
   {
