@@ -982,6 +982,24 @@ def _valid_root(root: int) -> int:
     return int(root)
 
 
+# --- Turns keyword arguments into the flags of the `flockstep` command.
+
+def flags_of(options: Mapping[str, object]) -> Iterator[str]:
+    """`max_attempts=2` is `--max-attempts=2`, True is a bare flag, and most lists are joined."""
+    for name, value in options.items():
+        flag = "--" + name.replace("_", "-")
+        values = value if isinstance(value, (list, tuple)) else [value]
+        if value is None or value is False:
+            continue
+        if value is True:
+            yield flag
+        elif name in ("input", "include", "exclude"):
+            yield from (f"{flag}={each}" for each in values)
+        else:
+            separator = " " if name in ("batch_option", "sbatch") else ","
+            yield f"{flag}={separator.join(map(str, values))}"
+
+
 # --- The items that a master claims.
 
 _CONTENT_BYTES_MAX = 1024 * 1024
@@ -1409,9 +1427,6 @@ _Path = Union[str, "os.PathLike[str]"]
 # A text has a unit, as in "10m".
 _Seconds = Union[float, str]
 
-# Each value of a list gets a flag of its own. The other options take a list with commas.
-_REPEATED_OPTIONS = ("input", "include", "exclude")
-
 
 class Master(Messages):
     """One member. `serve` maps names to a Journal, a Marked or a function (arguments, source).
@@ -1471,7 +1486,9 @@ class Master(Messages):
         self._claims_end: FlockstepError | None = None
         self._serve, self._on_event = serve or {}, on_event
         self._held: dict[object, Item] = {}
-        words = [*(command or [self._default_command()]), "agent", *_flags(options)]
+        # The agent suggests a name for a misspelled flag only if the value is a word of its own.
+        flags = [word for flag in flags_of(options) for word in flag.split("=", 1)]
+        words = [*(command or [self._default_command()]), "agent", *flags]
         self._lines = lines = Lines(words, self._take, self._announce)
         Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(lines, self._transfer)
@@ -1775,18 +1792,3 @@ def _warn_of_open_master(directory: str) -> None:
             "has run twice. Collectives wait for that member too, so close() it first."
         )
         warnings.warn(text, RuntimeWarning, stacklevel=3)
-
-
-def _flags(options: Mapping[str, object]) -> Iterator[str]:
-    for name, value in options.items():
-        flag = "--" + name.replace("_", "-")
-        values = value if isinstance(value, (list, tuple)) else [value]
-        if value is True:
-            yield flag
-        elif value is None or value is False or not values:
-            continue
-        elif name in _REPEATED_OPTIONS:
-            for each in values:
-                yield from (flag, str(each))
-        else:
-            yield from (flag, ",".join(map(str, values)))

@@ -13,7 +13,8 @@ import threading
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from ._runtime_command import find_command, flags_of
+from ._flags import flags_of
+from ._runtime_command import find_command
 
 WORKER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "_worker.py")
 MESSAGES_PER_LINE = 2000

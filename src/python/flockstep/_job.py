@@ -9,8 +9,9 @@ import subprocess
 import sys
 from typing import Any
 
+from ._flags import flags_of
 from ._master import FlockstepError
-from ._runtime_command import error_in, find_command, flags_of
+from ._runtime_command import error_in, find_command
 from ._store import Store
 from ._stored_values import StoredValues
 

@@ -23,6 +23,7 @@ import warnings
 from typing import Any, Callable, Iterator, Mapping, Sequence, TypeVar, Union
 
 from ._collectives import Collectives, Group
+from ._flags import flags_of
 from ._flockstep_error import FlockstepError
 from ._items import Item, Items, base64_of, failure_of
 from ._iteration import IterationError, Iterations
@@ -42,9 +43,6 @@ _Self = TypeVar("_Self", bound="Master")
 _Path = Union[str, "os.PathLike[str]"]
 # A text has a unit, as in "10m".
 _Seconds = Union[float, str]
-
-# Each value of a list gets a flag of its own. The other options take a list with commas.
-_REPEATED_OPTIONS = ("input", "include", "exclude")
 
 
 class Master(Messages):
@@ -105,7 +103,9 @@ class Master(Messages):
         self._claims_end: FlockstepError | None = None
         self._serve, self._on_event = serve or {}, on_event
         self._held: dict[object, Item] = {}
-        words = [*(command or [self._default_command()]), "agent", *_flags(options)]
+        # The agent suggests a name for a misspelled flag only if the value is a word of its own.
+        flags = [word for flag in flags_of(options) for word in flag.split("=", 1)]
+        words = [*(command or [self._default_command()]), "agent", *flags]
         self._lines = lines = Lines(words, self._take, self._announce)
         Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(lines, self._transfer)
@@ -409,18 +409,3 @@ def _warn_of_open_master(directory: str) -> None:
             "has run twice. Collectives wait for that member too, so close() it first."
         )
         warnings.warn(text, RuntimeWarning, stacklevel=3)
-
-
-def _flags(options: Mapping[str, object]) -> Iterator[str]:
-    for name, value in options.items():
-        flag = "--" + name.replace("_", "-")
-        values = value if isinstance(value, (list, tuple)) else [value]
-        if value is True:
-            yield flag
-        elif value is None or value is False or not values:
-            continue
-        elif name in _REPEATED_OPTIONS:
-            for each in values:
-                yield from (flag, str(each))
-        else:
-            yield from (flag, ",".join(map(str, values)))

@@ -4,7 +4,6 @@ from __future__ import annotations
 import os
 import re
 import shutil
-from collections.abc import Mapping
 
 from . import _master
 from ._master import FlockstepError
@@ -31,21 +30,6 @@ def find_command() -> str:
             "E_COMMAND", f"{name} was not found: install the wheel, or put the command in PATH"
         )
     return found
-
-
-def flags_of(options: Mapping[str, object]) -> list[str]:
-    """`max_attempts=2` is `--max-attempts=2`, True is a bare flag, and a list is joined."""
-    words = []
-    for name, value in options.items():
-        flag = "--" + name.replace("_", "-")
-        if value is True:
-            words.append(flag)
-        elif isinstance(value, (list, tuple)):
-            separator = " " if name in ("batch_option", "sbatch") else ","
-            words.append(f"{flag}={separator.join(map(str, value))}")
-        elif value is not None and value is not False:
-            words.append(f"{flag}={value}")
-    return words
 
 
 def error_in(stderr: str) -> FlockstepError:
