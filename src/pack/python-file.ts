@@ -5,6 +5,11 @@ import { join } from 'node:path';
 const DOCSTRING = /^"""([^]*?)"""\n/;
 const IMPORT = /^(?:from (\S+) )?import (.+)\n/gm;
 
+/** The single file has no runtime of its own, so this text takes the place of `_runtime_command.py`. */
+const COMMAND_IN_PATH = `"""Finds the command in PATH."""
+def find_command() -> str:
+    return "flockstep"`;
+
 interface Module {
   readonly docstring: string;
   readonly imports: readonly { readonly from: string; readonly names: readonly string[] }[];
@@ -46,7 +51,7 @@ const section = ({ docstring, code }: Module): string =>
 
 /** `folder` is that of the package. Each import in its modules must have one line. */
 export const singlePythonFile = (folder: string): string => {
-  const modules = new Map<string, Module>();
+  const modules = new Map([['_runtime_command', parse(COMMAND_IN_PATH)]]);
   const { docstring } = collect(folder, '_master', modules);
   const all = [...modules.values()];
   const head = [

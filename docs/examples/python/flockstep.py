@@ -45,6 +45,12 @@ from typing import (
 )
 
 
+# --- Finds the command in PATH.
+
+def find_command() -> str:
+    return "flockstep"
+
+
 # --- The error that has a code, and the texts that the agent takes for a failure.
 
 REASON_CHARACTERS_MAX = 512
@@ -1488,7 +1494,7 @@ class Master(Messages):
         self._held: dict[object, Item] = {}
         # The agent suggests a name for a misspelled flag only if the value is a word of its own.
         flags = [word for flag in flags_of(options) for word in flag.split("=", 1)]
-        words = [*(command or [self._default_command()]), "agent", *flags]
+        words = [*(command or [find_command()]), "agent", *flags]
         self._lines = lines = Lines(words, self._take, self._announce)
         Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(lines, self._transfer)
@@ -1680,9 +1686,6 @@ class Master(Messages):
         """
         place = self._iterations.round or self._read_members()
         return Communicator(self._transfer, place, self._collectives.recovery)
-
-    def _default_command(self) -> str:
-        return "flockstep"
 
     def _read_members(self) -> Place:
         place = self._place

@@ -7,13 +7,13 @@
 `reads` names a file that a call opens through a C library. `open` reads any job, and `Master` lets
 a program take the items of a job itself.
 """
+from . import _stored_names  # noqa: F401
 from ._errors import BrokenExecutor, CallFailed, ResumeWarning
 from ._executor import Executor
 from ._iteration import IterationError
 from ._job import Job, open
-from ._master import Communicator, FlockstepError, Group, Item, Journal, Marked, Message
+from ._master import Communicator, FlockstepError, Group, Item, Journal, Marked, Master, Message
 from ._reads import reads
-from ._runtime_command import Master
 
 __all__ = [
     "BrokenExecutor",

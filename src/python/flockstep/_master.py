@@ -31,6 +31,7 @@ from ._lines import Lines, in_background
 from ._messages import Communicator, Message, Messages, Place
 from ._pack import Json
 from ._procedures import Journal, Marked, Procedure, effect_class_of, response_to
+from ._runtime_command import find_command
 from ._transfer import Transfer
 
 __all__ = [
@@ -105,7 +106,7 @@ class Master(Messages):
         self._held: dict[object, Item] = {}
         # The agent suggests a name for a misspelled flag only if the value is a word of its own.
         flags = [word for flag in flags_of(options) for word in flag.split("=", 1)]
-        words = [*(command or [self._default_command()]), "agent", *flags]
+        words = [*(command or [find_command()]), "agent", *flags]
         self._lines = lines = Lines(words, self._take, self._announce)
         Messages.__init__(self, Transfer(lines), None, None)
         self._collectives = Collectives(lines, self._transfer)
@@ -297,9 +298,6 @@ class Master(Messages):
         """
         place = self._iterations.round or self._read_members()
         return Communicator(self._transfer, place, self._collectives.recovery)
-
-    def _default_command(self) -> str:
-        return "flockstep"
 
     def _read_members(self) -> Place:
         place = self._place

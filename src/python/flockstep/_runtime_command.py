@@ -5,8 +5,7 @@ import os
 import re
 import shutil
 
-from . import _master
-from ._master import FlockstepError
+from ._flockstep_error import FlockstepError
 
 BUNDLED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "_runtime", "bin", "flockstep")
 
@@ -38,11 +37,3 @@ def error_in(stderr: str) -> FlockstepError:
     if found is None:
         return FlockstepError("E_CONTROL", stderr.strip() or "flockstep has ended without a word")
     return FlockstepError(found[2], found[1])
-
-
-class Master(_master.Master):
-    # It differs from the single file's class only in using the package's own runtime.
-    __doc__ = _master.Master.__doc__
-
-    def _default_command(self) -> str:
-        return find_command()

@@ -11,7 +11,7 @@ from typing import Union
 
 from ..._flockstep_error import FlockstepError
 from ..._lines import in_background
-from ..._runtime_command import Master
+from ..._master import Master
 from .._frames import MESSAGE, NOTICE, Frame, Json, Parser, head_of, notice_frame
 
 # A frame with the master that has sent it, or the reason why the link has failed.
