@@ -1,14 +1,11 @@
-/** Joins `_master.py` and the modules that it imports into one file, for programs without the package. */
+/** Joins `master.py` and the modules that it imports into one file, for programs without the package. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 const DOCSTRING = /^"""([^]*?)"""\n/;
 const IMPORT = /^(?:from (\S+) )?import (.+)\n/gm;
-
-/** The single file has no runtime of its own, so this text takes the place of `_runtime_command.py`. */
-const COMMAND_IN_PATH = `"""Finds the command in PATH."""
-def find_command() -> str:
-    return "flockstep"`;
+/** The single file has no runtime of its own, so this text replaces `_runtime_command.py`. */
+const IN_PATH = '"""The command is in PATH."""\ndef find_command() -> str:\n    return "flockstep"';
 
 interface Module {
   readonly docstring: string;
@@ -26,11 +23,11 @@ const parse = (text: string): Module => ({
 });
 
 /** Adds a module after those that it imports. */
-const collect = (folder: string, name: string, modules: Map<string, Module>): Module => {
-  const module = modules.get(name) ?? parse(readFileSync(join(folder, `${name}.py`), 'utf8'));
+const collect = (path: string, modules: Map<string, Module>): Module => {
+  const module = modules.get(path) ?? parse(readFileSync(`${path}.py`, 'utf8'));
   for (const { from } of module.imports)
-    if (from.startsWith('.')) collect(folder, from.slice(1), modules);
-  modules.set(name, module);
+    if (from.startsWith('.')) collect(join(dirname(path), from.replace(/^\.+/, '$&/')), modules);
+  modules.set(path, module);
   return module;
 };
 
@@ -51,8 +48,8 @@ const section = ({ docstring, code }: Module): string =>
 
 /** `folder` is that of the package. Each import in its modules must have one line. */
 export const singlePythonFile = (folder: string): string => {
-  const modules = new Map([['_runtime_command', parse(COMMAND_IN_PATH)]]);
-  const { docstring } = collect(folder, '_master', modules);
+  const modules = new Map([[join(folder, '_runtime_command'), parse(IN_PATH)]]);
+  const { docstring } = collect(join(folder, '_member/master'), modules);
   const all = [...modules.values()];
   const head = [
     `"""${docstring}"""`,

@@ -81,7 +81,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'worker-ignores-basic-config-of-initializer',
-    file: 'python/flockstep/_script_logging.py',
+    file: 'python/flockstep/_inference/script_logging.py',
     text: 'name == ROOT and calls_basic_config',
     replacement: 'False',
     tests: ['process/python-executor'],
@@ -1210,11 +1210,19 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'fingerprint-ignores-keyword-defaults',
-    file: 'python/flockstep/_fingerprint.py',
+    file: 'python/flockstep/_inference/fingerprint.py',
     text: ', function.__kwdefaults__',
     replacement: '',
     tests: ['unit/python-fingerprint'],
     pattern: /^a keyword default changes/,
+  },
+  {
+    name: 'moved-definitions-change-fingerprints',
+    file: 'python/flockstep/_stored_names.py',
+    text: 'value.__module__ = stored',
+    replacement: 'pass',
+    tests: ['released/format-5'],
+    pattern: /own definitions/,
   },
   {
     name: 'mpi-message-overtakes',
@@ -1234,7 +1242,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'file-in-a-cache-counts-for-one-call',
-    file: 'python/flockstep/_used_files.py',
+    file: 'python/flockstep/_inference/used_files.py',
     text: 'if path in own:',
     replacement: 'if False:',
     tests: ['process/python-executor'],
@@ -1250,7 +1258,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'unobserved-library-is-not-named',
-    file: 'python/flockstep/_used_files.py',
+    file: 'python/flockstep/_inference/used_files.py',
     text: 'if not FileWatch.has_declarations and',
     replacement: 'if FileWatch.has_declarations and',
     tests: ['process/python-executor'],
@@ -1267,7 +1275,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'enumerations-of-one-name-are-one-call',
     reverts: 'ee92f453',
-    file: 'python/flockstep/_fingerprint.py',
+    file: 'python/flockstep/_inference/fingerprint.py',
     text: 'return (*name, [(key, member.value) for key, member in members.items()])',
     replacement: 'return name',
     tests: ['process/python-executor'],
@@ -1276,7 +1284,7 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'swap-of-same-named-functions-is-missed',
     reverts: 'ea7fc806',
-    file: 'python/flockstep/_fingerprint.py',
+    file: 'python/flockstep/_inference/fingerprint.py',
     text: 'if not self._namesakes:',
     replacement: 'if True:',
     tests: ['process/python-namesakes'],
@@ -1621,7 +1629,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'python-takes-a-value-with-another-digest',
-    file: 'python/flockstep/_unpack.py',
+    file: 'python/flockstep/_member/unpack.py',
     text: 'source.check_end(sha256)',
     replacement: 'source.check_end(None)',
     tests: ['unit/python-packing'],

@@ -7,7 +7,7 @@ import { missingCloudpickle, missingNumerics, PACKAGE_PATH, PYTHON } from '../su
 /** Runs each program as the main module, and prints the digests of its variable `f`. */
 const DRIVER = `
 import json, sys, types
-from flockstep._fingerprint import Fingerprint
+from flockstep._inference.fingerprint import Fingerprint
 
 def digests(program):
     main = sys.modules["__main__"] = types.ModuleType("__main__")

@@ -45,10 +45,28 @@ from typing import (
 )
 
 
-# --- Finds the command in PATH.
+# --- The command is in PATH.
 
 def find_command() -> str:
     return "flockstep"
+
+
+# --- Turns keyword arguments into the flags of the `flockstep` command.
+
+def flags_of(options: Mapping[str, object]) -> Iterator[str]:
+    """`max_attempts=2` is `--max-attempts=2`, True is a bare flag, and most lists are joined."""
+    for name, value in options.items():
+        flag = "--" + name.replace("_", "-")
+        values = value if isinstance(value, (list, tuple)) else [value]
+        if value is None or value is False:
+            continue
+        if value is True:
+            yield flag
+        elif name in ("input", "include", "exclude"):
+            yield from (f"{flag}={each}" for each in values)
+        else:
+            separator = " " if name in ("batch_option", "sbatch") else ","
+            yield f"{flag}={separator.join(map(str, values))}"
 
 
 # --- The error that has a code, and the texts that the agent takes for a failure.
@@ -986,24 +1004,6 @@ def _valid_root(root: int) -> int:
     if not 0 <= operator.index(root) <= _RANK_MAX:
         raise FlockstepError("E_USAGE", f"the root {root} is no rank")
     return int(root)
-
-
-# --- Turns keyword arguments into the flags of the `flockstep` command.
-
-def flags_of(options: Mapping[str, object]) -> Iterator[str]:
-    """`max_attempts=2` is `--max-attempts=2`, True is a bare flag, and most lists are joined."""
-    for name, value in options.items():
-        flag = "--" + name.replace("_", "-")
-        values = value if isinstance(value, (list, tuple)) else [value]
-        if value is None or value is False:
-            continue
-        if value is True:
-            yield flag
-        elif name in ("input", "include", "exclude"):
-            yield from (f"{flag}={each}" for each in values)
-        else:
-            separator = " " if name in ("batch_option", "sbatch") else ","
-            yield f"{flag}={separator.join(map(str, values))}"
 
 
 # --- The items that a master claims.

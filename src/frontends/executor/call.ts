@@ -1,4 +1,4 @@
-/** A call as the script describes it (python/flockstep/_calls.py). */
+/** A call as the script describes it (python/flockstep/_executor/calls.py). */
 export interface Call {
   readonly id: number;
   readonly name: string;

@@ -1,4 +1,4 @@
-/** Reads how a call has ended. src/python/flockstep/_outcome.py describes its last line. */
+/** Reads how a call has ended. src/python/flockstep/_executor/outcome.py describes its last line. */
 import { resolve } from 'node:path';
 import { withResultSlot } from '../../host/fs/sync-slots.ts';
 import { readLastLines } from '../../host/fs/tail.ts';

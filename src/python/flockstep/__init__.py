@@ -10,10 +10,11 @@ a program take the items of a job itself.
 from . import _stored_names  # noqa: F401
 from ._errors import BrokenExecutor, CallFailed, ResumeWarning
 from ._executor import Executor
-from ._iteration import IterationError
-from ._job import Job, open
-from ._master import Communicator, FlockstepError, Group, Item, Journal, Marked, Master, Message
-from ._reads import reads
+from ._executor.job import Job, open
+from ._flockstep_error import FlockstepError
+from ._inference.reads import reads
+from ._member.iteration import IterationError
+from ._member.master import Communicator, Group, Item, Journal, Marked, Master, Message
 
 __all__ = [
     "BrokenExecutor",

@@ -1,4 +1,4 @@
-"""Finds the `flockstep` command, which does all the coordination."""
+"""Finds the `flockstep` command, which does all the coordination, and the workers' script."""
 from __future__ import annotations
 
 import os
@@ -8,6 +8,7 @@ import shutil
 from ._flockstep_error import FlockstepError
 
 BUNDLED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "_runtime", "bin", "flockstep")
+WORKER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "_worker.py")
 
 
 def given_environment() -> dict[bytes, bytes]:

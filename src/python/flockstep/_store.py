@@ -15,7 +15,7 @@ import time
 from typing import Any, BinaryIO
 
 from ._file_stamp import version_key
-from ._master import FlockstepError
+from ._flockstep_error import FlockstepError
 
 FOLDER = "python"
 # A value of an item has at most 4096 characters, which base64 fills with this many bytes.

@@ -1,5 +1,25 @@
-"""Keeps the module names that stored pickles and the fingerprints of calls hold."""
-from . import _master, _runtime_command
+"""Keeps the released module names, which stored pickles and the fingerprints of calls hold."""
+import sys
+import types
 
-vars(_runtime_command)["Master"] = _master.Master
-_master.Master.__module__ = _runtime_command.__name__
+from . import _errors, _runtime_command
+from ._executor import job, outcome
+from ._inference import reads
+from ._member import collectives, items, master, messages, procedures
+
+
+def rename_definitions(scope: object, present: str, stored: str) -> None:
+    for value in vars(scope).values():
+        if isinstance(value, (type, types.FunctionType)) and value.__module__ == present:
+            value.__module__ = stored
+            rename_definitions(value, present, stored)
+
+
+for module in (collectives, items, job, master, messages, outcome, procedures, reads):
+    stored_name = "flockstep._" + module.__name__.rpartition(".")[2]
+    sys.modules[stored_name] = module
+    rename_definitions(module, module.__name__, stored_name)
+
+rename_definitions(_errors, _errors.__name__, "flockstep")
+vars(_runtime_command)["Master"] = master.Master
+master.Master.__module__ = _runtime_command.__name__

@@ -29,15 +29,15 @@ if __name__ in ("__main__", "__mp_main__"):
     sys.modules["flockstep"] = importlib.util.module_from_spec(SPEC)
     SPEC.loader.exec_module(sys.modules["flockstep"])
 
-from flockstep import _outcome
-from flockstep._assignments import FRESH_IMPORT, answer_fresh_import
-from flockstep._child_reads import ChildReads
-from flockstep._connection import AUTHKEY
-from flockstep._file_watch import FileWatch, bound_arguments
-from flockstep._fingerprint import sharing_in
-from flockstep._loading import InitializerFailed, Loader, Outdated
-from flockstep._spawning import pass_on_definitions
-from flockstep._starts import Starts
+from flockstep._executor.connection import AUTHKEY, Connection
+from flockstep._executor.loading import InitializerFailed, Loader, Outdated
+from flockstep._executor.outcome import of_error, of_result
+from flockstep._executor.spawning import pass_on_definitions
+from flockstep._executor.starts import Starts
+from flockstep._inference.assignments import FRESH_IMPORT, answer_fresh_import
+from flockstep._inference.child_reads import ChildReads
+from flockstep._inference.file_watch import FileWatch, bound_arguments
+from flockstep._inference.fingerprint import sharing_in
 from flockstep._store import Store
 
 CHANNEL = 3
@@ -142,7 +142,7 @@ class Worker:
             return RAISED, self.report(error)
         self.end_if_forked(SystemExit())
         try:
-            return RETURNED, _outcome.of_result(self.store, value)
+            return RETURNED, of_result(self.store, value)
         except (Exception, SystemExit) as error:
             return HOST_FAILED if isinstance(error, OSError) else RAISED, self.report(error)
 
@@ -161,7 +161,7 @@ class Worker:
         trace = "".join(traceback.format_exception(type(error), error, frames))
         with contextlib.suppress(Exception):
             sys.stderr.write(trace)
-        return _outcome.of_error(self.store, error, trace)
+        return of_error(self.store, error, trace)
 
     def serve(self) -> None:
         os.set_inheritable(CHANNEL, False)
@@ -194,5 +194,6 @@ def main(output: str, _marker: str, *words: str) -> int:
 
 if __name__ == "__main__":
     if sys.argv[1] == FRESH_IMPORT:
+        Connection.is_allowed = False
         answer_fresh_import()
     sys.exit(main(*sys.argv[1:]))

@@ -9,9 +9,9 @@ import unittest
 from unittest import mock
 
 import flockstep
-from flockstep._file_watch import FileWatch
-from flockstep._fingerprint import Fingerprint
-from flockstep._settings import changed_settings
+from flockstep._inference.file_watch import FileWatch
+from flockstep._inference.fingerprint import Fingerprint
+from flockstep._inference.settings import changed_settings
 from flockstep._store import Store
 from support import lines, python, until, write
 
@@ -19,9 +19,9 @@ SCRIPT = """
 import abc, collections, dataclasses, enum, functools, json, logging, re, typing
 import helper, tools.deep
 from random import random
-from flockstep._calls import Calls
-from flockstep._functions import Functions
-from flockstep._notices import Notices
+from flockstep._executor.calls import Calls
+from flockstep._executor.functions import Functions
+from flockstep._inference.notices import Notices
 from flockstep._store import Store
 
 SCALE, UNUSED, WORDS = 2, 3, {"alpha", "beta", "gamma", "delta"}

@@ -17,11 +17,11 @@ import unittest
 from unittest import mock
 
 from flockstep import FlockstepError
-from flockstep._items import Items
-from flockstep._pack import ELEMENTS, Parts
-from flockstep._procedures import _stored
-from flockstep._transfer import Transfer, value_of
-from flockstep._unpack import unpack
+from flockstep._member.items import Items
+from flockstep._member.pack import ELEMENTS, Parts
+from flockstep._member.procedures import _stored
+from flockstep._member.transfer import Transfer, value_of
+from flockstep._member.unpack import unpack
 
 
 def packed(value):

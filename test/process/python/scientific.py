@@ -11,8 +11,8 @@ import sys
 import unittest
 
 import flockstep
-from flockstep._directories import ENTRIES_MAX
 from flockstep._file_stamp import FILES_MAX
+from flockstep._inference.directories import ENTRIES_MAX
 from support import lines, note, python, run, write
 
 ARRAYS = """

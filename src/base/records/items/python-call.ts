@@ -55,7 +55,7 @@ export type UsedFile = readonly [
   digest?: string | null,
 ];
 
-/** What the last line of a call has besides its result (src/python/flockstep/_outcome.py). */
+/** What the last line of a call has besides its result (src/python/flockstep/_executor/outcome.py). */
 export interface OutcomeFields {
   readonly pickle?: string;
   /** A module was edited between the call's submission and its run. */

@@ -1,5 +1,5 @@
 /**
- * Compares the files that Python calls have used (python/flockstep/_used_files.py) with the present
+ * Compares the files that Python calls have used (python/flockstep/_inference/used_files.py) with the present
  * ones. As for a command, an input that this host does not see counts as unchanged.
  */
 import { hash } from 'node:crypto';

@@ -9,7 +9,7 @@ import signal
 from typing import NamedTuple
 
 from ..._flockstep_error import FlockstepError
-from ..._task_limits import with_task_limit
+from ..._member.task_limits import with_task_limit
 
 # Python names it only from 3.11 on.
 _F_SETSIG = 10

@@ -10,8 +10,8 @@ from collections.abc import Iterable
 from typing import Union
 
 from ..._flockstep_error import FlockstepError
-from ..._lines import in_background
-from ..._master import Master
+from ..._member.lines import in_background
+from ..._member.master import Master
 from .._frames import MESSAGE, NOTICE, Frame, Json, Parser, head_of, notice_frame
 
 # A frame with the master that has sent it, or the reason why the link has failed.

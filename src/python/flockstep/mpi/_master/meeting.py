@@ -9,7 +9,7 @@ import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 from ..._flockstep_error import FlockstepError
-from ..._master import Master
+from ..._member.master import Master
 from .._blocks import Blocks
 from .._frames import Json
 from .options import Options, usage_error

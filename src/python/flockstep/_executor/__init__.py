@@ -1,0 +1,390 @@
+"""A `concurrent.futures.Executor` whose calls are the items of a job."""
+from __future__ import annotations
+
+import atexit
+import collections
+import concurrent.futures
+import contextlib
+import hashlib
+import itertools
+import os
+import shlex
+import sys
+import threading
+import time
+import warnings
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import Future
+from typing import Any, Literal, TypeVar
+
+from .._errors import BrokenExecutor, CallFailed, RemoteTraceback, ResumeWarning
+from .._file_stamp import FILES_MAX
+from .._flockstep_error import FlockstepError
+from .._inference.directories import ENTRIES_MAX
+from .._inference.notices import Notices
+from .._store import REMEDY, Store
+from .calls import Calls
+from .connection import Connection
+from .functions import Functions
+from .job import job_path
+from .outcome import error_in, parse, result_in
+from .starts import Starts
+
+T = TypeVar("T")
+
+DOUBTS = {
+    "code": "stored results of {} come from another version of the function, or of code or "
+    "globals that it uses, or from another working directory; "
+    'rerun="changed" runs those calls again',
+    "file": "stored results of {} come from an older version of a file that they use; "
+    'rerun="changed" runs those calls again',
+    "sharing": "stored results of {} come from equal arguments in which other parts were one "
+    'object, as in [[0]] * 2; rerun="changed" runs those calls again',
+    "argv": 'stored results of {} come from another command line; rerun="changed" runs those '
+    "calls again",
+    "failure": 'calls of {} have failed in an earlier run; rerun="failed" runs them again',
+}
+CAUSES = {"sharing": "the sharing of objects in the arguments", "argv": "the command line"}
+CAUTIONS = {
+    "library": "a call has loaded {}, whose files are not observed; name each with "
+    "flockstep.reads(path) in the call, or a change of it goes unnoticed",
+    "large": f"the directory {{}} has more than {ENTRIES_MAX} names, so it is not compared; "
+    "name the files that a call needs with flockstep.reads(path)",
+    "changed": "files in {} have changed while a call ran, and count as output; if you have edited "
+    'one, give rerun="all", and name the inputs of a call with flockstep.reads(path)',
+    "failure": "a file of a call could not be observed ({}), so a change of it may go unnoticed; "
+    'after such a change, give rerun="all"',
+}
+DEFAULT_OUTPUT = "flockstep-out"
+
+
+def check_count(name: str, value: object) -> None:
+    if value is not None and not isinstance(value, int):
+        raise TypeError(f"{name} must be an integer or None")
+    if value is not None and value < 1:
+        raise ValueError(f"{name} must be None or > 0")
+
+
+class SubmittedFuture(Future[T]):
+    """`cancel` succeeds only after `prevent` has made sure that the call never begins."""
+
+    def __init__(self, prevent: Callable[[], bool]) -> None:
+        super().__init__()
+        self._prevent = prevent
+
+    def cancel(self) -> bool:
+        is_prevented = self._prevent()
+        is_cancelled = super().cancel()
+        if is_prevented:
+            self.set_running_or_notify_cancel()
+        return is_cancelled
+
+
+class Executor(concurrent.futures.Executor):
+    """Runs calls in worker processes, and keeps their results in the directory `output`.
+
+    The same calls in a later run return those results. `rerun` chooses the calls that run again.
+    With `nodes`, the workers are in batch jobs, and go on when this program ends. Other keywords
+    are options of `flockstep run` or `flockstep submit`: `time="2h"` is `--time 2h`.
+
+    Whoever can write to `output` can run code in this program and in its workers.
+    """
+
+    def __init__(
+        self,
+        output: str | os.PathLike[str] | int | None = DEFAULT_OUTPUT,
+        workers: int | None = None,
+        *,
+        initializer: Callable[..., object] | None = None,
+        initargs: Iterable[Any] = (),
+        nodes: int | None = None,
+        rerun: Literal["changed", "failed", "all"] | None = None,
+        max_workers: int | None = None,
+        max_tasks_per_child: int | None = None,
+        mp_context: object = None,
+        **options: object,
+    ) -> None:
+        if output is None or isinstance(output, int):
+            # As in `ProcessPoolExecutor(4)`.
+            max_workers = max_workers if output is None else output
+            output = DEFAULT_OUTPUT
+        workers = max_workers if workers is None else workers
+        if workers is not None and workers <= 0:
+            raise ValueError("max_workers must be greater than 0")
+        check_count("max_tasks_per_child", max_tasks_per_child)
+        if initializer is not None and not callable(initializer):
+            raise TypeError("initializer must be a callable")
+        self._output = job_path(output)
+        self._store = Store(self._output)
+        self._starts = Starts(self._store)
+        self._has_nodes = nodes is not None
+        self._pid = os.getpid()
+        self._lock = threading.RLock()
+        self._numbers = itertools.count()
+        self._open: dict[int, Future[Any]] = {}
+        self._identities: dict[int, str] = {}
+        self._occurrences: collections.Counter[str] = collections.Counter()
+        self._notices = Notices()
+        self._warned: set[str] = set()
+        self._is_shut_down = self._is_leaving = False
+        self._cause: tuple[str, str] | None = None
+        self._ready, self._ended = threading.Event(), threading.Event()
+        caller = sys._getframe(1)
+        self._place = (caller.f_code.co_filename, caller.f_lineno)
+        options = {**options, "workers": workers, "nodes": nodes, "rerun": rerun}
+        self._connection = Connection(self._output, options)
+        self._reader = threading.Thread(target=self._read, name="flockstep-reader", daemon=True)
+        atexit.register(self._at_exit)
+        self._reader.start()
+        with self._leaving_on_error():
+            self._ready.wait()
+            if self._cause is not None:
+                raise FlockstepError(*self._cause)
+            self._starts.clear()
+            self._functions = Functions(
+                self._store, self._notices, initializer, tuple(initargs), max_tasks_per_child
+            )
+
+    def submit(self, fn: Callable[..., T], /, *args: Any, **kwargs: Any) -> Future[T]:
+        return self._submit(Calls(self._functions, fn), args, kwargs, is_exposed=True)[1]
+
+    def map(
+        self,
+        fn: Callable[..., T],
+        *iterables: Iterable[Any],
+        timeout: float | None = None,
+        chunksize: int = 1,
+        buffersize: int | None = None,
+    ) -> Iterator[T]:
+        """Each call is an item of its own, so `chunksize` has no effect."""
+        if chunksize < 1:
+            raise ValueError("chunksize must be >= 1.")
+        check_count("buffersize", buffersize)
+        self._functions.states.check_large_values()
+        deadline = None if timeout is None else time.monotonic() + timeout
+        calls = Calls(self._functions, fn)
+        unsubmitted = (self._submit(calls, args, {}) for args in zip(*iterables))
+        submitted = collections.deque(itertools.islice(unsubmitted, buffersize))
+
+        def results() -> Iterator[T]:
+            try:
+                while submitted:
+                    submitted.extend(itertools.islice(unsubmitted, 1))
+                    left = None if deadline is None else deadline - time.monotonic()
+                    submitted[0][1].exception(left)
+                    yield submitted.popleft()[1].result()
+            finally:
+                if not self._has_nodes:
+                    rest = [number for number, future in submitted if future.cancel()]
+                    self._cancel(rest, kind="abandon")
+
+        return results()
+
+    def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
+        if os.getpid() != self._pid:
+            return
+        with self._leaving_on_error():
+            with self._lock:
+                self._is_shut_down = True
+                cancelled = list(self._open.items()) if cancel_futures else []
+            self._cancel([number for number, future in cancelled if future.cancel()])
+            self._connection.send(type="close")
+            self._functions.states.check_large_values()
+            if wait:
+                self._await_end()
+
+    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        if kind is not None and (self._has_nodes or issubclass(kind, KeyboardInterrupt)):
+            self._leave()
+        elif not self._is_shut_down:
+            self.shutdown()
+
+    def _at_exit(self) -> None:
+        if self._has_nodes or getattr(sys, "last_type", None) is KeyboardInterrupt:
+            self._leave()
+        else:
+            self.shutdown()
+
+    def _leave(self) -> None:
+        """Ends the work on this host. The open calls stay in the job."""
+        if os.getpid() == self._pid:
+            self._is_shut_down = self._is_leaving = True
+            self._connection.send(type="leave")
+            self._await_end()
+
+    @contextlib.contextmanager
+    def _leaving_on_error(self) -> Iterator[None]:
+        try:
+            yield
+        except BaseException:
+            self._leave()
+            raise
+
+    def _await_end(self) -> None:
+        # A callback of a future runs in the reader.
+        if threading.current_thread() is not self._reader:
+            self._ended.wait()
+
+    def _submit(
+        self, calls: Calls, args: tuple[Any, ...], kwargs: dict[str, Any], is_exposed: bool = False
+    ) -> tuple[int, Future[Any]]:
+        self._check_open()
+        number = next(self._numbers)
+        future: Future[Any] = Future()
+        try:
+            if is_exposed:
+                self._starts.prepare()
+                future = SubmittedFuture(lambda: self._prevent(number))
+            call = calls.describe(args, kwargs)
+        except Exception as error:
+            future.set_exception(error)
+            return number, future
+        with self._lock:
+            self._check_open()
+            self._identities[number] = call["identity"] = self._numbered(call["identity"])
+            self._open[number] = future
+            self._connection.send(type="call", id=number, **call)
+        return number, future
+
+    def _numbered(self, identity: str) -> str:
+        """The n-th of several equal calls has the same identity in each run."""
+        self._occurrences[identity] += 1
+        return hashlib.sha256(f"{identity} {self._occurrences[identity]}".encode()).hexdigest()[:32]
+
+    def _check_open(self) -> None:
+        if os.getpid() != self._pid:
+            raise RuntimeError("cannot use an executor in a forked process")
+        if self._is_shut_down:
+            raise RuntimeError("cannot schedule new futures after shutdown")
+        if self._cause is not None:
+            raise BrokenExecutor(*self._cause)
+
+    def _prevent(self, number: int) -> bool:
+        """Takes a waiting call back. One that turns out to have begun is marked as running."""
+        if os.getpid() != self._pid:
+            return False
+        with self._lock:
+            if number not in self._open or self._open[number].running():
+                return False
+            if not self._starts.prevent(self._identities[number]):
+                self._start(number)
+                return False
+            self._connection.send(type="cancel", ids=[number])
+            del self._open[number], self._identities[number]
+            return True
+
+    def _cancel(self, numbers: list[int], kind: str = "cancel") -> None:
+        for number in numbers:
+            self._start(number)
+        if numbers:
+            self._connection.send(type=kind, ids=numbers)
+
+    def _start(self, number: int) -> bool:
+        """Marks an open call as running. If it is cancelled, tells `wait` so, exactly once."""
+        with self._lock:
+            future = self._open.get(number)
+            if future is not None and (future.running() or future.set_running_or_notify_cancel()):
+                return True
+            self._open.pop(number, None)
+            self._identities.pop(number, None)
+            return False
+
+    def _take(self, number: int) -> Future[Any] | None:
+        with self._lock:
+            return self._open.pop(number) if self._start(number) else None
+
+    def _read(self) -> None:
+        try:
+            for message in self._connection.messages():
+                if message["type"] == "ready":
+                    self._ready.set()
+                elif message["type"] == "running":
+                    self._start(message["id"])
+                elif message["type"] == "ended":
+                    self._settle(message)
+                else:
+                    self._cause = (message["code"], message["text"])
+        finally:
+            self._end()
+
+    def _end(self) -> None:
+        with self._lock:
+            if self._cause is not None and self._is_leaving:
+                # Nobody waits for the futures that would report this.
+                print(f"flockstep: {FlockstepError(*self._cause)}", file=sys.stderr)
+            self._cause = self._cause or (
+                "E_INTERRUPTED", "the executor's process has ended; the same script resumes the job"
+            )
+        try:
+            for future in filter(None, map(self._take, list(self._open))):
+                future.set_exception(BrokenExecutor(*self._cause))
+            # A node may still hold a cancelled call.
+            if self._starts.is_used and not (self._has_nodes and self._starts.has_prevented):
+                self._starts.clear()
+        finally:
+            self._notices.flush()
+            atexit.unregister(self._at_exit)
+            self._ready.set()
+            self._ended.set()
+
+    def _settle(self, ended: dict[str, Any]) -> None:
+        with self._lock:
+            future, identity = self._take(ended["id"]), self._identities.pop(ended["id"], "")
+        if future is None:
+            return
+        self._starts.forget(identity)
+        outcome = parse(ended["line"])
+        try:
+            self._report_doubts(ended, outcome)
+            if "failure" not in ended and "loss" not in ended and "result" in outcome:
+                return future.set_result(result_in(self._store, outcome))
+            failure = self._error_of(ended, outcome)
+        except BaseException as error:
+            failure = error
+        if not future.done():
+            future.set_exception(failure)
+
+    def _report_doubts(self, ended: dict[str, Any], outcome: dict[str, Any]) -> None:
+        function = ended["name"].partition("(")[0]
+        if "unwatched" in outcome:
+            self._notices.say(
+                f"a call of {function} uses more files than are watched (at most {FILES_MAX}); "
+                'after a change of the others, give rerun="all"'
+            )
+        for kind, name in outcome.get("cautions", ()):
+            if kind in CAUTIONS and (kind != "changed" or "isNew" in ended):
+                self._notices.say(CAUTIONS[kind].format(name), once_for=kind)
+        if (doubt := ended.get("doubt")) is None:
+            return
+        if doubt == "code":
+            self._notices.count_outdated(self._functions.changes_between(*ended["functions"]))
+        elif doubt != "failure":
+            self._notices.count_outdated([CAUSES.get(doubt) or ended["file"]])
+        self._warn(DOUBTS[doubt].format(function))
+
+    def _warn(self, text: str) -> None:
+        """If a filter turns the warning into an error, every such call raises it."""
+        if text not in self._warned:
+            warnings.warn_explicit(text, ResumeWarning, *self._place)
+            self._warned.add(text)
+
+    def _error_of(self, ended: dict[str, Any], outcome: dict[str, Any]) -> BaseException:
+        if "failure" not in ended:
+            cause = ended.get("loss", "its record is missing")
+            return CallFailed(f"the result of {ended['name']} is lost: {cause}; {REMEDY}")
+        failure = ended["failure"]
+        where = ended["name"] + (f" on {failure['host']}" if failure["host"] else "")
+        if failure["isCancelled"]:
+            return concurrent.futures.CancelledError(f"{ended['name']} was cancelled on request")
+        error: BaseException
+        if "error" not in outcome:
+            logs = shlex.join(["flockstep", "logs", self._output, failure["item"]])
+            error = CallFailed(f"{where} has failed: {failure['reason']}; see `{logs}`")
+            if failure["stderr"]:
+                error.__cause__ = RemoteTraceback(f"{where}\n{failure['stderr']}")
+        elif "initializer" in outcome:
+            error = BrokenExecutor("E_SETUP", f"the initializer has raised {outcome['error']}")
+            error.__cause__ = error_in(self._store, outcome, where)
+        else:
+            error = error_in(self._store, outcome, where)
+        return error

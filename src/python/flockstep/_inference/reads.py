@@ -1,0 +1,48 @@
+"""Lets a call name the files that a C library opens, and finds the libraries that need this."""
+from __future__ import annotations
+
+import os
+import sys
+import warnings
+from typing import TypeVar
+
+from .._user_code import file_of, is_library
+from .child_reads import report_to_worker
+
+Path = TypeVar("Path", bound="str | bytes | os.PathLike[str] | os.PathLike[bytes]")
+
+READS_EVENT = "flockstep.reads"
+# These open files without Python's `open`.
+LIBRARIES = (
+    "ROOT", "cv2", "cyvcf2", "duckdb", "fiona", "fitsio", "h5py", "lmdb", "netCDF4", "osgeo",
+    "polars", "pyarrow", "pyhdf", "pyogrio", "pysam", "rasterio", "safetensors", "soundfile",
+    "tables",
+)
+ARROW_READERS = ("csv", "dataset", "feather", "json", "orc", "parquet")
+
+
+def reads(path: Path) -> Path:
+    """Says that the running call depends on this file or directory, and returns the path.
+
+    Call it before the file is opened, as in `h5py.File(flockstep.reads(name))`. It also counts
+    in a process that the call has started, and has no effect outside the calls of an `Executor`.
+    """
+    name = os.fsdecode(path)
+    sys.audit(READS_EVENT, name)
+    try:
+        report_to_worker(name)
+    except OSError as error:
+        text = f"flockstep.reads has no effect in a process that cannot reach its call: {error}"
+        warnings.warn(text, RuntimeWarning, stacklevel=2)
+    return path
+
+
+def is_in_use(library: str) -> bool:
+    if library == "pyarrow" and "pandas" in sys.modules:
+        # pandas imports pyarrow whenever it is installed.
+        return any(f"pyarrow.{reader}" in sys.modules for reader in ARROW_READERS)
+    return library in sys.modules and is_library(file_of(library) or "")
+
+
+def unobserved_libraries() -> list[str]:
+    return list(filter(is_in_use, LIBRARIES))

@@ -1,0 +1,197 @@
+"""What a function finds in the script's process, and a new process would lack."""
+from __future__ import annotations
+
+import dataclasses
+import os
+import sys
+import types
+from importlib.machinery import PathFinder
+from typing import Any
+
+from .._pickling import is_own_generator
+from .._runtime_command import given_environment
+from .._user_code import IMPORTING, is_own_module
+from .assignments import Assignments, Comparison, import_order, is_within, running_script
+from .command_line import options_digest
+from .fingerprint import Fingerprint, combine
+from .module_variables import UNSET, ModuleVariables, PartFingerprint, Place, label_of
+from .notices import Notices
+from .script_logging import Description, describe_logging
+from .settings import SETTINGS, changed_settings
+from .sources import source_digests
+
+ENVIRONMENT_NAMES = frozenset({"environ", "getenv"})
+
+
+@dataclasses.dataclass
+class ScriptState:
+    sources: dict[str, str] = dataclasses.field(default_factory=dict)
+    # The names that the function's code mentions, also in the modules.
+    names: set[str] = dataclasses.field(default_factory=set)
+    # A worker imports these before it assigns anything.
+    modules: list[str] = dataclasses.field(default_factory=list)
+    assigned: dict[Place, Any] = dataclasses.field(default_factory=dict)
+    # The functions and classes of the script that the assigned values use.
+    definitions: list[Any] = dataclasses.field(default_factory=list)
+    settings: dict[str, object] = dataclasses.field(default_factory=dict)
+    # None if the initializer has got the same. It never enters the version.
+    logging: Description | None = None
+    # None stands for a variable that the script has removed.
+    environment: dict[str, str | None] = dataclasses.field(default_factory=dict)
+    # By id: the objects that a worker takes from its own modules.
+    places: dict[int, Place] = dataclasses.field(default_factory=dict)
+    # Modules may cache what follows from these, so another value needs a new worker process.
+    premises: dict[object, bytes] = dataclasses.field(default_factory=dict)
+    # What enters the version, by its name in a notice.
+    digests: dict[str, bytes] = dataclasses.field(default_factory=dict)
+
+
+def is_importable(module: str) -> bool:
+    """Whether the module is the user's, and a new process finds it by its name."""
+    return is_own_module(module) and PathFinder.find_spec(module.partition(".")[0]) is not None
+
+
+def is_registry(place: Place, value: object) -> bool:
+    """A `singledispatch` function shows its registry, but uses the one in its closure."""
+    return place[2:] == ("registry",) and isinstance(value, types.MappingProxyType)
+
+
+def bytes_of_variable(value: str | None) -> bytes:
+    """No value of an environment variable has a null byte."""
+    return b"\0" if value is None else os.fsencode(value)
+
+
+class StateReader:
+    def __init__(self, notices: Notices) -> None:
+        # A worker gets this before the initializer, whose own changes must then stay.
+        self.initial = ScriptState()
+        self._notices = notices
+        self._large: dict[Place, PartFingerprint] = {}
+        self._environment = dict(os.environ)
+        self._given_environment = {
+            os.fsdecode(name): os.fsdecode(value) for name, value in given_environment().items()
+        }
+        self._assignments = Assignments(notices, self._environment)
+
+    def read(self, used: Fingerprint, sources: dict[str, str], is_initial: bool) -> ScriptState:
+        now = ModuleVariables(self._large)
+        state = ScriptState(dict(sources), now.names)
+        now.reach(sources, used.names)
+        if IMPORTING & now.names:
+            now.modules.update(name for name in list(sys.modules) if is_importable(name))
+        # The script may have put objects of further modules into the variables.
+        searched = set(sources)
+        while further := now.modules - searched:
+            searched |= further
+            state.sources.update(source_digests(further))
+            now.reach(state.sources, ())
+        state.definitions = now.definitions
+        state.modules = import_order(now.variables) if state.sources else []
+        compared = self._assignments.compare(now, state.sources)
+        if is_initial:
+            self.initial.names = now.names
+        self._add_assignments(state, now, compared)
+        self._add_settings(state)
+        if (logging := describe_logging()) != self.initial.logging:
+            state.logging = logging
+        self._add_environment(state, compared)
+        if compared.reads_argv:
+            state.digests["the command line"] = options_digest().encode()
+        if not state.digests:
+            # The version does not cover the further modules then, so a worker observes them.
+            state.names.update(state.sources)
+            state.sources = sources
+        self._check_generators(used, now, compared)
+        if is_initial:
+            self.initial = state
+        return state
+
+    def check_large_values(self) -> None:
+        """Says so if `submit` has relied on the digest of a value that has changed since."""
+        for place, part in list(self._large.items()):
+            if part.is_reused and PartFingerprint(part.value).digest != part.digest:
+                self._notices.say(
+                    f"the large value {label_of(place)} was changed in place, which later calls "
+                    "of submit have not seen; assign a new object, or pass it as an argument"
+                )
+        self._large.clear()
+
+    def _add_assignments(
+        self, state: ScriptState, now: ModuleVariables, compared: Comparison
+    ) -> None:
+        state.premises.update(dict.fromkeys(now.variables, b""))
+        restored = [place for place in self.initial.assigned if place in now.values]
+        for place in dict.fromkeys(compared.assigned + restored):
+            label = f"the variable {label_of(place)}"
+            parts = now.states_within(place)
+            if any(part.digest is None for part in parts) or is_registry(place, now.values[place]):
+                if place[1] not in self.initial.names:
+                    self._notices.say(
+                        f"{label} cannot be pickled, so the workers lack what the script has "
+                        "assigned to it; assign it in the initializer"
+                    )
+                continue
+            state.digests[label] = combine("parts", (ascii(tuple(it)).encode() for it in parts))
+            state.premises[place[:2]] += state.digests[label]
+            if state.digests[label] != self.initial.digests.get(label):
+                state.assigned[place] = now.values[place]
+        varying = [place for place in compared.varying if not is_own_generator(now.values[place])]
+        for place in varying:
+            self._add_varying(state, place, now.values[place])
+        copied = [*state.assigned, *varying]
+        state.places = {key: it for key, it in now.places.items() if not is_within(it, copied)}
+
+    def _add_varying(self, state: ScriptState, place: Place, value: object) -> None:
+        """No comparison shows whether the script has changed such a value."""
+        if place[1] in self.initial.names:
+            return
+        if any(place[1] in code.co_names for code in running_script()):
+            state.assigned[place] = value
+            effect = "a change of it does not make stored results outdated"
+        elif place[-1] in state.names:
+            effect = "each worker has its own value, and not the script's"
+        else:
+            return
+        self._notices.say(f"{label_of(place)} differs at each import, so {effect}")
+
+    def _add_settings(self, state: ScriptState) -> None:
+        for name, value in changed_settings(self.initial.settings, self._notices.say).items():
+            if decisive := SETTINGS[name].decisive(value):
+                state.digests[name] = Fingerprint().of(decisive)
+            if value != self.initial.settings.get(name, UNSET):
+                state.settings[name] = value
+        if state.sources:
+            state.premises.update({name: state.digests.get(name, b"") for name in SETTINGS})
+
+    def _add_environment(self, state: ScriptState, compared: Comparison) -> None:
+        for name in compared.environment_names:
+            if (value := self._environment.get(name)) != self._given_environment.get(name):
+                state.digests[f"the value of ${name} at import"] = bytes_of_variable(value)
+        if ENVIRONMENT_NAMES.isdisjoint(state.names):
+            return
+        # Only a variable that the code names is stored, because others may hold secrets.
+        known = {*os.environ, *self._environment, *self._given_environment}
+        for name in sorted(state.names & known):
+            value = os.environ.get(name)
+            if value != self._environment.get(name):
+                state.environment[name] = value
+            state.premises[f"${name}"] = combine("value", [bytes_of_variable(value)])
+            if value != self._given_environment.get(name):
+                state.digests[f"${name}"] = bytes_of_variable(value)
+
+    def _check_generators(
+        self, used: Fingerprint, now: ModuleVariables, compared: Comparison
+    ) -> None:
+        if "seed" in now.names:
+            return
+        generators = {name for name in used.generators if name not in self.initial.names}
+        generators.update(
+            label_of(place) for place in now.places.values()
+            if is_own_generator(now.values[place]) and place not in compared.varying
+            if place[-1] in now.names and place[-1] not in self.initial.names
+        )
+        for name in sorted(generators):
+            self._notices.say(
+                f"each worker has a copy of the generator {name}, so calls draw the same random "
+                "numbers; give each call a seed"
+            )

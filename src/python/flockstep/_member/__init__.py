@@ -1,0 +1,1 @@
+"""`Master`: a member of a group, which speaks to its agent."""

@@ -1,0 +1,87 @@
+"""Answers the calls of other members."""
+from __future__ import annotations
+
+import json
+from typing import Any, Callable, NamedTuple, Union
+
+from .._flockstep_error import REASON_CHARACTERS_MAX, FlockstepError, without_middle
+from .pack import Json, Parts
+from .transfer import Transfer, value_of
+
+_STORED_BYTES_MAX = 1_000_000
+
+
+class Journal(NamedTuple):
+    """A procedure whose state is stored in one commit with its reply, so it outlives a crash.
+
+    `decide(state, arguments, source)` returns `(result, new_state)` and changes nothing else.
+    """
+
+    initial_state: Any
+    decide: Callable[[Any, Any, str], tuple[Any, Any]]
+
+
+class Marked(NamedTuple):
+    """A procedure that acts elsewhere, exactly once.
+
+    `prepare(arguments, source)` returns `(result, effect)` without acting; None is no effect.
+    `apply(effect, mark)` acts and stores the mark in one step. After a crash it is called again,
+    unless `is_applied(effect, mark)` finds the mark.
+    """
+
+    prepare: Callable[[Any, str], tuple[Any, Any]]
+    apply: Callable[[Any, str], object]
+    is_applied: Callable[[Any, str], bool]
+
+
+Procedure = Union[Callable[[Any, str], Any], Journal, Marked]
+
+
+def effect_class_of(procedure: Procedure, default: str) -> str:
+    if isinstance(procedure, (Journal, Marked)):
+        return "journal" if isinstance(procedure, Journal) else "marked"
+    if default in ("journal", "marked"):
+        raise FlockstepError("E_USAGE", f"serve a {default.title()} for the effect {default}")
+    return default
+
+
+def response_to(request: Json, procedure: Procedure, transfer: Transfer) -> Json:
+    """The fields of `respond`. Whatever fails, the caller gets an answer."""
+    try:
+        result, stored = _run(request, procedure)
+        return {"ok": True, **stored, **transfer.fields("result", {} if result is None else result)}
+    except BaseException as error:
+        text = without_middle(str(error), REASON_CHARACTERS_MAX)
+        return {"ok": False, "thrown": True, "text": text}
+
+
+def _run(request: Json, procedure: Procedure) -> tuple[Any, Json]:
+    """Returns the result, and the fields that the agent is to store."""
+    arguments, source = value_of(request["arguments"], request.get("packed")), request["from"]
+    if isinstance(procedure, Journal):
+        # `decide` may change the state in place, so it gets a copy of the initial one.
+        state = request["state"] if "state" in request else _stored(procedure.initial_state)
+        before = json.dumps(state)
+        result, after = procedure.decide(state, arguments, source)
+        after = _stored(after)
+        return result, {} if json.dumps(after) == before else {"state": after}
+    if not isinstance(procedure, Marked):
+        return procedure(arguments, source), {}
+    if request["step"] == "apply":
+        if not procedure.is_applied(request["effect"], request["mark"]):
+            procedure.apply(request["effect"], request["mark"])
+        return None, {}
+    result, effect = procedure.prepare(arguments, source)
+    return result, {"effect": _stored(effect)}
+
+
+def _stored(value: object) -> Any:
+    """A copy of a state or an effect, which the journal keeps as JSON."""
+    parts = Parts(value)
+    if not parts.is_json(_STORED_BYTES_MAX):
+        raise FlockstepError(
+            "E_USAGE",
+            "a state or an effect is JSON of at most 1 MB: "
+            "no tuples, arrays, bytes, NaN, infinities or integers beyond 2**53",
+        )
+    return parts.json

@@ -1,0 +1,143 @@
+"""Rebuilds a value from its packed form. Each array is read into the memory that it keeps."""
+from __future__ import annotations
+
+import array
+import hashlib
+import importlib
+import io
+import json
+import math
+import sys
+from typing import Any
+
+from .._flockstep_error import FlockstepError
+from .pack import ELEMENTS, Json, element_type_of
+
+
+def unpack(stream: io.BufferedIOBase, size: int, sha256: str | None = None) -> Any:
+    """Raises E_RECORD unless the stream is a packed value with this size and digest."""
+    source = _Source(stream)
+    try:
+        line = source.line(size)
+        header = json.loads(line)
+        filled = [mark for mark in header["marks"] if "bytes" in mark]
+        sizes = [mark["bytes"] for mark in filled]
+        if len(line) + sum(sizes) != size or min(sizes, default=0) < 0:
+            raise ValueError("its size is not that of its arrays")
+        root = [header["value"]]
+        for mark in filled:
+            holder, key = _place_of(root, mark)
+            holder[key] = (_read_numbers if "dtype" in mark else _read_bytes)(source, mark)
+        source.check_end(sha256)
+        # The innermost come first, because a path leads through lists and keys that are texts.
+        for mark in sorted(header["marks"], key=lambda mark: -len(mark["path"])):
+            _restore(root, mark)
+        return root[0]
+    except (ValueError, LookupError, TypeError, AttributeError) as error:
+        raise FlockstepError("E_RECORD", f"a value is damaged: {error}") from None
+
+
+class _Source:
+    """Reads exact amounts, and keeps their digest."""
+
+    def __init__(self, stream: io.BufferedIOBase) -> None:
+        self._stream, self._digest = stream, hashlib.sha256()
+
+    def line(self, size_max: int) -> bytes:
+        line = self._stream.readline(size_max)
+        self._count(line, line.endswith(b"\n"))
+        return line
+
+    def take(self, size: int) -> bytes:
+        data = self._stream.read(size)
+        self._count(data, len(data) == size)
+        return data
+
+    def fill(self, target: Any) -> None:
+        with memoryview(target).cast("B") as view:
+            self._count(view, self._stream.readinto(view) == len(view))
+
+    def check_end(self, sha256: str | None) -> None:
+        if self._stream.read(1):
+            raise ValueError("it is too long")
+        if sha256 not in (None, self._digest.hexdigest()):
+            raise ValueError("its SHA-256 differs from the sender's")
+
+    def _count(self, data: bytes | memoryview, is_whole: bool) -> None:
+        if not is_whole:
+            raise ValueError("it is cut short")
+        self._digest.update(data)
+
+
+def _place_of(root: list[Any], mark: Json) -> tuple[Any, Any]:
+    holder: Any = root
+    key = 0
+    for step in mark["path"]:
+        holder, key = holder[key], step
+    return holder, key
+
+
+def _restore(root: list[Any], mark: Json) -> None:
+    """The mark `undefined` needs nothing: its place has null, or is absent."""
+    holder, key = _place_of(root, mark)
+    if "number" in mark:
+        holder[key] = int(mark["number"], 16) if "0x" in mark["number"] else float(mark["number"])
+    elif mark["type"] == "negative-zero":
+        holder[key] = -0.0
+    elif mark["type"] == "float":
+        holder[key] = float(holder[key])
+    elif mark["type"] == "tuple":
+        holder[key] = tuple(holder[key])
+    elif mark["type"] == "keys":
+        if len(mark["keys"]) != len(holder[key]):
+            raise ValueError("a dict has other keys than its mark")
+        holder[key] = dict(zip(mark["keys"], holder[key].values()))
+
+
+def _read_bytes(source: _Source, mark: Json) -> bytes | bytearray:
+    if mark.get("class") != "bytearray":
+        return source.take(mark["bytes"])
+    data = bytearray(mark["bytes"])
+    source.fill(data)
+    return data
+
+
+def _read_numbers(source: _Source, mark: Json) -> Any:
+    dtype, shape, kind = mark["dtype"], mark["shape"], mark.get("class", "")
+    size, typecode = ELEMENTS[dtype]
+    if math.prod(shape) * size != mark["bytes"]:
+        raise ValueError("an array does not fit its shape")
+    if kind.startswith("array"):
+        own = kind[len("array"):]
+        return _read_array(source, own if element_type_of(own) == dtype else typecode, shape[0])
+    try:
+        numpy = importlib.import_module("numpy")
+    except ImportError:
+        return _read_without_numpy(source, mark)
+    numbers = numpy.empty(shape, dtype)
+    source.fill(numbers.reshape(-1).view("uint8"))
+    if sys.byteorder == "big":
+        numbers.byteswap(inplace=True)
+    return numbers[()] if kind == "scalar" else numbers
+
+
+def _read_without_numpy(source: _Source, mark: Json) -> Any:
+    dtype, shape, is_scalar = mark["dtype"], mark["shape"], mark.get("class") == "scalar"
+    _, typecode = ELEMENTS[dtype]
+    if is_scalar and dtype == "bool":
+        return source.take(1) != b"\0"
+    if is_scalar and typecode:
+        return _read_array(source, typecode, 1)[0]
+    if len(shape) == 1 and typecode:
+        return _read_array(source, typecode, shape[0])
+    raise FlockstepError(
+        "E_USAGE", f"an array of {dtype} with the shape {tuple(shape)} has arrived: install NumPy"
+    )
+
+
+def _read_array(source: _Source, typecode: str, length: int) -> array.array[Any]:
+    numbers: array.array[Any] = array.array(typecode, [0]) * length
+    source.fill(numbers)
+    if sys.byteorder == "big":
+        numbers.byteswap()
+    return numbers
