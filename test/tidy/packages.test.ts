@@ -9,6 +9,7 @@ import { projectRoot } from './files.ts';
 import { PACKAGE_FILES } from '../../src/host/process/package-files.ts';
 
 const manifest = JSON.parse(readFileSync(join(projectRoot, 'package.json'), 'utf8')) as {
+  readonly version: string;
   readonly man: unknown;
   readonly bin: Readonly<Record<string, string>>;
   readonly scripts: Readonly<Record<string, string>>;
@@ -44,6 +45,13 @@ test('what is packed has the command and the manual, all that it loads, and no d
         .filter((target) => !paths.includes(target)),
     );
   assert.deepEqual(missing, []);
+});
+
+test('the lock file and the page on upgrading have the version of package.json', () => {
+  const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
+  const locked = JSON.parse(read('package-lock.json')) as { readonly version: string };
+  assert.equal(locked.version, manifest.version);
+  assert.ok(read('docs/upgrading.md').includes(`\n## Changes in ${manifest.version}\n`));
 });
 
 test('an install from a git URL builds; one without development packages does not try to', () => {

@@ -36,6 +36,9 @@ export const carriedBytes = (value: Carried): number => Buffer.byteLength(JSON.s
 
 const pathOf = (file: string): string => `${layout.payloads}/${file}`;
 
+const refuseOldClient = (what: string): never =>
+  refuseUsage(`${what} has arrived, for which this client is too old; use that of 0.2.0 or later`);
+
 export class ValueStore {
   /** The beginning of the paths that the client writes. */
   readonly prefix: string;
@@ -80,9 +83,7 @@ export class ValueStore {
   async deliver(value: Carried, placeOf = pathOf): Promise<LineValue> {
     if ('text' in value || !this.readsPacked) {
       if ('file' in value && value.bytes > UNPACKED_BYTES_MAX)
-        refuseUsage(
-          `a value of ${value.bytes} bytes has arrived, for which this client is too old`,
-        );
+        refuseOldClient(`a value of ${value.bytes} bytes`);
       return { json: await this.readJson(value, placeOf) };
     }
     if ('base64' in value) return { json: null, packed: value };
@@ -113,11 +114,9 @@ export class ValueStore {
         : Buffer.from(value.base64, 'base64');
     const header = parseHeader(bytes.subarray(0, bytes.indexOf(0x0a) + 1));
     if (header.marks.some((mark) => mark.bytes !== undefined))
-      refuseUsage('a value with arrays has arrived, for which this client is too old');
+      refuseOldClient('a value with arrays');
     if (!header.marks.every(survivesJson))
-      refuseUsage(
-        'a value with NaN, an infinity or a large integer has arrived, for which this client is too old',
-      );
+      refuseOldClient('a value with NaN, an infinity or a large integer');
     return header.value;
   }
 
