@@ -19,7 +19,6 @@ export const EXCEPTIONS: Readonly<Record<string, TestSet>> = {
   'process/cli': 'quick',
   'process/demonstration': 'quick',
   'process/library': 'quick',
-  'tidy/python': 'ci',
   'unit/examples': 'ci',
   'unit/grid-engine': 'ci',
   'unit/lock-kinds': 'ci',
