@@ -7,15 +7,16 @@
 `reads` names a file that a call opens through a C library. `open` reads any job, and `Master` lets
 a program take the items of a job itself.
 """
+from . import _stored_names  # noqa: F401
 from ._errors import BrokenExecutor, CallFailed, ResumeWarning
-from ._iteration import IterationError
-from ._master import Communicator, FlockstepError, Group, Item, Journal, Marked, Message
-from ._reads import reads
-from ._runtime_command import Master
+from ._flockstep_error import FlockstepError
+from ._inference.reads import reads
+from ._member.iteration import IterationError
+from ._member.master import Communicator, Group, Item, Journal, Marked, Master, Message
 
 try:
     from ._executor import Executor
-    from ._job import Job, open
+    from ._executor.job import Job, open
 except ModuleNotFoundError as error:
     # Only these need cloudpickle, so `flockstep.mpi` runs with the standard library alone.
     if error.name != "cloudpickle":

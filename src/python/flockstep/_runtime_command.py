@@ -1,15 +1,14 @@
-"""Finds the `flockstep` command, which does all the coordination."""
+"""Finds the `flockstep` command, which does all the coordination, and the workers' script."""
 from __future__ import annotations
 
 import os
 import re
 import shutil
-from collections.abc import Mapping
 
-from . import _master
-from ._master import FlockstepError
+from ._flockstep_error import FlockstepError
 
 BUNDLED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "_runtime", "bin", "flockstep")
+WORKER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "_worker.py")
 
 
 def given_environment() -> dict[bytes, bytes]:
@@ -33,32 +32,9 @@ def find_command() -> str:
     return found
 
 
-def flags_of(options: Mapping[str, object]) -> list[str]:
-    """`max_attempts=2` is `--max-attempts=2`, True is a bare flag, and a list is joined."""
-    words = []
-    for name, value in options.items():
-        flag = "--" + name.replace("_", "-")
-        if value is True:
-            words.append(flag)
-        elif isinstance(value, (list, tuple)):
-            separator = " " if name in ("batch_option", "sbatch") else ","
-            words.append(f"{flag}={separator.join(map(str, value))}")
-        elif value is not None and value is not False:
-            words.append(f"{flag}={value}")
-    return words
-
-
 def error_in(stderr: str) -> FlockstepError:
     """The error that the command has printed, in its documented form `flockstep: TEXT [CODE]`."""
     found = re.search(r"^flockstep: (.*) \[(E_[A-Z_]+)[^\]]*\]", stderr, re.MULTILINE)
     if found is None:
         return FlockstepError("E_CONTROL", stderr.strip() or "flockstep has ended without a word")
     return FlockstepError(found[2], found[1])
-
-
-class Master(_master.Master):
-    # It differs from the single file's class only in using the package's own runtime.
-    __doc__ = _master.Master.__doc__
-
-    def _default_command(self) -> str:
-        return find_command()
