@@ -1,9 +1,9 @@
 """Keeps the released module names, which stored pickles and the fingerprints of calls hold."""
+import importlib.util
 import sys
 import types
 
 from . import _errors, _runtime_command
-from ._executor import job, outcome
 from ._inference import reads
 from ._member import collectives, items, master, messages, procedures
 
@@ -15,7 +15,13 @@ def rename_definitions(scope: object, present: str, stored: str) -> None:
             rename_definitions(value, present, stored)
 
 
-for module in (collectives, items, job, master, messages, outcome, procedures, reads):
+modules = [collectives, items, master, messages, procedures, reads]
+if importlib.util.find_spec("cloudpickle") is not None:
+    from ._executor import job, outcome
+
+    modules += [job, outcome]
+
+for module in modules:
     stored_name = "flockstep._" + module.__name__.rpartition(".")[2]
     sys.modules[stored_name] = module
     rename_definitions(module, module.__name__, stored_name)
