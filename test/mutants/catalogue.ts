@@ -25,7 +25,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/reader/logs/last-lines.ts',
     text: "messageBeforeBacktrace(Buffer.from(end).toString('utf8'))",
     replacement: 'messageBeforeBacktrace(String(end.length))',
-    tests: ['process/runtime-messages'],
+    tests: ['process/display/runtime-messages'],
     pattern: /^Node/,
   },
   {
@@ -33,7 +33,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/reader/results/rows.ts',
     text: 'return this.#lastLines.of(record) ||',
     replacement: 'return noted || this.#lastLines.of(record) ||',
-    tests: ['process/runtime-messages'],
+    tests: ['process/display/runtime-messages'],
     pattern: /^status and the report/,
   },
   {
@@ -41,14 +41,14 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'display/text/causes.ts',
     text: '[[], words.filter(({ length }) => length >= WORD_MIN), words]',
     replacement: '[words.filter(({ length }) => length >= WORD_MIN)]',
-    tests: ['unit/failure-messages'],
+    tests: ['unit/display/failure-messages'],
   },
   {
     name: 'local-input-is-read-on-the-main-thread',
     file: 'host/fs/input-calls.ts',
     text: 'read: pooledInputCalls.read,',
     replacement: '',
-    tests: ['process/blocking-calls'],
+    tests: ['process/host/blocking-calls'],
     pattern: /local type/,
   },
   {
@@ -56,35 +56,35 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/run/stop-scope.ts',
     text: 'event.joined.length > 0',
     replacement: 'event.joined.length > 1',
-    tests: ['process/stop-scope'],
+    tests: ['process/frontends/stop-scope'],
   },
   {
     name: 'idle-master-leaves-with-all-others',
     file: 'frontends/run/idle.ts',
     text: 'progress.isLastToStay?.() === true',
     replacement: 'progress.isLastToStay?.() === false',
-    tests: ['unit/leave-idle'],
+    tests: ['unit/runner/leave-idle'],
   },
   {
     name: 'tilde-hides-an-existing-directory',
     file: 'library/options/home-paths.ts',
     text: 'existsSync(start)',
     replacement: 'existsSync(path)',
-    tests: ['unit/home-paths'],
+    tests: ['unit/library/home-paths'],
   },
   {
     name: 'verify-misses-a-replaced-record',
     file: 'frontends/cli/commands/verify-losses.ts',
     text: 'isLedgerIntact && hasEarlier',
     replacement: '!isLedgerIntact && hasEarlier',
-    tests: ['process/verify-advice'],
+    tests: ['process/jobs/verify-advice'],
   },
   {
     name: 'worker-ignores-basic-config-of-initializer',
     file: 'python/flockstep/_inference/script_logging.py',
     text: 'name == ROOT and calls_basic_config',
     replacement: 'False',
-    tests: ['process/python-executor'],
+    tests: ['process/python/python-executor'],
     pattern: /initializer sets up|initializer_sets_up/,
   },
   {
@@ -92,7 +92,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'coordinator/wire/exact-json.ts',
     text: 'value === 0 || String(value) === literal',
     replacement: 'Number.isFinite(value)',
-    tests: ['process/agent'],
+    tests: ['process/library/agent'],
     pattern: /client of lines alone/,
   },
   {
@@ -117,7 +117,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/cli/commands/wait.ts',
     text: 'await warnOfLosses(place);',
     replacement: '',
-    tests: ['process/store'],
+    tests: ['process/jobs/store'],
     pattern: /lost for every reader/,
   },
   {
@@ -125,21 +125,21 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/fs/content.ts',
     text: 'ContentRefusal => {\n  ignoreFailure(error);',
     replacement: 'ContentRefusal => {',
-    tests: ['unit/host-bugs'],
+    tests: ['unit/host/host-bugs'],
   },
   {
     name: 'empty-stamp-of-a-scratch-directory-is-used',
     file: 'host/workers/target-directory.ts',
     text: "source?.startsWith('/') === true",
     replacement: 'source !== null',
-    tests: ['unit/host-bugs'],
+    tests: ['unit/host/host-bugs'],
   },
   {
     name: 'line-that-names-its-rank-gets-0',
     file: 'host/workers/host-resources.ts',
     text: '...ranksNamedBy(this.equipment.command, process.env),',
     replacement: '',
-    tests: ['process/batch-systems'],
+    tests: ['process/jobs/batch-systems'],
     pattern: /only in a variable that its line names/,
   },
   {
@@ -147,7 +147,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'display/monitoring/notify.ts',
     text: 'withoutLauncher(exactEnvironment())',
     replacement: 'exactEnvironment()',
-    tests: ['unit/launcher'],
+    tests: ['unit/jobs/launcher'],
     pattern: /--notify/,
   },
   {
@@ -155,7 +155,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/fs/file-stamp.ts',
     text: '${inodeOf(status)}',
     replacement: '${Number(inodeOf(status))}',
-    tests: ['unit/file-stamp'],
+    tests: ['unit/host/file-stamp'],
   },
   {
     name: 'cached-absence-is-trusted',
@@ -170,7 +170,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/inputs/made-paths.ts',
     text: 'old !== null && isLeftAlone(old, now)',
     replacement: 'false',
-    tests: ['process/declared-paths'],
+    tests: ['process/runner/declared-paths'],
     pattern: /an attempt fails unless/,
   },
   {
@@ -178,7 +178,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/inputs/made-paths.ts',
     text: '!(await fileDiffers(path, file, status))',
     replacement: 'true',
-    tests: ['process/declared-paths'],
+    tests: ['process/runner/declared-paths'],
     pattern: /mirror tree/,
   },
   {
@@ -186,7 +186,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/inputs/path-owners.ts',
     text: '=> owner !== undefined && owner.identity !== item.identity',
     replacement: '=> owner !== undefined && false',
-    tests: ['process/declared-paths'],
+    tests: ['process/runner/declared-paths'],
     pattern: /two items cannot/,
   },
   {
@@ -194,7 +194,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/inputs/files/made-files.ts',
     text: 'this.pattern?.test(origin) === true',
     replacement: 'false',
-    tests: ['process/declared-paths'],
+    tests: ['process/runner/declared-paths'],
     pattern: /is no input/,
   },
   {
@@ -202,7 +202,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/master/declared-losses.ts',
     text: 'await this.isOverwritten(name, result)',
     replacement: 'false',
-    tests: ['process/declared-paths'],
+    tests: ['process/runner/declared-paths'],
     pattern: /without --makes/,
   },
   {
@@ -210,7 +210,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/fs/name-cache.ts',
     text: 'await closeWith(calls, await openWith(calls, directory, FLAGS));',
     replacement: ';',
-    tests: ['unit/name-cache'],
+    tests: ['unit/host/name-cache'],
     pattern: /once/,
   },
   {
@@ -218,7 +218,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/fs/file-stamp.ts',
     text: "? 'none' : 'touched'",
     replacement: "? 'none' : 'none'",
-    tests: ['unit/input-reading'],
+    tests: ['unit/host/input-reading'],
     pattern: /cp -p/,
   },
   {
@@ -227,7 +227,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/fs/file-stamp.ts',
     text: 'BigInt.asUintN(64, ',
     replacement: 'BigInt.asIntN(64, ',
-    tests: ['process/large-inodes'],
+    tests: ['process/host/large-inodes'],
     pattern: /submit queues/,
   },
   {
@@ -236,14 +236,14 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'library/api/status/wait.ts',
     text: 'if (restsOnSilence && job !== null && !areMastersOver(job)) return null;',
     replacement: '',
-    tests: ['process/wait-stalled'],
+    tests: ['process/frontends/wait-stalled'],
   },
   {
     name: 'wait-succeeds-with-added-work-left',
     file: 'library/api/status/wait.ts',
     text: "if (batchJob !== '') return true;",
     replacement: "if (batchJob !== '') return false;",
-    tests: ['process/submit-steering'],
+    tests: ['process/frontends/submit-steering'],
     pattern: /added work is left/,
   },
   {
@@ -260,7 +260,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/fs/input-calls.ts',
     text: 'withThread(() => copyFile(source, target, constants.COPYFILE_EXCL))',
     replacement: 'copyFile(source, target, constants.COPYFILE_EXCL)',
-    tests: ['unit/slow-inputs'],
+    tests: ['unit/host/slow-inputs'],
     pattern: /copies of inputs/,
   },
   {
@@ -269,7 +269,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'const { isQuick } = callsFor(path);',
     replacement:
       "const { isQuick } = callsFor(path); await process.getBuiltinModule('fs').promises.readdir(path, { withFileTypes: true });",
-    tests: ['unit/slow-inputs'],
+    tests: ['unit/host/slow-inputs'],
     pattern: /without types/,
   },
   {
@@ -277,7 +277,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/fs/registers/register.ts',
     text: 'if (isDue && error === null)',
     replacement: 'if (isDue && error === null && this.#descriptor !== null)',
-    tests: ['unit/fs-medium'],
+    tests: ['unit/host/fs-medium'],
     pattern: /synced behind/,
   },
   {
@@ -285,7 +285,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/ledger/rules/dependencies.ts',
     text: "path.isOfEarlierRelease === true ? null : 'doubted'",
     replacement: 'null',
-    tests: ['unit/compared-paths'],
+    tests: ['unit/host/compared-paths'],
     pattern: /in doubt/,
   },
   {
@@ -293,7 +293,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/ledger/rules/dependencies.ts',
     text: '!within.some(isRead)',
     replacement: 'true',
-    tests: ['process/declared-paths'],
+    tests: ['process/runner/declared-paths'],
     pattern: /declared later/,
   },
   {
@@ -301,7 +301,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/scheduler/work.ts',
     text: ' || this.context.ledger.owners.openCount() === 0) return;\n    this.awaitsDemand',
     replacement: ') return;\n    this.awaitsDemand',
-    tests: ['process/workers-on-demand'],
+    tests: ['process/host/workers-on-demand'],
     pattern: /starts no worker host/,
   },
   {
@@ -309,7 +309,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'library/api/host.ts',
     text: 'pool === null && !startsOnDemand',
     replacement: 'pool === null',
-    tests: ['process/workers-on-demand'],
+    tests: ['process/host/workers-on-demand'],
     pattern: /started early/,
   },
   {
@@ -317,7 +317,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'library/api/host.ts',
     text: 'pool === null && !startsOnDemand',
     replacement: '!startsOnDemand',
-    tests: ['process/workers-on-demand'],
+    tests: ['process/host/workers-on-demand'],
     pattern: /started early/,
   },
   {
@@ -325,7 +325,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/workers/pool.ts',
     text: 'this.unstarted.size === this.size ? 0 : this.size',
     replacement: 'this.unstarted.size === 0 ? 0 : this.size',
-    tests: ['process/workers-on-demand'],
+    tests: ['process/host/workers-on-demand'],
     pattern: /has no worker to wait for/,
   },
   {
@@ -333,7 +333,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/executor/kept-calls.ts',
     text: 'count < KEPT_ITEMS_MIN',
     replacement: 'count >= KEPT_ITEMS_MIN',
-    tests: ['process/python-resume'],
+    tests: ['process/python/python-resume'],
     pattern: /reads the ledger once/,
   },
   {
@@ -341,7 +341,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/executor/executor.ts',
     text: 'this.isResumed = selection > 0',
     replacement: 'this.isResumed = selection < 0',
-    tests: ['process/python-resume'],
+    tests: ['process/python/python-resume'],
     pattern: /reads the ledger once/,
   },
   {
@@ -349,7 +349,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/executor/outcomes.ts',
     text: 'found.set(record.item, record)',
     replacement: 'found.set(record.epoch, record)',
-    tests: ['process/python-resume'],
+    tests: ['process/python/python-resume'],
     pattern: /reads the ledger once/,
   },
   {
@@ -357,7 +357,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/executor/executor.ts',
     text: "    this.requests.flushKept();\n    if (phase === 'close') return;",
     replacement: "    if (phase === 'close') return this.requests.flushKept();",
-    tests: ['process/python-resume'],
+    tests: ['process/python/python-resume'],
     pattern: /reads the ledger once/,
   },
   {
@@ -365,7 +365,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/steering/add.ts',
     text: '(selectsDone || selections.length === 1)',
     replacement: 'selectsDone',
-    tests: ['process/python-resume'],
+    tests: ['process/python/python-resume'],
     pattern: /with nodes/,
   },
   {
@@ -373,7 +373,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/steering/rules/kept.ts',
     text: '(isCovered && !except.has(item))',
     replacement: '(isCovered && except.size >= 0)',
-    tests: ['unit/kept-calls'],
+    tests: ['unit/frontends/kept-calls'],
     pattern: /selects exactly those/,
   },
   {
@@ -381,7 +381,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/steering/additions.ts',
     text: 'selection > storedIn && !belongs([selection])',
     replacement: 'selection < storedIn && !belongs([selection])',
-    tests: ['process/python-resume'],
+    tests: ['process/python/python-resume'],
     pattern: /with nodes/,
   },
   {
@@ -389,7 +389,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/executor/earlier-calls.ts',
     text: 'kept?.since !== undefined',
     replacement: 'kept !== undefined && kept.since === undefined',
-    tests: ['process/python-resume'],
+    tests: ['process/python/python-resume'],
     pattern: /with nodes/,
   },
   {
@@ -397,7 +397,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/store/table-index.ts',
     text: '      if (table.indexedBytes !== from) continue;\n',
     replacement: '',
-    tests: ['unit/reading-ahead'],
+    tests: ['unit/runner/reading-ahead'],
     pattern: /indexed once/,
   },
   {
@@ -405,14 +405,14 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/executor/history.ts',
     text: ' || isStale(outcome)',
     replacement: '',
-    tests: ['unit/call-history'],
+    tests: ['unit/frontends/call-history'],
   },
   {
     name: 'inputs-are-opened-on-the-event-loop',
     file: 'host/fs/input-calls.ts',
     text: '.then(isOnLocalMount, ',
     replacement: '.then(() => true, ',
-    tests: ['process/blocking-calls'],
+    tests: ['process/host/blocking-calls'],
     pattern: /no blocking call/,
   },
   {
@@ -420,7 +420,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/fs/input-calls.ts',
     text: 'Math.floor(poolThreads / 2)',
     replacement: 'poolThreads',
-    tests: ['unit/slow-inputs'],
+    tests: ['unit/host/slow-inputs'],
     pattern: /hanging calls/,
   },
   {
@@ -428,7 +428,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/gc/removal.ts',
     text: 'await this.record(parts.flatMap(({ lines }) => lines));',
     replacement: '',
-    tests: ['process/store-model'],
+    tests: ['process/jobs/store-model'],
     pattern: /gc --files may be killed/,
   },
   {
@@ -436,7 +436,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/inputs/files/overlapping-reads.ts',
     text: 'each.isStalled = true',
     replacement: 'each.isStalled = false',
-    tests: ['process/blocking-calls'],
+    tests: ['process/host/blocking-calls'],
     pattern: /later inputs/,
   },
   {
@@ -444,7 +444,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/inputs/path-states.ts',
     text: 'await calls.read(descriptor, head, 0)',
     replacement: "process.getBuiltinModule('fs').readSync(descriptor, head, 0, head.length, 0)",
-    tests: ['process/blocking-calls'],
+    tests: ['process/host/blocking-calls'],
     pattern: /named file that is being recalled/,
   },
   {
@@ -452,7 +452,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/store/store-port.ts',
     text: 'await endRemoval(files, clock, removal);',
     replacement: '',
-    tests: ['process/store-model'],
+    tests: ['process/jobs/store-model'],
     pattern: /gc --files may be killed/,
   },
   {
@@ -460,21 +460,21 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/ledger/rules/kept.ts',
     text: '[...keep.except, ...skipped]',
     replacement: '[...skipped]',
-    tests: ['unit/kept-items'],
+    tests: ['unit/runner/kept-items'],
   },
   {
     name: 'keep-counts-a-selected-failure-twice',
     file: 'runner/ledger/rules/kept.ts',
     text: '[...keep.except, ...skipped]',
     replacement: '[...keep.except]',
-    tests: ['unit/kept-items'],
+    tests: ['unit/runner/kept-items'],
   },
   {
     name: 'keep-selects-superseded-rows',
     file: 'runner/ledger/rules/kept.ts',
     text: 'isCovered && items.isCountedRow(entry)',
     replacement: 'isCovered',
-    tests: ['unit/kept-items'],
+    tests: ['unit/runner/kept-items'],
   },
   {
     name: 'keep-ignores-the-share',
@@ -489,21 +489,21 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/ledger/rules/kept.ts',
     text: 'this.rows[done.find(table.key(entry))] = 1',
     replacement: 'this.rows[entry] = 1',
-    tests: ['unit/kept-items'],
+    tests: ['unit/runner/kept-items'],
   },
   {
     name: 'snapshot-has-a-later-keep',
     file: 'runner/ledger/rules/pack.ts',
     text: 'selections[row] as number, count',
     replacement: 'this.selection(row), count',
-    tests: ['unit/kept-items'],
+    tests: ['unit/runner/kept-items'],
   },
   {
     name: 'item-retried-during-the-listing-stays-aside',
     file: 'runner/ledger/selection/kept-items.ts',
     text: "if (items.length > 0) await submit(shard, { kind: 'add', items });",
     replacement: '',
-    tests: ['unit/kept-items'],
+    tests: ['unit/runner/kept-items'],
   },
   {
     name: 'unchanged-run-writes-an-image',
@@ -534,7 +534,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'base/errors/errors.ts',
     text: '  if (isProgrammingError(error)) {',
     replacement: '  if (false) {',
-    tests: ['unit/programming-errors'],
+    tests: ['unit/base/programming-errors'],
   },
   {
     name: 'delta-spans-a-keep',
@@ -573,7 +573,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/cli/cli-main.ts',
     text: "=== 'agent'",
     replacement: "=== 'none'",
-    tests: ['process/member-threads'],
+    tests: ['process/library/member-threads'],
     pattern: /sizes its own pool/,
   },
   {
@@ -581,7 +581,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/site/agent-threads.ts',
     text: 'wanted, share, spare',
     replacement: 'wanted, spare',
-    tests: ['unit/agent-threads'],
+    tests: ['unit/jobs/agent-threads'],
     pattern: /ordinary limit/,
   },
   {
@@ -589,7 +589,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/site/agent-threads.ts',
     text: 'wanted, share, spare',
     replacement: 'wanted, share',
-    tests: ['unit/agent-threads'],
+    tests: ['unit/jobs/agent-threads'],
     pattern: /ordinary limit/,
   },
   {
@@ -597,7 +597,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/process/control-group.ts',
     text: "directoriesOf('pids', read)",
     replacement: "directoriesOf('', read)",
-    tests: ['unit/agent-threads'],
+    tests: ['unit/jobs/agent-threads'],
     pattern: /version 1/,
   },
   {
@@ -605,7 +605,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'library/api/join.ts',
     text: 'requireRoomForAgent(limit);',
     replacement: '',
-    tests: ['process/member-threads'],
+    tests: ['process/library/member-threads'],
     pattern: /join names/,
   },
   {
@@ -613,7 +613,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/process/thread-pool.ts',
     text: 'delete process.env[SIZE];',
     replacement: '',
-    tests: ['process/blocking-calls'],
+    tests: ['process/host/blocking-calls'],
     pattern: /thread pool/,
   },
   {
@@ -621,7 +621,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/export/export.ts',
     text: 'isClean ? rest : { ...rest, uncheckedSinceMs }',
     replacement: 'rest',
-    tests: ['process/store'],
+    tests: ['process/jobs/store'],
     pattern: /names a file that was changed/,
   },
   {
@@ -629,7 +629,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/pipelines/damage.ts',
     text: 'null : history.faultOf(now)',
     replacement: 'null : faultOfFile(path)',
-    tests: ['unit/slow-inputs'],
+    tests: ['unit/host/slow-inputs'],
     pattern: /link one file/,
   },
   {
@@ -638,7 +638,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'callsFor(root)',
     replacement:
       "{ ...callsFor(root), mkdir: async (path) => process.getBuiltinModule('fs').mkdirSync(path) }",
-    tests: ['process/blocking-calls'],
+    tests: ['process/host/blocking-calls'],
     pattern: /no blocking call/,
   },
   {
@@ -646,14 +646,14 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/pipelines/starting-runs.ts',
     text: 'of startedTogether()',
     replacement: 'of []',
-    tests: ['process/start-marks'],
+    tests: ['process/jobs/start-marks'],
   },
   {
     name: 'released-submission-is-other-work',
     file: 'frontends/submit/work.ts',
     text: '...JOB_FLAGS.filter',
     replacement: '...JOB_FLAGS.toSorted().filter',
-    tests: ['unit/job-spec'],
+    tests: ['unit/library/job-spec'],
   },
   {
     name: 'slurm-cancel-is-missed-if-term-comes-first',
@@ -661,7 +661,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/batch/systems/slurm-own-job.ts',
     text: '!term.hasContinued() && isInSlurmStep(environment)',
     replacement: 'false',
-    tests: ['process/batch-systems'],
+    tests: ['process/jobs/batch-systems'],
     pattern: /delivers TERM first/,
   },
   {
@@ -670,7 +670,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/submit/in-allocation.ts',
     text: 'await this.cancelLost();',
     replacement: 'return;',
-    tests: ['process/submit'],
+    tests: ['process/frontends/submit'],
     pattern: /dead node/,
   },
   {
@@ -678,7 +678,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'base/template/expansion.ts',
     text: 'mentions(source, /\\bFLOCKSTEP_OUT\\b/)',
     replacement: 'false',
-    tests: ['unit/shell-scripts'],
+    tests: ['unit/base/shell-scripts'],
     pattern: /placeholder stands for/,
   },
   {
@@ -687,7 +687,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/commit/commit.ts',
     text: 'if (!isChangedOutput(error) && files.length > 0) return false;',
     replacement: '',
-    tests: ['unit/commit'],
+    tests: ['unit/runner/commit'],
   },
   {
     name: 'item-is-done-before-its-result-is-synced',
@@ -726,7 +726,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/commit/result-table.ts',
     text: 'line.length > JOINED_LINE_BYTES_MAX',
     replacement: 'true',
-    tests: ['unit/result-store'],
+    tests: ['unit/host/result-store'],
     pattern: /share a write/,
   },
   {
@@ -734,7 +734,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/commit/result-store.ts',
     text: " || folder === 'results') this.#stage",
     replacement: ') this.#stage',
-    tests: ['unit/result-store'],
+    tests: ['unit/host/result-store'],
     pattern: /is looked for/,
   },
   {
@@ -742,7 +742,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/commit/result-store.ts',
     text: "hasContents || folder === 'results'",
     replacement: 'true',
-    tests: ['unit/result-store'],
+    tests: ['unit/host/result-store'],
     pattern: /is looked for/,
   },
   {
@@ -750,7 +750,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/fs/directory.ts',
     text: 'this.#making.run(() => this.#makeDurable(hostPath), hostPath)',
     replacement: 'this.#makeDurable(hostPath)',
-    tests: ['unit/fs-directory'],
+    tests: ['unit/host/fs-directory'],
     pattern: /syncs a directory once/,
   },
   {
@@ -862,7 +862,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/commit/stage.ts',
     text: "(await this.#files.hash(mark, 0)).kind === 'content'",
     replacement: 'this.#files.isDirectory(parentOf(mark))',
-    tests: ['unit/corpus-publish'],
+    tests: ['unit/host/corpus-publish'],
     pattern: /a removal is noticed/,
   },
   {
@@ -870,7 +870,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/commit/hashed-files.ts',
     text: 'known?.version === version',
     replacement: 'known !== undefined',
-    tests: ['unit/corpus-publish'],
+    tests: ['unit/host/corpus-publish'],
     pattern: /after the inventory/,
   },
   {
@@ -878,7 +878,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/scheduler/attempt-outcome.ts',
     text: 'await fullDiskLineOf(result, this.context.corpus)',
     replacement: 'null',
-    tests: ['process/long-output'],
+    tests: ['process/host/long-output'],
     pattern: /the command removes/,
   },
   {
@@ -886,7 +886,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/reader/logs/long-output.ts',
     text: ' && found.sha256 === file.sha256',
     replacement: '',
-    tests: ['process/long-output'],
+    tests: ['process/host/long-output'],
     pattern: /takes its space once/,
   },
   {
@@ -901,7 +901,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/doctor/examine.ts',
     text: 'if (options.stop.aborted)\n',
     replacement: 'if (false)\n',
-    tests: ['process/doctor'],
+    tests: ['process/host/doctor'],
     pattern: /asked to stop/,
   },
   {
@@ -979,7 +979,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/scheduler/assignment.ts',
     text: 'path: copy ?? path',
     replacement: 'path',
-    tests: ['process/explore-command'],
+    tests: ['process/runner/explore-command'],
     pattern: /rewrites its input/,
   },
   {
@@ -1011,28 +1011,28 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/gc/stages.ts',
     text: "revoked.has(item) ? ports.removeTree(path, budget) : 'skipped'",
     replacement: 'ports.removeTree(path, budget)',
-    tests: ['unit/gc-revocation'],
+    tests: ['unit/jobs/gc-revocation'],
   },
   {
     name: 'dry-run-reads-every-file',
     file: 'host/inputs/preview.ts',
     text: 'readFilesMax: count',
     replacement: 'readFilesMax: Infinity',
-    tests: ['unit/dry-run-paths'],
+    tests: ['unit/host/dry-run-paths'],
   },
   {
     name: 'dry-run-counts-a-file-that-is-too-large',
     file: 'host/inputs/files/identifier.ts',
     text: 'fileStatus(file.path, { maxBytes: this.options.bytesMax,',
     replacement: 'fileStatus(file.path, { maxBytes: Infinity,',
-    tests: ['process/dry-run-counts'],
+    tests: ['process/library/dry-run-counts'],
   },
   {
     name: 'swapped-input-counts-as-unchanged',
     file: 'host/inputs/files/identifier.ts',
     text: 'item.inode === String(status.inode)',
     replacement: 'true',
-    tests: ['unit/input-reading'],
+    tests: ['unit/host/input-reading'],
     pattern: /same size/,
   },
   {
@@ -1040,7 +1040,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/export/guard.ts',
     text: 'if (this.belongsToUser(path)) this.kept.add(path);',
     replacement: 'if (!this.digests.has(path)) this.kept.add(path);',
-    tests: ['process/export'],
+    tests: ['process/jobs/export'],
     pattern: /user's files/,
   },
   {
@@ -1049,7 +1049,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/export/tree.ts',
     text: 'status.size > COPIED_BYTES_MAX &&',
     replacement: '',
-    tests: ['process/outputs'],
+    tests: ['process/display/outputs'],
     pattern: /listed and exported/,
   },
   {
@@ -1057,7 +1057,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/reader/results/stored-listing.ts',
     text: 'if (!isInLog(job, shards)) return null;',
     replacement: '',
-    tests: ['unit/stored-listing'],
+    tests: ['unit/jobs/stored-listing'],
     pattern: /ledger was put back/,
   },
   {
@@ -1065,7 +1065,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/ledger/rules/state-digest.ts',
     text: 'marked >= selection ? PRESENT : marked',
     replacement: 'PRESENT',
-    tests: ['unit/stored-listing'],
+    tests: ['unit/jobs/stored-listing'],
     pattern: /outlasts a run/,
   },
   {
@@ -1073,7 +1073,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/ledger/rules/state-digest.ts',
     text: 'marked >= selection ? PRESENT : marked',
     replacement: 'marked',
-    tests: ['unit/stored-listing'],
+    tests: ['unit/jobs/stored-listing'],
     pattern: /outlasts a run/,
   },
   {
@@ -1081,7 +1081,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/ledger/rules/state-digest.ts',
     text: '[sums.items, sumOfOthers(state)]',
     replacement: '[sums.items, typeof sumOfOthers]',
-    tests: ['unit/stored-listing'],
+    tests: ['unit/jobs/stored-listing'],
     pattern: /outlasts a run/,
   },
   {
@@ -1089,7 +1089,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/store/store-names.ts',
     text: "hash('sha256', names.join('/'))",
     replacement: "''",
-    tests: ['process/loss-search'],
+    tests: ['process/jobs/loss-search'],
     pattern: /deleted record/,
   },
   {
@@ -1097,7 +1097,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/store/store-names.ts',
     text: '`${status.size} ${modifiedUsOf(status)}`',
     replacement: '`${modifiedUsOf(status)}`',
-    tests: ['process/loss-search'],
+    tests: ['process/jobs/loss-search'],
     pattern: /cut table/,
   },
   {
@@ -1105,7 +1105,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/store/content-index.ts',
     text: '[parts, attempts, store]',
     replacement: '[parts, typeof attempts, store]',
-    tests: ['process/loss-search'],
+    tests: ['process/jobs/loss-search'],
     pattern: /deleted record/,
   },
   {
@@ -1113,7 +1113,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/store/content-index.ts',
     text: '[parts, attempts, store]',
     replacement: '[typeof parts, attempts, store]',
-    tests: ['process/loss-search'],
+    tests: ['process/jobs/loss-search'],
     pattern: /cut table/,
   },
   {
@@ -1121,7 +1121,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/store/loss-search.ts',
     text: ' && search.isConfirmed',
     replacement: '',
-    tests: ['process/loss-search'],
+    tests: ['process/jobs/loss-search'],
     pattern: /deleted record/,
   },
   {
@@ -1129,7 +1129,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/store/loss-search.ts',
     text: 'files.parts.length > 0 || fillsIndexLine(items)',
     replacement: 'true',
-    tests: ['process/loss-search'],
+    tests: ['process/jobs/loss-search'],
     pattern: /without an index/,
   },
   {
@@ -1137,7 +1137,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/store/loss-search.ts',
     text: 'if (!this.#listings.listsRecords) this.#losses',
     replacement: 'if (false) this.#losses',
-    tests: ['process/loss-search'],
+    tests: ['process/jobs/loss-search'],
     pattern: /without an index/,
   },
   {
@@ -1145,7 +1145,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/store/loss-search.ts',
     text: 'losses.size === notRun && search.isConfirmed',
     replacement: 'losses.size >= notRun',
-    tests: ['process/loss-search'],
+    tests: ['process/jobs/loss-search'],
     pattern: /deleted record/,
   },
   {
@@ -1154,7 +1154,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/ledger/shard/shard.ts',
     text: "  'cancel',\n",
     replacement: '',
-    tests: ['unit/held-cancel'],
+    tests: ['unit/runner/held-cancel'],
   },
   {
     name: 'delta-of-another-log-is-applied',
@@ -1187,14 +1187,14 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'base/mounts/mount-diagnoses.ts',
     text: " || localLock === 'all'",
     replacement: '',
-    tests: ['unit/nfs-local-locks'],
+    tests: ['unit/base/nfs-local-locks'],
   },
   {
     name: 'job-log-fails-silently',
     file: 'display/monitoring/joblog.ts',
     text: 'if (!isClosedPipe(error))',
     replacement: 'if (isClosedPipe(error))',
-    tests: ['process/unwritable-output'],
+    tests: ['process/frontends/unwritable-output'],
     pattern: /job log that is cut/,
   },
   {
@@ -1202,7 +1202,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'pack/launcher.ts',
     text: '&& export FLOCKSTEP_NOHUP',
     replacement: '&& FLOCKSTEP_NOHUP',
-    tests: ['process/batch-systems'],
+    tests: ['process/jobs/batch-systems'],
     pattern: /HUP to a run/,
   },
   {
@@ -1227,7 +1227,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'python/flockstep/_inference/fingerprint.py',
     text: ', function.__kwdefaults__',
     replacement: '',
-    tests: ['unit/python-fingerprint'],
+    tests: ['unit/python/python-fingerprint'],
     pattern: /^a keyword default changes/,
   },
   {
@@ -1243,7 +1243,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'python/flockstep/mpi/_rank/matching.py',
     text: 'waiting.append((next',
     replacement: 'waiting.appendleft((next',
-    tests: ['process/mpi-random'],
+    tests: ['process/python/mpi-random'],
     pattern: /in 1 masters/,
   },
   {
@@ -1251,7 +1251,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'python/flockstep/mpi/_rank/rounds.py',
     text: 'self._number = context.number + 1',
     replacement: 'self._number = context.number',
-    tests: ['process/mpi-random'],
+    tests: ['process/python/mpi-random'],
     pattern: /in 1 masters/,
   },
   {
@@ -1259,7 +1259,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'python/flockstep/_inference/used_files.py',
     text: 'if path in own:',
     replacement: 'if False:',
-    tests: ['process/python-executor'],
+    tests: ['process/python/python-executor'],
     pattern: /plain loop/,
   },
   {
@@ -1267,7 +1267,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/reader/states/python-files.ts',
     text: "stored) ? 'same' : 'changed'",
     replacement: "stored) ? 'same' : 'absent'",
-    tests: ['process/python-executor'],
+    tests: ['process/python/python-executor'],
     pattern: /unchanged in an archive/,
   },
   {
@@ -1275,7 +1275,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'python/flockstep/_inference/used_files.py',
     text: 'if not FileWatch.has_declarations and',
     replacement: 'if FileWatch.has_declarations and',
-    tests: ['process/python-executor'],
+    tests: ['process/python/python-executor'],
     pattern: /named once/,
   },
   {
@@ -1283,7 +1283,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'python/flockstep/_store.py',
     text: '    def private_copy(',
     replacement: '    @__import__("functools").cache\n    def private_copy(',
-    tests: ['process/python-executor'],
+    tests: ['process/python/python-executor'],
     pattern: /stored once/,
   },
   {
@@ -1292,7 +1292,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'python/flockstep/_inference/fingerprint.py',
     text: 'return (*name, [(key, member.value) for key, member in members.items()])',
     replacement: 'return name',
-    tests: ['process/python-executor'],
+    tests: ['process/python/python-executor'],
     pattern: /classes of one name/,
   },
   {
@@ -1301,7 +1301,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'python/flockstep/_inference/fingerprint.py',
     text: 'if not self._namesakes:',
     replacement: 'if True:',
-    tests: ['process/python-namesakes'],
+    tests: ['process/python/python-namesakes'],
     pattern: /changed places/,
   },
   {
@@ -1309,7 +1309,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'base/records/failure-limit.ts',
     text: 'counts.failed - failedBefore',
     replacement: 'counts.failed',
-    tests: ['process/selection'],
+    tests: ['process/runner/selection'],
     pattern: /failure counts only while/,
   },
   {
@@ -1317,28 +1317,28 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'display/html/markup.ts',
     text: '/[&<>]/g',
     replacement: '/&/g',
-    tests: ['unit/bug-views'],
+    tests: ['unit/display/bug-views'],
   },
   {
     name: 'simulated-sync-recovers-lost-data',
     file: 'testing/sim/output-files.ts',
     text: 'syncFailed.add(node);',
     replacement: '',
-    tests: ['unit/sim-failed-sync'],
+    tests: ['unit/testing/sim-failed-sync'],
   },
   {
     name: 'slurm-memory-counts-one-processor',
     file: 'jobs/batch/systems/slurm-own-job.ts',
     text: 'perProcessor && perProcessor * processors',
     replacement: 'perProcessor',
-    tests: ['unit/equip'],
+    tests: ['unit/jobs/equip'],
   },
   {
     name: 'stop-now-lets-commands-finish',
     file: 'runner/steering/rules/state.ts',
     text: 'request.now ? position : state.lastStopNow',
     replacement: 'state.lastStopNow',
-    tests: ['process/steering'],
+    tests: ['process/runner/steering'],
     pattern: /every command on a live job/,
   },
   {
@@ -1355,7 +1355,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/pipelines/input-directory.ts',
     text: 'path === cutPath || ',
     replacement: '',
-    tests: ['process/pipeline'],
+    tests: ['process/jobs/pipeline'],
     pattern: /cut standard output/,
   },
   {
@@ -1363,28 +1363,28 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/pipelines/output.ts',
     text: 'file.path.slice(-64), ',
     replacement: '',
-    tests: ['unit/step-digest'],
+    tests: ['unit/jobs/step-digest'],
   },
   {
     name: 'test-cluster-gets-empty-inputs',
     file: 'testing/directory.ts',
     text: 'writeFile(join(input, name), content)',
     replacement: "writeFile(join(input, name), '')",
-    tests: ['unit/cluster-inputs'],
+    tests: ['unit/testing/cluster-inputs'],
   },
   {
     name: 'quote-breaks-a-metrics-label',
     file: 'display/text/metrics.ts',
     text: ".replaceAll('\"', '\\\\\"')",
     replacement: '',
-    tests: ['unit/metrics'],
+    tests: ['unit/display/metrics'],
   },
   {
     name: 'apostrophe-breaks-a-quoted-command',
     file: 'base/strings/words.ts',
     text: "word.replaceAll(\"'\", `'\\\\''`)",
     replacement: 'word',
-    tests: ['process/command-text'],
+    tests: ['process/host/command-text'],
     pattern: /odd names as text/,
   },
   {
@@ -1393,7 +1393,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/scheduler/assignment.ts',
     text: 'commandExpander(options, namesFile)',
     replacement: 'commandExpander(options)',
-    tests: ['process/command-text'],
+    tests: ['process/host/command-text'],
     pattern: /names a file/,
   },
   {
@@ -1402,7 +1402,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/scheduler/attempt-outcome.ts',
     text: "'released');\n    if (this.hasStage(result))",
     replacement: "'released');\n    if (this.parts.needsOut)",
-    tests: ['process/workers-output'],
+    tests: ['process/host/workers-output'],
     pattern: /given back/,
   },
   {
@@ -1410,7 +1410,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/fuzzing/crashes/cause.ts',
     text: 'panic.stack, panic.place',
     replacement: 'panic.stack',
-    tests: ['unit/planted-bugs'],
+    tests: ['unit/host/planted-bugs'],
     pattern: /^rustc -O panics/,
   },
   {
@@ -1418,7 +1418,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/submit/in-allocation.ts',
     text: 'isAllocationOver = allocationEnd !== null',
     replacement: 'isAllocationOver = false',
-    tests: ['process/submit'],
+    tests: ['process/frontends/submit'],
     pattern: /their own ends still count/,
   },
   {
@@ -1441,14 +1441,14 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/batch/program.ts',
     text: "throw new FlockstepError('E_BATCH', text, { details });",
     replacement: 'throw error;',
-    tests: ['unit/batch-refusals'],
+    tests: ['unit/jobs/batch-refusals'],
   },
   {
     name: 'host-of-another-queue-sizes-the-chunk',
     file: 'jobs/batch/systems/pbs-destination.ts',
     text: "all.filter((host) => !host.has('queue'))",
     replacement: 'all',
-    tests: ['unit/pbs'],
+    tests: ['unit/jobs/pbs'],
     pattern: /its own queue/,
   },
   {
@@ -1456,7 +1456,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/batch/systems/lsf.ts',
     text: "identity: '$1',",
     replacement: '',
-    tests: ['unit/lsf'],
+    tests: ['unit/jobs/lsf'],
     pattern: /identity from bsub/,
   },
   {
@@ -1464,7 +1464,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/batch/systems/lsf-own-job.ts',
     text: "requests.at(-1)?.[1] === 'KILL'",
     replacement: 'requests.length > 0',
-    tests: ['unit/lsf'],
+    tests: ['unit/jobs/lsf'],
     pattern: /tells bkill/,
   },
   {
@@ -1472,7 +1472,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/batch/systems/lsf-queue.ts',
     text: 'status === null || !isAbsence',
     replacement: 'status === null',
-    tests: ['unit/lsf'],
+    tests: ['unit/jobs/lsf'],
     pattern: /cannot be seen/,
   },
   {
@@ -1480,7 +1480,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/site/launcher.ts',
     text: 'hasOwnShare ? {',
     replacement: "hasOwnShare && job === '' ? {",
-    tests: ['unit/allocations'],
+    tests: ['unit/jobs/allocations'],
     pattern: /Cray/,
   },
   {
@@ -1488,7 +1488,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/site/launcher.ts',
     text: "hosts: 'FLUX_JOB_NNODES',",
     replacement: '',
-    tests: ['unit/allocations'],
+    tests: ['unit/jobs/allocations'],
     pattern: /Flux/,
   },
   {
@@ -1496,7 +1496,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/workers/devices.ts',
     text: 'index > 0 ?',
     replacement: 'index < 0 ?',
-    tests: ['unit/devices'],
+    tests: ['unit/host/devices'],
     pattern: /LSF array/,
   },
   {
@@ -1504,7 +1504,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/terminal/stop-requests.ts',
     text: "if (isFirst && signal === 'SIGALRM') onSignal(signal);",
     replacement: '',
-    tests: ['process/batch-systems'],
+    tests: ['process/jobs/batch-systems'],
     pattern: /ALRM/,
   },
   {
@@ -1512,35 +1512,35 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'library/api/status/command-line.ts',
     text: 'master.continuesSelection === true',
     replacement: 'master.continuesSelection === false',
-    tests: ['process/status-line'],
+    tests: ['process/display/status-line'],
   },
   {
     name: 'file-with-values-has-one-key',
     file: 'host/inputs/files/multiplied.ts',
     text: '[file.id, identity]',
     replacement: '[file.id]',
-    tests: ['unit/multiplied-sources'],
+    tests: ['unit/host/multiplied-sources'],
   },
   {
     name: 'file-is-done-with-some-of-its-values',
     file: 'host/inputs/files/multiplied.ts',
     text: 'unchanged.length < ofRows.length',
     replacement: 'unchanged.length === 0',
-    tests: ['unit/multiplied-sources'],
+    tests: ['unit/host/multiplied-sources'],
   },
   {
     name: 'row-names-take-the-place-of-the-first-value',
     file: 'host/inputs/values/table.ts',
     text: 'const name = isMultiplied ?',
     replacement: 'const name = false ?',
-    tests: ['unit/written-tables'],
+    tests: ['unit/host/written-tables'],
   },
   {
     name: 'gnu-parallel-loses-its-groups',
     file: 'library/options/groups.ts',
     text: 'GNU_PARALLEL.test(word)',
     replacement: 'false',
-    tests: ['unit/command-line'],
+    tests: ['unit/library/command-line'],
     pattern: /unless GNU parallel gets it/,
   },
   {
@@ -1548,42 +1548,42 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'library/api/passed-groups.ts',
     text: 'round.sha256 === sha256',
     replacement: 'false',
-    tests: ['process/passed-groups'],
+    tests: ['process/runner/passed-groups'],
   },
   {
     name: 'list-with-brackets-is-a-sample-sheet',
     file: 'host/inputs/values/sections.ts',
     text: 'if (isList ||',
     replacement: 'if (false ||',
-    tests: ['unit/written-tables'],
+    tests: ['unit/host/written-tables'],
   },
   {
     name: 'later-sections-run-as-rows',
     file: 'host/inputs/values/sections.ts',
     text: 'endLine: part.endLine',
     replacement: 'endLine: Infinity',
-    tests: ['unit/written-tables'],
+    tests: ['unit/host/written-tables'],
   },
   {
     name: 'decimal-comma-is-read-as-a-row-name',
     file: 'host/inputs/values/separated.ts',
     text: '!isLikeR ||',
     replacement: 'false ||',
-    tests: ['unit/written-tables'],
+    tests: ['unit/host/written-tables'],
   },
   {
     name: 'table-with-spaces-runs-literally',
     file: 'host/inputs/values/spaces.ts',
     text: 'columns.length === 1',
     replacement: 'columns.length === 0',
-    tests: ['unit/habits'],
+    tests: ['unit/library/habits'],
   },
   {
     name: 'unchanged-file-is-done-with-any-shared-version',
     file: 'jobs/pipelines/shared/versions.ts',
     text: '!isFinished || id.endsWith(tag)',
     replacement: '!isFinished || id !== tag',
-    tests: ['process/pipeline-sources'],
+    tests: ['process/jobs/pipeline-sources'],
     pattern: /unchanged input files/,
   },
   {
@@ -1591,7 +1591,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/pipelines/shared/prepared.ts',
     text: 'this.damage ??= await each.look()',
     replacement: 'await each.look()',
-    tests: ['process/pipeline-sources'],
+    tests: ['process/jobs/pipeline-sources'],
     pattern: /prepared once/,
   },
   {
@@ -1599,7 +1599,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/inputs/path-states.ts',
     text: 'hasStamp && file.inode === keyAcrossMounts(now)',
     replacement: 'hasStamp',
-    tests: ['unit/compared-paths'],
+    tests: ['unit/host/compared-paths'],
     pattern: /told apart/,
   },
   {
@@ -1607,7 +1607,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/ledger/rules/dependencies.ts',
     text: "if (during === 'created') this.created.add(name)",
     replacement: "if (during === 'created' && differing !== null) this.created.add(name)",
-    tests: ['unit/compared-paths'],
+    tests: ['unit/host/compared-paths'],
     pattern: /only a replaced attempt/,
   },
   {
@@ -1615,14 +1615,14 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/scheduler/retry.ts',
     text: ' + (exhausted.timeout ?? 0)',
     replacement: '',
-    tests: ['unit/retry-limit'],
+    tests: ['unit/runner/retry-limit'],
   },
   {
     name: 'descendant-outside-the-group-is-not-killed',
     file: 'host/workers/command/run.ts',
     text: "if (this.endsDescendants) this.descendants.signalOutsideGroup('SIGKILL');",
     replacement: '',
-    tests: ['process/descendants'],
+    tests: ['process/host/descendants'],
     pattern: /threads: a cancelled command/,
   },
   {
@@ -1646,7 +1646,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'python/flockstep/_member/unpack.py',
     text: 'source.check_end(sha256)',
     replacement: 'source.check_end(None)',
-    tests: ['unit/python-packing'],
+    tests: ['unit/python/python-packing'],
     pattern: /rules of values/,
   },
   {
@@ -1678,7 +1678,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'library/client/map/identity.ts',
     text: 'digest.update(result);',
     replacement: "digest.update('');",
-    tests: ['process/map'],
+    tests: ['process/library/map'],
     pattern: /an earlier result/,
   },
   {
@@ -1903,7 +1903,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'library/client/cluster.ts',
     text: 'failure === null || !this.isOpen',
     replacement: 'true',
-    tests: ['unit/member-failure'],
+    tests: ['unit/library/member-failure'],
     pattern: /one warning/,
   },
   {
@@ -1911,7 +1911,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'display/monitoring/metrics-file.ts',
     text: 'counts !== null && counts.items > 0',
     replacement: 'false',
-    tests: ['unit/metrics'],
+    tests: ['unit/display/metrics'],
     pattern: /final file/,
   },
   {
@@ -1919,7 +1919,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/reader/rules/why.ts',
     text: ' && !job.isCutShort && !isAborted',
     replacement: ' && !job.isCutShort',
-    tests: ['unit/why-rules'],
+    tests: ['unit/display/why-rules'],
     pattern: /group without items/,
   },
   {
@@ -1927,7 +1927,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'coordinator/proof/steps.ts',
     text: 'throw lockError(LOCK_FAILURES.granted(lock.holder));',
     replacement: 'continue;',
-    tests: ['process/demonstration'],
+    tests: ['process/docs/demonstration'],
     pattern: /the demonstration/,
   },
   {
@@ -1935,7 +1935,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'coordinator/members/rules/exchange.ts',
     text: 'contribution?.token !== key.token || contribution.phase',
     replacement: 'contribution?.phase',
-    tests: ['process/demonstration'],
+    tests: ['process/docs/demonstration'],
     pattern: /the demonstration/,
   },
   {
@@ -1943,7 +1943,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'coordinator/rpc/rules/replier/judge.ts',
     text: "return { kind: 'replay', body: record.body };",
     replacement: "return { kind: 'new', next: { ...record, state: 'running', body: '' } };",
-    tests: ['process/demonstration'],
+    tests: ['process/docs/demonstration'],
     pattern: /the demonstration/,
   },
   {
@@ -1951,7 +1951,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'coordinator/rpc/rules/replier/judge.ts',
     text: "return { kind: 'replay', body: record.body };",
     replacement: "return { kind: 'uncached' };",
-    tests: ['process/demonstration'],
+    tests: ['process/docs/demonstration'],
     pattern: /the demonstration/,
   },
   {
@@ -1959,7 +1959,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/export/leftovers.ts',
     text: 'problems.length === 0 ?',
     replacement: 'true ?',
-    tests: ['process/pipeline'],
+    tests: ['process/jobs/pipeline'],
     pattern: /refused for a lost record/,
   },
   {
@@ -1967,7 +1967,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/pipelines/earlier-results.ts',
     text: '[REFUSED_INPUT]',
     replacement: '[]',
-    tests: ['process/pipeline'],
+    tests: ['process/jobs/pipeline'],
     pattern: /refused input counts/,
   },
   {
@@ -1975,7 +1975,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/pipelines/earlier-files.ts',
     text: 'noteNeeded(job.directory, epoch, keys)',
     replacement: 'noteNeeded(job.directory, epoch, keys.slice(-1))',
-    tests: ['process/store'],
+    tests: ['process/jobs/store'],
     pattern: /only they are remade/,
   },
   {
@@ -1983,7 +1983,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/store/loss-search.ts',
     text: '!this.#cut.has(key)',
     replacement: 'true',
-    tests: ['process/store'],
+    tests: ['process/jobs/store'],
     pattern: /higher --max-output/,
   },
   {
@@ -1991,7 +1991,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/export/export.ts',
     text: 'await this.makeWay();',
     replacement: '',
-    tests: ['process/export'],
+    tests: ['process/jobs/export'],
     pattern: /plain name/,
   },
   {
@@ -1999,7 +1999,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/export/tree.ts',
     text: 'this.group !== null && ',
     replacement: 'false && ',
-    tests: ['process/export'],
+    tests: ['process/jobs/export'],
     pattern: /setgid/,
   },
   {
@@ -2007,7 +2007,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/commit/content-store.ts',
     text: 'stored !== undefined',
     replacement: 'false',
-    tests: ['process/store'],
+    tests: ['process/jobs/store'],
     pattern: /new time/,
   },
   {
@@ -2015,7 +2015,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/scheduler/input-import.ts',
     text: 'await this.context.markRefused?.(',
     replacement: 'void (',
-    tests: ['process/export'],
+    tests: ['process/jobs/export'],
     pattern: /refused an input/,
   },
   {
@@ -2023,7 +2023,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/fuzzing/crashes/sanitizer-build.ts',
     text: 'hashFile(target,',
     replacement: 'hashFile(located.file,',
-    tests: ['process/crash-examination'],
+    tests: ['process/host/crash-examination'],
     pattern: /behind a wrapper/,
   },
   {
@@ -2031,7 +2031,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/workers/launcher-variables.ts',
     text: 'return isTask ?',
     replacement: 'return false && isTask ?',
-    tests: ['process/mpi-commands'],
+    tests: ['process/host/mpi-commands'],
     pattern: /under run and under mpirun/,
   },
   {
@@ -2039,7 +2039,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/workers/launcher-variables.ts',
     text: '? given : outsideStep(given)',
     replacement: '? given : given',
-    tests: ['process/mpi-commands'],
+    tests: ['process/host/mpi-commands'],
     pattern: /on Slurm/,
   },
   {
@@ -2047,7 +2047,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/site/binding.ts',
     text: 'CHOICE.test(name)',
     replacement: 'false',
-    tests: ['process/mpi-commands'],
+    tests: ['process/host/mpi-commands'],
     pattern: /default binding/,
   },
   {
@@ -2055,7 +2055,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/batch/systems/slurm-own-job.ts',
     text: '(await isPreempted())',
     replacement: 'false',
-    tests: ['process/slurm-warning'],
+    tests: ['process/jobs/slurm-warning'],
     pattern: /preemption/,
   },
   {
@@ -2063,7 +2063,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/run/local-masters.ts',
     text: "if (hasGrace) process.on('SIGCONT'",
     replacement: "if (false) process.on('SIGCONT'",
-    tests: ['process/batch-systems'],
+    tests: ['process/jobs/batch-systems'],
     pattern: /grace and --masters/,
   },
   {
@@ -2128,7 +2128,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'base/template/expansion.ts',
     text: 'isRelativePath(text, namesFile) ? below(here, text) : text',
     replacement: 'text',
-    tests: ['unit/working-directory'],
+    tests: ['unit/base/working-directory'],
     pattern: /become absolute/,
   },
   {
@@ -2136,7 +2136,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/scheduler/rules/device-shares.ts',
     text: '([, a], [, b]) => a - b',
     replacement: '([, a], [, b]) => b - a',
-    tests: ['unit/device-shares'],
+    tests: ['unit/runner/device-shares'],
     pattern: /fill evenly/,
   },
   {
@@ -2144,7 +2144,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/run/run.ts',
     text: 'onTimeUp: () => figures?.onTimeUp(),',
     replacement: '',
-    tests: ['process/onlookers'],
+    tests: ['process/display/onlookers'],
     pattern: /stops early/,
   },
   {
@@ -2152,7 +2152,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'frontends/cli/commands/results-columns.ts',
     text: 'parameters.has(name) || fieldNames.includes(name)',
     replacement: 'parameters.has(name)',
-    tests: ['unit/result-fields'],
+    tests: ['unit/jobs/result-fields'],
     pattern: /its plain name/,
   },
   {
@@ -2160,7 +2160,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'display/text/result-columns.ts',
     text: "name: 'state-reason',",
     replacement: "name: 'state-reason', keepsName: true,",
-    tests: ['unit/result-fields'],
+    tests: ['unit/jobs/result-fields'],
     pattern: /its plain name/,
   },
   {
@@ -2168,7 +2168,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'display/text/headings.ts',
     text: 'taken.add(heading);',
     replacement: '',
-    tests: ['unit/result-fields'],
+    tests: ['unit/jobs/result-fields'],
     pattern: /headings of their own/,
   },
   {
@@ -2176,7 +2176,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'runner/scheduler/work.ts',
     text: 'turns?.take(lease) === false',
     replacement: 'false',
-    tests: ['process/delay'],
+    tests: ['process/runner/delay'],
     pattern: /two masters/,
   },
   {
@@ -2192,7 +2192,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'coordinator/group/value-store.ts',
     text: '!header.marks.every(survivesJson)',
     replacement: 'false',
-    tests: ['process/python-group'],
+    tests: ['process/python/python-group'],
     pattern: /released single file/,
   },
   {
@@ -2200,7 +2200,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/site/launcher.ts',
     text: ' || hasTorchrunOfMaster(environment)',
     replacement: '',
-    tests: ['process/agent-programs'],
+    tests: ['process/library/agent-programs'],
     pattern: /torchrun of their command/,
   },
   {
@@ -2208,7 +2208,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'library/agent/agent.ts',
     text: 'this.hello?.outlivesSignals !== true ||',
     replacement: 'true ||',
-    tests: ['process/group-endings'],
+    tests: ['process/coordinator/group-endings'],
     pattern: /caught signals/,
   },
   {
@@ -2216,7 +2216,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'coordinator/group/activity.ts',
     text: 'use.usedMs - before.usedMs >',
     replacement: '0 >',
-    tests: ['process/group-endings'],
+    tests: ['process/coordinator/group-endings'],
     pattern: /computes beside/,
   },
   {
@@ -2256,14 +2256,14 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/reader/rules/group.ts',
     text: "state === 'waits'",
     replacement: "state !== 'silent'",
-    tests: ['unit/group-waits'],
+    tests: ['unit/jobs/group-waits'],
   },
   {
     name: 'step-keeps-a-result-after-a-used-column-changed',
     file: 'jobs/pipelines/corrections.ts',
     text: 'columns.some(this.usesColumn)',
     replacement: 'columns.length === 0',
-    tests: ['process/corrected-columns'],
+    tests: ['process/jobs/corrected-columns'],
     pattern: /a script of the step/,
   },
   {
@@ -2271,7 +2271,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/pipelines/corrections.ts',
     text: 'item.idWith(valuesOf(done.parameters)) !== done.content',
     replacement: "done.content === ''",
-    tests: ['process/corrected-columns'],
+    tests: ['process/jobs/corrected-columns'],
     pattern: /output has changed/,
   },
   {
@@ -2279,7 +2279,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/pipelines/earlier-results.ts',
     text: 'this.corrected.get(row.item)',
     replacement: 'this.corrected.get(row.name)',
-    tests: ['process/corrected-columns'],
+    tests: ['process/jobs/corrected-columns'],
     pattern: /passes on/,
   },
   {
@@ -2287,7 +2287,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/pipelines/items.ts',
     text: '{ epoch, item } :',
     replacement: '{ epoch } :',
-    tests: ['process/declared-paths'],
+    tests: ['process/runner/declared-paths'],
     pattern: /its earlier item is missing/,
   },
   {
@@ -2295,7 +2295,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/export/removed-paths.ts',
     text: 'return isGone(error);',
     replacement: 'return false;',
-    tests: ['process/export'],
+    tests: ['process/jobs/export'],
     pattern: /another client has removed/,
   },
   {
@@ -2303,7 +2303,7 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'jobs/reader/state.ts',
     text: 'items.items === 0 || masters.every(wasKilled)',
     replacement: 'false',
-    tests: ['process/hung-groups'],
+    tests: ['process/coordinator/hung-groups'],
     pattern: /forgotten barrier/,
   },
   {
@@ -2311,28 +2311,28 @@ export const MUTANTS: readonly Mutant[] = [
     file: 'host/inputs/dependencies.ts',
     text: '({ path }) => tidy(textOfBytes(path))',
     replacement: '({ name }) => tidy(name)',
-    tests: ['process/standing-property'],
+    tests: ['process/runner/standing-property'],
   },
   {
     name: 'directory-with-output-is-dropped',
     file: 'base/template/file-words.ts',
     text: 'holdsOutputs && isOnlyMade()',
     replacement: 'holdsOutputs',
-    tests: ['process/standing-property'],
+    tests: ['process/runner/standing-property'],
   },
   {
     name: 'large-declared-directory-is-not-listed',
     file: 'host/inputs/made-paths.ts',
     text: '{ isWhole: true }',
     replacement: '{ isWhole: false }',
-    tests: ['process/standing-property'],
+    tests: ['process/runner/standing-property'],
   },
   {
     name: 'clean-removes-what-the-item-reads',
     file: 'host/inputs/clean-paths.ts',
     text: '[...ofLine, ...keptOf(named, paths)]',
     replacement: 'ofLine',
-    tests: ['unit/clean-paths'],
+    tests: ['unit/host/clean-paths'],
   },
   {
     name: 'iterate-does-not-sync-a-state',

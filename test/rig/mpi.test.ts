@@ -1,4 +1,4 @@
-/** flockstep.mpi on real clients. process/mpi-random.test.ts compares one master with Open MPI. */
+/** flockstep.mpi on real clients. process/python/mpi-random.test.ts compares one master with Open MPI. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inLongForm } from '../support/long.ts';

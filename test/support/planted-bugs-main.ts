@@ -1,5 +1,5 @@
 /**
- * Builds the planted bugs, and records their reports for unit/planted-bugs.test.ts. Besides the packages
+ * Builds the planted bugs, and records their reports for unit/host/planted-bugs.test.ts. Besides the packages
  * of the tests, it needs rustup with a nightly Rust, libgoogle-glog-dev, libabsl-dev and libglib2.0-dev.
  */
 import assert from 'node:assert/strict';

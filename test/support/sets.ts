@@ -15,24 +15,24 @@ export const EXCEPTIONS: Readonly<Record<string, TestSet>> = {
   'model/second-runs': 'quick',
   'model/slot-commands': 'quick',
   'model/takeover': 'quick',
-  'process/calls': 'quick',
-  'process/cli': 'quick',
-  'process/demonstration': 'quick',
-  'process/library': 'quick',
-  'unit/examples': 'ci',
-  'unit/grid-engine': 'ci',
-  'unit/lock-kinds': 'ci',
-  'unit/quiescence-search': 'ci',
-  'unit/shell-names': 'ci',
-  'unit/shell-scripts': 'ci',
-  'unit/slow-inputs': 'ci',
+  'process/coordinator/calls': 'quick',
+  'process/frontends/cli': 'quick',
+  'process/docs/demonstration': 'quick',
+  'process/library/library': 'quick',
+  'unit/docs/examples': 'ci',
+  'unit/jobs/grid-engine': 'ci',
+  'unit/host/lock-kinds': 'ci',
+  'unit/runner/quiescence-search': 'ci',
+  'unit/base/shell-names': 'ci',
+  'unit/base/shell-scripts': 'ci',
+  'unit/host/slow-inputs': 'ci',
 };
 
 /** This file runs as dist/test/support/sets.js. */
 const folder = fileURLToPath(new URL('../../../test', import.meta.url));
 const SUFFIX = '.test.ts';
 
-/** As `unit/lease`. The sources are listed, because `dist` keeps files that were deleted. */
+/** As `unit/runner/lease`. The sources are listed, because `dist` keeps files that were deleted. */
 export const testFiles = (): string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith(SUFFIX))
@@ -44,13 +44,13 @@ export const setOf = (file: string): TestSet =>
 
 /** The files that spend minutes waiting for a batch system, a file server or a timeout, longest first. */
 export const WAITING: readonly string[] = [
-  'process/slurm-events',
-  'process/manual',
-  'process/scenarios-slurm',
+  'process/jobs/slurm-events',
+  'process/docs/manual',
+  'process/jobs/scenarios-slurm',
   'rig/rigs',
-  'process/scenarios-grid-engine',
-  'process/afl-campaign',
-  'process/join',
+  'process/jobs/scenarios-grid-engine',
+  'process/host/afl-campaign',
+  'process/library/join',
   'rig/second-client',
   'fault/field-masters',
   'rig/large-group',

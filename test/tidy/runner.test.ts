@@ -18,10 +18,10 @@ test('every file that a set names exists', () => {
 });
 
 test('each file starts once, and simulations come between the files that wait', () => {
-  const files = ['fault/a', 'model/a', 'model/b', 'model/c', 'process/manual', 'rig/rigs'];
+  const files = ['fault/a', 'model/a', 'model/b', 'model/c', 'process/docs/manual', 'rig/rigs'];
   assert.equal(
     inStartingOrder(files).join(' '),
-    'process/manual model/a model/b rig/rigs model/c fault/a',
+    'process/docs/manual model/a model/b rig/rigs model/c fault/a',
   );
   assert.deepEqual(inStartingOrder(testFiles()).toSorted(), testFiles());
 });

@@ -23,7 +23,7 @@ from support import lines, run
 
 TABLE = pathlib.Path(__file__).with_name("scripts.txt").read_text(encoding="utf-8")
 SCRIPTS = dict(part.split("\n", 1) for part in TABLE.split("\n== ")[1:])
-# Compiling takes seconds. unit/python-fingerprint has numba in the short form.
+# Compiling takes seconds. unit/python/python-fingerprint has numba in the short form.
 LONG_ONLY = {"a numba kernel"}
 
 

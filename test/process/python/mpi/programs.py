@@ -1,4 +1,4 @@
-"""The programs of test/process/mpi.test.ts. The first argument names one."""
+"""The programs of test/process/python/mpi.test.ts. The first argument names one."""
 import array
 import atexit
 import multiprocessing

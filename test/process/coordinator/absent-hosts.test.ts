@@ -1,0 +1,200 @@
+/** Real masters that are refused, dropped or suspended, and what `status`, `why` and `results` say of them. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readdirSync, utimesSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { describe, test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isStatus, type Status } from '../../../src/base/records/generated/status.ts';
+import { lyingMissing, pairsForSuite } from '../../support/lying-mounts.ts';
+import { haveBegun, pidOf, whyOf, whyOnce } from '../../support/why-jobs.ts';
+import {
+  flockstep,
+  makeGround,
+  otherHostsMissing,
+  waitUntil,
+  type Ground,
+  type Running,
+} from '../cli-helpers.ts';
+import { command } from '../../support/command.ts';
+import { processFacts } from '../../../src/host/process/process-facts.ts';
+import { statusWaitMs } from '../../support/observer-wait.ts';
+
+interface Joining {
+  readonly output?: string;
+  readonly host?: string;
+  readonly more?: readonly string[];
+}
+
+const startJoining = (t: TestContext, ground: Ground, plan: Joining = {}): Running => {
+  const { output = ground.output, host, more = [] } = plan;
+  const places = ['--create', '--input', ground.input, '--output', output];
+  const words = ['master', '--join', '--workers', '1', ...places, ...more];
+  return flockstep(t, [...words, '--', ground.patient, '{}'], host === undefined ? {} : { host });
+};
+
+const statusOf = async (output: string): Promise<Status> => {
+  const { stdout, stderr } = await command(['status', '--json', output]);
+  const record: unknown = JSON.parse(stdout);
+  assert.ok(isStatus(record), stderr);
+  return record;
+};
+
+const viewsIn = (output: string): number => readdirSync(join(output, '.flockstep/views')).length;
+
+const assertFinish = async (ground: Ground, masters: readonly Running[]): Promise<void> => {
+  ground.allow();
+  for (const { status, stderr } of await Promise.all(masters.map(({ ended }) => ended)))
+    assert.equal(status, 0, stderr);
+};
+
+/** Stops the masters while `body` runs. */
+const whileStopped = async (masters: readonly Running[], body: () => Promise<void>) => {
+  for (const { child } of masters) child.kill('SIGSTOP');
+  try {
+    await waitUntil(
+      () => masters.every((each) => processFacts(pidOf(each)).state === 'stopped'),
+      'the stop',
+    );
+    await body();
+  } finally {
+    for (const { child } of masters) child.kill('SIGCONT');
+  }
+};
+
+describe('on this host', { concurrency: 3 }, () => {
+  test('P-198: a master that slept is named as lost, joins again and is then no longer named', async (t) => {
+    const ground = makeGround(t, 4);
+    const more = ['--member-ttl', '12'];
+    const root = startJoining(t, ground, { more });
+    await haveBegun(ground, 1);
+    const sleeper = startJoining(t, ground, { more });
+    await haveBegun(ground, 2);
+    await whileStopped([sleeper], async () => {
+      await waitUntil(() => viewsIn(ground.output) === 3, 'it to be dropped');
+      const { absent = [] } = await statusOf(ground.output);
+      assert.deepEqual(
+        absent.map(({ host, pid, cause }) => [host, pid, cause]),
+        [[hostname(), pidOf(sleeper), 'lost']],
+      );
+      const { causes } = await whyOf(t, ground.output);
+      const lost = causes.find(({ cause }) => cause === 'lost-hosts');
+      assert.ok(lost?.text.includes(`${hostname()} (pid ${pidOf(sleeper)}`), lost?.text);
+    });
+    await haveBegun(ground, 3);
+    assert.match(sleeper.words(), /it joins again/);
+    const { absent, masters } = await statusOf(ground.output);
+    assert.deepEqual(
+      [absent, masters.map(({ pid }) => pid)],
+      [undefined, [root, sleeper].map(pidOf)],
+    );
+    await assertFinish(ground, [root, sleeper]);
+  });
+
+  test('P-198: a dropped master does not read its list from standard input again', async (t) => {
+    const ground = makeGround(t, 4);
+    const list = readdirSync(ground.input).map((name) => `${join(ground.input, name)}\n`);
+    const start = (rank: number, stdin: string | null): Running => {
+      const member = ['--size', '2', '--rank', `${rank}`, '--run-id', 'one', '--member-ttl', '12'];
+      const places = ['--create', '--input', '-', '--output', ground.output, '--workers', '1'];
+      return flockstep(t, ['master', ...member, ...places, '--', ground.patient, '{}'], { stdin });
+    };
+    // As under a launcher, the standard input of the second master never ends.
+    const [root, sleeper] = [start(0, list.join('')), start(1, null)];
+    await haveBegun(ground, 2);
+    await whileStopped([sleeper], () => waitUntil(() => viewsIn(ground.output) === 2, 'the drop'));
+    await haveBegun(ground, 3);
+    await assertFinish(ground, [root, sleeper]);
+  });
+
+  test('a suspended job is reported as such, without a wait for signs of life', async (t) => {
+    const ground = makeGround(t, 2);
+    const master = startJoining(t, ground);
+    await haveBegun(ground, 1);
+    await whileStopped([master], async () => {
+      const { masters } = await statusOf(ground.output);
+      assert.deepEqual([masters[0]?.stopped, masters[0]?.alive], [true, false]);
+      const waitMs = await statusWaitMs(join(ground.output, '.flockstep'));
+      assert.ok(waitMs < 500, `it waits for ${waitMs} ms`);
+      const { stdout } = await command(['status', ground.output]);
+      assert.match(stdout, /^flockstep: run \S+ suspended/);
+      assert.equal((await whyOf(t, ground.output)).causes[0]?.cause, 'sleeping-master');
+    });
+    await assertFinish(ground, [master]);
+  });
+
+  test('`why` does not blame a lock that has been released', async (t) => {
+    const ground = makeGround(t, 4);
+    const more = ['--shards', '1'];
+    const root = startJoining(t, ground, { more });
+    await haveBegun(ground, 1);
+    const epochs = join(ground.output, '.flockstep/epochs');
+    const lock = join(epochs, readdirSync(epochs)[0] ?? '', 'locks/0.2.lock');
+    const holder = spawn('flock', [lock, 'cat'], { stdio: ['pipe', 'ignore', 'ignore'] });
+    t.after(() => holder.stdin.end());
+    const joiner = startJoining(t, ground, { more });
+    await haveBegun(ground, 2);
+    holder.stdin.end();
+    await once(holder, 'exit');
+    await sleep(6_000);
+    const { causes } = await whyOf(t, ground.output);
+    // A busy machine may read slowly.
+    const blamed = causes.filter(({ cause }) => cause !== 'goes-well' && cause !== 'slow-files');
+    assert.deepEqual(blamed, []);
+    await assertFinish(ground, [root, joiner]);
+  });
+});
+
+describe('on other hosts', { skip: lyingMissing || otherHostsMissing }, () => {
+  const pairs = pairsForSuite();
+
+  test('P-197: a joiner with local locks is refused by name, and the members go on', async (t) => {
+    const { a, b, backing } = await pairs(t);
+    b.set({ locks: 'local' });
+    const ground = makeGround(t, 3);
+    const output = join(backing, 'out');
+    const good = [startJoining(t, ground, { output, host: 'good1' })];
+    await haveBegun(ground, 1);
+    good.push(startJoining(t, ground, { output: join(a.point, 'out'), host: 'good2' }));
+    await haveBegun(ground, 2);
+    const bad = await startJoining(t, ground, { output: join(b.point, 'out'), host: 'bad' }).ended;
+    assert.equal(bad.status, 65, bad.stderr);
+    assert.match(bad.stderr, /host bad may not join/);
+    assert.doesNotMatch(bad.stderr, /good.*\[E_NOT_QUALIFIED\]/);
+    const { absent = [], view } = await statusOf(output);
+    assert.deepEqual(
+      [view, absent.map(({ host, cause }) => `${host} ${cause}`)],
+      [2, ['bad refused']],
+    );
+    const { causes } = await whyOnce(t, output, 'goes-well');
+    assert.match(causes.at(-1)?.text ?? '', /^It has refused 1 host: bad /);
+    await assertFinish(ground, good);
+    assert.equal(ground.executions().filter((line) => line.startsWith('begin')).length, 3);
+  });
+
+  test('old file times spare status its wait only where one clock has set them', async (t) => {
+    const { a, backing } = await pairs(t);
+    const ground = makeGround(t, 2);
+    const output = join(backing, 'out');
+    mkdirSync(output, { mode: 0o700 });
+    const master = startJoining(t, ground, { output, host: 'far' });
+    await haveBegun(ground, 1);
+    await whileStopped([master], async () => {
+      const dir = join(output, '.flockstep');
+      const then = new Date(Date.now() - 60_000);
+      for (const name of readdirSync(dir, { recursive: true, encoding: 'utf8' }))
+        if (/^registers\/|overview/.test(name)) utimesSync(join(dir, name), then, then);
+      const local = await statusOf(output);
+      assert.equal(local.state, 'resumable');
+      assert.equal(await statusWaitMs(dir), 0);
+      // Here a live master with a slow clock leaves the same times, and its writes may show late.
+      const shared = await statusOf(join(a.point, 'out'));
+      assert.equal(shared.state, 'resumable');
+      assert.ok(shared.watchedSeconds >= 5, `it waited for only ${shared.watchedSeconds} s`);
+      assert.deepEqual(readdirSync(join(dir, 'tmp')), []);
+    });
+    await assertFinish(ground, [master]);
+  });
+});

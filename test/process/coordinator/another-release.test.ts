@@ -1,0 +1,108 @@
+/** Two releases in one directory: whoever comes later is refused, and nobody calls records damaged. */
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { sealRecord } from '../../../src/base/records/envelope.ts';
+import {
+  assertComplete,
+  assertExecutedOnce,
+  assertRefused,
+  directoryOf,
+  makePlaces,
+  resealed,
+} from '../bad-input-helpers.ts';
+import { masterHere } from '../masters-here.ts';
+import { makeGround, waitUntil } from '../cli-helpers.ts';
+import { command } from '../../support/command.ts';
+
+test('another release: a master that meets one is refused by name, and the running job goes on', async (t) => {
+  const ground = makeGround(t, 2);
+  makePlaces(ground);
+  const job = { command: [ground.patient, '{}'] };
+  // As a master of another release, it takes nobody in.
+  const first = masterHere(t, ground, { ...job, more: ['--fail-fast'] });
+  await waitUntil(() => ground.executions().length === 1, 'the first one to work');
+  const roster = join(directoryOf(ground), 'roster', 'one');
+  const [name = ''] = readdirSync(roster);
+  const path = join(roster, name);
+  const record = readFileSync(path);
+  for (const schema of ['flockstep-roster-v1', 'flockstep-roster-v2', 'flockstep-roster-v9']) {
+    writeFileSync(path, resealed(record, { schema }));
+    const late = ['one', 'two'].map((run) => masterHere(t, ground, { ...job, run }));
+    for (const refused of await Promise.all(late)) {
+      const code = refused.stderr.includes('[E_RECORD]') ? 'E_RECORD' : 'E_IN_USE';
+      assertRefused(refused, code, /another release of flockstep/, directoryOf(ground));
+      assert.equal(refused.status, 69);
+      assert.doesNotMatch(refused.stderr, /it is damaged|move the file away|move it away/);
+    }
+  }
+  writeFileSync(path, record);
+  ground.allow();
+  assertComplete(await first, ground.output, 2);
+  assertExecutedOnce(ground, 2);
+});
+
+const namesAndTimes = (root: string): string[] =>
+  readdirSync(root, { recursive: true, encoding: 'utf8' })
+    .map((name) => `${name} ${statSync(join(root, name)).mtimeMs}`)
+    .toSorted();
+
+test('another release: every command refuses a job that requires a capability, and changes nothing', async (t) => {
+  const { input, output, quick } = makeGround(t, 2);
+  const run = ['run', '--input', input, '--output', output, '--quiet', '--', quick, '{}'];
+  assert.equal((await command(run)).status, 0);
+  const required = join(output, '.flockstep', 'requires.steps');
+  mkdirSync(required);
+  const before = namesAndTimes(output);
+  const plain = ['status', 'results', 'why', 'verify', 'report', 'wait', 'pause', 'resume', 'stop'];
+  for (const words of [
+    run,
+    run.toSpliced(1, 0, '--dry-run'),
+    ...plain.map((name) => [name, output]),
+    ['logs', output, '0.txt'],
+    ['findings', output],
+    ['cancel', output, '0.txt'],
+    ['add', output, '--input', quick],
+    ['leases', 'list', output],
+    ['gc', output, '--retire', '--yes'],
+  ]) {
+    const { status, stderr } = await command(words);
+    assert.equal(status, 69, `${words[0]}: ${stderr}`);
+    assert.match(stderr, /^flockstep: .*another release .* requires "steps".*\[E_RECORD\]\n$/);
+  }
+  assert.deepEqual(namesAndTimes(output), before);
+  rmdirSync(required);
+  assert.equal((await command(run)).status, 0);
+});
+
+test('another release: a submission to an unknown batch system is refused', async (t) => {
+  const { input, output, quick } = makeGround(t, 1);
+  await command(['run', '--input', input, '--output', output, '--', quick, '{}']);
+  const path = join(output, '.flockstep');
+  mkdirSync(join(path, 'submissions/1/closed'), { recursive: true });
+  const record = {
+    schema: 'flockstep-submission-v2',
+    number: 1,
+    system: 'Slurm',
+    name: 'job',
+    user: 0,
+    options: [],
+    work: 'a'.repeat(64),
+    replacementsMax: 0,
+    view: 0,
+    path,
+    inode: '1',
+    identity: 'b'.repeat(32),
+    nodes: 2,
+    inputs: [{ name: 'list.txt', sha256: 'c'.repeat(64), bytes: 4 }],
+  };
+  const withRecord = (name: string, more: object) => {
+    writeFileSync(join(path, 'submissions/1/submission.json'), sealRecord({ ...record, ...more }));
+    return command([name, output]);
+  };
+  assert.equal((await withRecord('status', {})).status, 0);
+  assert.equal((await withRecord('status', { system: 'PBS', cluster: 'far' })).status, 0);
+  assert.equal((await withRecord('status', { system: 'LSF', requires: ['lsf'] })).status, 0);
+  assertRefused(await withRecord('status', { system: 'OAR' }), 'E_RECORD', 'submission.json');
+});

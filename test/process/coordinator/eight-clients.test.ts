@@ -1,0 +1,248 @@
+/**
+ * Masters that are a client each, by a mount of their own: they prove the lock, do items, wait, lose one of them
+ * and end. Each mount counts what it is asked, so this is also what a job costs a file server (docs/performance.md).
+ *
+ * The short form bounds only what a busy machine cannot raise: the rate of an idle master, and the changes of
+ * names for an item. Reads grow with the duration of a job, so model/item-cost counts them in virtual time. The
+ * long form needs a quiet machine: it has the default settings, counts all requests and gives the figures of that page.
+ */
+import assert from 'node:assert/strict';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import { openCountingMount, type CountingMount } from '../../../bench/counting-mount.ts';
+import { paceFor } from '../../../src/coordinator/members/rules/pace.ts';
+import { bindfsMissing } from '../../support/mounts.ts';
+import { cliArgv, publishedResults, start, type Started } from '../targets/support.ts';
+import { SerialQueue } from '../../../src/base/async/queues.ts';
+import { isLong } from '../../support/long.ts';
+import { waitUntil } from '../../support/wait.ts';
+import { reportIn } from '../cli-helpers.ts';
+import { signalEach } from '../../support/processes.ts';
+import { untilListed } from '../../support/listed.ts';
+
+const SIZES = isLong ? [3, 8, 16] : [8];
+const TTL_S = isLong ? 30 : 12;
+const RENEW_S = isLong ? 60 : 0;
+const BEAT_S = paceFor(1000 * TTL_S, false).beatMs / 1000;
+const ITEMS_EACH = isLong ? 500 : 10;
+/** The end of a bag is not what an item costs. */
+const COUNTED_PART = 0.9;
+const WAIT_MS = isLong ? 600_000 : 120_000;
+/** Masters whose commands run look ever less often. */
+const SETTLE_MS = isLong ? 30_000 : 4_000;
+const WINDOW_MS = isLong ? 600_000 : 4_000;
+
+/** Requests of an idle master in a heartbeat: usual are 25 to 30, and 40 in the long form. */
+const IDLE_MAX = isLong ? 60 : 45;
+const NAME_CHANGES = ['CREATE', 'LINK', 'UNLINK', 'RENAME', 'MKDIR', 'RMDIR'];
+/**
+ * An item that shares no transaction needs three (claim, commit, completion), each created, linked and
+ * unlinked, and its result with a folder. Usual are 6.
+ */
+const NAME_CHANGES_MAX = 3 * 3 + 2;
+/** All requests of an item in the long form: usual are 25. */
+const ITEM_MAX = 30;
+/** Requests a second of an idle master that is not root, in the long form: usual are 7.4 to 8.8. */
+const OTHER_MAX = 9.5;
+/** From three masters to eight: what each asked of each other one would grow by 3.5. */
+const IDLE_GROWTH_MAX = 1.5;
+const ITEM_GROWTH_MAX = 2;
+
+interface Cost {
+  /** Requests of each master in a heartbeat. */
+  readonly idle: number;
+  readonly item: number;
+}
+
+interface Ground {
+  readonly root: string;
+  readonly mounts: CountingMount[];
+  readonly masters: Started[];
+}
+
+/** Masters first, then their mounts, then the files: nothing is removed through a mount. */
+const clear = async ({ root, mounts, masters }: Ground): Promise<void> => {
+  for (const { pid } of masters) signalEach([-pid], 'SIGKILL');
+  await Promise.allSettled(masters.map(({ ended }) => ended));
+  for (const mount of mounts) await mount.close();
+  const outside = statSync(root).dev;
+  for (const { point } of mounts) assert.equal(statSync(point).dev, outside, `${point} is mounted`);
+  rmSync(root, { recursive: true, force: true });
+};
+
+/** Who began which item, in turn: the command says so itself. */
+const begun = (root: string): { rank: number; name: string }[] =>
+  (existsSync(join(root, 'witness')) ? readFileSync(join(root, 'witness'), 'utf8') : '')
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => {
+      const [rank = '', name = ''] = line.split(' ');
+      return { rank: Number(rank), name };
+    });
+
+/** All wait for a file `go`; the item `long` then lasts until there is a file `open`. */
+const COMMAND = [
+  'echo "$RANK ${2##*/}" >>"$1/witness"',
+  'until [ -e "$1/go" ]; do sleep 0.2; done',
+  'case $2 in */long) until [ -e "$1/open" ]; do sleep 0.2; done;; *) sleep 0.2;; esac',
+  'echo "$RANK"',
+].join('; ');
+
+const startMaster = (context: TestContext, { root, mounts }: Ground, rank: number): Started => {
+  const point = mounts[rank]?.point ?? '';
+  const options = [
+    ...['master', '--create', '--json', '--size', `${mounts.length}`, '--rank', `${rank}`],
+    ...['--workers', '1', '--member-ttl', `${TTL_S}`, '--renew-interval', `${RENEW_S}`],
+    ...['--cluster-timeout', '60', '--run-id', 'clients'],
+    // Under fresh names, heartbeats would count as changes of names.
+    ...(isLong ? [] : ['--carrier', 'in-place']),
+    ...['--input', join(point, 'in'), '--output', join(point, 'out')],
+  ];
+  const words = cliArgv([...options, '--', 'sh', '-c', COMMAND, 'sh', root, '{}']);
+  return start(context, words, { RANK: `${rank}` });
+};
+
+/** Of all mounts. */
+const countsOf = (mounts: readonly CountingMount[]): Map<string, number> => {
+  const all = new Map<string, number>();
+  for (const mount of mounts)
+    for (const [kind, count] of mount.counts()) all.set(kind, (all.get(kind) ?? 0) + count);
+  return all;
+};
+
+/** Begins to count; the result says the requests since, for each of so many. */
+const counter = (
+  mounts: readonly CountingMount[],
+): ((each: number) => { total: number; nameChanges: number; text: string }) => {
+  const before = countsOf(mounts);
+  return (each) => {
+    const kinds = [...countsOf(mounts)].map(
+      ([kind, count]) => [kind, (count - (before.get(kind) ?? 0)) / each] as const,
+    );
+    const total = kinds.reduce((sum, [, count]) => sum + count, 0);
+    const told = kinds
+      .filter(([, count]) => count >= 0.05)
+      .map(([kind, count]) => `${kind} ${count.toFixed(1)}`);
+    const nameChanges = kinds
+      .filter(([kind]) => NAME_CHANGES.includes(kind))
+      .reduce((sum, [, count]) => sum + count, 0);
+    return { total, nameChanges, text: `${total.toFixed(1)} (${told.join(', ')})` };
+  };
+};
+
+/** In the long form one job at a time does its items: on busy processors an item takes longer than its 0.2 s. */
+const turns = new SerialQueue();
+
+const story = async (context: TestContext, ground: Ground, size: number): Promise<Cost> => {
+  const { root, mounts, masters } = ground;
+  const quick = size * ITEMS_EACH;
+  mkdirSync(join(root, 'files/in'), { recursive: true });
+  for (const name of ['long', ...Array.from({ length: quick }, (_, index) => `${index}`)])
+    writeFileSync(join(root, 'files/in', name), `${name}\n`);
+  for (let rank = 0; rank < size; rank += 1) {
+    const mount = await openCountingMount(join(root, 'files'), join(root, `client-${rank}`));
+    if (typeof mount === 'string') throw new Error(mount);
+    mounts.push(mount);
+  }
+  for (let rank = 0; rank < size; rank += 1) masters.push(startMaster(context, ground, rank));
+
+  await waitUntil(
+    () => begun(root).length === size,
+    `a command of each of ${size} masters`,
+    WAIT_MS,
+  );
+  await untilListed(join(root, 'files/out'));
+  await delay(SETTLE_MS);
+  const [all, others] = [counter(mounts), counter(mounts.slice(1))];
+  const fromMs = performance.now();
+  await delay(WINDOW_MS);
+  const seconds = (performance.now() - fromMs) / 1000;
+  const mean = all(seconds * size).total;
+  const idle = mean * BEAT_S;
+  const other = others(seconds * (size - 1));
+  context.diagnostic(
+    `${size} idle masters, a second: mean ${mean.toFixed(1)}, each but root ${other.text}`,
+  );
+  if (isLong) assert.ok(other.total < OTHER_MAX, `an idle master among ${size}: ${other.text}`);
+
+  let item = 0;
+  const doItems = async (): Promise<void> => {
+    const items = counter(mounts);
+    writeFileSync(join(root, 'go'), '');
+    await waitUntil(() => begun(root).length > COUNTED_PART * quick, 'most items', WAIT_MS);
+    const { total, nameChanges, text } = items(begun(root).length - size);
+    assert.ok(nameChanges >= 1 && nameChanges <= NAME_CHANGES_MAX, `an item: ${text}`);
+    item = total;
+    context.diagnostic(`${size} masters, an item: ${text}`);
+    await waitUntil(() => begun(root).length > quick, `all items of ${size} masters`);
+  };
+  await (isLong ? turns.run(doItems) : doItems());
+
+  const longs = (): number[] =>
+    begun(root)
+      .filter(({ name }) => name === 'long')
+      .map(({ rank }) => rank);
+  const [lost = 0] = longs();
+  process.kill(masters[lost]?.pid ?? 0, 'SIGKILL');
+  await waitUntil(() => longs().length > 1, 'another master that runs the item of the lost one');
+  writeFileSync(join(root, 'open'), '');
+  const ends = await Promise.all(masters.map(({ ended }) => ended));
+  for (const [rank, end] of ends.entries())
+    assert.equal(end.status, rank === lost ? null : 0, `master ${rank} of ${size}: ${end.stderr}`);
+  // Root reports for all.
+  const reports = ends.filter(({ stdout }) => stdout !== '').map(reportIn);
+  assert.deepEqual(
+    reports.map((each) => [each.verified, each.clients, each.masters, each.published]),
+    [[true, size - 1, size - 1, quick + 1]],
+  );
+  assert.equal(publishedResults(join(root, 'files/out')).length, quick + 1);
+  return { idle, item };
+};
+
+const costOf = async (context: TestContext, size: number): Promise<Cost> => {
+  const root = mkdtempSync(join(tmpdir(), 'flockstep-clients-'));
+  const ground: Ground = { root, mounts: [], masters: [] };
+  try {
+    return await story(context, ground, size);
+  } finally {
+    await clear(ground);
+  }
+};
+
+test(
+  'eight clients prove the lock, work, lose a master and end, with few requests',
+  { skip: bindfsMissing },
+  async (context) => {
+    // At once, since both wait most of the time. Where one fails the other one still ends, and is cleared.
+    const ends = await Promise.allSettled(SIZES.map((size) => costOf(context, size)));
+    const costs = ends.map((end) => {
+      if (end.status === 'rejected') throw end.reason;
+      return end.value;
+    });
+    const told = JSON.stringify(costs);
+    for (const { idle } of costs) assert.ok(idle > 0 && idle < IDLE_MAX, `an idle master: ${told}`);
+    if (!isLong) return;
+    for (const { item } of costs) assert.ok(item < ITEM_MAX, `an item: ${told}`);
+    const [three, eight] = costs;
+    assert.ok(three !== undefined && eight !== undefined);
+    assert.ok(
+      eight.idle < IDLE_GROWTH_MAX * three.idle,
+      `idle masters cost more among more: ${told}`,
+    );
+    assert.ok(
+      eight.item < ITEM_GROWTH_MAX * three.item,
+      `items cost more among more masters: ${told}`,
+    );
+  },
+);

@@ -1,0 +1,106 @@
+/** `why` and `status` on real programs that hang, and on groups that have ended. */
+import assert from 'node:assert/strict';
+import { hostname } from 'node:os';
+import { describe, test, type TestContext } from 'node:test';
+import type { Status } from '../../../src/base/records/generated/status.ts';
+import type { Why } from '../../../src/base/records/generated/why.ts';
+import { jobLines } from '../../../src/display/text/job-screen.ts';
+import { childrenOf, signalEach, withDescendants } from '../../support/processes.ts';
+import { missingCloudpickle } from '../../support/python.ts';
+import { waitUntil } from '../../support/wait.ts';
+import { startPrograms } from '../python-programs.ts';
+import { startCli, type Started } from '../targets/support.ts';
+
+const PATIENCE_MS = 300_000;
+
+const plain = (text: string): string =>
+  text
+    .replaceAll(`(${hostname()})`, '(HOST)')
+    .replaceAll(/\b\d+ (s|min)\b/g, 'TIME')
+    .trimEnd();
+
+const hang = (context: TestContext, program: string, size: number) => {
+  const { output, members } = startPrograms(context, program, size, { member_ttl: 3600 });
+  const run = (...words: string[]) => startCli(context, [...words, output]).ended;
+  /** Members publish their waits one by one, so the earlier answers are of a part of them. */
+  const whyBecomes = async (cause: string, text: string): Promise<Why> => {
+    let record: Why | undefined;
+    const isExpected = async (): Promise<boolean> => {
+      record = JSON.parse((await run('why', '--json')).stdout || '{}');
+      const [main] = record?.causes ?? [];
+      return main?.cause === cause && plain(main.text).startsWith(text);
+    };
+    await waitUntil(isExpected, cause, PATIENCE_MS).catch(() =>
+      assert.fail(JSON.stringify(record)),
+    );
+    return record as Why;
+  };
+  const signal = (which: readonly Started[], name: NodeJS.Signals): void =>
+    signalEach(
+      which.flatMap(({ pid }) => withDescendants(pid)),
+      name,
+    );
+  return { members, run, whyBecomes, signal };
+};
+
+describe('hung groups', { skip: missingCloudpickle, concurrency: 3 }, () => {
+  test('why, status and top explain a forgotten barrier, and then that the group was killed', async (context) => {
+    const { members, run, whyBecomes, signal } = hang(context, 'forgotten_barrier', 3);
+    const why = await whyBecomes(
+      'deadlock',
+      'Probable deadlock: ranks 0 and 1 wait for each other. Ranks 0 and 2 have waited TIME in barrier ' +
+        'for rank 1 (HOST), which waits for a message from rank 0.',
+    );
+    assert.equal(why.exitCode, 1);
+    const rows = [
+      /group {2}3 members: 3 waiting; probable deadlock: ranks 0 and 1 wait for each other/,
+      /0 {2}\S+ +has waited TIME in barrier for rank 1\n/,
+      /1 {2}\S+ +has waited TIME for a message from rank 0\n/,
+    ];
+    const { stdout } = await run('status');
+    for (const row of rows) assert.match(plain(stdout), row);
+    assert.doesNotMatch(stdout, /idle|items/);
+    const status = JSON.parse((await run('status', '--json')).stdout) as Status;
+    const screen = { status, sort: 'host', chosen: '', results: '', remark: '' } as const;
+    const lines = jobLines(screen, { columns: 100, rows: 24 }).map(({ text }) => text);
+    for (const row of rows.slice(1)) assert.match(plain(lines.join('\n')), row);
+
+    const agents = members.flatMap(({ pid }) => childrenOf(pid));
+    signalEach(agents, 'SIGSTOP');
+    signal(members, 'SIGKILL');
+    await whyBecomes(
+      'interrupted-group',
+      'The group was interrupted: no member is alive, and ranks 0, 1 and 2 (HOST) had not finished. At the end, ' +
+        'ranks 0 and 2 were waiting in barrier; rank 1 was waiting for a message from rank 0.',
+    );
+    const ended = await run('status');
+    assert.match(
+      ended.stdout,
+      /^flockstep: run \S+: interrupted before its programs had finished\n/,
+    );
+    assert.equal(ended.status, 1);
+  });
+
+  test('why explains two members that receive from each other', async (context) => {
+    await hang(context, 'mutual_receives', 2).whyBecomes(
+      'deadlock',
+      'Probable deadlock: ranks 0 and 1 wait for each other. Rank 0 has waited TIME for a message with ' +
+        'tag 7 from rank 1 (HOST), which waits for a message with tag 7 from rank 0.',
+    );
+  });
+
+  test('why tells a member that computes from a suspended program and from a stopped host', async (context) => {
+    const { members, whyBecomes, signal } = hang(context, 'slow_rank', 3);
+    const slow = members.slice(1, 2);
+    const start = 'Ranks 0 and 2 have waited TIME in allreduce for rank 1 (HOST), which ';
+    assert.equal((await whyBecomes('working-group', `${start}computes.`)).exitCode, 0);
+    signalEach(
+      slow.map(({ pid }) => pid),
+      'SIGSTOP',
+    );
+    await whyBecomes('held-up-group', `${start}is suspended by a signal.`);
+    signal(slow, 'SIGSTOP');
+    const why = await whyBecomes('held-up-group', `${start}has given no sign of life for TIME.`);
+    assert.equal(why.exitCode, 1);
+  });
+});

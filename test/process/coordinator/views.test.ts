@@ -1,0 +1,141 @@
+/** Real masters that join, leave, sleep and are killed while the job goes on. Their timing: model/takeover. */
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isLong, skipUnlessLong } from '../../support/long.ts';
+import { publishedResults, type Started } from '../targets/support.ts';
+import { allExitWith, WitnessedJob } from '../witnessed-job.ts';
+import { reportIn, waitUntil } from '../cli-helpers.ts';
+
+const ITEMS = 12;
+
+const viewsOf = (job: WitnessedJob): string[] =>
+  readdirSync(join(job.directory, 'views')).toSorted();
+
+/** Kills both masters of a job that has some results, and lets their successors complete it. */
+const killAndResume = async (
+  context: TestContext,
+  resume: (job: WitnessedJob) => Started[],
+): Promise<WitnessedJob> => {
+  const job = new WitnessedJob(context, ITEMS);
+  const masters = job.startRun(2);
+  await job.untilBusy('first/1');
+  job.release('first/1');
+  const wholeResults = () => publishedResults(job.output, { isKilled: true });
+  await waitUntil(
+    () => existsSync(join(job.output, 'results')) && wholeResults().length === 2,
+    'two results',
+  );
+  for (const { pid } of masters) process.kill(pid, 'SIGKILL');
+  await Promise.all(masters.map(({ ended }) => ended));
+  const before = wholeResults();
+  job.releaseAll();
+  await allExitWith(0, resume(job));
+  job.assertComplete();
+  const after = new Set(publishedResults(job.output).map(({ bytes }) => bytes));
+  for (const { bytes } of before) assert.ok(after.has(bytes), 'a result is never replaced');
+  return job;
+};
+
+describe('views', { concurrency: 2 }, () => {
+  // process/frontends/cli kills a peer.
+  for (const victim of isLong ? [0, 2] : [0])
+    test(`row 34: kill -9 of ${victim === 0 ? 'root' : 'a peer'}: the others take over its items`, async (context) => {
+      const job = new WitnessedJob(context, ITEMS);
+      const masters = job.startRun(3);
+      const name = `first/${victim}`;
+      await job.untilBusy(name);
+      await job.untilProved(1);
+      process.kill(masters[victim]!.pid, 'SIGKILL');
+      await job.untilProved(2);
+      job.releaseAll();
+      const [root] = await allExitWith(0, masters.toSpliced(victim, 1));
+      const report = reportIn(root!);
+      assert.deepEqual([report.masters, report.items, report.failed], [2, ITEMS, 0]);
+      job.assertComplete();
+      assert.deepEqual(
+        job
+          .lines()
+          .filter(({ master }) => master === name)
+          .map(({ event }) => event),
+        ['start', 'start'],
+        'no command of the killed master outlived its lease',
+      );
+    });
+
+  // model/views simulates the next two, and the storm has them with real processes.
+  test(
+    'a root that sleeps for longer than the TTL joins again; the new root reports',
+    { skip: skipUnlessLong },
+    async (context) => {
+      const job = new WitnessedJob(context, ITEMS);
+      const [sleeper, peer] = job.startRun(2) as [Started, Started];
+      await Promise.all([job.untilBusy('first/0'), job.untilBusy('first/1')]);
+      process.kill(sleeper.pid, 'SIGSTOP');
+      await job.untilProved(2);
+      process.kill(sleeper.pid, 'SIGCONT');
+      await job.untilProved(3);
+      job.releaseAll();
+      const [dropped, root] = await allExitWith(0, [sleeper, peer]);
+      assert.equal(dropped?.stdout, '', 'only root prints the report');
+      const { view, items, published, failed } = reportIn(root!);
+      assert.deepEqual([view, items, published, failed], [3, ITEMS, ITEMS, 0]);
+      job.assertComplete();
+    },
+  );
+
+  test(
+    'masters join, sleep for less than the TTL, and leave in the middle, root too',
+    { skip: skipUnlessLong },
+    async (context) => {
+      const job = new WitnessedJob(context, ITEMS);
+      const flags = ['--join', '--member-ttl', '60'];
+      const first = job.startMaster('a', flags);
+      await job.untilBusy('a');
+      const second = job.startMaster('b', flags);
+      const third = job.startMaster('c', [...flags, '--run-id', 'default']);
+      await Promise.all([job.untilBusy('b'), job.untilBusy('c')]);
+      const views = viewsOf(job);
+      process.kill(second.pid, 'SIGSTOP');
+      await sleep(2_000);
+      process.kill(second.pid, 'SIGCONT');
+      assert.deepEqual(viewsOf(job), views, 'the view did not change');
+      process.kill(first.pid, 'SIGTERM');
+      job.release('a');
+      const [left] = await allExitWith(75, [first]);
+      assert.equal(reportIn(left!).error?.code, 'E_INTERRUPTED');
+      job.releaseAll();
+      const ends = await allExitWith(0, [second, third]);
+      assert.equal(job.starts('a').length, 2, 'it started nothing more');
+      assert.ok(ends.some((end) => reportIn(end).masters === 2));
+      assert.equal(job.starts().length, ITEMS, 'nothing ran twice');
+      job.assertComplete();
+    },
+  );
+
+  test('four masters join an empty directory at once', async (context) => {
+    const job = new WitnessedJob(context, ITEMS);
+    const names = ['a', 'b', 'c', 'd'];
+    const masters = names.map((name) => job.startMaster(name, ['--join']));
+    for (const name of names) await job.untilBusy(name);
+    job.releaseAll();
+    const ends = await allExitWith(0, masters);
+    job.assertComplete();
+    assert.equal(new Set(ends.map((end) => reportIn(end).epoch)).size, 1, 'one job');
+  });
+
+  // process/runner/compaction resumes under another run id.
+  for (const run of isLong ? ['first', 'second'] : ['first'])
+    test(`row 32: kill -9 of all, started again at once ${run === 'first' ? 'as the same run' : 'as another run'}`, async (context) => {
+      const job = await killAndResume(context, (killed) => killed.startRun(2, { run }));
+      assert.deepEqual(viewsOf(job), ['1.json', '2.json']);
+    });
+
+  test('kill -9 of all, joined again at once: the joiners do not wait for dead masters', async (context) => {
+    await killAndResume(context, (job) =>
+      ['a', 'b'].map((name) => job.startMaster(name, ['--join'])),
+    );
+  });
+});

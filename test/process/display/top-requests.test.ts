@@ -1,0 +1,113 @@
+/**
+ * What looking on asks of the file system: the calls on names and contents below the job's directory, as strace
+ * sees them. FLOCKSTEP_TOP_ITEMS and FLOCKSTEP_TOP_MASTERS say how large the job is.
+ */
+import assert from 'node:assert/strict';
+import { spawn, spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Status } from '../../../src/base/records/generated/status.ts';
+import { amount, isLong } from '../../support/long.ts';
+import { begun, flockstep, makeGround, waitUntil } from '../cli-helpers.ts';
+import { CLI } from '../../support/processes.ts';
+import { command } from '../../support/command.ts';
+
+const ITEMS = amount('FLOCKSTEP_TOP_ITEMS', 1_000, 100_000);
+const MASTERS = amount('FLOCKSTEP_TOP_MASTERS', 3, 16);
+const WATCHED_SECONDS = isLong ? 20 : 8;
+const REQUESTS_A_SECOND = 5;
+
+const TRACE = ['-f', '-y', '-qq', '-e', 'trace=%file,read,pread64,getdents64'];
+const isTraceable = spawnSync('strace', [...TRACE, '-o', '/dev/null', 'true']).status === 0;
+
+/** Names that were asked for, how many of those were repeated looks at a register, and all calls. */
+const callsIn = (log: string, dir: string): { requests: number; polls: number; calls: number } => {
+  const lines = readFileSync(log, 'utf8')
+    .split('\n')
+    .filter((line) => line.includes(dir));
+  const named = lines.filter((line) =>
+    /^\d+ +(open|stat|newfstatat|lstat|access|readlink)/.test(line),
+  );
+  const registers = named.flatMap((line) => /registers\/[0-9a-f]{32}/.exec(line) ?? []);
+  return {
+    requests: named.length,
+    polls: registers.length - new Set(registers).size,
+    calls: lines.length,
+  };
+};
+
+/** Traces a command until it ends, or for so many seconds once it has said something. */
+const trace = async (
+  t: TestContext,
+  { path, output }: { readonly path: string; readonly output: string },
+  words: readonly string[],
+): Promise<{
+  atOnce: ReturnType<typeof callsIn>;
+  later: { requests: number; calls: number };
+  watchedSeconds: number;
+  seconds: number;
+}> => {
+  const log = join(path, 'trace');
+  const child = spawn('strace', [...TRACE, '-o', log, process.execPath, CLI, ...words], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
+  t.after(() => child.kill('SIGKILL'));
+  const ended = new Promise((settle) => child.once('close', settle));
+  let said = '';
+  child.stdout.setEncoding('utf8').on('data', (text: string) => (said += text));
+  await waitUntil(() => said.includes('\n'), 'the first words');
+  const fromMs = performance.now();
+  const atOnce = callsIn(log, output);
+  if (words.includes('--follow')) await sleep(1000 * WATCHED_SECONDS);
+  child.stdin.end();
+  await ended;
+  const { requests, calls } = callsIn(log, output);
+  assert.match(said, /"state":"running"/);
+  return {
+    atOnce,
+    watchedSeconds: (JSON.parse(said.slice(0, said.indexOf('\n'))) as Status).watchedSeconds,
+    seconds: (performance.now() - fromMs) / 1000,
+    later: { requests: requests - atOnce.requests, calls: calls - atOnce.calls },
+  };
+};
+
+test(
+  'status and top ask little, whatever the size of the job',
+  { skip: !isTraceable && 'strace traces nothing here' },
+  async (t) => {
+    const ground = makeGround(t, 0);
+    const list = join(ground.path, 'lines');
+    writeFileSync(list, Array.from({ length: ITEMS }, (_, index) => `${index}\n`).join(''));
+    const run = flockstep(t, [
+      ...['run', '--each-line', list, '--output', ground.output, '--masters', `${MASTERS}`],
+      ...['--workers', '1', '--progress', 'none', '--', ground.patient, '{}'],
+    ]);
+    const words = ['status', ground.output, '--json'];
+    const isFull = async (): Promise<boolean> =>
+      (await command(words)).stdout.includes(`"items":${ITEMS},`);
+    const deadline = performance.now() + 400_000;
+    while (!(await isFull())) {
+      assert.ok(performance.now() < deadline && run.child.exitCode === null, run.words());
+      await sleep(1_000);
+    }
+    await waitUntil(() => begun(ground) === MASTERS, 'a command of each master');
+    const { atOnce: once, watchedSeconds } = await trace(t, ground, words);
+    const { later, seconds } = await trace(t, ground, [...words, '--follow']);
+    const each = later.requests / seconds;
+    t.diagnostic(
+      `${ITEMS} items, ${MASTERS} masters: status ${once.requests} requests (${once.polls} polls in ${watchedSeconds} s, ${once.calls} calls); ` +
+        `top ${each.toFixed(1)} requests a second (${(later.calls / seconds).toFixed(1)} calls)`,
+    );
+    // Four of them renew the names of the job's two directories (host/fs/name-cache.ts).
+    assert.ok(once.requests - once.polls <= 41, 'status');
+    // It polls until a heartbeat comes: root alone for a second, and then all masters.
+    const watched = watchedSeconds < 1 ? 1 : MASTERS;
+    assert.ok(once.polls <= watched * (12 + 8 * watchedSeconds), 'the polls of status');
+    assert.ok(each > 0 && each <= REQUESTS_A_SECOND, 'top');
+    run.child.kill('SIGTERM');
+    ground.allow();
+    await run.ended;
+  },
+);

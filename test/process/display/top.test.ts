@@ -1,0 +1,156 @@
+/** `flockstep top` in real terminals: what it says at each size, its keys, and the terminal afterwards. */
+import assert from 'node:assert/strict';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { hasTmux, openTerminal, type Terminal } from '../../support/tmux.ts';
+import { flockstep, makeGround, masterOf, waitUntil, type Ground } from '../cli-helpers.ts';
+import { childrenOf, isRunning, CLI } from '../../support/processes.ts';
+import { command } from '../../support/command.ts';
+
+const skip = !hasTmux && 'there is no tmux here';
+
+const SIZES = [
+  { columns: 80, rows: 24 },
+  { columns: 120, rows: 40 },
+  { columns: 200, rows: 50 },
+] as const;
+
+/** Items that wait for `go`, and one whose name and last words would do something to a terminal. */
+const HOSTILE = 'evil\u001b[2J\u0007.txt';
+
+const makeJob = (t: TestContext): Ground => {
+  const ground = makeGround(t, 3);
+  writeFileSync(join(ground.input, HOSTILE), 'evil');
+  writeFileSync(
+    join(ground.path, 'mixed.sh'),
+    `case "$1" in *evil*) printf 'no \\033[31mreason\\033]0;owned\\007\\n' >&2; exit 3;; esac\nexec "${ground.patient}" "$1"\n`,
+  );
+  return ground;
+};
+
+const run = (t: TestContext, { path, input, output }: Ground, id: string) =>
+  flockstep(t, [
+    ...['run', '--input', input, '--output', output, '--masters', '2', '--workers', '2'],
+    ...['--run-id', id, '--max-attempts', '1', '--progress', 'none'],
+    ...['--', 'sh', join(path, 'mixed.sh'), '{}'],
+  ]);
+
+const top = (terminal: Terminal, words = 'out'): void =>
+  terminal.keys(`${process.execPath} ${CLI} top ${words}`, 'Enter');
+
+/** As a shell needs it: echo, a cursor, the screen from before. */
+const isGivenBack = async (terminal: Terminal): Promise<void> => {
+  terminal.keys('stty -a | grep -o " icanon\\| echo \\| isig" | tr -d "\\n"; echo .', 'Enter');
+  await terminal.until(/isig icanon *echo *\.|icanon.*echo.*\./);
+  assert.equal(terminal.ask('#{alternate_on} #{cursor_flag} #{wrap_flag}'), '0 1 1');
+};
+
+test('a job at three sizes, its keys, its end and the next run', { skip }, async (t) => {
+  const ground = makeJob(t);
+  const running = run(t, ground, 'first');
+  await waitUntil(() => ground.executions().length >= 3, 'three items to run');
+  const terminals = SIZES.map((size) => openTerminal(t, { ...size, cwd: ground.path }));
+  for (const terminal of terminals) top(terminal);
+  for (const [index, terminal] of terminals.entries()) {
+    const text = await terminal.until(/1 of 4 items, 1 failed.* 3\/4 +0 +1 .*exit status 3/s);
+    const { rows, columns } = SIZES[index] ?? SIZES[0];
+    const lines = text.split('\n').slice(0, rows);
+    assert.match(lines[0] ?? '', /^flockstep: run first: running/);
+    assert.match(text, /\n\[#+-+\] 1 of 4 items, 1 failed/);
+    assert.match(text, / 3\/4 +0 +1 +\d+ s +\d+ s {2}[0-2]\.txt\n/, 'what the host does');
+    assert.match(text, /evil\?\[2J\?\.txt +\d+ s .*exit status 3: no reason\?\]0;owned/);
+    assert.match(lines[rows - 1] ?? '', /^q quit/);
+    assert.ok(lines.every((line) => line.length <= columns));
+  }
+
+  const [small, middle, large] = terminals as [Terminal, Terminal, Terminal];
+  small.keys('?');
+  assert.match(await small.until(/any key: back/), /slowest item\n/, 'also the last column');
+  small.keys('x', 'Enter');
+  await small.until(/^output of /m);
+  small.keys('q');
+  await small.until(/^> /m);
+  small.keys('Down', 'Enter');
+  assert.match(await small.until(/^--- exit 3/m), /^output of evil/);
+  small.keys('q');
+  await small.until(/^q quit/m);
+  small.resize(100, 30);
+  await waitUntil(
+    () => small.screen().split('\n')[29]?.startsWith('q quit') === true,
+    'a new size',
+  );
+  small.keys('q');
+  await small.until(/ready> *\n*$/);
+  await isGivenBack(small);
+
+  middle.keys('C-z');
+  await middle.until(/Stopped/);
+  await isGivenBack(middle);
+  middle.keys('clear; fg', 'Enter');
+  await middle.until(/^q quit/m);
+
+  ground.allow();
+  assert.equal((await running.ended).status, 1);
+  const ended = await large.until(/run first: done, nothing is left/);
+  assert.match(ended, /\n\[#{20}\] 4 of 4 items, 1 failed/);
+  assert.match(ended, /results: {2}flockstep results \S+out\n/);
+  assert.match(ended, /exit status 3/, 'what failed is still there');
+  rmSync(join(ground.path, 'go'));
+  writeFileSync(join(ground.input, 'new.txt'), 'new');
+  const next = run(t, ground, 'second');
+  await large.until(/run second: running/);
+  ground.allow();
+  await next.ended;
+  await large.until(/run second: done/);
+});
+
+test('the terminal after a signal, and of a job whose masters were killed', { skip }, async (t) => {
+  const ground = makeJob(t);
+  const running = run(t, ground, 'night');
+  await waitUntil(() => ground.executions().length >= 3, 'three items to run');
+  const terminal = openTerminal(t, { columns: 80, rows: 24, cwd: ground.path });
+  const shell = Number(terminal.ask('#{pane_pid}'));
+  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) {
+    terminal.keys('clear', 'Enter');
+    top(terminal);
+    await terminal.until(/run night: running/);
+    const [pid = 0] = childrenOf(shell);
+    const helpers = childrenOf(pid);
+    assert.equal(helpers.length, 1);
+    process.kill(pid, signal);
+    await terminal.until(/ready> *\n*$/);
+    await isGivenBack(terminal);
+    await waitUntil(() => !helpers.some(isRunning), 'what reads for it to end');
+  }
+  terminal.keys('clear', 'Enter');
+  top(terminal);
+  await terminal.until(/run night: running/);
+  for (const rank of [0, 1]) process.kill(masterOf(running.child, rank) ?? 0, 'SIGKILL');
+  await terminal.until(/run night: nobody works on it/);
+});
+
+test(
+  'where there is no terminal that can do it, the state is printed once',
+  { skip },
+  async (t) => {
+    const ground = makeGround(t, 1);
+    await command(['run', '--input', ground.input, '--output', ground.output, '--', 'true']);
+    const piped = await flockstep(t, ['top', ground.output]).ended;
+    assert.deepEqual([piped.status, piped.stderr.includes('this is the state once')], [0, true]);
+    assert.match(piped.stdout, /done, nothing is left\n {2}items {2}1 done/);
+    const terminal = openTerminal(t, { columns: 80, rows: 24, cwd: ground.path });
+    terminal.keys('export TERM=dumb', 'Enter');
+    top(terminal);
+    const text = await terminal.until(/this is the state once/);
+    assert.match(text, /done, nothing is left/);
+    assert.equal(terminal.ask('#{alternate_on}'), '0');
+    terminal.keys('clear; export TERM=xterm NO_COLOR=1', 'Enter');
+    top(terminal);
+    await terminal.until(/^q quit/m);
+    // eslint-disable-next-line no-control-regex
+    assert.doesNotMatch(terminal.screen(true), /\u001b\[[0-9;]*m/, 'no colours');
+    const none = await command(['top', ground.input]);
+    assert.equal(none.status, 69);
+  },
+);

@@ -1,0 +1,267 @@
+/** `flockstep why` names the cause of each staged situation, and says so when there is none. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { lockedBy } from '../../../src/host/process/process-facts.ts';
+import type { Why } from '../../../src/base/records/generated/why.ts';
+import { shimForSuite, shimMissing } from '../../fault/shim.ts';
+import {
+  areBoth,
+  busy,
+  dirOf,
+  haveBegun,
+  lockFilesIn,
+  pidOf,
+  staged,
+  startJob,
+  whyOf,
+  whyOnce,
+} from '../../support/why-jobs.ts';
+import { allEnded } from '../bad-input-helpers.ts';
+import { flockstep, makeGround, otherHostsMissing, waitUntil } from '../cli-helpers.ts';
+import { CLI } from '../../support/processes.ts';
+import { mountSmall } from '../../support/mounts.ts';
+import { skipUnlessLong } from '../../support/long.ts';
+import { Shell } from '../pipeline-helpers.ts';
+import { command } from '../../support/command.ts';
+
+/** The others must not drop a master before `why` has seen it, however slow the machine is. */
+const NEVER_DROPPED = ['--member-ttl', '600', '--fail-fast'];
+
+const first = ({ causes }: Why): Why['causes'][number] => {
+  const [main] = causes;
+  assert.ok(main !== undefined);
+  return main;
+};
+
+/** Names below a directory with what changes when they are written. */
+const stateOf = (root: string): string[] =>
+  readdirSync(root, { recursive: true, encoding: 'utf8' }).map((name) => {
+    const { mtimeMs, ctimeMs, size, mode } = lstatSync(join(root, name));
+    return [name, mtimeMs, ctimeMs, size, mode].join(' ');
+  });
+
+describe('why', { concurrency: 3 }, () => {
+  staged('it goes well; a master is dead; nobody works on it; it is finished', async (t) => {
+    const ground = makeGround(t, 4);
+    const dir = dirOf(ground);
+    const job = { command: [ground.patient, '{}'], more: NEVER_DROPPED };
+    const [root, victim] = startJob(t, ground, job);
+    assert.ok(root !== undefined && victim !== undefined);
+    await haveBegun(ground, 2);
+    const well = await whyOnce(t, dir, 'goes-well');
+    assert.deepEqual([first(well).cause, well.causes.length, well.exitCode], ['goes-well', 1, 0]);
+    assert.ok(well.readMs !== null && well.readMs > 0, 'the file system is measured');
+
+    victim.child.kill('SIGKILL');
+    const dead = first(await whyOnce(t, dir, 'dead-master'));
+    assert.deepEqual([dead.cause, dead.master], ['dead-master', 1]);
+    assert.match(
+      dead.text,
+      new RegExp(`\\(pid ${pidOf(victim)}\\) is dead: there is no such process`),
+    );
+    assert.match(dead.text, /has 1 item; others get it in about \d/);
+
+    root.child.kill('SIGKILL');
+    await Promise.all([root.ended, victim.ended]);
+    const nobody = await whyOf(t, dir);
+    assert.equal(first(nobody).cause, 'nobody-works');
+    assert.equal(nobody.exitCode, 1);
+    ground.allow();
+    await allEnded(startJob(t, ground, { ...job, masters: 1 }));
+    const done = await whyOf(t, dir);
+    assert.deepEqual([first(done).cause, done.exitCode, done.items?.done], ['finished', 0, 4]);
+  });
+
+  staged('a full disk', async (t) => {
+    const place = mountSmall(t, 'size=600k');
+    if (place === null) return;
+    const ground = makeGround(t, 24);
+    const talk = ['sh', '-c', 'cat "$1"; yes "$(cat "$1")" | head -c 20000 >&2', 'sh', '{}'];
+    await allEnded(startJob(t, ground, { place, command: talk }));
+    const full = await whyOf(t, join(place, 'dir'));
+    assert.equal(first(full).cause, 'disk-full');
+    assert.ok(first(full).text.includes(place), 'it names the directory');
+  });
+
+  staged('one item that takes much longer than the others', async (t) => {
+    const ground = makeGround(t, 8);
+    const work = '"$0" "$1"; grep -q "input 5" "$1" && sleep 3600; cat "$1"';
+    startJob(t, ground, { command: ['sh', '-c', work, ground.quick, '{}'] });
+    await waitUntil(() => ground.executions().length === 8, 'all commands to begin');
+    // No command counts as long before this.
+    await sleep(10_000);
+    const long = await whyOnce(t, dirOf(ground), 'long-item');
+    assert.deepEqual([first(long).cause, first(long).item], ['long-item', '5.txt']);
+    assert.equal(long.exitCode, 0, 'nothing is wrong');
+  });
+
+  staged('a program that is missing on one host', async (t) => {
+    const ground = makeGround(t, 200);
+    const tools = join(ground.path, 'tools');
+    mkdirSync(tools);
+    const { PATH = '' } = process.env;
+    writeFileSync(join(tools, 'solver'), '#!/bin/sh\nsleep 1; cat "$1"\n', { mode: 0o755 });
+    startJob(t, ground, {
+      command: ['sh', '-c', '"$0" "$1"; solver "$1"', ground.quick, '{}'],
+      environments: [{ PATH: `${tools}:${PATH}` }, {}],
+    });
+    await waitUntil(() => ground.executions().length >= 10, 'several commands');
+    const failing = first(await whyOnce(t, dirOf(ground), 'failing-host'));
+    assert.deepEqual([failing.cause, failing.master], ['failing-host', 1]);
+    assert.match(failing.text, /solver: not found/);
+  });
+
+  staged('no new files for a watched input; inputs that have not come', async (t) => {
+    const ground = makeGround(t, 2);
+    const watching = { masters: 1, more: ['--watch'], command: [ground.quick, '{}'] };
+    const [watcher] = startJob(t, ground, watching);
+    await waitUntil(() => ground.executions().length === 2, 'the inputs there are');
+    assert.equal(first(await whyOnce(t, dirOf(ground), 'no-new-files')).cause, 'no-new-files');
+    watcher?.child.kill('SIGKILL');
+    await watcher?.ended;
+    const killed = await whyOf(t, dirOf(ground));
+    assert.deepEqual([first(killed).cause, killed.exitCode], ['nobody-works', 1]);
+    const status = await command(['status', '--json', dirOf(ground)]);
+    assert.equal((JSON.parse(status.stdout) as { state: string }).state, 'resumable');
+
+    const waiting = makeGround(t, 0);
+    const run = flockstep(
+      t,
+      ['run', '--input', '-', '--output', waiting.output, '--progress', 'none', '--', 'cat', '{}'],
+      { stdin: null },
+    );
+    await waitUntil(() => existsSync(join(waiting.output, '.flockstep/views/1.json')), 'a view');
+    const { cause } = first(await whyOnce(t, waiting.output, 'waits-for-inputs'));
+    assert.equal(cause, 'waits-for-inputs');
+    run.child.stdin?.end();
+    await run.ended;
+  });
+
+  staged('masters that have not come', async (t) => {
+    const ground = makeGround(t, 2);
+    startJob(t, ground, { started: 1, more: ['--join-timeout', '3600'], command: ['cat', '{}'] });
+    await waitUntil(() => existsSync(join(dirOf(ground), 'roster')), 'the master to start');
+    const missing = first(await whyOnce(t, dirOf(ground), 'masters-missing'));
+    assert.equal(missing.cause, 'masters-missing');
+    assert.match(missing.text, /1 of 2/);
+  });
+
+  staged('a colleague who may only read; nothing is written', async (t) => {
+    const COLLEAGUE = 54_321;
+    const as = (words: string[]) =>
+      spawnSync(process.execPath, [CLI, ...words], {
+        uid: COLLEAGUE,
+        gid: COLLEAGUE,
+        encoding: 'utf8',
+      });
+    if (
+      process.getuid?.() !== 0 ||
+      spawnSync('test', ['-r', CLI, '-a', '-x', process.execPath], {
+        uid: COLLEAGUE,
+        gid: COLLEAGUE,
+      }).status !== 0
+    )
+      return t.skip('needs root, and a checkout that others may read');
+    const ground = makeGround(t, 2);
+    chmodSync(ground.path, 0o755);
+    await allEnded(startJob(t, ground, { masters: 1, command: ['cat', '{}'] }));
+    const before = stateOf(ground.path);
+    const { status, stdout, stderr } = as(['why', dirOf(ground)]);
+    assert.equal(status, 0, stderr);
+    assert.match(stdout, /^The job is finished: 2 done, 0 failed\.\n/);
+    assert.deepEqual(stateOf(ground.path), before);
+    const nothing = flockstep(t, ['why', ground.input]);
+    assert.equal((await nothing.ended).status, 69);
+    assert.match(nothing.words(), /^flockstep: \S+ holds no job: .*\[E_DIRECTORY\]\n$/);
+  });
+
+  staged('a master of another host gives no sign of life', async (t) => {
+    if (otherHostsMissing !== false) return t.skip(otherHostsMissing);
+    const ground = makeGround(t, 4);
+    const job = { command: [ground.patient, '{}'], hosts: ['alpha', 'beta'], more: NEVER_DROPPED };
+    const [, victim] = startJob(t, ground, job);
+    await haveBegun(ground, 2);
+    victim?.child.kill('SIGKILL');
+    // No master counts as silent before this.
+    await sleep(8_000);
+    const silent = first(await whyOnce(t, dirOf(ground), 'silent-master'));
+    assert.deepEqual([silent.cause, silent.master], ['silent-master', 1]);
+    assert.match(silent.text, /^Master 1 on beta .* cannot be seen from here/);
+  });
+});
+
+describe('under the fault shim', { skip: shimMissing, concurrency: true }, () => {
+  const shim = shimForSuite();
+
+  staged('a master that sleeps with a lock', async (t) => {
+    const ground = makeGround(t, 200);
+    const dir = dirOf(ground);
+    // It holds a lock of the ledger for as long as its transaction takes.
+    const rules = shim.alone(join(ground.path, 'rules'), []);
+    const job = { command: busy(ground), environments: [{}, rules], more: NEVER_DROPPED };
+    const [, sleeper] = startJob(t, ground, job);
+    assert.ok(sleeper !== undefined);
+    await areBoth(ground);
+    shim.alone(join(ground.path, 'rules'), ['link delay 3600000 * /ledger/ main.js']);
+    const pid = pidOf(sleeper);
+    await waitUntil(() => shim.struck(join(ground.path, 'rules')).length > 0, 'a transaction');
+    await waitUntil(() => lockedBy(pid, lockFilesIn(dir)) !== '', 'a lock');
+    process.kill(pid, 'SIGSTOP');
+    await sleep(2_000);
+    const asleep = first(await whyOnce(t, dir, 'sleeping-master'));
+    assert.deepEqual([asleep.cause, asleep.master], ['sleeping-master', 1]);
+    assert.match(asleep.text, /holds a lock/);
+  });
+
+  staged('a file call of a master that does not return', async (t) => {
+    const ground = makeGround(t, 200);
+    const rules = shim.alone(join(ground.path, 'rules'), []);
+    startJob(t, ground, { command: busy(ground), environments: [{}, rules] });
+    await areBoth(ground);
+    // Only one call hangs. One in each shard could take all threads, and leave none to write the note.
+    shim.alone(join(ground.path, 'rules'), ['link hang - 1 /ledger/ main.js']);
+    await sleep(5_000);
+    const hanging = first(await whyOnce(t, dirOf(ground), 'hanging-call'));
+    assert.deepEqual([hanging.cause, hanging.master], ['hanging-call', 1]);
+    assert.match(hanging.text, /ledger/);
+  });
+
+  staged('a proof that takes long', async (t) => {
+    const ground = makeGround(t, 4);
+    shim.set(['link delay 3600000 * /evidence/ main.js']);
+    const { environment } = shim;
+    startJob(t, ground, {
+      command: ['cat', '{}'],
+      environments: [environment, environment],
+      more: [...NEVER_DROPPED, '--cluster-timeout', '3600'],
+    });
+    await waitUntil(() => shim.struck().length > 0, 'the end of the proof to hang');
+    assert.equal(first(await whyOnce(t, dirOf(ground), 'slow-proof')).cause, 'slow-proof');
+  });
+
+  staged('a file system that never answers `why` itself', async (t) => {
+    const ground = makeGround(t, 1);
+    await allEnded(startJob(t, ground, { masters: 1, command: ['cat', '{}'] }));
+    const rules = shim.alone(join(ground.path, 'rules'), ['open hang - * /registers why']);
+    const hanging = await whyOf(t, dirOf(ground), rules);
+    assert.equal(first(hanging).cause, 'hanging-files');
+  });
+});
+
+test(
+  'a host that is slow to compute is no hanging file system',
+  { skip: skipUnlessLong },
+  async (t) => {
+    const shell = new Shell(t);
+    await shell.expect(0, 'run', 'true', ':::', 'a');
+    const isChild = "process.argv.some((word) => word.startsWith('--parent'))";
+    shell.write('busy.cjs', `while (${isChild} && process.uptime() < 17);`);
+    shell.before = `export NODE_OPTIONS='--require ./busy.cjs'; exec "$@"`;
+    const { stdout } = await shell.expect(0, 'why --json');
+    assert.equal((JSON.parse(stdout) as Why).causes[0]?.cause, 'finished');
+  },
+);

@@ -1,0 +1,194 @@
+/** The benchmarks run and fill their tables. Their figures are nobody's test. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { readmeBlocks, type BenchRecord } from '../../../bench/page.ts';
+import type { ServerCost } from '../../../bench/server.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { skipUnlessLong } from '../../support/long.ts';
+
+const main = resolve(import.meta.dirname, '../../../bench/main.js');
+const run = promisify(execFile);
+
+test('the shortest benchmark of items has a figure in every cell, or names what is skipped', async (t) => {
+  const scratch = temporaryDirectory(t);
+  const json = join(scratch, 'result.json');
+  const words = [main, '--short', '--only', 'items', '--json', json];
+  const { stdout } = await run(process.execPath, words, { timeout: 500_000 });
+
+  const { items } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+  const { rows = [], skipped = [] } = items ?? {};
+  const isSkipped = (what: string): boolean => skipped.some((text) => text.startsWith(what));
+  assert.deepEqual(
+    rows.map(({ runBy }) => runBy),
+    ['`xargs -P2`', '`parallel -j2`', 'flockstep, 1 × 2'].filter(
+      (name) => !name.includes('parallel') || !isSkipped(name),
+    ),
+  );
+  for (const { runBy, costs, fewSeconds, files, ...counted } of rows) {
+    assert.equal(costs.length, 3, runBy);
+    const times = costs.flatMap(({ perSecond, processorMs }) => [perSecond, processorMs]);
+    for (const time of [...times, fewSeconds])
+      assert.ok(Number.isFinite(time) && time > 0, `${runBy}: ${time}`);
+    assert.ok(files !== null && files >= 0, runBy);
+    for (const [what, count] of Object.entries(counted))
+      assert.ok(count === null ? isSkipped(what) : count >= 0, `${runBy}: ${what} ${count}`);
+  }
+  const ours = rows.at(-1);
+  assert.ok((ours?.files ?? 0) >= 1, 'each item leaves its result');
+  assert.equal(stdout.split('\n').filter((line) => /^\| .* \d/.test(line)).length, rows.length + 1);
+});
+
+test(
+  'the shortest benchmark of result files has its figures, or names what is skipped',
+  { skip: skipUnlessLong },
+  async (t) => {
+    const json = join(temporaryDirectory(t), 'result.json');
+    await run(process.execPath, [main, '--short', '--only', 'files', '--json', json]);
+
+    const { files } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+    const { rows = [], skipped = [] } = files ?? {};
+    if (skipped.length > 0) return t.skip(skipped.join());
+    assert.equal(rows.filter(({ value }) => value > 0).length, 5);
+  },
+);
+
+test('the shortest benchmark of warm items has the start apart from the items', async (t) => {
+  const json = join(temporaryDirectory(t), 'result.json');
+  await run(process.execPath, [main, '--short', '--only', 'warm', '--json', json]);
+
+  const { warm } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+  const { runBy, startMs, earlyMs, warmMs } = warm?.rows.at(-1) ?? assert.fail('it has no row');
+  assert.equal(runBy, 'flockstep, 1 × 2');
+  assert.ok(startMs > 0 && Number.isFinite(earlyMs + warmMs));
+});
+
+test('the shortest benchmark of a slow server counts the waits of each tool, or names what is skipped', async (t) => {
+  const json = join(temporaryDirectory(t), 'result.json');
+  await run(process.execPath, [main, '--short', '--only', 'server', '--json', json]);
+
+  const record = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+  const { rows = [], skipped = [] } = record.server ?? {};
+  if (rows.length === 0) return t.skip(skipped.join());
+  const [ours, xargs] = [rows[0], rows.at(-1)];
+  // A shell creates and writes its file, and opens the one that it copies.
+  assert.deepEqual([xargs?.file.waits, xargs?.from.waits, xargs?.file.blocking], [2, 3, null]);
+  for (const { perSecond = 0, waits = 0, blocking } of [
+    ours?.file ?? {},
+    ours?.from ?? {},
+  ] as Partial<ServerCost>[])
+    assert.ok(perSecond > 0 && (blocking ?? 0) > 0 && waits > (blocking ?? 0));
+  assert.match(readmeBlocks(record)['cost'] ?? '', /^\| flockstep \| [0-9.]+ \| [0-9.]+ \|$/m);
+});
+
+test(
+  'the shortest benchmark of unchanged runs measures another build too, and keeps only its own',
+  { skip: skipUnlessLong },
+  async (t) => {
+    const json = join(temporaryDirectory(t), 'result.json');
+    const beside = ['--beside', resolve(main, '../../..')];
+    const words = [main, '--short', '--only', 'unchanged', ...beside, '--json', json];
+    const { stdout } = await run(process.execPath, words);
+
+    const { unchanged } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+    const { rows = [], skipped = [] } = unchanged ?? {};
+    if (skipped.length > 0) return t.skip(skipped.join());
+    assert.equal(rows.filter((row) => row.processorSeconds * row.writtenKilobytes > 0).length, 4);
+    assert.equal(stdout.match(/a further unchanged run/g)?.length, 2);
+  },
+);
+
+// This one needs four masters, each on a mount of its own.
+test(
+  'the shortest benchmark of busy workers has both figures, or names what is skipped',
+  { skip: skipUnlessLong },
+  async (t) => {
+    const scratch = temporaryDirectory(t);
+    const json = join(scratch, 'result.json');
+    await run(process.execPath, [main, '--short', '--only', 'busy', '--json', json]);
+
+    const { busy } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+    const { rows = [], skipped = [] } = busy ?? {};
+    if (skipped.length > 0) return t.skip(skipped.join());
+    assert.equal(rows.length, 1);
+    for (const { name, busyPercent, pauseSeconds } of rows)
+      assert.ok(busyPercent > 0 && busyPercent <= 100 && pauseSeconds > 0, name);
+  },
+);
+
+// These measure 23 commands, each in a process of its own.
+test(
+  'the shortest benchmarks of large jobs have a time and a memory for each command',
+  { skip: skipUnlessLong },
+  async (t) => {
+    const json = join(temporaryDirectory(t), 'result.json');
+    await run(process.execPath, [main, '--short', '--only', 'open', 'done', '--json', json]);
+
+    const { open, done } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+    assert.ok(open !== undefined);
+    if (open.skipped.length > 0) return t.skip(open.skipped.join());
+    const costs = [open, done].flatMap((part) => part?.jobs[0]?.costs ?? []);
+    assert.equal(costs.length, 23);
+    for (const { name, processorSeconds, megabytes, firstRowSeconds = 1 } of costs)
+      assert.ok(processorSeconds > 0 && megabytes > 0 && firstRowSeconds > 0, name);
+  },
+);
+
+test('the shortest benchmark of a group has a time for each operation and the cost of a member, or names what is skipped', async (t) => {
+  const json = join(temporaryDirectory(t), 'result.json');
+  await run(process.execPath, [main, '--short', '--only', 'group', '--json', json]);
+
+  const { group } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+  const { flockstep, bare, mpi, costs, memory } =
+    group?.rows[0] ?? assert.fail('the part has no row');
+  assert.equal(mpi === null, group?.skipped.length === 1);
+  for (const times of [flockstep, bare, mpi ?? bare])
+    assert.equal(Object.values(times).filter((ms) => ms > 0).length, 6, JSON.stringify(times));
+  // Ten barriers may take less processor time than one tick of the kernel.
+  for (const { barrierProcessorMs, threads, megabytes } of [costs.root, costs.other])
+    assert.ok(barrierProcessorMs >= 0 && threads > 1 && megabytes > 0, JSON.stringify(costs));
+  assert.ok(Number.isFinite(memory.sender) && Number.isFinite(memory.receiver));
+  if (mpi === null) t.skip(group?.skipped.join());
+});
+
+test('the shortest benchmark of renewals has their cost, and the time until a broken lock ends the job', async (t) => {
+  const json = join(temporaryDirectory(t), 'result.json');
+  await run(process.execPath, [main, '--short', '--only', 'renewal', '--json', json]);
+
+  const { renewal } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+  const { masters, lockAttempts, ...times } = renewal?.rows[0] ?? assert.fail('it has no row');
+  // Each takes its own lock, tries the other's, takes a free one, and takes the other's after its release.
+  assert.deepEqual([masters, lockAttempts], [2, 8]);
+  assert.equal(Object.values(times).filter((ms) => ms > 0).length, 4, JSON.stringify(times));
+});
+
+// This one boots three kernels.
+test(
+  'the benchmark of NFS requests counts each phase on both clients, or names what is skipped',
+  { skip: skipUnlessLong },
+  async (t) => {
+    const json = join(temporaryDirectory(t), 'result.json');
+    await run(process.execPath, [main, '--only', 'operations', '--json', json]);
+
+    const { operations } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
+    const { members = [], skipped = [] } = operations ?? {};
+    if (skipped.length > 0) return t.skip(skipped.join());
+    const phases = members.flatMap((member) => Object.values(member));
+    assert.equal(phases.filter(({ requests }) => (requests['WRITE'] ?? 0) > 0).length, 8);
+  },
+);
+
+test('a part that is not there is refused in one line that names those that are', async () => {
+  await assert.rejects(run(process.execPath, [main, '--only', 'control']), (error: Error) => {
+    const { code, stderr } = error as Error & { code: number; stderr: string };
+    assert.equal(code, 2);
+    assert.equal(
+      stderr,
+      'bench: there is no part control; there are items, warm, files, server, space, idle, busy, python, resume, pipeline, open, done, unchanged, group, operations, renewal\n',
+    );
+    return true;
+  });
+});

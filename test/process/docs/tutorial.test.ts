@@ -1,0 +1,37 @@
+/** The first pages of the manual, typed into a terminal as a newcomer types them. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { differencesOf, runConsolePage } from '../../support/console-page.ts';
+
+for (const page of ['README.md', 'docs/how-to/install.md', 'docs/tutorial.md'])
+  test(`${page} shows what its commands print`, async (context) => {
+    await runConsolePage(context, page);
+  });
+
+const block = (options: string, ...lines: string[]): string =>
+  [`\`\`\`console ${options}`, ...lines, '```', ''].join('\n');
+
+test('a page fails for a changed, missing, surplus or misplaced line', async (context) => {
+  const command = String.raw`$ printf '2 done (0.1 s)\nend\n'`;
+  const outputs = [
+    ['2 done (12 s)', 'end'],
+    ['3 done (0.1 s)', 'end'],
+    ['2 done (0.1 s)'],
+    ['2 done (0.1 s)', 'end', 'more'],
+    ['end', '2 done (0.1 s)'],
+    [],
+  ];
+  const differs: boolean[] = [];
+  for (const lines of outputs)
+    differs.push((await differencesOf(context, block('', command, ...lines))).length > 0);
+  assert.deepEqual(differs, [false, true, true, true, true, true]);
+});
+
+test('a page fails if a running command prints something else, or ends', async (context) => {
+  const interrupted = (command: string, shown: string): Promise<string[]> =>
+    differencesOf(context, block('running', command, shown) + block('', '^C', ''));
+  const waits = `$ sh -c 'echo ready; read line'`;
+  assert.deepEqual(await interrupted(waits, 'ready'), []);
+  assert.match((await interrupted(waits, 'steady')).join(), /steady\n--- the command is running/);
+  assert.match((await interrupted('$ true', 'ready')).join(), /the command has ended/);
+});

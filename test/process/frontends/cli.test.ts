@@ -1,0 +1,388 @@
+/** The command line as people and scripts meet it: words, streams, exit statuses, signals. */
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { golden } from '../../support/golden.ts';
+import { flockstep, makeGround, masterOf, reportIn, waitUntil } from '../cli-helpers.ts';
+import { untilListed } from '../../support/listed.ts';
+import { isLong } from '../../support/long.ts';
+import { childrenOf, isRunning } from '../../support/processes.ts';
+import { command } from '../../support/command.ts';
+
+const oneLine = (text: string): string => {
+  assert.match(text, /^[^\n]+\n$/, 'exactly one line');
+  return text;
+};
+
+test('usage: a mistake is one line on standard error, and exit 2', async (t) => {
+  for (const words of [
+    ['run', '--workrs', '2', '--', 'x'],
+    ['rnu'],
+    ['run', '--masters', '1025', '--', 'x'],
+    ['run', '--input', '/nonexistent', '--', 'true'],
+  ] as const) {
+    const ended = await command(words);
+    assert.equal(ended.status, 2, ended.stderr);
+    golden(t, oneLine(ended.stderr));
+    assert.equal(ended.stdout, '');
+  }
+  const alone = await flockstep(t, []).ended;
+  assert.equal(alone.status, 2);
+  assert.match(alone.stderr, /Usage: flockstep COMMAND/);
+});
+
+test('a usage error refers to the help of the command that was typed', async (t) => {
+  const { path: cwd } = makeGround(t, 0);
+  for (const [line, help] of [
+    ['status --wrong', 'status --help'],
+    ['--all logs a b c', 'logs --help'],
+    ['help gc --wrong', 'gc --help'],
+    ['rnu status', '--help'],
+    ['run --input absent -- true', 'run --help'],
+    ['run --masters 2 --input absent -- true', 'run --help'],
+    ['explore --input absent -- true {} {out}', 'explore --help'],
+    ['master --size 1 --create --input absent -- true', 'master --help'],
+    ['submit --dry-run --input absent -- true', 'submit --help'],
+  ] as const) {
+    const { status, stderr } = await command(line.split(' '), { cwd });
+    assert.equal(status, 2, stderr);
+    assert.ok(stderr.endsWith(`See \`flockstep ${help}\`. [E_USAGE]\n`), `${line}: ${stderr}`);
+  }
+});
+
+test('help, version, explain and completion go to standard output', async (t) => {
+  for (const [words, expected] of [
+    [['--version'], /^flockstep \d+\.\d+\.\d+\n$/],
+    [['run', '--help'], /--max-attempts N .*\(default: 3\)/s],
+    [['run', '--help', '--all'], /^Lock and file system:$/m],
+    [['explain', 'E_NO_SPACE'], /E_NO_SPACE \(exit status 75\)/],
+    [['explain', '75', '--json'], /"code":"E_INTERRUPTED"/],
+    [['completion', 'bash'], /complete -o filenames -F _flockstep flockstep/],
+  ] as const) {
+    const ended = await command(words);
+    assert.deepEqual([ended.status, ended.stderr], [0, ''], words.join(' '));
+    assert.match(ended.stdout, expected);
+  }
+  const wrong = await flockstep(t, ['explain', 'E_NOSPACE']).ended;
+  assert.equal(wrong.status, 2);
+  golden(t, oneLine(wrong.stderr));
+});
+
+test('a directory that cannot be used is one line that names it, also with several masters', async (t) => {
+  const ground = makeGround(t, 1);
+  const link = join(ground.path, 'link');
+  mkdirSync(join(ground.path, 'real'));
+  symlinkSync(join(ground.path, 'real'), link);
+  const foreign = join(ground.path, 'foreign');
+  mkdirSync(foreign);
+  writeFileSync(join(foreign, 'thesis.tex'), 'dear');
+  for (const masters of ['1', '2'])
+    for (const dir of [link, foreign, join(ground.path, 'no', 'parent')]) {
+      const places = ['--input', ground.input, '--output', ground.output, '--dir', dir];
+      const ended = await command([
+        ...['run', ...places, '--masters', masters, '--json'],
+        ...['--', ground.quick],
+      ]);
+      assert.equal(ended.status, 69, ended.stderr);
+      assert.ok(oneLine(ended.stderr).includes(dir), ended.stderr);
+      const report = reportIn(ended);
+      assert.deepEqual([report.exitCode, report.error?.code], [69, 'E_DIRECTORY']);
+    }
+  assert.equal(readFileSync(join(foreign, 'thesis.tex'), 'utf8'), 'dear');
+});
+
+test('a command that is not there is refused before anything is written', async (t) => {
+  const ground = makeGround(t, 1);
+  const places = ['--input', ground.input, '--output', ground.output];
+  const ended = await command(['run', ...places, '--', './no-such-program', '{}']);
+  assert.equal(ended.status, 2);
+  assert.match(oneLine(ended.stderr), /no-such-program.*\[E_COMMAND\]/);
+});
+
+test('run: data on standard output, words on standard error; a second run finds it done', async (t) => {
+  const ground = makeGround(t, 20);
+  const words = ['run', '--input', ground.input, '--output', ground.output, '--masters', '2'];
+  const run = [...words, '--workers', '2', '--json', '--', ground.quick, '{}'];
+  const first = await flockstep(t, run).ended;
+  assert.equal(first.status, 0, first.stderr);
+  const report = reportIn(first);
+  assert.equal(first.stdout.trim().split('\n').length, 1);
+  assert.deepEqual(
+    [report.items, report.published, report.failed, report.remaining, report.attempts],
+    [20, 20, 0, 0, 20],
+  );
+  assert.deepEqual([report.masters, report.clients, report.verified], [2, 1, false]);
+  assert.deepEqual(
+    report.perMaster.map(({ rank, workers }) => [rank, workers]),
+    [
+      [0, 2],
+      [1, 2],
+    ],
+  );
+  assert.equal(report.quiescence?.votes, 2);
+  assert.match(first.stderr, /: all 20 items done \(/);
+  assert.ok(!first.stderr.includes('\u001b'), 'no control sequences in a pipe');
+  const second = await command(run);
+  assert.equal(second.status, 0, second.stderr);
+  const again = reportIn(second);
+  assert.deepEqual([again.epoch, again.attempts, again.published], [report.epoch, 0, 20]);
+  assert.match(second.stderr, /: all 20 items done already \(/);
+  assert.equal(ground.executions().length, 20);
+  const wrong = await command([...words, '--epoch', 'a'.repeat(64), '--', ground.quick, '{}']);
+  assert.equal(wrong.status, 64, wrong.stderr);
+});
+
+test('failed items: exit 1, named with their reason, and logs shows what they wrote', async (t) => {
+  const ground = makeGround(t, 3);
+  const script = `cat "$1"; case $(cat "$1") in *1) echo boom >&2; exit 3;; esac`;
+  const ended = await command([
+    ...['run', '--input', ground.input, '--output', ground.output, '--max-attempts', '2'],
+    ...['--json', '--', 'sh', '-c', script, 'sh', '{}'],
+  ]);
+  assert.equal(ended.status, 1, ended.stderr);
+  const report = reportIn(ended);
+  assert.deepEqual([report.published, report.failed, report.attempts], [2, 1, 4]);
+  const [failure] = report.failedItems;
+  assert.equal(failure?.name, '1.txt');
+  assert.match(failure?.reason ?? '', /3/);
+  assert.match(ended.stderr, /^ {2}1\.txt: exit status 3: boom$/m);
+  const proposed = /what they wrote: +flockstep (logs .*)/.exec(ended.stderr)?.[1] ?? '';
+  const last = await flockstep(t, proposed.split(' ')).ended;
+  assert.deepEqual([last.status, last.stderr], [0, '']);
+  assert.equal(last.stdout.match(/^boom$/gm)?.length, 1, 'the last attempt');
+  assert.match(last.stdout, /exit 3 after/);
+  const whole = ['logs', ground.output, '1.txt'];
+  const logs = await command(whole);
+  assert.equal(logs.stdout.match(/^boom$/gm)?.length, 2, logs.stderr);
+  const asJson = await command([...whole, '--json']);
+  const parsed = JSON.parse(asJson.stdout) as { schema: string; executions: unknown[] };
+  assert.deepEqual([parsed.schema, parsed.executions.length], ['flockstep-logs-v1', 2]);
+  const file = await command([...['logs', '--output', ground.output, join(ground.input, '1.txt')]]);
+  assert.equal(file.stdout, logs.stdout, 'by the path of the input');
+  const none = await command(['logs', '--output', ground.output, 'ffff']);
+  assert.deepEqual([none.status, none.stdout], [1, '']);
+});
+
+test('standard input lists the inputs', async (t) => {
+  const ground = makeGround(t, 5);
+  const list = [0, 2, 4].map((index) => `in/${index}.txt`).join('\n');
+  for (const masters of ['1', '2']) {
+    const output = `${ground.output}-${masters}`;
+    const ended = await flockstep(
+      t,
+      [
+        ...['run', '--input', '-', '--output', output, '--masters', masters],
+        ...['--json', '--quiet', '--', ground.quick, '{}'],
+      ],
+      { stdin: `${list}\n`, cwd: ground.path },
+    ).ended;
+    assert.equal(ended.status, 0, ended.stderr);
+    assert.equal(reportIn(ended).published, 3);
+    assert.equal(ended.stderr, '', '--quiet has no words when all went well');
+  }
+});
+
+test('under a launcher run is one master, and root alone reports', async (t) => {
+  const ground = makeGround(t, 6);
+  mkdirSync(ground.output);
+  const words = ['--input', ground.input, '--output', ground.output, '--json', '--', ground.quick];
+  const task = (rank: number): Record<string, string> => ({
+    PMI_RANK: String(rank),
+    PMI_SIZE: '2',
+    PMI_JOBID: 'job',
+  });
+  const [root, other] = await Promise.all([
+    flockstep(t, ['run', ...words, '{}'], { environment: task(0) }).ended,
+    flockstep(t, ['master', '--create', ...words, '{}'], { environment: task(1) }).ended,
+  ]);
+  assert.deepEqual([root.status, other.status], [0, 0], root.stderr + other.stderr);
+  const report = reportIn(root);
+  assert.deepEqual([report.run, report.masters, report.published], ['job', 2, 6]);
+  assert.equal(other.stdout, '');
+  const half = await command(['master', ...words], { environment: { PMI_RANK: '0' } });
+  assert.equal(half.status, 2);
+  golden(t, oneLine(half.stderr));
+});
+
+test('a signal to the whole process group counts once: it drains, exit 75, and resumes', async (t) => {
+  const ground = makeGround(t, 12);
+  const words = ['run', '--input', ground.input, '--output', ground.output, '--masters', '2'];
+  const run = [...words, '--workers', '1', '--json', '--', ground.patient, '{}'];
+  // The time limit may be another one when the job is resumed, or none.
+  const running = flockstep(t, [...words, '--timeout', '90', ...run.slice(words.length)]);
+  await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+  await untilListed(ground.output);
+  process.kill(-(running.child.pid ?? 0), 'SIGTERM');
+  await waitUntil(() => /stopping: finishing/.test(running.words()), 'the drain');
+  ground.allow();
+  const ended = await running.ended;
+  assert.equal(ended.status, 75, ended.stderr);
+  const report = reportIn(ended);
+  assert.equal(report.error?.code, 'E_INTERRUPTED');
+  assert.equal(report.published, report.attempts, 'what ran was finished');
+  assert.ok(report.published >= 2 && report.remaining > 0, JSON.stringify(report));
+  assert.match(ended.stderr, /^ {2}Run the same command again to resume/m);
+  const resumed = await command(run);
+  assert.equal(resumed.status, 0, resumed.stderr);
+  const whole = reportIn(resumed);
+  assert.deepEqual([whole.epoch, whole.published, whole.resumed], [report.epoch, 12, true]);
+  assert.equal(whole.attempts, 12 - report.published);
+});
+
+/** Sends the process a signal as soon as it listens for it: while all of its modules are still to be loaded. */
+const FIRST_MOMENT = `const on = process.on.bind(process); process.on = (name, ...rest) => {
+  on(name, ...rest);
+  if (name === 'SIGHUP' && !process.sent) {
+    process.sent = true;
+    if (process.argv[2] === 'run' && !/holdStopSignals/.test(new Error().stack)) process.exit(99);
+    process.kill(process.pid, process.env.SIGNAL);
+  }
+  return process; };`;
+
+test('asked to stop before the job is open: exit 75 and how to go on, whatever was under way', async (t) => {
+  const ground = makeGround(t, 12);
+  const runOf = (name: string, masters: string): string[] => [
+    ...['run', '--input', ground.input, '--output', join(ground.path, name)],
+    ...['--masters', masters, '--workers', '1', '--json', '--', ground.patient],
+  ];
+  const moments = ['SIGINT', 'SIGTERM', 'SIGHUP'].map((signal) => {
+    const preload = `--import=data:text/javascript,${encodeURIComponent(FIRST_MOMENT)}`;
+    const environment = { NODE_OPTIONS: preload, SIGNAL: signal };
+    return flockstep(t, runOf(signal, signal === 'SIGTERM' ? '2' : '1'), { environment });
+  });
+  // To the whole group, as from a terminal, while the processes that probe, or the masters, load.
+  for (const [masters, signal] of [
+    ['1', 'SIGINT'],
+    ['2', 'SIGINT'],
+    ['2', 'SIGTERM'],
+  ] as const) {
+    const running = flockstep(t, runOf(`${masters}-${signal}`, masters));
+    const pid = running.child.pid ?? 0;
+    await waitUntil(() => childrenOf(pid).length >= Number(masters), 'what it starts');
+    process.kill(-pid, signal);
+    moments.push(running);
+  }
+  ground.allow();
+  for (const { ended } of moments) {
+    const { status, stdout, stderr } = await ended;
+    assert.equal(status, 75, stderr);
+    assert.match(stderr, /\[E_INTERRUPTED\]/);
+    assert.match(stderr, /run the same command again/i);
+    assert.doesNotMatch(stderr, /mount|lost|bug/);
+    const { exitCode, error } = reportIn({ status, stdout, stderr });
+    assert.deepEqual([exitCode, error?.code], [75, 'E_INTERRUPTED']);
+  }
+  const again = await command(runOf('2-SIGINT', '1'));
+  assert.equal(again.status, 0, again.stderr);
+});
+
+test('INT twice stops now, ends the commands, exit 75', async (t) => {
+  const ground = makeGround(t, 4);
+  const running = flockstep(t, [
+    ...['run', '--input', ground.input, '--output', ground.output, '--masters', '2'],
+    ...['--workers', '1', '--json', '--', ground.patient, '{}'],
+  ]);
+  await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+  await untilListed(ground.output);
+  const commands = ground.executions().map((line) => Number(line.replace('begin ', '')));
+  running.child.kill('SIGINT');
+  await waitUntil(() => /stopping: finishing/.test(running.words()), 'the drain');
+  running.child.kill('SIGINT');
+  const ended = await running.ended;
+  assert.equal(ended.status, 75, ended.stderr);
+  const report = reportIn(ended);
+  assert.deepEqual([report.published, report.failed, report.remaining], [0, 0, 4]);
+  for (const pid of commands) assert.ok(!isRunning(pid), `command ${pid} was ended`);
+});
+
+describe('killed processes', { concurrency: 3 }, () => {
+  test('a master killed by SIGKILL: the others go on, exit 0, and the run says which was lost', async (t) => {
+    // The other one in the long form, and in test/process/coordinator/views.test.ts.
+    for (const rank of isLong ? [1, 0] : [1]) {
+      const ground = makeGround(t, 6);
+      const words = ['run', '--input', ground.input, '--output', ground.output, '--masters', '2'];
+      const running = flockstep(t, [
+        ...words,
+        // Its process is gone from this host, so nobody waits for the TTL (P-172).
+        ...['--workers', '1', '--member-ttl', '3600', '--json', '--', ground.patient],
+      ]);
+      await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+      const pid = masterOf(running.child, rank);
+      assert.ok(pid !== undefined);
+      process.kill(pid, 'SIGKILL');
+      await waitUntil(() => /was lost/.test(running.words()), 'the others to go on without it');
+      ground.allow();
+      const ended = await running.ended;
+      assert.equal(ended.status, 0, ended.stderr);
+      const report = reportIn(ended);
+      assert.deepEqual([report.published, report.failed, report.masters], [6, 0, 1], ended.stderr);
+      assert.match(ended.stderr, new RegExp(`\\[master ${rank}\\] was ended by SIGKILL`));
+    }
+  });
+
+  test('--fail-fast: a master killed by SIGKILL ends the run, exit 75, and the report says which', async (t) => {
+    const ground = makeGround(t, 6);
+    const words = ['run', '--input', ground.input, '--output', ground.output, '--masters', '2'];
+    const options = ['--workers', '1', '--member-ttl', '8', '--fail-fast', '--json'];
+    const run = [...words, ...options, '--', ground.patient];
+    for (const rank of isLong ? [1, 0] : [0]) {
+      const before = ground.executions().length;
+      const running = flockstep(t, run);
+      await waitUntil(() => ground.executions().length >= before + 2, 'two commands to begin');
+      const pid = masterOf(running.child, rank);
+      assert.ok(pid !== undefined);
+      process.kill(pid, 'SIGKILL');
+      const ended = await running.ended;
+      assert.equal(ended.status, 75, ended.stderr);
+      const report = reportIn(ended);
+      assert.deepEqual([report.exitCode, report.error?.code], [75, 'E_MEMBER_LOST'], ended.stderr);
+      assert.match(ended.stderr, new RegExp(`\\[master ${rank}\\] was ended by SIGKILL`));
+      assert.equal(report.published, 0);
+    }
+    ground.allow();
+    const resumed = await command(run);
+    assert.equal(resumed.status, 0, resumed.stderr);
+    assert.deepEqual([reportIn(resumed).published, reportIn(resumed).failed], [6, 0]);
+  });
+
+  test('all masters killed: exit 75, and the run still says so, also as JSON', async (t) => {
+    const ground = makeGround(t, 4);
+    const running = flockstep(t, [
+      ...['run', '--input', ground.input, '--output', ground.output, '--masters', '2'],
+      ...['--workers', '1', '--json', '--', ground.patient],
+    ]);
+    await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+    for (const pid of childrenOf(running.child.pid ?? 0)) process.kill(pid, 'SIGKILL');
+    const ended = await running.ended;
+    assert.equal(ended.status, 75, ended.stderr);
+    const report = reportIn(ended);
+    assert.deepEqual([report.exitCode, report.error?.code], [75, 'E_MEMBER_LOST']);
+    assert.match(report.error?.message ?? '', /master 0 was ended by SIGKILL; master 1 was ended/);
+  });
+
+  test('masters whose starting process was killed drain and end by themselves', async (t) => {
+    const ground = makeGround(t, 10);
+    const running = flockstep(t, [
+      ...['run', '--input', ground.input, '--output', ground.output, '--masters', '2'],
+      ...['--workers', '1', '--', ground.patient],
+    ]);
+    await waitUntil(() => ground.executions().length >= 2, 'two commands to begin');
+    const masters = childrenOf(running.child.pid ?? 0);
+    assert.equal(masters.length, 2);
+    running.child.kill('SIGKILL');
+    await running.ended;
+    const registers = join(ground.output, '.flockstep', 'registers');
+    const areDraining = (): boolean =>
+      readdirSync(registers)
+        .filter((name) => name.endsWith('.json'))
+        .every((name) =>
+          readFileSync(join(registers, name), 'utf8').includes('"lifecycle":"draining"'),
+        );
+    await waitUntil(areDraining, 'the masters to drain');
+    ground.allow();
+    await waitUntil(() => masters.every((pid) => !isRunning(pid)), 'the masters to end');
+    const finished = ground.executions().filter((line) => line.startsWith('input'));
+    assert.equal(finished.length, 2, 'what ran was finished, and nothing else was begun');
+  });
+});

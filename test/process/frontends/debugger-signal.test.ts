@@ -1,0 +1,178 @@
+/**
+ * SIGUSR1 opens no debugger in any process of flockstep. Everything runs in a network namespace of its
+ * own, so that a debugger which does open is reachable by nobody, and is the only listener there.
+ */
+import assert from 'node:assert/strict';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { projectFiles, projectRoot } from '../../tidy/files.ts';
+import { main } from '../agent-helpers.ts';
+import { makeGround, waitUntil, type Ground } from '../cli-helpers.ts';
+import { isRunning, procFile, signalEach, withDescendants } from '../../support/processes.ts';
+
+const NAMESPACE = process.geteuid?.() === 0 ? ['--net'] : ['--net', '--map-root-user'];
+const skip =
+  spawnSync('unshare', [...NAMESPACE, 'true']).status === 0
+    ? false
+    : 'network namespaces are not allowed';
+
+const EARLY = { NODE_OPTIONS: `--import=${import.meta.dirname}/../../support/early-signal.js` };
+/** Node needs some milliseconds to open a debugger. */
+const OPENED_MS = 500;
+
+interface Started {
+  readonly pid: number;
+  /** Standard output and error together. Rejects if a signal has ended it. */
+  readonly ended: Promise<string>;
+}
+
+const startNode = (
+  context: TestContext,
+  { path }: Ground,
+  words: readonly string[],
+  environment: Readonly<Record<string, string>> = {},
+): Started => {
+  const child = spawn('unshare', [...NAMESPACE, process.execPath, ...words], {
+    cwd: path,
+    env: { ...process.env, ...environment },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  context.after(() => {
+    if (child.exitCode === null) signalEach(withDescendants(child.pid!), 'SIGKILL');
+  });
+  let said = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => (said += text));
+  const ended = once(child, 'close').then(() => {
+    assert.equal(child.signalCode, null, said);
+    return said;
+  });
+  return { pid: child.pid ?? 0, ended };
+};
+
+/** The listening TCP sockets in the namespace of a process. */
+const listenersOf = (pid: number): string[] =>
+  readFileSync(`/proc/${pid}/net/tcp`, 'utf8')
+    .split('\n')
+    .filter((line) => line.trim().split(/\s+/)[3] === '0A');
+
+const commandLineOf = (pid: number): string => procFile(pid, 'cmdline');
+
+/** What the processes have noted since the last call, each kind once. */
+const takeEarly = ({ path }: Ground): string[] => {
+  const log = join(path, 'early-signal.log');
+  const lines = readFileSync(log, 'utf8').trim().split('\n');
+  rmSync(log);
+  return [...new Set(lines)].toSorted();
+};
+
+const runWords = (ground: Ground): string[] => [
+  ...[main, 'run', '--input', 'in', '--output', 'out', '--masters', '2', '--workers', '1'],
+  ...['--json', '--', ground.patient, '{}'],
+];
+
+test('a job goes on when all its Node processes get the signal', { skip }, async (context) => {
+  const ground = makeGround(context, 4);
+  const { pid, ended } = startNode(context, ground, runWords(ground));
+  await waitUntil(() => ground.executions().length === 2, 'a command of each master');
+  const ours = withDescendants(pid).filter((each) =>
+    commandLineOf(each).startsWith(process.execPath),
+  );
+  const lines = ours.map(commandLineOf).join('\n');
+  for (const kind of ['\0run\0', '\0master\0', 'lock-process-child.js', 'workers/host.js'])
+    assert.ok(lines.includes(kind), kind);
+  for (const each of ours) process.kill(each, 'SIGUSR1');
+  await sleep(OPENED_MS);
+  assert.deepEqual(listenersOf(pid), []);
+  assert.deepEqual(ours.filter(isRunning), ours);
+  ground.allow();
+  const said = await ended;
+  assert.match(said, /"exitCode": ?0,[^]*"published": ?4,[^]*"attempts": ?4,/);
+  assert.doesNotMatch(said, /debugger|inspector/i);
+});
+
+test('a signal before the first line of each program', { skip }, async (context) => {
+  const ground = makeGround(context, 2);
+  const early = async (words: readonly string[]): Promise<string[]> => {
+    await startNode(context, ground, words, EARLY).ended;
+    return takeEarly(ground);
+  };
+  const program = (text: string): string[] => {
+    writeFileSync(join(ground.path, 'program.mjs'), text);
+    return ['program.mjs'];
+  };
+
+  await context.test('the command closes its debugger; a job opens none', async () => {
+    const { pid, ended } = startNode(context, ground, runWords(ground), EARLY);
+    await waitUntil(() => ground.executions().length > 0, 'a command');
+    assert.deepEqual(listenersOf(pid), []);
+    ground.allow();
+    await ended;
+    assert.deepEqual(takeEarly(ground), [
+      'host.js closed',
+      'lock-process-child.js closed',
+      'master closed',
+      'run open',
+    ]);
+  });
+
+  await context.test('the processes of doctor and why open none', async () => {
+    assert.deepEqual(await early([main, 'doctor', '.']), [
+      'child.js closed',
+      'doctor open',
+      'lock-process-child.js closed',
+    ]);
+    assert.deepEqual(await early([main, 'why', 'out']), ['why closed', 'why open']);
+  });
+
+  await context.test('the reader of top opens none', async () => {
+    const words =
+      program(`import { followJob } from '${projectRoot}/dist/src/frontends/cli/commands/top-children.js';
+      const end = followJob('out/.flockstep', { heard: () => end(), failed: console.error });`);
+    assert.deepEqual(await early(words), ['program.mjs open', 'status closed']);
+  });
+
+  await context.test('an agent opens none, and the program keeps its own', async () => {
+    const words = program(`import { url } from 'node:inspector';
+      import { join } from '${projectRoot}/dist/library/index.js';
+      await (await join({ dir: 'job', output: 'joined', create: true })).leave();
+      console.log('listeners', process.listenerCount('SIGUSR1'), url());`);
+    const said = await startNode(context, ground, words, EARLY).ended;
+    assert.match(said, /^listeners 0 ws:/m);
+    assert.deepEqual(takeEarly(ground), [
+      'agent closed',
+      'lock-process-child.js closed',
+      'program.mjs open',
+    ]);
+  });
+});
+
+test('a debugger that the user asks for stays open', { skip }, async (context) => {
+  const ground = makeGround(context, 1);
+  const words = ['run', '--input', 'in', '--output', 'out', '--', ground.patient, '{}'];
+  const { pid, ended } = startNode(context, ground, ['--inspect', main, ...words]);
+  await waitUntil(() => ground.executions().length > 0, 'the command');
+  assert.equal(listenersOf(pid).length, 1);
+  ground.allow();
+  await ended;
+});
+
+test('a command starts with no signal blocked or ignored', { skip }, async (context) => {
+  const words = ['run', '--input', 'in', '--output', 'out', '--print', '--'];
+  const command = ['grep', '-h', '^Sig[BI]', '/proc/self/status', '{}'];
+  const said = await startNode(context, makeGround(context, 1), [main, ...words, ...command]).ended;
+  // The C library keeps signals 32 and 33 for itself.
+  assert.match(said, /^SigBlk:\t0+\nSigIgn:\t0+(180000000)?$/m);
+});
+
+test('only the supervisor starts Node, so that each process gets the option against the debugger', () => {
+  const starters = projectFiles()
+    .filter((path) => /^src\/(?!testing\/|pack\/).*\.ts$/.test(path))
+    .filter((path) => readFileSync(join(projectRoot, path), 'utf8').includes('process.execPath'));
+  // A batch script starts main.js, which protects itself as it does for a user.
+  assert.deepEqual(starters, ['src/host/process/child.ts', 'src/host/process/spawn-self.ts']);
+});

@@ -1,0 +1,85 @@
+/** What flockstep says about the mistakes of a first day. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { lastLine } from '../../../src/base/strings/error-text.ts';
+import { hasUncheckedPipe } from '../../../src/runner/scheduler/pipe-notice.ts';
+import { command } from '../../support/command.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { startPool } from '../workers-helpers.ts';
+
+test('only a pipe in a script that checks no status may hide a failure', () => {
+  assert.ok(hasUncheckedPipe(['timeout', '9', 'sh', '-c', 'a | b']));
+  for (const script of [
+    'a || b',
+    'grep "a|b" x',
+    'case x in a|b) c;; esac',
+    'set -o pipefail; a | b',
+  ])
+    assert.ok(!hasUncheckedPipe(['bash', '-c', script]), script);
+  assert.ok(!hasUncheckedPipe(['bash', '-o', 'pipefail', '-c', 'a | b']));
+  assert.ok(!hasUncheckedPipe(['grep', '-E', 'a | b']));
+});
+
+test('a done item whose pipe wrote to standard error is named once, and a repeated run greets nobody', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const words = ['run', '-j1', '--', 'sh', '-c', 'ls -d {} | wc -l', ':::', '.', 'gone', 'lost'];
+  const { status, stderr } = await command(words, { cwd });
+  assert.equal(status, 0);
+  assert.equal(stderr.match(/pipefail/g)?.length, 1);
+  assert.match(stderr, /warning: gone is done, but wrote to standard error \(ls: .*gone/);
+  assert.doesNotMatch((await command(words, { cwd })).stderr, /master/);
+});
+
+test('a script that exists and cannot start has its cause named', async (t) => {
+  const bench = await startPool(t);
+  const script = join(bench.directory, 'job');
+  const reasonFor = async (text: string): Promise<string> => {
+    writeFileSync(script, text, { mode: 0o755 });
+    return (await bench.run([script])).startError ?? '';
+  };
+  assert.match(await reasonFor('#!/bin/sh\r\ntrue\r\n'), /Windows line ends/);
+  assert.match(
+    await reasonFor('#! /opt/none/python -u\n'),
+    /interpreter \/opt\/none\/python, which is missing/,
+  );
+});
+
+test('the last line is the last one with text, without its colours', () => {
+  assert.equal(
+    lastLine('\u001b[1;91mERROR\u001b(B\u001b[m: no image\n\u001b[0m'),
+    'ERROR: no image',
+  );
+});
+
+test('a name without --header, and a quoted pipe, are refused with the right spelling', async (t) => {
+  const cwd = temporaryDirectory(t);
+  writeFileSync(join(cwd, 'grid.csv'), 'n,k\n10,a\n');
+  const refused: [words: string[], said: RegExp][] = [
+    ['--table grid.csv -- echo {n} {seed} ::: seed 1'.split(' '), /\{seed\}: give --header :/],
+    [['--', 'ls {} | wc', ':::', 'a'], /write bash -o pipefail -c before it/],
+  ];
+  for (const [words, said] of refused) {
+    const { status, stderr } = await command(['run', '--dry-run', ...words], { cwd });
+    assert.equal(status, 2);
+    assert.match(stderr, said);
+  }
+});
+
+test('an option of another tool gets the name that it has here', async () => {
+  const hints = {
+    'run -o out': /'-o': --output sets/,
+    'run --chdir=x': /--workdir sets/,
+    'submit --mem 4G': /--memory-per-item sets.*--batch-option sets/,
+    'submit --cpus-per-task 4': /--cpus-per-item sets.*--cpus sets/,
+    'run -c4': /--cpus-per-item sets the processors of one command\. /,
+    'run -p gpu': /unknown option '-p'\. /,
+  };
+  for (const [line, hint] of Object.entries(hints)) {
+    const { status, stderr } = await command([...line.split(' '), '--', 'true']);
+    assert.equal(status, 2);
+    assert.match(stderr, hint);
+  }
+  assert.match((await command(['run', '--help', 'parameters'])).stdout, /:::\s+a\s+b/);
+});

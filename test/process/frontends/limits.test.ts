@@ -1,0 +1,64 @@
+/** Limits of the shell that are too low are named before anything is begun. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { chmodSync, existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { addedThreads } from '../../../src/host/process/thread-pool.ts';
+import { whyTooLow } from '../../../src/jobs/site/process-limits.ts';
+import { golden } from '../../support/golden.ts';
+import { makeGround } from '../cli-helpers.ts';
+import { CLI } from '../../support/processes.ts';
+
+test('what is needed grows with masters and workers', (t) => {
+  const plenty = { files: Infinity, processes: Infinity };
+  assert.equal(whyTooLow({ masters: 64, workers: 64 }, plenty), '');
+  const one = { masters: 1, workers: 1 };
+  assert.equal(whyTooLow(one, { files: 256, processes: 100 }), '');
+  assert.match(
+    whyTooLow(one, { ...plenty, files: 64 }),
+    /only 64 files .* need 96 \(ulimit -n 96\)/,
+  );
+  assert.match(whyTooLow({ masters: 1, workers: 64 }, { ...plenty, files: 256 }), /ulimit -n 416/);
+  golden(t, whyTooLow(one, { ...plenty, processes: 20 }));
+  assert.match(whyTooLow({ masters: 4, workers: 1 }, { ...plenty, processes: 100 }), /4 masters/);
+  const threads = 4 * (37 + addedThreads(4));
+  for (const processes of [threads - 1, threads]) {
+    const why = whyTooLow({ masters: 4, workers: 1 }, { ...plenty, processes });
+    assert.equal(why === '', processes === threads, 'the thread pools of the masters count');
+  }
+});
+
+const isRoot = process.getuid?.() === 0;
+/** Root has no limit of processes, and those that other tests run as `nobody` would count for it. */
+const AS_OTHER_USER = 'setpriv --reuid=61234 --regid=61234 --clear-groups';
+
+for (const [limit, named, who] of [
+  ['-n 64', /^flockstep: only 64 files may be open at once here.*\[E_LIMIT\]/m, ''],
+  ['-u 30', /^flockstep: this user may begin only \d+ more processes.*\[E_LIMIT\]/m, AS_OTHER_USER],
+] as const)
+  for (const workers of ['1', '64'])
+    test(`run with ulimit ${limit} and ${workers} workers: 78 in one line`, (t) => {
+      if (who !== '' && !isRoot) return t.skip('needs another user');
+      const { input, output } = makeGround(t, 2);
+      chmodSync(join(output, '..'), 0o777);
+      const words = ['run', '--workers', workers, '--input', input, '--output', output];
+      const ended = spawnSync(
+        'bash',
+        [
+          '-c',
+          `ulimit ${limit} && exec ${who} "$@"`,
+          'bash',
+          process.execPath,
+          CLI,
+          ...words,
+          '--',
+          'cat',
+          '{}',
+        ],
+        { encoding: 'utf8', timeout: 60_000 },
+      );
+      assert.equal(ended.status, 78, ended.stderr);
+      assert.match(ended.stderr, named);
+      assert.ok(!existsSync(join(output, '.flockstep')), 'nothing was begun');
+    });

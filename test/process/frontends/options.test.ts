@@ -1,0 +1,158 @@
+/** No command accepts an option and then ignores it without a word. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { FLAGS, type FlagName } from '../../../src/library/options/flags.ts';
+import { COMMANDS } from '../../../src/library/options/table.ts';
+import { capture } from '../../support/processes.ts';
+import { command as inProcess } from '../../support/command.ts';
+import { AgentProcess, agentOptions, workOff } from '../agent-helpers.ts';
+import { flockstep, makeGround, waitUntil, type Ended } from '../cli-helpers.ts';
+
+const RECORDER = resolve(import.meta.dirname, '../../support/flags-read.js');
+
+const JOB = '--input in --output out -- true {} {out}';
+/** The options of exploration are read only if one of them is given. */
+const OF_JOBS = [`--dry-run --keep new ${JOB}`, JOB];
+
+/** Command lines that together reach every use of a flag. `out` has a finished job of `run`. */
+const LINES: Readonly<Record<string, readonly string[]>> = {
+  run: [...OF_JOBS, `--notify true ${JOB}`],
+  explore: ['--input in --output explored --notify true -- true {} {out}'],
+  master: [...OF_JOBS, `--notify true ${JOB}`].map((line) => `--size 1 ${line}`),
+  submit: [`--dry-run ${JOB}`],
+  agent: ['--join --create --output agents'],
+  qualify: ['--create --dir check --output probed --lock flock --size 1'],
+  doctor: ['in'],
+  logs: ['--output out --failed'],
+  findings: ['--output explored'],
+  inspect: ['out/.flockstep/views/1.json'],
+  leases: ['list --output out'],
+  cancel: ['--output out 0.txt'],
+  add: ['--output out --input in'],
+  gc: ['--output out --member-ttl 6s'],
+  why: ['--output out --dir out/.flockstep'],
+  explain: [''],
+  completion: ['bash'],
+};
+
+/**
+ * `top` needs the key only for the requests that keys on a terminal send. `--steal` is ignored with a
+ * warning.
+ */
+const UNREAD = { run: ['steal'], explore: ['steal'], master: ['steal'], top: ['cluster-key'] };
+
+/** The batch script of `submit` hands these to its masters. */
+const OF_MASTERS = COMMANDS.find(({ name }) => name === 'master')?.flags ?? [];
+
+const linesOf = (name: string): string[] =>
+  (LINES[name] ?? ['--output out']).map((line) => `${name} ${line}`.trim());
+
+const flagsRead = async (t: TestContext, cwd: string, lines: string[]) => {
+  const file = join(cwd, 'read.json');
+  const child = spawn(process.execPath, [RECORDER, file, ...lines], { cwd, stdio: 'pipe' });
+  t.after(() => child.kill());
+  child.stdin.end();
+  const { status, stderr } = await capture(child).ended;
+  assert.equal(status, 0, stderr);
+  return JSON.parse(readFileSync(file, 'utf8')) as Record<string, string[]>;
+};
+
+test('each command reads every flag that it accepts', async (t) => {
+  const { path: cwd } = makeGround(t, 1);
+  // An agent takes over the streams of its process.
+  const others = COMMANDS.flatMap(({ name }) => (name === 'agent' ? [] : linesOf(name)));
+  const byLine = {
+    ...(await flagsRead(t, cwd, others)),
+    ...(await flagsRead(t, cwd, linesOf('agent'))),
+  };
+  const unread: Record<string, readonly FlagName[]> = {};
+  for (const { name, flags } of COMMANDS) {
+    const read = new Set<string>(name === 'submit' ? OF_MASTERS : []);
+    for (const line of linesOf(name)) for (const flag of byLine[line] ?? []) read.add(flag);
+    const missing = flags.filter((flag) => !read.has(flag) && FLAGS[flag].hidden !== true);
+    if (missing.length > 0) unread[name] = missing;
+  }
+  assert.deepEqual(unread, UNREAD);
+});
+
+test('an agent watches its inputs and writes tables if it is asked to', async (t) => {
+  const ground = makeGround(t, 1);
+  const options = ['--join', '--input', ground.input, '--watch', '--results', 'table'];
+  const agent = new AgentProcess(t, agentOptions(ground, options));
+  agent.hello();
+  agent.say({ type: 'join' });
+  let worked = 0;
+  const done = workOff(agent, () => ({ stdout: `result ${(worked += 1)}\n` }));
+  await waitUntil(() => worked === 1, 'the first item');
+  writeFileSync(join(ground.input, 'late.txt'), 'late\n');
+  await waitUntil(() => worked === 2 || agent.child.exitCode !== null, 'the late item');
+  agent.say({ type: 'stop', kind: 'drain' });
+  assert.equal((await done).length, 2);
+  await agent.ended;
+  const names = readdirSync(join(ground.output, 'results'), { recursive: true }).join(' ');
+  assert.match(names, /\.jsonl\b/);
+  assert.doesNotMatch(names, /\.json\b/);
+  const listed = await inProcess(['results', ground.output, '--columns', 'last']);
+  assert.deepEqual(listed.stdout.trimEnd().split('\n').toSorted(), ['result 1', 'result 2']);
+});
+
+test('FLOCKSTEP_WATCH does not keep an agent from ending', async (t) => {
+  const ground = makeGround(t, 0);
+  const words = ['agent', ...agentOptions(ground, ['--join', '--input', ground.input])];
+  const { child, ended } = flockstep(t, words, {
+    stdin: null,
+    environment: { FLOCKSTEP_WATCH: '1' },
+  });
+  child.stdin?.write('{"type":"hello","v":1}\n{"type":"join"}\n{"type":"claim","count":1}\n');
+  await waitUntil(() => child.exitCode !== null, 'the end of the agent');
+  assert.equal((await ended).status, 0);
+});
+
+const sayIn =
+  (cwd: string) =>
+  (line: string): Promise<Ended> =>
+    inProcess(line.split(' '), { cwd });
+
+test('an option without effect is named once, and the command goes on', async (t) => {
+  const { path } = makeGround(t, 0);
+  const say = sayIn(path);
+  const named = async (line: string, text: RegExp): Promise<void> => {
+    const { status, stderr } = await say(line);
+    assert.equal(status, 0, stderr);
+    assert.equal(stderr.split('\n').filter((each) => text.test(each)).length, 1, stderr);
+  };
+  await named('run --masters 2 --output out --include x -- echo ::: a', /--include has no effect/);
+  for (const command of ['run --masters 2', 'run --dry-run', 'submit --dry-run'])
+    await named(`${command} --output out --once-per-content -- echo ::: a a`, /content has no/);
+  await named('run --dry-run --output out --shards 1 -- echo ::: a', /refused.*--shards 4/);
+  await named(`run --dry-run --output out --epoch ${'0'.repeat(64)} -- echo ::: a`, /--epoch/);
+  symlinkSync('out', join(path, 'latest'));
+  await named('run --dry-run --output latest -- echo ::: a', /refused.*symbolic link/);
+  rmSync(join(path, 'out/.flockstep'), { recursive: true });
+  await named('results out --current', /--current has no effect/);
+  for (let run = 0; run < 2; run += 1)
+    assert.doesNotMatch((await say('run --once-per-content -- echo ::: a a')).stderr, /warning/);
+});
+
+test('--dry-run with --json prints one object', async (t) => {
+  const say = sayIn(makeGround(t, 0).path);
+  await say('run --max-attempts 1 -- test good = {} ::: good bad');
+  const dry = await say('run --dry-run --json -- test good = {} ::: good bad new');
+  assert.deepEqual(JSON.parse(dry.stdout), {
+    schema: 'flockstep-dry-run-v1',
+    exitCode: 0,
+    items: 3,
+    done: 1,
+    failed: 1,
+    toRun: 1,
+    refused: [],
+    commands: [{ name: 'new', reason: 'it has not run yet', argv: ['test', 'good', '=', 'new'] }],
+  });
+  const submitted = await say('submit --dry-run --json -- echo ::: a');
+  const { script, submitted: ids } = JSON.parse(submitted.stdout) as Record<string, unknown>;
+  assert.deepEqual(ids, []);
+  assert.match(String(script), /^#!/);
+});

@@ -1,0 +1,21 @@
+/** A signal to `run` ends only its own masters. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { waitUntil } from '../cli-helpers.ts';
+import { Shell } from '../pipeline-helpers.ts';
+
+test('a master that has joined a run finishes the job after a signal to that run', async (t) => {
+  const shell = new Shell(t);
+  const script = 'echo {} >>begun; until [ -e go ]; do sleep 0.05; done';
+  const items = [':::', 'a', 'b', 'c', 'd'];
+  const first = shell.start('run --workers 1 --output out', script, ...items);
+  await shell.untilLines('begun', 1);
+  const second = shell.start('master --join --workers 1 --output out', script, ...items);
+  await shell.untilLines('begun', 2);
+  first.child.kill('SIGTERM');
+  await waitUntil(() => first.words().includes('stopping'), 'the signal to arrive');
+  shell.write('go');
+  await first.ended;
+  assert.equal((await second.ended).status, 0);
+  assert.deepEqual(shell.lines('begun'), ['a', 'b', 'c', 'd']);
+});

@@ -1,0 +1,38 @@
+/** Many array elements that are asked to stop at once. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { flockstep, makeGround, reportIn, waitUntil } from '../cli-helpers.ts';
+
+const MASTERS = 4;
+
+test('each tells its end in a few lines, and with --stopped-ok the status is 0', async (t) => {
+  const ground = makeGround(t, 12);
+  const master = (...more: string[]) =>
+    flockstep(t, [
+      ...['master', '--join', '--create', '--input', ground.input, '--output', ground.output],
+      ...['--workers', '1', '--progress', 'none', ...more, '--', ground.patient, '{}'],
+    ]);
+  // One of them is asked for JSON, which says the same status; another one ends as it always did.
+  const masters = Array.from({ length: MASTERS }, (_, index) =>
+    master(...(index === 0 ? [] : ['--stopped-ok']), ...(index === 1 ? ['--json'] : [])),
+  );
+  await waitUntil(() => ground.executions().length === MASTERS, 'all of them to work');
+  for (const { child } of masters) child.kill('SIGTERM');
+  ground.allow();
+  const ends = await Promise.all(masters.map(({ ended }) => ended));
+  const said = ends.map(({ stderr }) => stderr).join('----\n');
+  assert.deepEqual(
+    ends.map(({ status }) => status),
+    [75, 0, 0, 0],
+    said,
+  );
+  const json = ends[1];
+  assert.ok(json !== undefined);
+  const { exitCode, error } = reportIn(json);
+  assert.deepEqual([exitCode, error?.code], [0, 'E_INTERRUPTED']);
+  const lengths = ends.map(({ stderr }) => stderr.trimEnd().split('\n').length);
+  assert.ok(lengths.filter((length) => length === 1).length >= MASTERS - 1, said);
+  assert.ok(Math.max(...lengths) <= 4, said);
+  for (const { stderr } of ends)
+    assert.match(stderr, /^flockstep: (left|stopped)\b.*\b\d+ .*left|others go on/);
+});

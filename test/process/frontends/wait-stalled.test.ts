@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { StatusFollower } from '../../../src/library/api/status/follower.ts';
+import { awaitEnd } from '../../../src/library/api/status/wait.ts';
+import { steeredJob } from '../steering-helpers.ts';
+
+test('wait goes on after it has found a master silent twice in a row, within its TTL', async (t) => {
+  const job = steeredJob(t, 1);
+  const master = job.work('master --join --create --input in --member-ttl 1h');
+  await job.untilBegun(1);
+  master.child.kill('SIGSTOP');
+
+  // The follower is asked again after each judgement that has not ended the wait.
+  const enough = new AbortController();
+  let judgements = 0;
+  t.mock.method(StatusFollower.prototype, 'askAgain', () => {
+    judgements += 1;
+    if (judgements === 2) enough.abort();
+  });
+  // The job may seem to run again for some seconds, and then the judging begins anew.
+  const onStatus = (): void => {
+    judgements = 0;
+  };
+  try {
+    const ended = awaitEnd(join(job.path, 'flockstep-out/.flockstep'), {
+      signal: enough.signal,
+      onStatus,
+    });
+    await assert.rejects(ended, { name: 'AbortError' });
+  } finally {
+    master.child.kill('SIGCONT');
+  }
+  job.allow();
+  assert.equal((await master.ended).status, 0);
+});

@@ -1,0 +1,342 @@
+/**
+ * `--afl-sync` and `--fuzzers` with real masters. The first test runs the real `afl-fuzz` on the
+ * hybrid example; those of supervision run a script in its place, because a fuzzer takes a processor.
+ */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { golden } from '../../support/golden.ts';
+import { command } from '../../support/command.ts';
+import { flockstep, makeGround, type Running } from '../cli-helpers.ts';
+import { missingPrograms, repository } from '../targets/support.ts';
+import { isRunning, signalEach } from '../../support/processes.ts';
+
+const skip = missingPrograms({ 'afl-fuzz': 'afl++', 'afl-clang-fast': 'afl++', clang: 'clang' });
+
+const example = join(repository, 'docs/examples/hybrid');
+
+const until = async (what: string, isSo: () => boolean): Promise<void> => {
+  for (const deadline = performance.now() + 150_000; !isSo(); await sleep(200))
+    assert.ok(performance.now() < deadline, `waited in vain for ${what}`);
+};
+
+const orEmpty = <T>(read: () => T[]): T[] => {
+  try {
+    return read();
+  } catch {
+    return [];
+  }
+};
+
+const prepare = (t: TestContext, executor: string) => {
+  const masters: Running[] = [];
+  // Before the directory is removed. A frozen master would not hear TERM.
+  t.after(async () => {
+    for (const { child } of masters) child.kill('SIGKILL');
+    await until('the fuzzers to end', () => fuzzers().length === 0);
+  });
+  const ground = makeGround(t, 0);
+  const path = (name: string): string => join(ground.path, name);
+  for (const folder of ['bin', 'tmp']) fs.mkdirSync(path(folder));
+  const script = (name: string, text: string): void =>
+    fs.writeFileSync(path(name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+  script('executor', executor);
+  fs.writeFileSync(path('in/seed'), 'seed');
+  const environment = {
+    TMPDIR: path('tmp'),
+    PATH: `${path('bin')}:${process.env['PATH'] ?? ''}`,
+    AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES: '1',
+  };
+  const optionsWith = (more: Record<string, string>) => ({
+    cwd: ground.path,
+    environment: { ...environment, ...more },
+  });
+  const start = (line: string): Running => {
+    masters.push(flockstep(t, line.split(' '), optionsWith({})));
+    return masters.at(-1) as Running;
+  };
+  const list = (folder: string): string[] => orEmpty(() => fs.readdirSync(path(folder)).toSorted());
+  const read = (name: string): string => fs.readFileSync(path(name), 'latin1');
+  /** The live processes that fuzz in this directory, with their role and the end of their name. */
+  const fuzzers = (): { pid: number; role: string }[] =>
+    fs.readdirSync('/proc').flatMap((pid) => {
+      const line = orEmpty(() => fs.readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0'));
+      const at = line.indexOf(`${ground.path}/out/afl`);
+      if (at <= 0) return [];
+      const role = `${line[at + 1]} ${line[at + 2]?.replace(/^fuzzer-\w+-/, '')}`;
+      // A child of the fuzzer has the same words until its exec, but leads no session then.
+      const stat = orEmpty(() => fs.readFileSync(`/proc/${pid}/stat`, 'utf8').split(' '));
+      return stat[5] === pid ? [{ pid: Number(pid), role }] : [];
+    });
+  return {
+    path,
+    script,
+    start,
+    list,
+    read,
+    fuzzers,
+    roles: (): string =>
+      fuzzers()
+        .map(({ role }) => role)
+        .toSorted()
+        .join(),
+    instance: (start: string): string =>
+      `out/afl/${list('out/afl').find((name) => name.startsWith(start))}`,
+    call: async (status: number, line: string, more: Record<string, string> = {}) => {
+      const ended = await command(line.split(' '), optionsWith(more));
+      assert.equal(ended.status, status, ended.stderr);
+      return ended;
+    },
+    build: (): void => {
+      const source = join(example, 'target.c');
+      const env = { ...process.env, AFL_QUIET: '1' };
+      execFileSync('afl-clang-fast', ['-O0', '-o', path('magic'), source], { env });
+    },
+  };
+};
+
+const JOB = '--input in --output out --workers 1 --progress none';
+const COMMAND = '-- ./executor {} {out}';
+const HYBRID = `${JOB} --coverage ./magic --hang-timeout 60`;
+
+test(
+  'afl-fuzz and the explorer feed each other, and no stop erases a queue',
+  { skip },
+  async (t) => {
+    const job = prepare(t, `exec "${example}/solve.sh" "$@"`);
+    job.build();
+    // -s fixes the seed of the fuzzer's mutations.
+    const line = `explore ${HYBRID} --fuzzers 1 --fuzzer-options=-s1 ${COMMAND}`;
+    const first = job.start(line);
+    const isQueued = (start: string, pattern: RegExp): boolean => {
+      const queue = `${job.instance(start)}/queue`;
+      const names = job.list(queue).filter((name) => name.startsWith('id:'));
+      return names.some((name) =>
+        orEmpty(() => [job.read(`${queue}/${name}`)]).some((text) => pattern.test(text)),
+      );
+    };
+    await until("the fuzzer's find", () => isQueued('fuzzer-', /^[\x80-\xff]/));
+    // The fuzzer looks for new inputs after each cycle, and its cycles grow while it finds nothing.
+    const pids = job.fuzzers().map(({ pid }) => pid);
+    signalEach(pids, 'SIGSTOP');
+    await until('the solution', () => isQueued('flockstep-', /^MGICIGAMa/));
+    signalEach(pids, 'SIGCONT');
+    await until('a crash to be reported', () => job.list('out/crashes').length > 0);
+    assert.match((await job.call(0, 'status out')).stdout, /fuzz +1 of 1 fuzzer at work/);
+    await job.call(0, 'stop out');
+    assert.equal((await first.ended).status, 75);
+    assert.match(
+      (await job.call(1, 'status out')).stdout,
+      /resumes it\n.* 0 left of[^]*fuzz +0 of 1 fuzzer at work, [1-9]\d+ executions/,
+    );
+    assert.deepEqual([job.fuzzers(), job.list('tmp')], [[], []]);
+
+    const instance = job.instance('fuzzer-');
+    const entries = (): string[] =>
+      job.list(`${instance}/queue`).filter((name) => name !== '.state');
+    const contents = (): string[] => entries().map((name) => job.read(`${instance}/queue/${name}`));
+    const synced = entries().filter((name) => name.includes(',sync:flockstep-'));
+    assert.deepEqual(
+      synced.map((name) => job.read(`${instance}/queue/${name}`)),
+      ['MGICIGAMa'],
+    );
+    assert.match((await job.call(0, 'results out --jsonl')).stdout, /"fuzzer-[^"]*\/queue\/id:/);
+    const { stdout } = await job.call(0, 'results out --findings --jsonl');
+    const finding = JSON.parse(stdout) as { signal: string; path: string };
+    assert.equal(finding.signal, 'SIGABRT');
+    assert.match(fs.readFileSync(finding.path, 'latin1'), /^MGICIGAM[\x80-\xff]/);
+    await job.call(0, 'verify out');
+
+    // Only this entry proves that the queue was not merely found again.
+    fs.writeFileSync(job.path(`${instance}/queue/id:000900,own`), 'found by nobody else');
+    const before = contents();
+    const resumed = async (): Promise<void> => {
+      await until('the fuzzer to resume', () => job.list(instance).includes('fuzzer_stats'));
+      for (const content of before) assert.ok(contents().includes(content), `${content} is kept`);
+    };
+    // As after a kill before the first statistics, when AFL_AUTORESUME would erase the queue.
+    fs.rmSync(job.path(`${instance}/fuzzer_stats`));
+    const second = job.start(line);
+    await resumed();
+    second.child.kill('SIGKILL');
+    await until('the orphan to end', () => job.fuzzers().length === 0);
+
+    // As after a kill while afl-fuzz deleted the queue from which it had resumed.
+    fs.rmSync(job.path(`${instance}/fuzzer_stats`));
+    fs.mkdirSync(job.path(`${instance}/_resume`));
+    fs.writeFileSync(job.path(`${instance}/_resume/id:000000,left`), 'seed');
+    const third = job.start(line);
+    await resumed();
+    third.child.kill('SIGTERM');
+    assert.equal((await third.ended).status, 75);
+    assert.deepEqual([job.fuzzers(), job.list('out/afl').length], [[], 2]);
+
+    const wrong = `explore ${HYBRID} --fuzzers 1 --fuzzer-options=-pnone ${COMMAND}`;
+    golden(t, /afl-fuzz cannot start.*/.exec((await job.call(69, wrong)).stderr)?.[0]);
+    for (const content of before) assert.ok(contents().includes(content));
+  },
+);
+
+const CHAIN = 12;
+const CHILDREN = 20;
+/** Input N has the child N + 1 and leaves, each with a new feature. It waits while `hold-N` exists. */
+const BREEDER = `
+n=$(cat "$1"); [ "$n" = seed ] && n=0
+case $n in leaf*|${CHAIN}) exit 0;; esac
+while [ -e "hold-$n" ]; do sleep 0.1; done
+for child in $((n + 1)) $(seq -f "leaf-$n-%g" 2 ${CHILDREN}); do
+  printf "$child" >"$2/$child"; echo "feature $child" >"$2/$child.features"
+done`;
+
+test('P-254: the queue has no gap after its exporter was killed, and the next one frozen', async (t) => {
+  const job = prepare(t, BREEDER);
+  const line = `master --join --create --member-ttl 5 ${JOB} --afl-sync out/afl ${COMMAND}`;
+  for (const step of [0, 4, 8]) fs.writeFileSync(job.path(`hold-${step}`), '');
+  const first = job.start(line);
+  await until('the queue', () => job.list(job.instance('flockstep-')).includes('queue'));
+  const queue = `${job.instance('flockstep-')}/queue`;
+  const appeared: string[] = [];
+  let onEntry = (): void => undefined;
+  const watcher = fs.watch(job.path(queue), (event, name) => {
+    // An exporter that was frozen just before its rename puts the same file in place again.
+    if (appeared.includes(`${event} ${name}`)) return;
+    appeared.push(`${event} ${name}`);
+    onEntry();
+  });
+  t.after(() => watcher.close());
+  const signalAmidExport = async (root: Running, signal: NodeJS.Signals, step: number) => {
+    const count = step * CHILDREN + 5;
+    onEntry = () => void (appeared.length === count && root.child.kill(signal));
+    fs.rmSync(job.path(`hold-${step}`));
+    await until(`entry ${count}`, () => appeared.length >= count);
+  };
+  const second = job.start(line);
+  await signalAmidExport(first, 'SIGKILL', 0);
+  await until('the second exporter', () => job.list(queue).length >= 4 * CHILDREN + 1);
+  const third = job.start(line);
+  await signalAmidExport(second, 'SIGSTOP', 4);
+  await until('the third exporter', () => job.list(queue).length >= 8 * CHILDREN + 1);
+  second.child.kill('SIGCONT');
+  fs.rmSync(job.path('hold-8'));
+  const all = CHAIN * CHILDREN + 1;
+  await until('all entries', () => appeared.length >= all);
+  await job.call(0, 'stop out');
+  await Promise.all([second.ended, third.ended]);
+
+  const names = job.list(queue);
+  const numbers = names.map((name) => Number(name.slice(3, 9)));
+  assert.deepEqual(
+    numbers,
+    Array.from({ length: all }, (_, number) => number),
+  );
+  assert.equal(new Set(names.map((name) => job.read(`${queue}/${name}`))).size, all);
+  assert.deepEqual(
+    appeared,
+    names.map((name) => `rename ${name}`),
+    'whole and in order',
+  );
+});
+
+/** Notes if another process is in its directory. */
+const STUB = `
+cd "$4/../.." || exit
+[ -z "$REFUSAL" ] || { printf '\\033[1;91m[-] PROGRAM ABORT : \\033[0m%s\\n' "$REFUSAL"; exit 1; }
+exec 9>"lock-$6"; flock -n 9 || echo "$6" >>shared
+mkdir -p "$4/$6/queue"; echo seed >"$4/$6/queue/id:000000,orig:seed"
+[ "$5" = -S ] || : >"$4/$6/is_main_node"
+echo '[+] All set and ready to roll!'
+echo "$2" >"began-$6"
+while sleep 0.2 9>&-; do :; done`;
+
+test(
+  'P-255: fuzzers are restarted and paused, and a survivor takes over the main',
+  { skip },
+  async (t) => {
+    const job = prepare(t, 'true');
+    job.build();
+    job.script('bin/afl-fuzz', STUB);
+    const line = `master --join --create --member-ttl 6 --leave-idle 1 ${HYBRID} --fuzzers 2 ${COMMAND}`;
+    const expect = (roles: string): Promise<void> => until(roles, () => job.roles() === roles);
+    const first = job.start(line);
+    await expect('-M 0-0,-S 0-1');
+    const second = job.start(line);
+    await expect('-M 0-0,-S 0-1,-S 1-0,-S 1-1');
+    await until(
+      'all to fuzz',
+      () => job.list('.').filter((name) => name.startsWith('began')).length === 4,
+    );
+
+    const { pid = 0 } = job.fuzzers().find(({ role }) => role === '-S 1-1') ?? {};
+    process.kill(pid, 'SIGKILL');
+    await until('the warning', () =>
+      /1-1 has ended \(SIGKILL\), and resumes in/.test(second.words()),
+    );
+    await expect('-M 0-0,-S 0-1,-S 1-0,-S 1-1');
+
+    await job.call(0, 'pause out');
+    await expect('');
+    await job.call(0, 'resume out');
+    await expect('-M 0-0,-S 0-1,-S 1-0,-S 1-1');
+
+    const old = job.fuzzers();
+    first.child.kill('SIGSTOP');
+    await until('all to be replaced', () => !old.some((fuzzer) => isRunning(fuzzer.pid)));
+    await expect('-M 0-0,-S 0-1');
+    first.child.kill('SIGCONT');
+    await expect('-M 0-0,-S 0-1,-S 1-0,-S 1-1');
+    const began = (): string[] =>
+      job.list('.').flatMap((name) => (name.startsWith('began') ? [job.read(name)] : []));
+    await until('each to resume', () => began().join('') === '-\n'.repeat(4));
+    await job.call(0, 'stop out');
+    await Promise.all([first.ended, second.ended]);
+    assert.deepEqual([job.roles(), job.list('.').includes('shared')], ['', false]);
+  },
+);
+
+test('masters of one host share its fuzzers, and a plateau ends them', { skip }, async (t) => {
+  const job = prepare(t, 'true');
+  job.build();
+  job.script('bin/afl-fuzz', STUB);
+  const run = job.start(`explore ${HYBRID} --masters 2 --fuzzers 3 ${COMMAND}`);
+  await until(
+    'three fuzzers',
+    () => job.list('.').filter((name) => name.startsWith('began')).length >= 3,
+  );
+  await job.call(0, 'stop out');
+  assert.equal((await run.ended).status, 75);
+  const instances = job.list('out/afl').filter((name) => name.startsWith('fuzzer-'));
+  assert.deepEqual([instances.length, job.roles()], [3, '']);
+  assert.equal(
+    instances.filter((name) => job.list(`out/afl/${name}`).includes('is_main_node')).length,
+    1,
+  );
+  const { stderr } = await job.call(75, `explore ${HYBRID} --fuzzers 1 --plateau 2 ${COMMAND}`);
+  assert.match(stderr, /--plateau/);
+  assert.equal(job.roles(), '');
+});
+
+test('a fuzzer that cannot start is one line', { skip }, async (t) => {
+  const job = prepare(t, 'true');
+  job.build();
+  job.script('bin/afl-fuzz', STUB);
+  const said = async (status: number, options: string, more = {}): Promise<string> => {
+    const { stderr } = await job.call(status, `explore --quiet ${options} ${COMMAND}`, more);
+    assert.match(stderr, /^[^\n]+\n/);
+    return stderr.replaceAll(job.path(''), '');
+  };
+  const REFUSAL = "Pipe at the beginning of 'core_pattern'";
+  golden(t, await said(69, `${HYBRID} --fuzzers 2`, { REFUSAL }));
+  golden(t, await said(2, `${JOB} --fuzzers 1`));
+  golden(t, await said(2, `${HYBRID} --fuzzers 1 --fuzzer-options=-Mmine`));
+  golden(t, await said(69, `${JOB} --afl-sync no/mount`));
+  assert.match(await said(2, `${JOB} --coverage /bin/true --fuzzers 1`), /build it with afl-cc/);
+  fs.rmSync(job.path('bin/afl-fuzz'));
+  fs.symlinkSync(
+    execFileSync('sh', ['-c', 'command -v afl-showmap']).toString().trim(),
+    job.path('bin/afl-showmap'),
+  );
+  golden(t, await said(2, `${HYBRID} --fuzzers 1`, { PATH: job.path('bin') }));
+});

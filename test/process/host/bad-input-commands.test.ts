@@ -1,0 +1,90 @@
+/** Commands that do what they should not: the item fails by name, others do not, nothing leaks. */
+import assert from 'node:assert/strict';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { golden } from '../../support/golden.ts';
+import {
+  assertComplete,
+  assertRefused,
+  directoryOf,
+  makePlaces,
+  visibleResults,
+} from '../bad-input-helpers.ts';
+import { masterHere, mastersHere } from '../masters-here.ts';
+import { makeGround, reportIn, type Ground } from '../cli-helpers.ts';
+import { command } from '../../support/command.ts';
+
+const runOn = (ground: Ground, more: readonly string[], script: string): string[] => [
+  ...['run', '--input', ground.input, '--output', ground.output, '--workers', '1'],
+  ...['--max-attempts', '1', '--json', ...more, '--', 'sh', '-c', script, 'sh', '{}', '{out}'],
+];
+
+test('a command that is not there, is no program, or is not executable', async (t) => {
+  const ground = makeGround(t, 1);
+  makePlaces(ground);
+  const plain = join(ground.path, 'plain.sh');
+  writeFileSync(plain, '#!/bin/sh\n', { mode: 0o644 });
+  for (const program of [
+    join(ground.path, 'nowhere'),
+    plain,
+    ground.input,
+    'no-such-program-anywhere',
+  ] as const)
+    for (const ended of await mastersHere(t, ground, { size: 2, command: [program, '{}'] })) {
+      assertRefused(ended, 'E_COMMAND');
+      golden(t, ended.stderr);
+    }
+  assert.ok(!existsSync(join(directoryOf(ground), 'flockstep.json')), 'nothing was written');
+  assertComplete(await masterHere(t, ground), ground.output, 1);
+});
+
+test('one that dies by a signal, exits non-zero, cannot be interpreted', async (t) => {
+  const ground = makeGround(t, 3);
+  const script = 'case $(cat "$1") in *0) kill -SEGV $$;; *1) exit 9;; esac; cat "$1"';
+  const ended = await command(runOn(ground, [], script));
+  assert.equal(ended.status, 1, ended.stderr);
+  assert.deepEqual([reportIn(ended).published, reportIn(ended).failed], [1, 2]);
+  assert.match(ended.stderr, /0\.txt: .*SIGSEGV/);
+  assert.match(ended.stderr, /1\.txt: .*exit status 9/);
+  assert.equal(visibleResults(ground.output).length, 1);
+  const bad = join(ground.path, 'bad.sh');
+  writeFileSync(bad, '#!/no/such/interpreter\n', { mode: 0o755 });
+  const other = makeGround(t, 1);
+  const uninterpreted = await command([
+    ...['run', '--input', other.input, '--output', other.output, '--json', '--', bad, '{}'],
+  ]);
+  assert.equal(uninterpreted.status, 1, uninterpreted.stderr);
+  assert.match(uninterpreted.stderr, /could not be started: .*ENOENT/);
+});
+
+const LEFT: readonly (readonly [name: string, script: string, cause: RegExp])[] = [
+  ['a FIFO', 'mkfifo "$2/pipe"', /"pipe"/],
+  [
+    'a socket',
+    `cd "$2" && { "${process.execPath}" -e 'require("net").createServer().listen("s",()=>process.kill(process.pid,9))' || true; }`,
+    /"s"/,
+  ],
+  ['a link as {out}', 'rmdir "$2" && ln -s /etc "$2"', /\{out\} directory/],
+  ['too many files', 'cd "$2" && seq 11 | xargs touch', /--max-out-files/],
+  ['too large a file', 'truncate -s 2500 "$2/large"', /--max-item-bytes/],
+  ['too much in all', 'truncate -s 2000 "$2/a" "$2/b"', /--max-out-bytes/],
+];
+
+test(`what must not be left in {out}: ${LEFT.map(([name]) => name).join(', ')}`, async (t) => {
+  const ground = makeGround(t, LEFT.length + 1);
+  const cases = LEFT.map(([, script], index) => `*' ${index}') ${script};;`).join('\n');
+  const script = `case $(cat "$1") in\n${cases}\n*) mkdir "$2/d"; echo fine >"$2/d/fine";; esac`;
+  const limits = ['--max-out-files', '10', '--max-out-bytes', '3000', '--max-item-bytes', '2000'];
+  const ended = await command(runOn(ground, ['--feedback', ...limits], script));
+  assert.equal(ended.status, 1, ended.stderr);
+  const report = reportIn(ended);
+  // The file that the last one leaves is adopted, and leaves itself again.
+  assert.deepEqual([report.items, report.failed], [LEFT.length + 2, LEFT.length], ended.stderr);
+  for (const [index, [, , cause]] of LEFT.entries()) {
+    const failure = report.failedItems.find(({ name }) => name === `${index}.txt`);
+    assert.match(failure?.reason ?? '', cause);
+    golden(t, failure?.reason);
+  }
+  assert.ok(existsSync('/etc/passwd'));
+});

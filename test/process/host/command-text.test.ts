@@ -1,0 +1,143 @@
+/** Names, arguments, variables and directories reach a command as they are, whatever their bytes. */
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { command as runCommand } from '../../support/command.ts';
+import { golden } from '../../support/golden.ts';
+import { flockstep, makeGround, reportIn } from '../cli-helpers.ts';
+import { printedIn } from '../job-files.ts';
+import { startPool } from '../workers-helpers.ts';
+
+/** Node cannot pass the byte E9, so the shell that starts flockstep puts it in place of each @. */
+const WITH_BYTES = 'e=$(printf "\\351"); rest=("${@:3}"); set -- "$1" "$2" "${rest[@]//@/$e}"';
+
+test('a script gets odd names as text, and the dry run and the job log show it', async (t) => {
+  const { path: cwd, input, output } = makeGround(t, 0);
+  const names = ['$(touch ran)', "it's a", '`touch ran`'];
+  for (const name of names) writeFileSync(join(input, name), name);
+  const words = ['--input', 'in', '--output', 'out', '-I', '%', '--joblog', 'log'];
+  const command = ['--', 'sh', '-c', 'x=`cat %`; echo "$x" {}'];
+  const dry = await flockstep(t, ['run', '--dry-run', ...words, ...command], { cwd }).ended;
+  assert.equal(dry.status, 1);
+  assert.match(dry.stderr, /`touch ran`: not run: % stands in backquotes/);
+  const ended = await flockstep(t, ['run', '--masters', '2', '--json', ...words, ...command], {
+    cwd,
+  }).ended;
+  assert.equal(ended.status, 1, ended.stderr);
+  assert.deepEqual(
+    reportIn(ended).failedItems.map(({ name }) => name),
+    ['`touch ran`'],
+  );
+  assert.deepEqual(printedIn(output), {
+    '$(touch ran)': '$(touch ran) {}\n',
+    "it's a": "it's a {}\n",
+  });
+  assert.ok(!existsSync(join(cwd, 'ran')));
+  const logged = readFileSync(join(cwd, 'log'), 'utf8').trimEnd().split('\n').slice(1);
+  assert.deepEqual(
+    logged.map((line) => line.split('\t').at(-1) ?? '').toSorted(),
+    dry.stdout.trimEnd().split('\n').toSorted(),
+  );
+});
+
+test('a value that names a file is one word in a script, and empties no other file', async (t) => {
+  const { input: cwd } = makeGround(t, 0);
+  const names = ['day', 'day one', 'day (2)'];
+  for (const name of names) writeFileSync(join(cwd, name), 'b\na\n');
+  const words = ['--', 'sh', '-c', 'sort {} >{}.sorted', ':::', ...names];
+  const dry = await runCommand(['run', '--dry-run', ...words], { cwd });
+  assert.ok(dry.stdout.includes(String.raw`>'\''day one'\''.sorted`), dry.stdout);
+  const { status, stderr } = await runCommand(['run', ...words], { cwd });
+  assert.equal(status, 0, stderr);
+  assert.doesNotMatch(stderr, /warning/);
+  for (const name of names) {
+    assert.equal(readFileSync(join(cwd, name), 'utf8'), 'b\na\n');
+    assert.equal(readFileSync(join(cwd, `${name}.sorted`), 'utf8'), 'a\nb\n');
+  }
+});
+
+test('bytes that are not UTF-8 reach commands through several masters', async (t) => {
+  const { path: cwd, output } = makeGround(t, 0);
+  const before = `${WITH_BYTES}; mkdir -p d$e; cd d$e; export V=v$e; set -- env N$e=n "$@"`;
+  const script =
+    'echo "$1 $2 $V ${PWD##*/}" @ $(grep -az ^N@= /proc/$$/environ | tr -d "\\0") >>../got';
+  const command = [
+    '--',
+    'sh',
+    '-c',
+    `${script}; echo "{}"`,
+    'sh',
+    'a@',
+    '{}',
+    ':::',
+    'b@',
+    '$none',
+  ];
+  const words = ['run', '--output', output, '--masters', '2', '--setup', 'echo @ >../setup'];
+  const ended = await flockstep(t, [...words, ...command], { cwd, before }).ended;
+  assert.equal(ended.status, 0, ended.stderr);
+  assert.equal(ended.stderr.match(/warning: the shell reads the value \$none/g)?.length, 1);
+  const got = (): string[] => readFileSync(join(cwd, 'got'), 'latin1').split('\n').toSorted();
+  const expected = ['', 'aé $none vé dé é Né=n', 'aé bé vé dé é Né=n'];
+  assert.deepEqual(got(), expected);
+  assert.equal(readFileSync(join(cwd, 'setup'), 'latin1'), 'é\n');
+  assert.deepEqual(Object.keys(printedIn(output)), ['$none', String.raw`b\xe9`]);
+  const again = await flockstep(t, ['run', '--output', output, ...command], { cwd, before }).ended;
+  assert.equal(again.status, 0, again.stderr);
+  assert.deepEqual(got(), expected);
+});
+
+test('a list names files below a working directory that is not UTF-8', async (t) => {
+  const { path: cwd, output } = makeGround(t, 0);
+  const before = `${WITH_BYTES}; mkdir d$e; cd d$e; echo text >a; cp /bin/cat cat$e`;
+  const words = ['run', '--input', '-', '--output', output, '--', './cat@'];
+  const ended = await flockstep(t, words, { cwd, before, stdin: 'a\n' }).ended;
+  assert.equal(ended.status, 0, ended.stderr);
+  assert.deepEqual(printedIn(output), { a: 'text\n' });
+});
+
+test('a path of the job that is not UTF-8 is refused before anything is created', async (t) => {
+  const { path: cwd } = makeGround(t, 1);
+  for (const [options, more] of [
+    [['--input', 'in', '--output', 'o@'], ':'],
+    [['--input', 'd@'], ':'],
+    [['--input', 'in', '--output', 'in/link/o'], 'ln -s ../d$e in/link'],
+    [['--input', join(cwd, 'in')], 'cd d$e'],
+  ] as const) {
+    const before = `${WITH_BYTES}; mkdir -p d$e; ${more}`;
+    const ended = await flockstep(t, ['run', ...options, '--', 'cat'], { cwd, before }).ended;
+    assert.equal(ended.status, 2);
+    golden(t, ended.stderr);
+  }
+  assert.deepEqual(readdirSync(cwd, 'latin1').toSorted(), [
+    'dé',
+    'in',
+    'marks',
+    'patient.sh',
+    'quick.sh',
+  ]);
+});
+
+test('both starters pass any bytes in arguments and variables', async (t) => {
+  for (const starter of ['threads', 'python'] as const) {
+    const bench = await startPool(t, { starter });
+    const program = join(bench.directory, 'a=b');
+    writeFileSync(program, '#!/bin/sh\nprintf "%s|" "$@" "$V" "$W"', { mode: 0o755 });
+    const argv = [program, "\udce9'$(x)\\\n", '', '-\udc80\udcff'];
+    const result = await bench.run(argv, { environment: { V: '\udce9\n', W: 'w' } });
+    const output = Buffer.from(result.stdoutBase64, 'base64').toString('latin1');
+    assert.equal(output, "é'$(x)\\\n||-\u0080ÿ|é\n|w|", starter);
+  }
+});
+
+test('a name with a tab or a return stays in the last column of the job log', async (t) => {
+  const { path: cwd } = makeGround(t, 0);
+  const words = ['run', '--joblog', 'log', '--workers', '1', '--', 'echo', ':::', 'a\tb', 'c\rd'];
+  assert.equal((await flockstep(t, words, { cwd }).ended).status, 0);
+  const lines = readFileSync(join(cwd, 'log'), 'utf8').trimEnd().split('\n').slice(1);
+  assert.deepEqual(
+    lines.map((line) => line.split('\t').slice(8)),
+    [[String.raw`echo $'a\u0009b'`], [String.raw`echo $'c\u000dd'`]],
+  );
+});

@@ -1,0 +1,139 @@
+/** Ending or suspending a command reaches all its descendants, and no other process. */
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { signalBit } from '../../../src/host/process/process-group.ts';
+import { processState } from '../../../src/host/process/process-table.ts';
+import { linesIn, temporaryDirectory } from '../../support/fs.ts';
+import { isRunning, procFile, processesWith, signalEach } from '../../support/processes.ts';
+import { waitUntil } from '../../support/wait.ts';
+import { flockstep } from '../cli-helpers.ts';
+import { itemId, killAllWith, shell, startPool } from '../workers-helpers.ts';
+
+const isStopped = (pid: number): boolean => /^State:\s+T/m.test(procFile(pid, 'status'));
+
+const catchesTstp = (pid: number): boolean =>
+  ((processState(pid)?.caughtSignals ?? 0) & signalBit('SIGTSTP')) !== 0;
+
+/** The ways in which a process leaves the group of its command. */
+const MARKED_ESCAPES = ['timeout 600 "$@" &', 'setsid "$@" &', '(setsid "$@" &)'];
+const ESCAPES = [...MARKED_ESCAPES, 'env -i setsid "$@" &', '(set -m; env -i "$@" &)'];
+
+/** A directory with a script that notes its pid in the file that it is given, and ignores TERM. */
+const prepare = (t: TestContext) => {
+  const place = temporaryDirectory(t);
+  t.after(() => killAllWith(place));
+  const stay = join(place, 'stay');
+  writeFileSync(stay, `trap '' TERM; echo $$ >>"${place}/$1"; exec -a "${place}" sleep 600\n`);
+  const pidsIn = async (name: string, count: number): Promise<number[]> => {
+    await waitUntil(() => linesIn(join(place, name)).length === count, `the processes of ${name}`);
+    return linesIn(join(place, name)).map(Number);
+  };
+  const escaping = (name: string, escapes = ESCAPES): string[] => [
+    ...['bash', '-c', `exec >/dev/null 2>&1\n${escapes.join('\n')}\nwait`, 'bash'],
+    ...['bash', stay, name],
+  ];
+  return { place, stay, pidsIn, escaping };
+};
+
+for (const starter of ['python', 'threads'] as const)
+  test(`${starter}: a cancelled command ends with all its descendants, and alone`, async (t) => {
+    const { stay, pidsIn, escaping } = prepare(t);
+    const bench = await startPool(t, { starter, size: 2, killGraceMs: 50 });
+    const daemon = `setsid bash ${stay} daemon >/dev/null 2>&1 &`;
+    await bench.run(
+      shell(`${daemon} until [ -s ${join(stay, '../daemon')} ]; do sleep 0.01; done`),
+    );
+    const cancelled = bench.run(escaping('cancelled'), { token: 101 });
+    const own = await pidsIn('cancelled', ESCAPES.length);
+    const other = bench.run(escaping('other'), { token: 102 });
+    const others = [...(await pidsIn('other', ESCAPES.length)), ...(await pidsIn('daemon', 1))];
+    bench.pool.kill({ item: itemId(1), token: 101 });
+    assert.equal((await cancelled).isStopped, true);
+    await waitUntil(() => !own.some(isRunning), 'the end of the descendants');
+    assert.deepEqual(others.filter(isRunning), others);
+    bench.pool.killAll();
+    await other;
+    await waitUntil(() => others.filter(isRunning).length === 1, 'only the daemon to be left');
+  });
+
+test('a descendant outside the group gets TERM and its grace before the result', async (t) => {
+  const { place, pidsIn } = prepare(t);
+  const bench = await startPool(t, { killGraceMs: 600_000 });
+  const script = `trap 'sleep 0.2; echo saved >"$0/state"; exit' TERM; echo $$ >"$0/pid"
+    while :; do sleep 0.05; done`;
+  const result = bench.run([
+    ...shell('setsid sh -c "$0" "$1" >/dev/null 2>&1 & wait'),
+    script,
+    place,
+  ]);
+  await pidsIn('pid', 1);
+  bench.pool.killAll();
+  await result;
+  assert.deepEqual(linesIn(join(place, 'state')), ['saved']);
+});
+
+test('the time limit stands still while a command is suspended, then ends its descendants', async (t) => {
+  const { place, stay, pidsIn, escaping } = prepare(t);
+  const bench = await startPool(t, { size: 2, killGraceMs: 10 });
+  const first = bench.run(['bash', stay, 'first']);
+  const pids = await pidsIn('first', 1);
+  process.kill(bench.pool.hostPid ?? NaN, 'SIGTSTP');
+  await waitUntil(() => pids.every(isStopped), 'the suspension');
+  // The limit may come while the command starts them, and then only the mark identifies them.
+  const second = bench.run(escaping('second', MARKED_ESCAPES), { timeoutMs: 100 });
+  await sleep(500);
+  assert.equal(bench.results.length, 0);
+  process.kill(bench.pool.hostPid ?? NaN, 'SIGCONT');
+  assert.equal((await second).timedOut, true);
+  await waitUntil(() => processesWith(place).length === 1, 'only the first command to be left');
+  bench.pool.killAll();
+  await first;
+});
+
+test('a suspension is hidden from a shell with job control, and leaves a stopped process so', async (t) => {
+  const { place, stay, pidsIn } = prepare(t);
+  const bench = await startPool(t);
+  const script = `setsid bash ${stay} held >/dev/null 2>&1 & set -m; bash ${stay} child; echo $?`;
+  const result = bench.run(['bash', '-c', script]);
+  const [[held = NaN], [child = NaN]] = [await pidsIn('held', 1), await pidsIn('child', 1)];
+  process.kill(held, 'SIGSTOP');
+  await waitUntil(() => isStopped(held), 'the stop');
+  process.kill(bench.pool.hostPid ?? NaN, 'SIGTSTP');
+  await waitUntil(() => isStopped(child), 'the suspension');
+  process.kill(bench.pool.hostPid ?? NaN, 'SIGCONT');
+  await waitUntil(() => processesWith(place).filter(isStopped).length <= 1, 'the continuation');
+  assert.deepEqual([isStopped(held), isStopped(child)], [true, false]);
+  for (const pid of [held, child]) process.kill(pid, 'SIGKILL');
+  assert.equal(atob((await result).stdoutBase64), '137\n');
+});
+
+for (const masters of [1, 2])
+  test(`Ctrl-Z and fg reach the commands of ${masters} masters, and so does a kill in between`, async (t) => {
+    const { place, pidsIn, escaping } = prepare(t);
+    const flags = ['--masters', `${masters}`, '--workers', '1', '--shutdown-grace', '0.1'];
+    // A job of a shell has a process group whose parent is in the same session.
+    const before = 'set -m; "$@" & set +m; echo $! >job; wait; exit';
+    const words = ['run', ...flags, '--', ...escaping('{}'), ':::', 'pids'];
+    const { ended } = flockstep(t, words, { cwd: place, before });
+    const pids = await pidsIn('pids', ESCAPES.length);
+    const job = Number(readFileSync(join(place, 'job'), 'utf8'));
+    const suspend = async (): Promise<void> => {
+      await waitUntil(() => catchesTstp(job), 'the handler');
+      process.kill(-job, 'SIGTSTP');
+      await waitUntil(() => [job, ...pids].every(isStopped), 'the suspension');
+    };
+    await suspend();
+    process.kill(-job, 'SIGCONT');
+    await waitUntil(() => ![job, ...pids].some(isStopped), 'the continuation');
+    await suspend();
+    process.kill(-job, 'SIGKILL');
+    await ended;
+    // The masters of a killed `run` let their commands finish. A killed master ends them.
+    const isAffected = masters === 1 ? isRunning : isStopped;
+    await waitUntil(() => !pids.some(isAffected), 'the commands to notice');
+    signalEach(pids.filter(isRunning), 'SIGKILL');
+    await waitUntil(() => processesWith(place).length === 0, 'the end of the masters');
+  });

@@ -1,0 +1,372 @@
+/** Targets as people build them, with Debian's AFL++ and the sanitizers of its clang. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { hash, randomUUID } from 'node:crypto';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test, type TestContext } from 'node:test';
+import { openCoverageBuild } from '../../../src/host/fuzzing/coverage/coverage-build.ts';
+import { warningsOfHiddenBuilds } from '../../../src/host/fuzzing/coverage/hidden-builds.ts';
+import { Workspace } from '../../../src/host/fuzzing/coverage/workspace.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { processesWith, signalEach } from '../../support/processes.ts';
+import { command } from '../../support/command.ts';
+import { flockstep, makeGround, waitUntil } from '../cli-helpers.ts';
+import { missingPrograms, repository } from '../targets/support.ts';
+
+const skip = missingPrograms({ 'afl-clang-fast': 'afl++', 'afl-fuzz': 'afl++', clang: 'clang' });
+
+const BUILDS = {
+  file: [],
+  loop: ['-DLOOP'],
+  driver: ['-DDRIVER', '-fsanitize=fuzzer'],
+  asan: ['-fsanitize=address,undefined'],
+  asanDriver: ['-DDRIVER', '-fsanitize=fuzzer,address'],
+  lsan: ['-fsanitize=leak'],
+  lsanLoop: ['-DLOOP'],
+  rust: ['-DRUST'],
+};
+const programs = fs.mkdtempSync(join(tmpdir(), 'flockstep-harnesses-'));
+after(() => fs.rmSync(programs, { recursive: true, force: true }));
+
+const built = (name: keyof typeof BUILDS): string => {
+  const path = join(programs, name);
+  const source = join(repository, 'test/process/targets/harness.c');
+  const env = { ...process.env, ...(name === 'lsanLoop' ? { AFL_USE_LSAN: '1' } : {}) };
+  const words = ['-O0', '-g', ...BUILDS[name], '-o', path, source];
+  if (!fs.existsSync(path)) execFileSync('afl-clang-fast', words, { env, stdio: 'ignore' });
+  return path;
+};
+
+let cases = 0;
+
+/** Measures the texts in one batch and in this order. Returns the first letters of the crashes. */
+const crashesOf = async (
+  t: TestContext,
+  argv: readonly string[],
+  texts: readonly string[],
+  variables: Record<string, string> = {},
+): Promise<string> => {
+  const root = temporaryDirectory(t);
+  const before = process.env;
+  process.env = { ...before, ...variables };
+  // What a build needs is read once for each digest.
+  const coverage = await openCoverageBuild(argv, 60_000, `case${++cases}`);
+  const workspace = new Workspace(join(root, 'w'), {
+    coverage,
+    bytesMax: 2 ** 22,
+    mark: randomUUID(),
+  });
+  try {
+    const children = texts.map((text, number) => {
+      fs.writeFileSync(join(root, `${number}`), text);
+      return { name: text.slice(0, 1), path: join(root, `${number}`), role: 'child' as const };
+    });
+    const batch = await workspace.measure(children, () => false);
+    assert.ok('files' in batch, JSON.stringify(batch));
+    assert.equal(batch.files.length, texts.length);
+    assert.ok(batch.files.every(({ bytes, features }) => bytes === 0 || features?.length));
+    assert.ok(batch.files.every(({ examination }) => examination !== 'unreproduced'));
+    return batch.files.map(({ name, finding }) => (finding === undefined ? '' : name)).join('');
+  } finally {
+    process.env = before;
+    await workspace.stop();
+  }
+};
+
+const LARGE = 'x'.repeat(2 ** 20);
+
+for (const [name, words] of [
+  ['driver', ['@@']],
+  ['driver', []],
+  ['driver', ['-option', '@@']],
+  ['loop', ['@@']],
+  ['loop', []],
+] as const)
+  test(`no input sees the state of another: ${[name, ...words].join(' ')}`, { skip }, async (t) => {
+    // In one process, C would hide the crash of M, and P would crash x.
+    const texts = ['C', 'M', 'P', 'x', 'A', '', LARGE + 'x', `S${LARGE}`];
+    assert.equal(await crashesOf(t, [built(name), ...words], texts), 'MAS');
+  });
+
+test('a loop that cannot be forked for each input is started for each', { skip }, async (t) => {
+  assert.equal(await crashesOf(t, [built('loop')], [...'CMPxA'], { WAITS: '1' }), 'MA');
+});
+
+test("no option of the user's hides the error of a sanitizer", { skip }, async (t) => {
+  const logs = temporaryDirectory(t);
+  const hiding = `abort_on_error=0:halt_on_error=0:exitcode=0:handle_segv=1:log_path=${logs}/log`;
+  for (const variables of [
+    {},
+    { ASAN_OPTIONS: 'detect_leaks=0', UBSAN_OPTIONS: 'print_stacktrace=1' },
+    { ASAN_OPTIONS: hiding, LSAN_OPTIONS: hiding, UBSAN_OPTIONS: hiding },
+  ])
+    assert.equal(await crashesOf(t, [built('asan'), '@@'], [...'OUSALx'], variables), 'OUSA');
+  assert.deepEqual(fs.readdirSync(logs), []);
+});
+
+test('a leak is a crash of the input that has caused it', { skip }, async (t) => {
+  const asked = { ASAN_OPTIONS: 'detect_leaks=1:malloc_context_size=0' };
+  for (const [name, variables] of [
+    ['lsan', { LSAN_OPTIONS: 'exitcode=0' }],
+    ['lsanLoop', {}],
+    ['asan', asked],
+    ['asanDriver', asked],
+  ] as const)
+    assert.equal(await crashesOf(t, [built(name), '@@'], [...'xLy'], variables), 'L', name);
+});
+
+test(
+  'a leak that the user has suppressed is no crash',
+  { skip: skip || missingPrograms({ 'llvm-symbolizer': 'llvm' }) },
+  async (t) => {
+    const file = join(temporaryDirectory(t), 'known');
+    fs.writeFileSync(file, 'leak:LLVMFuzzerTestOneInput\n');
+    const variables = { LSAN_OPTIONS: `suppressions=${file}` };
+    assert.equal(await crashesOf(t, [built('lsan'), '@@'], [...'LA'], variables), 'A');
+  },
+);
+
+test('the status of AFL_CRASH_EXITCODE is a crash, and no other one', { skip }, async (t) => {
+  const texts = ['x', 'E', 'F', `E${LARGE}`];
+  assert.equal(await crashesOf(t, [built('file'), '@@'], texts), '');
+  for (const name of ['file', 'driver', 'loop'] as const)
+    assert.equal(
+      await crashesOf(t, [built(name), '@@'], texts, { AFL_CRASH_EXITCODE: '101' }),
+      'EE',
+    );
+});
+
+test('the status of a panic is a crash of a Rust program', { skip }, async (t) => {
+  const argv = [built('rust'), '@@'];
+  assert.equal(await crashesOf(t, argv, [...'xEF']), 'E');
+  assert.equal(await crashesOf(t, argv, [...'xEF'], { AFL_CRASH_EXITCODE: '1' }), 'F');
+});
+
+test('a kept input is found to crash once its status counts', { skip }, async (t) => {
+  const { path: cwd } = makeGround(t, 0);
+  fs.writeFileSync(join(cwd, 'in/seed'), 'x');
+  const words = [
+    ...['explore', '--input', 'in', '--output', 'out', '--hang-timeout', '60'],
+    ...['--coverage', built('file'), '--', 'sh', '-c', 'printf E >"$2/child"', 'sh', '{}', '{out}'],
+  ];
+  await flockstep(t, words, { cwd }).ended;
+  assert.doesNotMatch((await command(['findings', 'out'], { cwd })).stdout, /exit-101/);
+  await flockstep(t, words, { cwd, environment: { AFL_CRASH_EXITCODE: '101' } }).ended;
+  assert.match((await command(['findings', 'out'], { cwd })).stdout, /open .*exit-101/);
+});
+
+test(
+  'a build stores absolute paths, and its digest has the words as typed',
+  { skip },
+  async (t) => {
+    const program = built('file');
+    const before = process.cwd();
+    process.chdir(programs);
+    t.after(() => process.chdir(before));
+    for (const name of ['a.ini', 'plain']) fs.writeFileSync(name, '');
+    const words = ['a.ini', 'plain', 'absent.ini', '@@'];
+    const { argv, digest } = await openCoverageBuild(['./file', ...words], 60_000);
+    assert.deepEqual(argv, [`${process.cwd()}/file`, `${process.cwd()}/a.ini`, ...words.slice(1)]);
+    assert.equal(
+      digest,
+      hash('sha256', JSON.stringify([hash('sha256', fs.readFileSync(program)), words])),
+    );
+    assert.notEqual((await openCoverageBuild(['./file', ...words], 60_000, 'img')).digest, digest);
+  },
+);
+
+/** A directory `job` with the seed `seed.img`, and `./executor` with this script. */
+const prepare = (t: TestContext, script: string, variables: Record<string, string> = {}) => {
+  const cwd = join(makeGround(t, 0).path, 'job');
+  const path = (name: string): string => join(cwd, name);
+  for (const folder of ['seeds', '../tmp']) fs.mkdirSync(path(folder), { recursive: true });
+  fs.writeFileSync(path('seeds/seed.img'), 'seed');
+  fs.writeFileSync(path('executor'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  const environment = {
+    TMPDIR: path('../tmp'),
+    AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES: '1',
+    ...variables,
+  };
+  const common = '--input seeds --output out --workers 1 --progress none'.split(' ');
+  const start = (...words: string[]) =>
+    flockstep(t, ['explore', ...common, ...words], { cwd, environment });
+  const call = (...words: string[]) =>
+    command(['explore', ...common, ...words], { cwd, environment });
+  const explore = async (coverage: string, line: string): Promise<string[]> => {
+    const words = ['--hang-timeout', '60', '--coverage', coverage, ...line.split(' ')];
+    const { status, stderr } = await call(...words);
+    assert.equal(status, 0, stderr);
+    return stderr.split('\n').filter((text) => text.includes('warning'));
+  };
+  const crashes = (): string[] =>
+    fs
+      .readdirSync(path('out/crashes'))
+      .map((name) => fs.readFileSync(path(`out/crashes/${name}`), 'utf8'));
+  return { path, start, call, explore, crashes };
+};
+
+test(
+  'a build behind a script is named as not compared, and one behind env is compared',
+  { skip },
+  async (t) => {
+    const job = prepare(t, 'true');
+    fs.copyFileSync(built('file'), job.path('build'));
+    fs.writeFileSync(job.path('cover'), `#!/bin/sh\nexec ${job.path('build')} "$@"\n`, {
+      mode: 0o755,
+    });
+    const [warning, ...others] = await job.explore('./cover {}', '-- ./executor {}');
+    assert.match(warning ?? '', /--coverage: the build that cover starts is not compared.*'env /);
+    assert.deepEqual(others, []);
+    const openBehindEnv = () => openCoverageBuild(['env', 'A=b', job.path('build'), '@@'], 60_000);
+    const before = await openBehindEnv();
+    assert.deepEqual(await warningsOfHiddenBuilds(before), []);
+    const interpreted = { ...before, sanitizerArgv: ['/bin/sh', job.path('cover')] };
+    assert.match((await warningsOfHiddenBuilds(interpreted)).join(), /^--sanitizer-build: /);
+    fs.appendFileSync(job.path('build'), 'rebuilt');
+    assert.notEqual((await openBehindEnv()).digest, before.digest);
+  },
+);
+
+test('a target finds its relative paths, and leaves no file among them', { skip }, async (t) => {
+  const symcc = `[ -r ../needed ] && [ "$1" = "$SYMCC_INPUT_FILE" ] &&
+    case $1 in *.img) [ "$(cat "$1")" = seed ] && printf A >"$SYMCC_OUTPUT_DIR/0";; esac`;
+  const job = prepare(t, symcc, { NEEDED_FILE: '../needed', NEEDED_ENDING: '.img' });
+  for (const name of ['../needed', 'a b']) fs.writeFileSync(job.path(name), '');
+  const coverage = `${built('file')} 'a b' {}`;
+  assert.deepEqual(await job.explore(coverage, '--extension .img -- ./executor {}'), []);
+  assert.deepEqual(job.crashes(), ['A']);
+  assert.equal(fs.readdirSync(job.path('out/bugs')).length, 1, 'the second run finds them too');
+  assert.deepEqual(fs.readdirSync(job.path('.')).toSorted(), ['a b', 'executor', 'out', 'seeds']);
+  assert.deepEqual(fs.readdirSync(job.path('../tmp')), []);
+});
+
+test("another executor keeps the user's directory, and gets the extension", { skip }, async (t) => {
+  const job = prepare(
+    t,
+    'echo "$(cat "$1") ${1##*.} ${FLOCKSTEP_INPUT##*.}" >>seen; printf P >"$2/c"',
+  );
+  await job.explore(built('driver'), '--extension png -- ./executor {} {out}');
+  assert.equal(fs.readFileSync(job.path('seen'), 'utf8'), 'seed png png\nP png png\n');
+});
+
+test("a SymCC target runs in the user's directory, and must be there", async (t) => {
+  const job = prepare(t, 'printf child >"$SYMCC_OUTPUT_DIR/0"; mv executor moved');
+  const { status, stderr } = await job.call('--', './executor', '{}');
+  assert.notEqual(status, 0, stderr);
+  assert.ok(fs.lstatSync(job.path('moved')).isFile());
+});
+
+test('so must an executor that reads standard input, whose own status 127 is fine', async (t) => {
+  const job = prepare(t, 'printf child >"$SYMCC_OUTPUT_DIR/0"; mv executor moved; exit 127');
+  const { status, stderr } = await job.call('--stdin', '--', './executor');
+  assert.notEqual(status, 0, stderr);
+  assert.match(stderr, /could not be started: .*executor: (?:not found|No such file)/);
+  assert.doesNotMatch(stderr, /seed\.img/);
+});
+
+test('a file that the coverage build has moved returns after kill -9', { skip }, async (t) => {
+  const job = prepare(t, '');
+  const source = `#include <stdio.h>
+    #include <unistd.h>
+    int main(int count, char **words) {
+      if (getc(fopen(words[1], "r")) == 's' && rename("spool/job", "current") == 0) pause();
+    }`;
+  execFileSync('afl-clang-fast', ['-o', job.path('mover'), '-x', 'c', '-'], {
+    input: source,
+    stdio: 'pipe',
+  });
+  fs.mkdirSync(job.path('spool'));
+  fs.writeFileSync(job.path('spool/job'), 'precious');
+  const words = [
+    '--coverage',
+    job.path('mover'),
+    '--hang-timeout',
+    '600',
+    '--',
+    './executor',
+    '{out}',
+  ];
+  const movers = (): number[] => processesWith(job.path('mover'));
+  t.after(() => signalEach(movers(), 'SIGKILL'));
+  const master = job.start(...words);
+  await waitUntil(() => !fs.existsSync(job.path('spool/job')), 'the move');
+  master.child.kill('SIGKILL');
+  signalEach(movers(), 'SIGKILL');
+  await master.ended;
+  const { status, stderr } = await job.call(...words);
+  assert.equal(status, 0, stderr);
+  // The master of another test may be the one that clears the directory away.
+  await waitUntil(() => fs.existsSync(job.path('current')), 'the return');
+  assert.equal(fs.readFileSync(job.path('current'), 'utf8'), 'precious');
+});
+
+test('a build that is replaced during the run is a warning', { skip }, async (t) => {
+  const job = prepare(t, 'cp app new; echo >>new; mv new app');
+  fs.copyFileSync(built('file'), job.path('app'));
+  const warnings = await job.explore('./app', '-- ./executor {} {out}');
+  assert.match(warnings.join('\n'), /^[^\n]*\/app has changed during the run[^\n]*$/);
+});
+
+test('an empty input that the driver skips is a warning', { skip }, async (t) => {
+  const job = prepare(t, ': >"$2/empty"');
+  const warnings = await job.explore(built('driver'), '-- ./executor {} {out}');
+  assert.match(warnings.join('\n'), /^[^\n]*an empty input was not tested[^\n]*$/);
+});
+
+test('each fault of a target is one warning', { skip }, async (t) => {
+  const script = 'for n in P C; do printf $n >"$2/$n"; printf "$n%0200d" 0 >"$2/large$n"; done';
+  for (const [variables, option, warning] of [
+    [{ IS_UNSTABLE: '1' }, '', /unstable: .* differ in \d+ edges?.*AFL_LLVM_DENYLIST/],
+    [{ NEEDED_ENDING: '.img' }, '', /named \*\.img differently.*add --extension img$/],
+    [{}, '--max-item-bytes 100 ', /larger than 100 bytes.*--max-item-bytes/],
+  ] as const) {
+    const job = prepare(t, script, variables);
+    const warnings = await job.explore(built('file'), `${option}-- ./executor {} {out}`);
+    assert.equal(warnings.length, 1, warnings.join('\n'));
+    assert.match(warnings[0] ?? '', warning);
+  }
+});
+
+for (const [name, mode] of [
+  ['asanDriver', /persistent .*shmem_testcase .*deferred/],
+  ['file', /default/],
+] as const)
+  test(`a fuzzer runs the target in its own mode: ${name}`, { skip }, async (t) => {
+    const job = prepare(t, '', { ASAN_OPTIONS: 'detect_leaks=1' });
+    fs.writeFileSync(job.path('my words'), '"word"\n');
+    const options = ['--fuzzers', '1', '--fuzzer-options', '-x "my words"', '--extension', 'img'];
+    const target = ['--coverage', built(name), '--hang-timeout', '60'];
+    const master = job.start(...options, ...target, '--', './executor', '{}');
+    let stats = '';
+    let hasEnded = false;
+    void master.ended.then(() => (hasEnded = true));
+    await waitUntil(() => {
+      const afl = job.path('out/afl');
+      const instance =
+        fs.existsSync(afl) && fs.readdirSync(afl).find((it) => it.startsWith('fuzzer'));
+      const file = `${afl}/${instance}/fuzzer_stats`;
+      stats = fs.existsSync(file) ? fs.readFileSync(file, 'utf8') : '';
+      return hasEnded || stats.includes('command_line');
+    }, 'the fuzzer starts');
+    master.child.kill('SIGTERM');
+    const { stderr } = await master.ended;
+    assert.match(/^target_mode.*/m.exec(stats)?.[0] ?? stderr, mode);
+    assert.match(stats, / -e img -x my words -- /);
+    assert.ok(!fs.existsSync(job.path('written-by-target')));
+  });
+
+test('a wrong quote or extension is one line', async (t) => {
+  const job = prepare(t, '');
+  for (const [words, message] of [
+    [['--coverage', "./app 'a b"], /--coverage: a quote is not closed in \.\/app 'a b/],
+    [['--fuzzers', '0', '--fuzzer-options', '-x "a'], /--fuzzer-options: a quote is not closed/],
+    [['--extension', '../png'], /--extension.*such as png/],
+    [['--extension', 'png', '--stdin'], /exclude each other/],
+  ] as const) {
+    const { status, stderr } = await job.call(...words, '--', './executor', '{}');
+    assert.equal(status, 2);
+    assert.match(stderr, message);
+  }
+});

@@ -1,0 +1,115 @@
+/**
+ * Measures the bytes that all processes of a run read from sparse inputs of 100 MB, and prints them.
+ * Linux adds the count of a child to its parent when it is reaped, so this process's own count covers
+ * a run that has ended.
+ */
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { bytesReadBy } from '../../support/bytes-read.ts';
+import { amount, inLongForm, isLong } from '../../support/long.ts';
+import { command } from '../../support/command.ts';
+import { flockstep, makeGround, reportIn, type Ground } from '../cli-helpers.ts';
+import { printedIn } from '../job-files.ts';
+
+const MB = 1_000_000;
+const INPUTS = amount('FLOCKSTEP_INPUTS', 3, 200);
+/** A bound for what the masters read of their own programs and records. It is less than one input. */
+const OWN_MB = 90;
+/** Masters poll each other's registers while they hash. Three of them read about 0.6 MB per input. */
+const POLLED_MB = INPUTS;
+const hasCounts = ['io', 'children'].every((file) => existsSync(`/proc/thread-self/${file}`));
+const skip = !hasCounts && 'the kernel lists no children or no bytes read in /proc';
+
+/** Prints a field of a /proc file for each process below this test. $1 is the file, $2 the field. */
+const SURVEY = `survey() {
+  children=; read children </proc/$3/task/$3/children
+  for child in $children; do
+    while read key value unit; do [ "$key" != $2: ] || echo $value; done </proc/$child/$1
+    survey $1 $2 $child
+  done 2>/dev/null
+}`;
+
+const numbersIn = (path: string): number[] =>
+  readFileSync(path, 'utf8').trim().split('\n').map(Number);
+
+const putInputs = ({ input }: Ground, count: number, bytes: number): string[] =>
+  Array.from({ length: count }, (_, index) => {
+    const path = join(input, `${index}.bin`);
+    writeFileSync(path, `${index}`);
+    truncateSync(path, bytes);
+    return path;
+  });
+
+const measured = async (t: TestContext, ground: Ground, words: readonly string[]) => {
+  const before = bytesReadBy(process.pid);
+  const ended = await flockstep(t, ['run', '--workers', '1', ...words], { cwd: ground.path }).ended;
+  assert.equal(ended.status, 0, ended.stderr);
+  return { ...ended, mb: Math.round((bytesReadBy(process.pid) - before) / MB) };
+};
+
+const CASES = [
+  { masters: 2, input: 'in' },
+  ...inLongForm(
+    { masters: 1, input: 'in' },
+    { masters: 3, input: 'list' },
+    { masters: 3, input: 'in' },
+  ),
+];
+
+for (const { masters, input } of CASES)
+  test(`--masters ${masters} --input ${input}: each input is read once`, { skip }, async (t) => {
+    const ground = makeGround(t, 0);
+    writeFileSync(join(ground.path, 'list'), putInputs(ground, INPUTS, 100 * MB).join('\n'));
+    const words = ['--masters', `${masters}`, '--input', input, '--', 'true'];
+    const first = await measured(t, ground, ['--json', ...words]);
+    const second = await measured(t, ground, ['--json', ...words]);
+    const dry = await measured(t, ground, ['--dry-run', ...words]);
+    t.diagnostic(
+      `${INPUTS} inputs of 100 MB, MB read: ` +
+        `${first.mb} in the whole run, ${second.mb} in a second run, ${dry.mb} in a dry run`,
+    );
+    assert.deepEqual([reportIn(first).attempts, reportIn(second).attempts], [INPUTS, 0]);
+    assert.match(first.stderr, new RegExp(`${INPUTS} inputs found, ${INPUTS} new`));
+    assert.ok(first.mb >= INPUTS * 100 && first.mb < INPUTS * 100 + OWN_MB + POLLED_MB);
+    assert.ok(Math.max(second.mb, dry.mb) < OWN_MB);
+  });
+
+test('a command starts while a later input is being hashed', async (t) => {
+  const ground = makeGround(t, 1);
+  // Hashing a terabyte takes many minutes, so the run ends only if the first command stops it.
+  writeFileSync(join(ground.input, 'z'), '');
+  truncateSync(join(ground.input, 'z'), 2 ** 40);
+  const words = ['run', '--input', 'in', '--max-failures', '1', '--max-attempts', '1', '--json'];
+  const ended = await command([...words, '--', 'false', '{id}'], { cwd: ground.path });
+  const { failed, refusedInputs = [] } = reportIn(ended);
+  assert.deepEqual([ended.status, failed, refusedInputs], [75, 1, []], ended.stderr);
+});
+
+test('a watched file that is unchanged is not read in a later run', { skip }, async (t) => {
+  const ground = makeGround(t, 0);
+  putInputs(ground, 1, 20 * MB);
+  const words = ['--input', 'in', '--watch', '--watch-idle', '2', '--json', '--', 'true'];
+  assert.equal(reportIn(await measured(t, ground, words)).attempts, 1);
+  const again = await measured(t, ground, words);
+  assert.deepEqual([reportIn(again).attempts, again.mb < 15], [0, true]);
+  assert.match(again.stderr, /1 input found, 0 new/);
+});
+
+const LARGE_MB = isLong ? 5_000 : 250;
+
+test(`an input of ${LARGE_MB} MB is hashed with little memory`, { skip }, async (t) => {
+  const ground = makeGround(t, 0);
+  putInputs(ground, 1, LARGE_MB * MB);
+  const script = `${SURVEY}; survey status VmHWM ${process.pid} >resident; echo {id}; sha256sum <in/0.bin`;
+  const words = ['--masters', '2', '--input', 'in', '--output', ground.output, '--json'];
+  const ended = await measured(t, ground, [...words, '--', 'sh', '-c', script]);
+
+  const residentMb = (Math.max(...numbersIn(join(ground.path, 'resident'))) * 1024) / MB;
+  t.diagnostic(`at most ${Math.round(residentMb)} MB resident in a process`);
+  assert.ok(residentMb > 0 && residentMb <= 200);
+  assert.match(printedIn(ground.output)['0.bin'] ?? '', /^([0-9a-f]{64})\n\1 /);
+  assert.equal(reportIn(ended).attempts, 1);
+  assert.doesNotMatch(ended.stderr, /was lost/);
+});

@@ -1,0 +1,95 @@
+/** Long output is stored once, `logs` shows it whole, and a full disk costs no item. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { noResult } from '../../../src/runner/scheduler/attempt.ts';
+import { fullDiskLineOf } from '../../../src/runner/scheduler/full-disk.ts';
+import { command } from '../../support/command.ts';
+import { sha256, temporaryDirectory } from '../../support/fs.ts';
+import { mountSmall } from '../../support/mounts.ts';
+
+const NUMBERS = execFileSync('seq', ['150000'], { encoding: 'utf8' });
+
+const run = (output: string, script: string, more: readonly string[] = []) =>
+  command(['run', '--output', output, ...more, '--', 'sh', '-c', script, 'sh', '{}', ':::', 'a']);
+
+/** The output of each execution. */
+const executionsIn = (text: string): string[] => text.split(/^--- .*\n/m).filter(Boolean);
+
+const bytesBelow = (root: string): number =>
+  readdirSync(root, { recursive: true, encoding: 'utf8' })
+    .map((name) => statSync(join(root, name)))
+    .reduce((sum, status) => sum + (status.isFile() ? status.size : 0), 0);
+
+test('long output takes its space once, and logs shows nothing of a damaged file', async (t) => {
+  const output = temporaryDirectory(t);
+  assert.equal((await run(output, 'seq 150000 >&2')).status, 0);
+  assert.ok(bytesBelow(output) < 1.5 * NUMBERS.length);
+  for (const more of [[], ['--follow']])
+    assert.deepEqual(executionsIn((await command(['logs', output, 'a', ...more])).stdout), [
+      NUMBERS,
+    ]);
+
+  const digest = sha256(NUMBERS);
+  writeFileSync(
+    join(output, 'files', digest.slice(0, 2), digest),
+    NUMBERS.replace('149999', 'broken'),
+  );
+  const { stdout } = await command(['logs', output, 'a']);
+  assert.ok(stdout.includes('its file was removed, or is damaged') && !stdout.includes('broken'));
+  const { stderr } = await command(['logs', output, 'a', '--json']);
+  assert.match(stderr, /the end of 1 stream is missing/);
+});
+
+test('logs says what is missing if the output directory is gone', async (t) => {
+  const root = temporaryDirectory(t);
+  const [output, dir] = [join(root, 'output'), join(root, 'records')];
+  await run(output, 'seq 150000', ['--dir', dir]);
+  rmSync(output, { recursive: true });
+  const { status, stdout, stderr } = await command(['logs', '--dir', dir, 'a']);
+  assert.equal(status, 0, stderr);
+  assert.match(stdout, /its file was removed.*\n--- exit 0/);
+});
+
+test('logs has the long output of each failed attempt, which is stored once', async (t) => {
+  const output = temporaryDirectory(t);
+  await run(
+    output,
+    'seq 150000; echo $FLOCKSTEP_ATTEMPT; [ $FLOCKSTEP_ATTEMPT = 1 ] && mkfifo {out}/refused',
+    ['--max-attempts', '2'],
+  );
+  assert.ok(bytesBelow(output) < 2.7 * NUMBERS.length);
+  const { stdout } = await command(['logs', output, 'a']);
+  assert.deepEqual(executionsIn(stdout), [`${NUMBERS}1\n`, `${NUMBERS}2\n`]);
+});
+
+for (const [what, script] of [
+  ['long output', 'head -c 30M /dev/zero'],
+  ['a file that the command removes', 'head -c 30M /dev/zero >{out}/f || { rm {out}/f; exit 1; }'],
+] as const)
+  test(`no room for ${what} stops the run, and costs no attempt`, async (t) => {
+    const disk = mountSmall(t, 'size=24m');
+    if (disk === null) return;
+    const again = () => run(join(disk, 'o'), script, ['--max-attempts', '1']);
+    const stopped = await again();
+    assert.equal(stopped.status, 75, stopped.stderr);
+    execFileSync('mount', ['-o', 'remount,size=64m', disk]);
+    assert.equal((await again()).status, 0);
+  });
+
+test('a message about a full disk counts unless it cannot be about {out}', async () => {
+  for (const [text, counts, freeBytes = 1e8] of [
+    ['/usr/bin/gzip: stdout: No space left on device', true],
+    ['write /o/.flockstep-stage/ab/x/out/f: disk quota exceeded\n\tat main\n', true, 1e12],
+    ["sort: write failed: '/tmp/sortAb': No space left on device", false],
+    ['OSError: [Errno 28] No space left on device', false, 1e12],
+    ['no such file', false],
+  ] as const) {
+    const stderrBase64 = Buffer.from(text).toString('base64');
+    const result = { ...noResult({ item: 'a', token: 1 }, 1), stderrBase64 };
+    const lacksRoom = async (wanted = 0): Promise<string> => (freeBytes < wanted ? 'full' : '');
+    assert.equal((await fullDiskLineOf(result, { lacksRoom })) !== null, counts, text);
+  }
+});

@@ -1,0 +1,263 @@
+/** `--memory-limit` with real programs: the coverage build, its fuzzers, and the executor. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { after, test, type TestContext } from 'node:test';
+import { parse, type Parsed } from '../../../src/library/options/parse.ts';
+import { withExploration } from '../../../src/frontends/run/explore.ts';
+import { settingsOf } from '../../../src/library/options/settings.ts';
+import { bugsOf } from '../../../src/jobs/reader/exploration/bugs.ts';
+import { openJob } from '../../../src/jobs/reader/open.ts';
+import type { MeasuredFile } from '../../../src/base/ports/children.ts';
+import { familyOf, type Diagnosis } from '../../../src/base/records/exploration/bugs.ts';
+import type { CoverageBuild } from '../../../src/base/records/exploration/options.ts';
+import { placementOf } from '../../../src/jobs/site/launcher.ts';
+import { Workspace } from '../../../src/host/fuzzing/coverage/workspace.ts';
+import { killMarked } from '../../../src/host/process/process-group.ts';
+import { processState } from '../../../src/host/process/process-table.ts';
+import { examine } from '../../../src/host/fuzzing/crashes/examine.ts';
+import { reproducingCommand } from '../../../src/host/fuzzing/crashes/reproducing-command.ts';
+import { command } from '../../support/command.ts';
+import { makeGround } from '../cli-helpers.ts';
+import { missingPrograms, repository, scratchDirectory } from '../targets/support.ts';
+
+const skip = missingPrograms({ 'afl-clang-fast': 'afl++', 'afl-showmap': 'afl++', clang: 'clang' });
+const LIMIT_BYTES = 100 * 2 ** 20;
+const OPTIONS = {
+  plain: [],
+  persistent: ['-DPERSISTENT'],
+  asan: ['-fsanitize=address'],
+  fuzzed: ['-DFUZZED'],
+};
+
+const programs = mkdtempSync(join(tmpdir(), 'flockstep-hungry-'));
+after(() => rmSync(programs, { recursive: true, force: true }));
+const compiled = new Set<string>();
+
+const program = (kind: keyof typeof OPTIONS): string => {
+  const path = join(programs, kind);
+  const source = join(repository, 'test/process/targets/hungry.c');
+  const env = { ...process.env, AFL_QUIET: '1' };
+  if (!compiled.has(kind))
+    execFileSync('afl-clang-fast', ['-g', '-O0', ...OPTIONS[kind], '-o', path, source], { env });
+  compiled.add(kind);
+  return path;
+};
+
+const buildOf = (kind: keyof typeof OPTIONS, hangMs = 20_000): CoverageBuild => ({
+  argv: [program(kind), '@@'],
+  digest: '0'.repeat(64),
+  hangMs,
+  memoryBytes: LIMIT_BYTES,
+});
+
+const fateOf = ({ finding, examination }: MeasuredFile): string =>
+  typeof examination === 'object' ? examination.type : (finding?.kind ?? 'fine');
+
+const measure = async (t: TestContext, coverage: CoverageBuild, texts: readonly string[]) => {
+  const directory = scratchDirectory(t);
+  const mark = `memory-limit-${process.pid}`;
+  const workspace = new Workspace(`${directory}/workspace`, { coverage, bytesMax: 2 ** 22, mark });
+  const sources = texts.map((text, number) => {
+    writeFileSync(`${directory}/${number}`, text);
+    return { name: `${number}`, path: `${directory}/${number}`, role: 'outside' as const };
+  });
+  try {
+    const batch = await workspace.measure(sources, () => false);
+    assert.ok('files' in batch, JSON.stringify(batch));
+    return batch.files;
+  } finally {
+    await workspace.stop();
+    killMarked(mark);
+  }
+};
+
+test('only inputs above the limit are out of memory, in a batch or alone', { skip }, async (t) => {
+  const fates = {
+    x: 'fine',
+    T: 'out-of-memory',
+    y: 'fine',
+    'Reserves addresses': 'fine',
+    'Children share its pages': 'fine',
+    'Five processes are above it together': 'out-of-memory',
+    ['T'.repeat(2 ** 20 + 1)]: 'out-of-memory',
+  };
+  const files = await measure(t, buildOf('plain'), [...Object.keys(fates), 'Kills itself']);
+  assert.deepEqual(files.slice(0, -1).map(fateOf), Object.values(fates));
+  assert.equal(files.at(-1)?.finding?.signal, 'SIGKILL');
+  assert.notEqual(fateOf(files.at(-1) as MeasuredFile), 'out-of-memory');
+});
+
+test('the addresses that ASan reserves do not count', { skip }, async (t) => {
+  const files = await measure(t, buildOf('asan'), ['Reserves', 'T']);
+  assert.deepEqual(files.map(fateOf), ['fine', 'out-of-memory']);
+});
+
+test('an input that is still growing at the time limit is no hang', { skip }, async (t) => {
+  const files = await measure(t, buildOf('plain', 1_000), ['Grows slowly', 'Holds a little']);
+  assert.deepEqual(files.map(fateOf), ['out-of-memory', 'hang']);
+});
+
+test('no input is blamed for the growth of a persistent loop', { skip }, async (t) => {
+  const files = await measure(t, buildOf('persistent'), ['P1', 'P2', 'P3', 'P4', 'T', 'x']);
+  assert.deepEqual(files.map(fateOf), ['fine', 'fine', 'fine', 'fine', 'out-of-memory', 'fine']);
+});
+
+test('an input that is killed in its batch but runs well alone is fine', { skip }, async (t) => {
+  const files = await measure(t, buildOf('plain'), [`O${scratchDirectory(t)}/mark`]);
+  assert.deepEqual(files.map(fateOf), ['fine']);
+});
+
+const inputOf = (t: TestContext, text: string): string => {
+  const path = `${scratchDirectory(t)}/input`;
+  writeFileSync(path, text);
+  return path;
+};
+
+for (const kind of ['plain', 'asan'] as const) {
+  const lacks = skip || (kind === 'plain' && missingPrograms({ gdb: 'gdb' }));
+  test(`two places that take too much are two bugs (${kind})`, { skip: lacks }, async (t) => {
+    const files = await measure(t, buildOf(kind), ['Table', 'List']);
+    const [table, list] = files.map(({ examination }) => examination as Diagnosis);
+    assert.deepEqual(
+      [table, list].map((each) => familyOf(each as Diagnosis)),
+      ['grow_table', 'grow_list'].map((name) => `["out-of-memory","${name}","run","main"]`),
+    );
+    const report = readFileSync(table?.report?.path ?? '', 'utf8');
+    assert.match(report, /^out of memory: the program took more than 100 MiB .*\n +#0 /);
+  });
+
+  test(`the reproducing command stops at the limit (${kind})`, { skip }, (t) => {
+    const repeat = (text: string) => {
+      const input = inputOf(t, text);
+      const line = reproducingCommand(buildOf(kind), input, false, 'out-of-memory');
+      const env = { ...process.env, TMPDIR: dirname(input) };
+      return spawnSync('sh', ['-c', `ulimit -c 0; ${line}`], { encoding: 'utf8', env });
+    };
+    const { status, stderr } = repeat(kind === 'plain' ? 'Five processes' : 'Table');
+    assert.notEqual(status, 0);
+    assert.match(stderr, /^out of memory: the program took more than 100 MiB/);
+    if (kind === 'asan') assert.match(stderr, /#\d+ 0x/);
+    assert.equal(repeat('Reserves').status, 0);
+  });
+}
+
+test('a run in which ASan has given no stack is repeated', { skip }, async (t) => {
+  const directory = scratchDirectory(t);
+  const empty = '==1==ERROR: AddressSanitizer: ABRT on unknown address\\n    <empty stack>\\n';
+  // The name of the runtime makes the script count as a build with ASan.
+  const script = `#!/bin/sh
+    mkdir ${directory}/tried 2>/dev/null || exec ${program('asan')} "$1" # __asan_init
+    printf '${empty}' >&2; exec ${program('plain')} "$1"`;
+  writeFileSync(`${directory}/app`, script, { mode: 0o755 });
+  const build = { ...buildOf('asan'), argv: [`${directory}/app`, '@@'] };
+  const diagnosis = await examine(build, inputOf(t, 'List'), scratchDirectory(t));
+  assert.equal(familyOf(diagnosis as Diagnosis), '["out-of-memory","grow_list","run","main"]');
+});
+
+test('only the coverage build decides whether a crash is out of memory', { skip }, async (t) => {
+  const build = { ...buildOf('plain'), sanitizerArgv: [program('asan'), '@@'] };
+  const diagnosis = await examine(build, inputOf(t, 'Quarantined blocks'), scratchDirectory(t));
+  assert.equal((diagnosis as Diagnosis).type, 'SIGABRT');
+});
+
+/** A job with these seeds, and `./executor` with this script. */
+const prepare = (t: TestContext, seeds: readonly string[], script: string) => {
+  const ground = makeGround(t, 0);
+  const path = (name: string): string => join(ground.path, name);
+  for (const seed of seeds) writeFileSync(path(`in/${seed}`), seed);
+  writeFileSync(path('executor'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  mkdirSync(path('tmp'));
+  const ask = (line: string) =>
+    command(line.split(' '), {
+      cwd: ground.path,
+      environment: { TMPDIR: path('tmp'), AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES: '1' },
+    });
+  const call = async (status: number, line: string) => {
+    const ended = await ask(line);
+    assert.equal(ended.status, status, ended.stderr);
+    return ended;
+  };
+  const rows = async (line: string): Promise<Record<string, string>[]> =>
+    (await call(0, `${line} --jsonl`)).stdout
+      .split('\n')
+      .flatMap((row) => (row === '' ? [] : [JSON.parse(row) as Record<string, string>]));
+  const bugs = async (): Promise<string[]> =>
+    (await bugsOf(await openJob(path('out/.flockstep'), 'test'))).bugs.map(
+      ({ type, count }) => `${type} ${count}`,
+    );
+  return { ...ground, path, call, rows, bugs };
+};
+
+const EXPLORE = 'explore --input in --output out --workers 1';
+const HOST = { directory: '/there', processors: 8, randomRun: 'abcd' };
+const EXECUTOR = '-- ./executor {} {out}';
+
+test('an executor above the limit ends with its descendants', { skip }, async (t) => {
+  // The memory is that of a process in another session, or of one that has lost its parent.
+  const script = `
+    cat "$1" >>marks; echo >>marks
+    case $(cat "$1") in
+      T) printf child >"$2/child"; setsid ${program('plain')} "$1" & echo $! >>pids; wait ;;
+      L) (${program('plain')} "$1" & echo $! >>pids); sleep 60 ;;
+    esac`;
+  const job = prepare(t, ['T', 'L'], script);
+  const line = `${EXPLORE} --memory-limit 100M --max-attempts 3 ${EXECUTOR}`;
+  const { stderr } = await job.call(0, line);
+  assert.equal(stderr.match(/an executor above --memory-limit was ended/g)?.length, 1, stderr);
+  assert.deepEqual(job.executions().toSorted(), ['L', 'T', 'child']);
+  const pids = readFileSync(job.path('pids'), 'utf8').trim().split('\n').map(Number);
+  assert.deepEqual(
+    pids.map((pid) => processState(pid)?.isAlive === true),
+    [false, false],
+  );
+  const ended = (await job.rows('results out')).filter(({ reason }) => reason !== '');
+  assert.deepEqual(
+    ended.map(({ input, status, reason }) => `${input} ${status}: ${reason}`).toSorted(),
+    ['L', 'T'].map((name) => `${name} done: exceeded its memory (--memory-limit)`),
+  );
+  const { stdout } = await job.call(0, 'logs --output out T');
+  assert.match(stdout, /^--- ran out of memory after /m);
+  assert.deepEqual(await job.bugs(), ['out-of-memory 2']);
+});
+
+test(
+  'the default binds only the coverage build, and no limit is in its digest',
+  { skip },
+  async () => {
+    const limitsOf = async (...flags: string[]) => {
+      const words = [...EXPLORE.split(' '), '--coverage', program('plain'), ...flags];
+      const { parsed } = parse([...words, '--', 'x', '{out}'], {}) as { parsed: Parsed };
+      const settings = settingsOf(parsed, placementOf({}), HOST);
+      const { coverage, executorMemoryBytes } =
+        (await withExploration(settings, parsed)).master.explore ?? {};
+      return { digest: coverage?.digest, limits: [coverage?.memoryBytes, executorMemoryBytes] };
+    };
+    const { digest, limits } = await limitsOf();
+    assert.deepEqual(limits, [2 ** 31, undefined]);
+    const given = await limitsOf('--memory-limit', '100M');
+    assert.deepEqual(given, { digest, limits: [LIMIT_BYTES, LIMIT_BYTES] });
+    const none = await limitsOf('--memory-limit', 'none');
+    assert.deepEqual(none, { digest, limits: [undefined, undefined] });
+    for (const wrong of ['2048', '0', 'lots'])
+      await assert.rejects(limitsOf('--memory-limit', wrong), /a size from 16M to 1T/);
+  },
+);
+
+test('a fuzzer has the limit too', { skip }, async (t) => {
+  const job = prepare(t, ['x'], '');
+  // The first try of the build has an input above the limit too, and would wait for this timeout.
+  const flags = `--coverage ${program('fuzzed')} --hang-timeout 3600 --memory-limit 100M`;
+  await job.call(
+    77,
+    `${EXPLORE} ${flags} --fuzzers 1 --fuzzer-options=-s1 --stop-on-finding ${EXECUTOR}`,
+  );
+  assert.match((await job.bugs()).join(), /^out-of-memory \d+$/);
+  const saved = readdirSync(job.path('out/afl'), { recursive: true, encoding: 'utf8' });
+  assert.ok(
+    saved.some((name) => /crashes\/id.*,sig:09,/.test(name)),
+    saved.join(' '),
+  );
+});

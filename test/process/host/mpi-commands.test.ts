@@ -1,0 +1,91 @@
+/** Commands that are linked with a real Open MPI, under masters that `mpirun` and a real Slurm start. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { cleanEnvironment, CLI } from '../../support/processes.ts';
+import { isRoot } from '../batch/ordinary-user.ts';
+import { missingSlurm } from '../slurm-cluster.ts';
+import { Site } from '../slurm-site.ts';
+import { missingPrograms } from '../targets/support.ts';
+
+const SUM = String.raw`#include <mpi.h>
+#include <stdio.h>
+#include <stdlib.h>
+int main(int count, char **words) {
+  int own = atoi(words[1]), sum, rank;
+  MPI_Init(&count, &words);
+  MPI_Comm_rank(MPI_COMM_WORLD, &rank);
+  MPI_Allreduce(&own, &sum, 1, MPI_INT, MPI_SUM, MPI_COMM_WORLD);
+  if (rank == 0) printf("%d\n", sum);
+  return MPI_Finalize();
+}`;
+
+/** The commands need these settings of the user. With the last, no daemon of Open MPI listens. */
+const SETTINGS = `export TMPDIR=$PWD OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1 \
+  OMPI_MCA_pml=ob1 OMPI_MCA_btl=self,vader OMPI_MCA_ess_singleton_isolated=1`;
+const ONCE = '--quiet --workers 1 --max-attempts 1 --timeout 60';
+
+const compile = (directory: string): void => {
+  writeFileSync(join(directory, 'sum.c'), SUM);
+  execFileSync('mpicc', ['sum.c', '-o', 'sum'], { cwd: directory });
+};
+
+const lastLines = (output: string): string =>
+  `flockstep results ${output} --columns last | sort -n | xargs`;
+
+const missingMpi = missingPrograms({ mpicc: 'libopenmpi-dev', mpirun: 'openmpi-bin' });
+
+/** mpirun listens on all interfaces, so it gets a network that has only loopback. */
+const printedBy = (cwd: string, lines: string): string => {
+  const script = `ip link set lo up; ${SETTINGS}; ln -sf ${CLI} flockstep; PATH=$PWD:$PATH; ${lines}`;
+  const options = { cwd, env: cleanEnvironment, encoding: 'utf8', timeout: 240_000 } as const;
+  const own = ['--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
+  const { status, stdout, stderr } = spawnSync('unshare', [...own, 'bash', '-ec', script], options);
+  assert.equal(status, 0, stdout + stderr);
+  return stdout;
+};
+
+describe('with Open MPI', { skip: isRoot ? missingMpi : 'needs root' }, () => {
+  test('each item has its own result under run and under mpirun, where a command may call mpirun', (t) => {
+    const cwd = temporaryDirectory(t);
+    compile(cwd);
+    const command = `sh -c '[ $0 = 100 ] && exec mpirun --oversubscribe -n 2 ./sum $0; ./sum $0' {}`;
+    const lines = `flockstep run ${ONCE} --output alone -- ./sum {} ::: 1 10
+      ${lastLines('alone')}
+      mpirun --oversubscribe -n 2 flockstep master --create ${ONCE} --output out -- ${command} ::: 1 10 100
+      ${lastLines('out')}`;
+    assert.equal(printedBy(cwd, lines), '1 10\n1 10 200\n');
+  });
+
+  const skip = availableParallelism() < 2 && 'needs two processors';
+  test("mpirun's default binding does not reach a command, and the user's does", { skip }, (t) => {
+    const run = (options: string, output: string): string =>
+      `mpirun ${options} -n 1 flockstep run ${ONCE} --output ${output} --print -- nproc --ignore={} ::: 0`;
+    const lines = `nproc; ${run('', 'a')}; ${run('--use-hwthread-cpus --bind-to hwthread', 'b')}`;
+    const [all, ...counts] = printedBy(temporaryDirectory(t), lines).trim().split('\n');
+    assert.deepEqual(counts, [all, '1']);
+  });
+});
+
+test(
+  'on Slurm, each item has its own result under submit and under srun, where a command may call srun',
+  { skip: missingMpi || missingSlurm() },
+  async (t) => {
+    const site = await Site.open(t, { nodes: 2, items: 0 });
+    compile(site.cluster.root);
+    // The last item counts the tasks of a step of its own.
+    const command = `sh -c 'if [ $0 = 0 ]; then srun --overlap echo task | wc -l; else ./sum $0; fi' {}`;
+    const items = `${ONCE} -- ${command} ::: 10 100 0`;
+    const { stdout } = await site.run(`${SETTINGS}
+      flockstep submit --nodes 1 --output queued ${items} >&2
+      flockstep wait queued >&2
+      ${lastLines('queued')}
+      salloc --account lab --nodes 2 --ntasks-per-node 1 srun flockstep master --create --output tasks ${items} >&2
+      ${lastLines('tasks')}`);
+    assert.equal(stdout, '1 10 100\n1 10 100\n');
+  },
+);

@@ -1,0 +1,77 @@
+/** What masters of one host share, in this process and among processes that are killed. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { Neighbours, newScratch, processMark } from '../../../src/host/workers/neighbours.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { waitUntil } from '../../support/wait.ts';
+
+const takeLowest = (neighbours: Neighbours): number | undefined =>
+  neighbours.change((others, own) => {
+    const taken = new Set(others.flatMap(({ numbers }) => numbers));
+    let number = 1;
+    while (taken.has(number)) number += 1;
+    return { ...own, numbers: [number] };
+  }).numbers[0];
+
+const meet = (context: TestContext, place: string): Neighbours => {
+  const neighbours = new Neighbours([place]);
+  context.after(() => neighbours.close().catch(() => undefined));
+  return neighbours;
+};
+
+test('nobody gets what another one has, and what was given back is free', async (context) => {
+  const place = temporaryDirectory(context);
+  const [first, second, third] = [meet(context, place), meet(context, place), meet(context, place)];
+  assert.deepEqual([first, second].map(takeLowest), [1, 2]);
+  await first.close();
+  assert.equal(takeLowest(third), 1);
+});
+
+test('of a master that was killed nothing stays, once its commands have ended', async (context) => {
+  const place = temporaryDirectory(context);
+  const left = newScratch(place);
+  const foreign = join(place, 'foreign');
+  mkdirSync(foreign);
+  mkdirSync(join(left, 'inner'), { recursive: true });
+  const host = spawn('sleep', ['60'], { stdio: 'ignore' });
+  context.after(() => host.kill('SIGKILL'));
+  const own = join(place, `flockstep-${process.getuid?.()}`);
+  const survivor = meet(context, place);
+  takeLowest(survivor);
+  // As a master leaves it that ended without a word: nobody holds its lock.
+  const holding = { numbers: [2], devices: [], directories: [left, foreign], setup: null };
+  const mark = processMark(host.pid ?? 0);
+  writeFileSync(join(own, 'dead.json'), JSON.stringify({ ...holding, host: mark }));
+  assert.equal(takeLowest(meet(context, place)), 3, 'its commands still run');
+  assert.ok(existsSync(left));
+  host.kill('SIGKILL');
+  await waitUntil(() => processMark(host.pid ?? 0) === null, 'the end of the host');
+  assert.equal(takeLowest(meet(context, place)), 2);
+  await waitUntil(() => !readdirSync(own).includes('dead.json'), 'the dead to be forgotten');
+  assert.ok(!existsSync(left));
+  assert.ok(existsSync(foreign), 'no scratch directory');
+});
+
+test('a directory that two name goes with the last one', async (context) => {
+  const place = temporaryDirectory(context);
+  const shared = newScratch(place);
+  mkdirSync(shared);
+  const both = [meet(context, place), meet(context, place)];
+  for (const one of both) one.change((_, own) => ({ ...own, directories: [shared] }));
+  await both[0]?.close();
+  assert.ok(existsSync(shared));
+  await both[1]?.close();
+  assert.ok(!existsSync(shared));
+});
+
+test('a place that others can write to is not trusted', (context) => {
+  const places = [temporaryDirectory(context), temporaryDirectory(context)];
+  const open = join(places[0] ?? '', `flockstep-${process.getuid?.()}`);
+  mkdirSync(open, { mode: 0o777 });
+  writeFileSync(join(open, 'planted.json'), '{}');
+  assert.throws(() => new Neighbours([places[0] ?? '']), /not a private directory of this user/);
+  takeLowest(meet(context, places[1] ?? ''));
+});

@@ -1,0 +1,66 @@
+/** Hosts that differ from a usual Linux: in their mounts, their programs or their kernel. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { standaloneLauncher } from '../../../src/pack/launcher.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { cleanEnvironment, CLI } from '../../support/processes.ts';
+import { isRoot } from '../batch/ordinary-user.ts';
+import { missingPrograms } from '../targets/support.ts';
+
+const skip = isRoot
+  ? missingPrograms({ unshare: 'util-linux', bindfs: 'bindfs', busybox: 'busybox' })
+  : 'needs root';
+
+/** The mounts and processes of the lines end with them. `$@` is flockstep. */
+const inNamespaces = (cwd: string, lines: string) =>
+  spawnSync(
+    'unshare',
+    ['--pid', '--fork', '--kill-child', '--mount-proc', 'sh', '-ec', lines, 'sh', CLI],
+    { cwd, env: cleanEnvironment, encoding: 'utf8', timeout: 120_000, input: 'typed\n' },
+  );
+
+test('a mount that ignores modes is named, with a remedy that works', { skip }, (t) => {
+  const lines = `mkdir disk drive; bindfs --perms=a+rwx --chmod-ignore disk drive
+    "$@" run --output drive/out -- echo ::: a || echo $?
+    echo b >drive/input; "$@" run --quiet --output out --print -- cat ::: drive/input`;
+  const { stdout, stderr } = inNamespaces(temporaryDirectory(t), lines);
+  assert.equal(stdout, '69\nb\n', stderr);
+  assert.match(stderr, /mount ignores file modes.*on a Linux file system/);
+});
+
+test('without a writable temporary directory, --setup asks for TMPDIR', { skip }, (t) => {
+  const lines = `mount --bind "$PWD" "$PWD"; cd "$PWD"
+    for path in /tmp /var/tmp; do mount --rbind $path $path; mount -o remount,bind,ro $path; done
+    env -u TMPDIR "$@" run --setup 'export A=1' -- echo ::: a || echo $?
+    TMPDIR=$PWD "$@" run --quiet --setup 'export A=1' --print -- printenv ::: A`;
+  const { stdout, stderr } = inNamespaces(temporaryDirectory(t), lines);
+  assert.equal(stdout, '69\n1\n', stderr);
+  assert.match(stderr, /set TMPDIR/);
+});
+
+test('the launcher script works with BusyBox alone, also as the first process', { skip }, (t) => {
+  const cwd = temporaryDirectory(t);
+  mkdirSync(join(cwd, 'a=b/bin'), { recursive: true });
+  writeFileSync(join(cwd, 'a=b/bin/start'), standaloneLauncher('sh', 'main'), { mode: 0o755 });
+  symlinkSync('/bin/sh', join(cwd, 'a=b/sh'));
+  writeFileSync(join(cwd, 'a=b/main'), 'read line; echo "$line $1"; exit 7');
+  const lines = `mkdir -p root/bin root/usr/bin root/dev root/proc; cp -a a=b root
+    for file in $(ldd $(command -v busybox) | grep -o '/[^ ]*'); do cp --parents $file root; done
+    cp $(command -v busybox) root/bin; touch root/dev/null
+    for name in bin/sh usr/bin/env usr/bin/readlink; do ln -s /bin/busybox root/$name; done
+    exec chroot root /a=b/bin/start 'one word'`;
+  const { status, stdout, stderr } = inNamespaces(cwd, lines);
+  assert.deepEqual([status, stdout], [7, 'typed one word\n'], stderr);
+});
+
+test('outside Linux, a run says so', (t) => {
+  const imitate = `data:text/javascript,Object.defineProperty(process,'platform',{value:'darwin'})`;
+  const words = ['--import', imitate, CLI, 'run', '--', 'echo', ':::', 'a'];
+  const options = { cwd: temporaryDirectory(t), env: cleanEnvironment, encoding: 'utf8' } as const;
+  const { status, stderr } = spawnSync(process.execPath, words, options);
+  assert.equal(status, 69);
+  assert.match(stderr, /only on Linux.*\[E_PLATFORM\]/);
+});

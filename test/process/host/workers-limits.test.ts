@@ -1,0 +1,137 @@
+/** Commands that the system or the worker host does not take, and hosts that do not answer. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { whyTooLong } from '../../../src/base/template/expansion.ts';
+import { startLimits } from '../../../src/host/workers/command/check.ts';
+import { command as inProcess } from '../../support/command.ts';
+import { flockstep, makeGround, reportIn, type Ground } from '../cli-helpers.ts';
+import { visibleResults } from '../bad-input-helpers.ts';
+import { itemId, killAllWith, shell, startPool } from '../workers-helpers.ts';
+import { waitUntil } from '../../support/wait.ts';
+import { childrenOf, processesWith } from '../../support/processes.ts';
+
+const runOn = (ground: Ground, more: readonly string[], command: readonly string[]): string[] => [
+  ...['run', '--input', ground.input, '--output', ground.output, '--workers', '1', '--json'],
+  ...[...more, '--', ...command],
+];
+
+/** Whether the kernel starts it, and whether we say that it would. */
+const bothVerdicts = (argv: readonly string[]): [boolean, boolean] => {
+  const { error } = spawnSync(argv[0] as string, argv.slice(1), { env: {} });
+  return [error === undefined, whyTooLong(argv, {}, startLimits()) === ''];
+};
+
+test('the limits are the kernel’s own, for one text and for all together', () => {
+  const { textBytesMax, totalBytesMax } = startLimits();
+  const program = '/bin/true';
+  assert.deepEqual(bothVerdicts([program, 'x'.repeat(textBytesMax - 1)]), [true, true]);
+  assert.deepEqual(bothVerdicts([program, 'x'.repeat(textBytesMax)]), [false, false]);
+  assert.deepEqual(bothVerdicts([program, 'é'.repeat(textBytesMax / 2)]), [false, false]);
+  // The kernel also counts the path of the program and a few pointers of its own.
+  const slackBytes = 100;
+  for (const [bytes, fits] of [
+    [totalBytesMax - slackBytes, true],
+    [totalBytesMax + slackBytes, false],
+  ] as const) {
+    const short = Array.from({ length: Math.floor(bytes / 10) }, () => 'x');
+    assert.deepEqual(bothVerdicts([program, ...short]), [fits, fits], `${bytes} bytes in short`);
+    const long = Array.from({ length: Math.floor(bytes / 100_000) }, () => 'x'.repeat(99_991));
+    const rest = 'x'.repeat(Math.max(0, (bytes % 100_000) - 30));
+    assert.deepEqual(bothVerdicts([program, ...long, rest]), [fits, fits], `${bytes} in long`);
+  }
+});
+
+test('a command of 70 000 arguments is run', async (t) => {
+  const ground = makeGround(t, 1);
+  const numbers = Array.from({ length: 70_000 }, (_, index) => String(index + 1));
+  const words = runOn(ground, ['--timeout', '1h'], ['sh', '-c', 'echo $#', 'sh', ...numbers]);
+  const ended = await flockstep(t, words).ended;
+  assert.equal(ended.status, 0, ended.stderr);
+  const [item = ''] = visibleResults(ground.output);
+  const path = join(ground.output, 'results', item.slice(0, 2), `${item}.json`);
+  assert.match(readFileSync(path, 'utf8'), /"text":"70001\\n"/);
+});
+
+test('what is too long for every item is one line at the start', async (t) => {
+  const ground = makeGround(t, 1);
+  // Our own command line is bound as well, so only what is added to it can be too much.
+  const long = 'x'.repeat(startLimits().textBytesMax - 10);
+  for (const masters of ['1', '2']) {
+    const words = runOn(ground, ['--masters', masters], ['echo', `${long}{id}`]);
+    const ended = await flockstep(t, words).ended;
+    assert.equal(ended.status, 2, ended.stderr);
+    assert.match(ended.stderr, /^flockstep: command: argument 1 has \d+ bytes, [^\n]+\n$/);
+  }
+  assert.ok(!existsSync(ground.output), 'nothing was written');
+});
+
+test('an item whose command grows too long fails by name, with its cause', async (t) => {
+  const ground = makeGround(t, 2);
+  const long = 'x'.repeat(startLimits().textBytesMax - 12);
+  const ended = await inProcess(runOn(ground, [], ['echo', `${long}{}`]));
+  assert.equal(ended.status, 1, ended.stderr);
+  const { failedItems } = reportIn(ended);
+  assert.deepEqual(failedItems.map(({ name }) => name ?? '').toSorted(), ['0.txt', '1.txt']);
+  for (const { reason } of failedItems)
+    assert.match(
+      reason,
+      /could not be started: E2BIG .*argument 1 has \d+ bytes, the system takes/,
+    );
+});
+
+test('whatever the worker host refuses ends its attempt, and the worker goes on', async (t) => {
+  const bench = await startPool(t);
+  const grown = Array.from({ length: 500 }, () => 'x'.repeat(100_000));
+  for (const [argv, overrides, cause] of [
+    [['true'], { name: 'x'.repeat(5000) }, /refused by the worker host: .*name/],
+    [['true'], { environment: { 'no name': '1' } }, /refused by the worker host: .*environment/],
+    [['true', 'a\0b'], {}, /refused by the worker host: .*argv/],
+    [['true'], { spool: { directory: 'relative', bytesMax: 1 } }, /spool\/directory/],
+    [['true'], { environment: { FLOCKSTEP_INPUT: 'x'.repeat(200_000) } }, /E2BIG.*FLOCKSTEP_INPUT/],
+    [['true', ...grown], {}, /E2BIG.*its 501 words and the environment/],
+  ] as const) {
+    const result = await bench.run(argv, overrides);
+    assert.match(result.startError ?? '', cause);
+    assert.equal(result.exitStatus, null);
+  }
+  assert.equal((await bench.run(['true'])).exitStatus, 0);
+  assert.deepEqual(bench.deaths, []);
+});
+
+// Both wait for the same fixed time of the pool.
+describe('a suspended worker host', { concurrency: true }, () => {
+  test('killAll ends also the commands of a host that does not answer', async (t) => {
+    const bench = await startPool(t, { killGraceMs: 100 });
+    const mark = `deaf-host-${process.pid}`;
+    t.after(() => killAllWith(mark));
+    const [worker = 0] = bench.idle;
+    const lease = { item: itemId(1), token: 1, environment: {}, timeoutMs: 0 };
+    bench.pool.assign(worker, { ...lease, argv: shell(`MARK=${mark} exec sleep 600`) });
+    await waitUntil(() => processesWith(mark).length > 0, 'the command runs');
+    process.kill(bench.pool.hostPid as number, 'SIGSTOP');
+    bench.pool.killAll();
+    await waitUntil(() => bench.deaths.length > 0, 'the host is given up');
+    assert.match(bench.deaths[0] ?? '', /worker 1 were not ended within 10\.1 s/);
+    await waitUntil(() => processesWith(mark).length === 0, 'the command is gone');
+  });
+
+  test('two TERMs end a run whose worker host does not answer', async (t) => {
+    const ground = makeGround(t, 1);
+    const run = flockstep(t, runOn(ground, [], [ground.patient]));
+    await waitUntil(() => ground.executions().length > 0, 'the command');
+    const host = childrenOf(run.child.pid ?? 0).find((pid) =>
+      readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('workers/host.js'),
+    );
+    assert.ok(host !== undefined);
+    process.kill(host, 'SIGSTOP');
+    run.child.kill('SIGTERM');
+    await waitUntil(() => run.words().includes('finishing'), 'the first request is heard');
+    run.child.kill('SIGTERM');
+    const ended = await run.ended;
+    assert.equal(ended.status, 75);
+    assert.match(ended.stderr, /were not ended within 12 s/);
+  });
+});

@@ -1,0 +1,73 @@
+/** A later step keeps its results if only a column that it does not use was corrected. */
+import assert from 'node:assert/strict';
+import { chmodSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { openJob } from 'flockstep';
+import { Shell } from '../pipeline-helpers.ts';
+
+const FIRST = ['run --output a --table sheet.csv --name {sample}', 'echo {sample}'] as const;
+
+const runFirst = (shell: Shell, remark: string, dose = '1'): Promise<unknown> => {
+  shell.write('sheet.csv', `sample,dose,remark\nann,${dose},${remark}\nbob,1,male\n`);
+  return shell.expect(0, ...FIRST);
+};
+
+/** Runs a line, and returns what its commands have noted in `ran`. */
+const ranBy = async (shell: Shell, ...line: Parameters<Shell['start']>): Promise<string[]> => {
+  shell.remove('ran');
+  await shell.expect(0, ...line);
+  return shell.lines('ran');
+};
+
+test('a step keeps its results after a correction, and passes on the corrected value', async (context) => {
+  const shell = new Shell(context);
+  const second = ['run --output b --from a', 'cat {}/stdout >>ran'] as const;
+  const third = ['run --output c --from b', 'echo {remark} >>ran'] as const;
+  await runFirst(shell, 'femal');
+  assert.deepEqual(await ranBy(shell, ...second), ['ann', 'bob']);
+  assert.deepEqual(await ranBy(shell, ...third), ['femal', 'male']);
+
+  await runFirst(shell, 'female');
+  assert.match((await shell.expect(0, `${second[0]} --dry-run`, second[1])).stderr, /0 would run/);
+  shell.remove('ran');
+  const { stderr } = await shell.expect(0, ...second);
+  assert.match(stderr, /keeps its results for ann, .*: remark; .*--rerun all/);
+  assert.deepEqual(shell.lines('ran'), []);
+  await shell.expect(75, 'wait c');
+  const { stdout } = await shell.expect(0, 'results b --csv --columns input,remark');
+  assert.deepEqual(stdout.trim().split(/\r?\n/), ['input,remark', 'ann,female', 'bob,male']);
+  const followed: string[] = [];
+  for await (const { parameters } of (await openJob(join(shell.path, 'b'))).follow())
+    followed.push(parameters.find(({ name }) => name === 'remark')?.value ?? '');
+  assert.deepEqual(followed.toSorted(), ['female', 'male']);
+  assert.deepEqual(await ranBy(shell, ...third), ['female']);
+
+  assert.doesNotMatch((await shell.expect(0, ...second)).stderr, /keeps its results/);
+  const again = await ranBy(shell, `${second[0]} --rerun all`, second[1]);
+  assert.deepEqual(again, ['ann', 'bob']);
+});
+
+test('a column that a script of the step names is not kept, also with --with and values', async (context) => {
+  const shell = new Shell(context);
+  shell.write('reference', 'x');
+  shell.write('call', '#!/bin/sh\necho "$sample $dose" >>ran\n');
+  chmodSync(join(shell.path, 'call'), 0o755);
+  const second = ['run --output b --from a --with reference', './call {1}', ':::', 'x'] as const;
+  await runFirst(shell, 'femal');
+  assert.deepEqual(await ranBy(shell, ...second), ['ann 1', 'bob 1']);
+  await runFirst(shell, 'female');
+  assert.deepEqual(await ranBy(shell, ...second), []);
+  await runFirst(shell, 'female', '2');
+  assert.deepEqual(await ranBy(shell, ...second), ['ann 2']);
+});
+
+test('a step does not keep a result if the output has changed with the column', async (context) => {
+  const shell = new Shell(context);
+  const second = ['run --output b --from a', 'cat {}/stdout >>ran'] as const;
+  for (const remark of ['femal', 'female']) {
+    shell.write('sheet.csv', `sample,remark\nann,${remark}\n`);
+    await shell.expect(0, FIRST[0], 'echo {remark}');
+    assert.deepEqual(await ranBy(shell, ...second), [remark]);
+  }
+});

@@ -1,0 +1,293 @@
+/** `results --export` gives the files as the command left them, and keeps its directory right. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { digestOf, ExportGuard } from '../../../src/jobs/export/guard.ts';
+import { ExportTree } from '../../../src/jobs/export/tree.ts';
+import { command } from '../../support/command.ts';
+import { bindfsMissing, MountGround } from '../../support/mounts.ts';
+import { makeGround } from '../cli-helpers.ts';
+import { Shell } from '../pipeline-helpers.ts';
+
+const jobOn = (t: TestContext) => {
+  const { path: cwd } = makeGround(t, 0);
+  const call = async (...words: string[]): Promise<string> => {
+    const { status, stderr } = await command(words, { cwd });
+    assert.equal(status, 0, stderr);
+    return stderr;
+  };
+  return { call, at: (path: string): string => join(cwd, 'ex', path) };
+};
+
+test('an export keeps times, modes, empty directories and links within {out}', async (t) => {
+  const { call, at } = jobOn(t);
+  const script = `cd "$2"; mkdir -p empty/inner; [ $1 = bare ] && exit
+    mkdir sub; echo x >sub/run; echo x >same; echo own >stdout; head -c 2000000 /dev/zero >large
+    ln -s "$2/same" sub/absolute; ln -s ../stdout sub/renamed; ln -s ./sub/ spelled; ln -s /none away
+    chmod 750 sub/run sub; chmod 400 same; touch -d @$1.000007 sub/run sub large; touch -d @-5 same`;
+  await call(
+    'run',
+    '--',
+    'sh',
+    '-c',
+    script,
+    'sh',
+    '{}',
+    '{out}',
+    ':::',
+    '1000',
+    '1700000000',
+    'bare',
+  );
+  await call('results', '--export', 'ex');
+  const facts = (path: string): string => {
+    const { mode, mtimeNs } = fs.statSync(at(path), { bigint: true });
+    return `${(mode & 0o777n).toString(8)} ${mtimeNs / 1000n}`;
+  };
+  for (const item of ['1000', '1700000000']) {
+    for (const name of ['sub', 'sub/run'])
+      assert.equal(facts(`${item}/${name}`), `750 ${item}000007`);
+    assert.match(facts(`${item}/large`), new RegExp(` ${item}000007$`));
+    assert.equal(facts(`${item}/same`), '400 -5000000');
+  }
+  const links = ['sub/absolute', 'sub/renamed', 'spelled', 'away'];
+  assert.deepEqual(
+    links.map((name) => fs.readlinkSync(at(`1000/${name}`))),
+    ['../same', '../stdout~', './sub/', '/none'],
+  );
+  for (const item of ['1000', 'bare'])
+    assert.deepEqual(fs.readdirSync(at(`${item}/empty`)), ['inner']);
+
+  fs.truncateSync(at('1000/sub/run'), 1);
+  fs.appendFileSync(at('1000/stdout~'), 'edited');
+  fs.rmdirSync(at('bare/empty/inner'));
+  assert.match(
+    await call('results', '--export', 'ex'),
+    /2 results written.*1 there.*1 file .* cut short/,
+  );
+  assert.equal(fs.readFileSync(at('1000/sub/run'), 'utf8'), 'x\n');
+  assert.equal(fs.readFileSync(at('1000/stdout~'), 'utf8'), 'own\nedited');
+  assert.ok(fs.existsSync(at('bare/empty/inner')));
+});
+
+test('--current removes only what this job has exported, and another job is not replaced silently', async (t) => {
+  const { call, at } = jobOn(t);
+  const run = (output: string, ...values: string[]): Promise<string> =>
+    call('run', '--output', output, '--', 'sh', '-c', 'mkdir {out}/d; : {}', ':::', ...values);
+  await run('other', 'theirs', 'both');
+  await call('results', 'other', '--export', 'ex');
+  await run('own', 'both', 'gone', 'noted', '.flockstep-export');
+  assert.match(
+    await call('results', 'own', '--export', 'ex'),
+    /replaced 1 result that another job/,
+  );
+  fs.writeFileSync(at('noted/mine'), '');
+  await run('own', 'both', '.flockstep-export');
+  const said = await call('results', 'own', '--current', '--export', 'ex');
+  assert.match(
+    said,
+    /^flockstep: 0 results written to ex, 2 there already; 2 results removed.*\n.*of another job.*: ex\/theirs\n$/,
+  );
+  const left = ['.flockstep-export', '.flockstep-export~', 'both', 'noted', 'theirs'];
+  assert.deepEqual(fs.readdirSync(at('')).toSorted(), left);
+  assert.deepEqual(fs.readdirSync(at('noted')), ['mine']);
+});
+
+test('--current removes nothing while the last run has refused an input', async (t) => {
+  const shell = new Shell(t);
+  const run = ['run --input in --output o --export e', 'cat {}'] as const;
+  for (const name of ['a', 'b']) shell.write(`in/${name}`, `${name}\n`);
+  await shell.expect(0, ...run);
+  shell.remove('in/b');
+  fs.symlinkSync('b', join(shell.path, 'in/b'));
+  await shell.expect(1, ...run);
+  const { stderr } = await shell.expect(0, 'results o --current --export e');
+  assert.deepEqual(shell.lines('e/b/stdout'), ['b']);
+  assert.match(stderr, /refused some inputs, so this export removes nothing/);
+  shell.remove('in/b');
+  await shell.expect(0, ...run);
+  await shell.expect(0, 'results o --current --export e');
+  assert.deepEqual(shell.lines('e/b/stdout'), []);
+});
+
+test("an export keeps and names the user's files, whether it repairs, replaces or removes", async (t) => {
+  const { call, at } = jobOn(t);
+  const run = (script: string, ...values: string[]): Promise<string> =>
+    call(
+      'run',
+      '--rerun',
+      'changed',
+      '--',
+      'sh',
+      '-c',
+      `cd {out}; ${script} # {}`,
+      ':::',
+      ...values,
+    );
+  const read = (path: string): string => fs.readFileSync(at(path), 'utf8');
+  await run('for f in short both old plain; do echo first >$f; done', 'a', 'b');
+  await call('results', '--export', 'ex');
+  fs.writeFileSync(at('a/short'), 'my');
+  const edited = ['a/both', 'a/old', 'a/file', 'a/folder', 'a/file.yours', 'b/old'];
+  for (const path of edited) fs.writeFileSync(at(path), 'FIRST\n');
+  assert.match(
+    await call('results', '--export', 'ex'),
+    /0 results written.*\n.*: ex\/a\/both, ex\/a\/old, ex\/a\/short, ex\/b\/old\n$/,
+  );
+  await run('for f in both file plain; do echo second >$f; done; mkdir folder', 'a');
+  const said = await call('results', '--current', '--export', 'ex');
+  assert.match(said, /are now: ex\/a\/both.yours, ex\/a\/file.yours2, ex\/a\/folder.yours\n/);
+  assert.match(said, /as they are: ex\/a\/old, ex\/a\/short, ex\/b\/old\n/);
+  for (const name of ['both.yours', 'old', 'file.yours', 'file.yours2', 'folder.yours'])
+    assert.equal(read(`a/${name}`), 'FIRST\n');
+  assert.deepEqual(['a/short', 'a/both', 'a/plain'].map(read), ['my', 'second\n', 'second\n']);
+  assert.deepEqual(fs.readdirSync(at('b')), ['old']);
+  fs.rmSync(at('a/short'));
+  assert.match(await call('results', '--current', '--export', 'ex'), /as they are: ex\/a\/old\n/);
+});
+
+test('the files of an interrupted export are named while they are outdated, and then removed', async (t) => {
+  const { call, at } = jobOn(t);
+  const run = (name: string): Promise<string> =>
+    call('run', '--rerun', 'changed', '--', 'sh', '-c', `echo {} >{out}/${name}`, ':::', 'a', 'b');
+  const status = async (...words: string[]): Promise<number | null> =>
+    (await command(words, { cwd: at('..') })).status;
+  await run('old');
+  fs.mkdirSync(at('b/stdout'), { recursive: true });
+  fs.writeFileSync(at('.flockstep-export'), '');
+  assert.notEqual(await status('results', '--export', 'ex'), 0);
+  fs.rmdirSync(at('b/stdout'));
+  fs.writeFileSync(at('a/.0123456789abcdef.part'), '');
+  await run('new');
+  assert.match(await call('results', '--failed', '--export', 'ex'), /older .*: ex\/a, ex\/b\n$/);
+  assert.match(await call('results', '--export', 'ex'), /2 results written[^\n]*\n$/);
+  assert.deepEqual(fs.readdirSync(at('a')).toSorted(), ['new', 'stderr', 'stdout']);
+});
+
+test('a relative link out of {out} resolves in an export, and verify sees a file cut through one', async (t) => {
+  const { call, at } = jobOn(t);
+  const script = `echo data >{}; ln -s ../../../../../{} {out}/source; cat {out}/source &&
+    head -c 2000000 /dev/zero >{out}/large`;
+  await call('run', '--', 'sh', '-c', script, ':::', 'a');
+  await call('results', '--export', 'ex');
+  assert.equal(fs.readFileSync(at('a/source'), 'utf8'), 'data\n');
+  fs.truncateSync(at('a/large'), 5);
+  const { status, stdout } = await command(['verify', 'flockstep-out'], { cwd: at('..') });
+  assert.equal(status, 1);
+  assert.match(stdout, /"large" .* has 5 bytes instead of 2000000/);
+});
+
+test('the current result has the plain name, and whatever else stays is named', async (t) => {
+  const shell = new Shell(t);
+  const run = ['run --quiet --input now --output o --export e', 'cat {}'] as const;
+  const exportFrom = async (batch: string): Promise<string> => {
+    shell.remove('now');
+    fs.symlinkSync(batch, join(shell.path, 'now'));
+    return (await shell.expect(0, ...run)).stderr;
+  };
+  for (const name of ['v1/a', 'v1/gone', 'v2/a', 'v2/b']) shell.write(name, `${name}\n`);
+  await exportFrom('v1');
+  const [, advised = '', aside = ''] =
+    /`flockstep (.*)` removes them\): (e\/a~\w+), e\/gone\n$/.exec(await exportFrom('v2')) ?? [];
+  assert.deepEqual(
+    [shell.lines('e/a/stdout'), shell.lines(`${aside}/stdout`)],
+    [['v2/a'], ['v1/a']],
+  );
+  assert.doesNotMatch((await shell.expect(0, advised)).stderr, /warning/);
+  assert.deepEqual(fs.readdirSync(join(shell.path, 'e')).toSorted(), [
+    '.flockstep-export',
+    'a',
+    'b',
+  ]);
+
+  await shell.expect(0, 'gc o --yes --retire');
+  shell.remove('v2/b');
+  assert.match(await exportFrom('v2'), /^[^\n]*one that was retired or removed: e\/b\n$/);
+  shell.remove('e/b');
+  assert.equal(await exportFrom('v2'), '');
+});
+
+const isRoot = process.geteuid?.() === 0;
+
+test(
+  'all files get the group of a setgid directory',
+  { skip: !isRoot && 'needs root' },
+  async (t) => {
+    const { call, at } = jobOn(t);
+    fs.mkdirSync(at(''));
+    fs.chownSync(at(''), 0, 4242);
+    fs.chmodSync(at(''), 0o2770);
+    const script = 'seq 400000 | tee {out}/large; echo {} >{out}/small';
+    await call('run', '--export', 'ex', '--', 'sh', '-c', script, ':::', 'a');
+    for (const name of ['stdout', 'large', 'small'])
+      assert.equal(fs.statSync(at(`a/${name}`)).gid, 4242, name);
+    assert.match(fs.readFileSync(at('a/large'), 'utf8'), /^1\n[\d\n]+\n400000\n$/);
+  },
+);
+
+test(
+  'a large file is checked if links are refused on its own device',
+  { skip: !isRoot && 'needs root' },
+  async (t) => {
+    const shell = new Shell(t);
+    await shell.expect(0, 'run --output o', 'seq 400000 >{out}/large; : {}', ':::', 'a');
+    shell.before = `f=$(find o/files -type f); touch -r $f time; printf X 1<>$f; touch -r time $f; mkdir e
+    exec unshare --mount sh -c 'mount --bind e e && exec "$@"' sh "$@"`;
+    assert.match((await shell.expect(1, 'results o --export e')).stderr, /a is lost.*is damaged/);
+  },
+);
+
+test('a file that grows while it is compared belongs to the user', async (t) => {
+  const { path: root } = makeGround(t, 0);
+  const tree = new ExportTree(root);
+  const bytes = Buffer.from('result\n');
+  await tree.put('f', { bytes });
+  const guard = new ExportGuard(tree, [
+    { item: '', of: '', paths: ['f'], digests: [digestOf({ bytes })] },
+  ]);
+  // A client with cached attributes shows the old size until the file has been read.
+  const cached = tree.statusOf('f');
+  fs.appendFileSync(join(root, 'f'), 'note\n');
+  const read = t.mock.method(fs, 'readSync');
+  syncBuiltinESMExports();
+  t.after(syncBuiltinESMExports);
+  const statusOf = tree.statusOf.bind(tree);
+  t.mock.method(tree, 'statusOf', (path: string) =>
+    path === 'f' && read.mock.callCount() === 0 ? cached : statusOf(path),
+  );
+  await guard.put('f', { bytes: Buffer.from('newer\n') }, false);
+  read.mock.restore();
+  assert.equal(fs.readFileSync(join(root, 'f.yours'), 'utf8'), 'result\nnote\n');
+});
+
+test(
+  'an export writes again what another client has removed',
+  { skip: bindfsMissing },
+  async (t) => {
+    const ground = new MountGround(t);
+    const server = join(ground.root, 'server');
+    fs.mkdirSync(server);
+    const client = ground.bindfs('server', 'client', [
+      '-o',
+      'attr_timeout=3600,entry_timeout=3600',
+    ]);
+    const script = 'echo {} >{out}/f; ln -s f {out}/link';
+    const line = ['run', '--output', 'out', '--export', 'final', '--', 'sh', '-c', script];
+    assert.equal((await command([...line, ':::', 'w', 'x', 'y', 'z'], { cwd: server })).status, 0);
+    const paths = ['final/x/f', 'final/y/link', 'final/z/f'];
+    for (const path of paths) fs.lstatSync(join(client, path));
+    for (const path of ['x/f', 'y/link', 'z'])
+      fs.rmSync(join(server, 'final', path), { recursive: true });
+    const { stderr } = await command([
+      'results',
+      join(server, 'out'),
+      '--export',
+      join(client, 'final'),
+    ]);
+    assert.equal(stderr, `flockstep: 3 results written to ${client}/final, 1 there already\n`);
+    const texts = paths.map((path) => fs.readFileSync(join(server, path), 'utf8'));
+    assert.deepEqual(texts, ['x\n', 'y\n', 'z\n']);
+  },
+);

@@ -1,0 +1,34 @@
+/** Real masters under the signals of Grid Engine, which is imitated. */
+import assert from 'node:assert/strict';
+import { it, type TestContext } from 'node:test';
+import { signalEach, withDescendants } from '../../support/processes.ts';
+import { NO_SUBMIT_HOST, RecordedGridEngine, TRACED } from '../../support/recorded-grid-engine.ts';
+import { flockstep, makeGround, reportIn, waitUntil } from '../cli-helpers.ts';
+
+/** Two items and one worker. USR1 goes to every process, and ends the first command. */
+const afterUsr1 = async (t: TestContext, trace: string) => {
+  const ground = makeGround(t, 2);
+  const recorded = new RecordedGridEngine(t, { '*': NO_SUBMIT_HOST });
+  const places = ['--input', ground.input, '--output', ground.output];
+  const options = ['--json', '--workers', '1', '--max-attempts', '1', ...places];
+  const running = flockstep(t, ['run', ...options, '--', ground.patient, '{}'], {
+    environment: recorded.ofJob,
+  });
+  await waitUntil(() => ground.executions().length > 0, 'a command to begin');
+  recorded.write('trace', trace);
+  signalEach(withDescendants(running.child.pid!), 'SIGUSR1');
+  ground.allow();
+  const end = await running.ended;
+  const { published, failed } = reportIn(end);
+  return { outcome: [end.status, published, failed], text: end.stdout + end.stderr };
+};
+
+it('the USR1 of s_rt ends a run as a time limit, and fails no item', async (t) => {
+  const { outcome, text } = await afterUsr1(t, TRACED.softLimit);
+  assert.deepEqual(outcome, [75, 0, 0]);
+  assert.match(text, /stopped in time \(the Grid Engine job has reached its time limit\)/);
+});
+
+it('the USR1 before a suspension ends no run, and its command runs again', async (t) => {
+  assert.deepEqual((await afterUsr1(t, TRACED.suspension)).outcome, [0, 2, 0]);
+});

@@ -1,0 +1,217 @@
+/** Every reader finds the same job, or none, whatever state it is in and however it is named. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { chmodSync, cpSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { mkdtempSync, symlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { after, before, test, type TestContext } from 'node:test';
+import { tmpdir } from 'node:os';
+import { readResults } from 'flockstep';
+import { layout } from '../../../src/base/records/layout.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { type Ended } from '../cli-helpers.ts';
+import { command } from '../../support/command.ts';
+
+/** The item `silent` leaves nothing in the output directory, so only the ledger knows it. */
+const JOB = ['--', 'sh', '-c', 'test "$0" = silent || echo "$0"', '{}', ':::', 'loud', 'silent'];
+
+interface Reader {
+  readonly words: readonly string[];
+  readonly after?: readonly string[];
+  /** What it prints if it has read the job's records. */
+  readonly whole: RegExp;
+  readonly readsResultsAlone?: true;
+}
+
+const READERS: Readonly<Record<string, Reader>> = {
+  status: { words: ['status'], whole: /2 done/ },
+  top: { words: ['top'], whole: /2 done/ },
+  why: { words: ['why'], whole: /2 done/ },
+  wait: { words: ['wait'], whole: /2 done/ },
+  verify: { words: ['verify'], whole: /everything holds.* 2 items/ },
+  leases: { words: ['leases', 'list'], whole: /0 leases/ },
+  logs: { words: ['logs'], after: ['loud'], whole: /^loud$/m },
+  results: { words: ['results'], whole: /^silent\tdone/m, readsResultsAlone: true },
+  report: { words: ['report', '-o', 'page.html'], whole: /2 items/, readsResultsAlone: true },
+};
+
+interface Site {
+  readonly cwd: string;
+  readonly at: (path: string) => string;
+  readonly say: (words: readonly string[], environment?: Record<string, string>) => Promise<Ended>;
+}
+
+const template = mkdtempSync(join(tmpdir(), 'flockstep-opening-'));
+after(() => rmSync(template, { recursive: true, force: true }));
+before(async () => {
+  const apart = ['--output', 'deep/er/far', '--dir', 'deep/records'];
+  for (const place of [['--output', 'out'], apart])
+    assert.equal((await command(['run', ...place, ...JOB], { cwd: template })).status, 0);
+});
+
+/** `out` holds a job with its records inside, and `deep/er/far` one with them in `deep/records`. */
+const makeSite = (t: TestContext): Site => {
+  const cwd = temporaryDirectory(t);
+  const at = (path: string): string => join(cwd, path);
+  const say: Site['say'] = (words, environment = {}) => command(words, { cwd, environment });
+  cpSync(template, cwd, { recursive: true });
+  return { cwd, at, say };
+};
+
+const askAll = (site: Site, place: readonly string[]) =>
+  Promise.all(
+    Object.entries(READERS).map(async ([name, reader]) => {
+      const ended = await site.say([...reader.words, ...place, ...(reader.after ?? [])]);
+      const text = ended.stdout + ended.stderr;
+      return { name, reader, ...ended, text, what: `${name} ${place.join(' ')}: ${text}` };
+    }),
+  );
+
+const namesIn = async (options: Parameters<typeof readResults>[0]): Promise<unknown[]> => {
+  const names = [];
+  for await (const { name } of readResults(options)) names.push(name);
+  return names;
+};
+
+test('all readers follow symbolic links to a job and above it', async (t) => {
+  const site = makeSite(t);
+  const { at } = site;
+  cpSync(at('out'), at('moved'), { recursive: true });
+  renameSync(at('moved/.flockstep'), at('moved-records'));
+  const links = {
+    latest: 'out',
+    inner: 'out/.flockstep',
+    far: 'deep/er/far',
+    records: 'deep/records',
+    middle: 'deep/er',
+    'moved/.flockstep': '../moved-records',
+  };
+  for (const [name, target] of Object.entries(links)) symlinkSync(target, at(name));
+  for (const place of ['latest', 'inner', 'far', '--dir=records', '--output=middle/far', 'moved'])
+    for (const { reader, status, text, what } of await askAll(site, [place])) {
+      assert.equal(status, 0, what);
+      assert.match(text, reader.whole, what);
+    }
+  for (const output of ['deep/er/far', 'latest', 'far', 'middle/far', 'moved'])
+    assert.deepEqual(await namesIn({ output: at(output) }), ['loud', 'silent'], output);
+  assert.deepEqual(await namesIn({ output: at('far'), dir: at('records') }), ['loud', 'silent']);
+  const dry = await site.say(['run', '--dry-run', '--output=far', '--dir=records', ...JOB]);
+  assert.match(dry.stderr, /2 items: 2 done, 0 would run/);
+  const inspected = await site.say(['inspect', `inner/${layout.view(1)}`]);
+  assert.equal(inspected.status, 0, inspected.stderr);
+});
+
+test('all readers refuse a place without a job in the same line', async (t) => {
+  const cwd = temporaryDirectory(t);
+  const at = (path: string): string => join(cwd, path);
+  const site: Site = { cwd, at, say: (words) => command(words, { cwd }) };
+  mkdirSync(at('empty'));
+  symlinkSync('nowhere', at('dangling'));
+  const causes = {
+    absent: /absent does not exist/,
+    empty: /empty holds no job/,
+    dangling: /dangling is a symbolic link to nothing/,
+  };
+  for (const [name, cause] of Object.entries(causes)) {
+    for (const place of name === 'empty' ? [name, `--dir=${name}`] : [name]) {
+      const answers = await askAll(site, [place]);
+      for (const { status, text, what } of answers) {
+        assert.deepEqual([status, text], [69, answers[0]?.text], what);
+        assert.match(text, cause);
+      }
+    }
+    await assert.rejects(namesIn({ output: at(name) }), { code: 'E_DIRECTORY', message: cause });
+  }
+});
+
+test('masters that met and never opened their job have left no job and no damage', async (t) => {
+  const site = makeSite(t);
+  const dir = site.at('out/.flockstep');
+  const [epoch = ''] = readdirSync(join(dir, layout.epochs));
+  for (const path of [
+    layout.job(epoch),
+    layout.selections(epoch),
+    layout.ledger(epoch),
+    layout.logs(epoch),
+    '../results',
+  ])
+    rmSync(join(dir, path), { recursive: true });
+  // `why` explains what the masters left, and `verify` checks their view and their proof.
+  const others: Readonly<Record<string, number>> = { why: 1, verify: 0 };
+  for (const { name, status, text, what } of await askAll(site, ['out'])) {
+    assert.equal(status, others[name] ?? 69, what);
+    if (status === 69) assert.match(text, /no job.*E_DIRECTORY/, what);
+  }
+  await assert.rejects(namesIn({ output: site.at('out') }), { code: 'E_DIRECTORY' });
+  const dry = await site.say(['run', '--dry-run', '--output=out', ...JOB]);
+  assert.match(dry.stderr, /2 items; nothing was run/);
+});
+
+test('of a retired job, or one without its records, only the results can be read', async (t) => {
+  const site = makeSite(t);
+  assert.equal((await site.say(['gc', 'out', '--yes', '--retire'])).status, 0);
+  rmSync(site.at('deep/records'), { recursive: true });
+  for (const place of ['out', 'deep/er/far']) {
+    for (const { name, reader, status, what } of await askAll(site, [place])) {
+      // `why` cannot tell a retired job from one whose masters have not met.
+      const refusal = name === 'why' && place === 'out' ? 1 : 69;
+      assert.equal(status, reader.readsResultsAlone ? 0 : refusal, what);
+    }
+    assert.deepEqual(await namesIn({ output: site.at(place) }), ['loud']);
+  }
+});
+
+test('`logs` shows the job that the others show, and works without its records', async (t) => {
+  const site = makeSite(t);
+  const dir = site.at('out/.flockstep');
+  const [epoch = ''] = readdirSync(join(dir, layout.epochs));
+  mkdirSync(join(dir, layout.logs('0'.repeat(64))), { recursive: true });
+  assert.match((await site.say(['logs', 'out', 'loud'])).stdout, /^loud$/m);
+  rmSync(join(dir, layout.state('0'.repeat(64))), { recursive: true });
+  rmSync(join(dir, layout.views), { recursive: true });
+  const { stdout } = await site.say(['logs', 'out', 'loud', '--json']);
+  assert.equal((JSON.parse(stdout) as { epoch: string }).epoch, epoch);
+});
+
+test('an operand wins over the environment, and is not dropped without a word', async (t) => {
+  const { say } = makeSite(t);
+  const epochOf = ({ stdout }: Ended): unknown => (JSON.parse(stdout) as { epoch: string }).epoch;
+  const own = epochOf(await say(['status', 'out', '--json']));
+  const other = { FLOCKSTEP_DIR: 'deep/records', FLOCKSTEP_OUTPUT: 'deep/er/far' };
+  for (const name of ['status', 'why', 'verify', 'gc']) {
+    const ended = await say([name, 'out', '--json'], other);
+    assert.deepEqual([ended.status, epochOf(ended), ended.stderr], [0, own, ''], name);
+  }
+  assert.notEqual(epochOf(await say(['status', '--json'], other)), own);
+  const both = await say(['status', 'out', '--dir', 'deep/records', '--json']);
+  assert.notEqual(epochOf(both), own);
+  assert.match(both.stderr, /^flockstep: warning: out is not used: [^\n]*\n$/);
+  const same = await say(['verify', 'deep/er/far', '--dir', 'deep/records']);
+  assert.match(same.stdout, /1 result\n/);
+  assert.equal(same.stderr, '');
+});
+
+const skip = process.getuid?.() === 0 ? false : 'needs root, to be two users';
+
+test('another user reads a job as far as its modes allow', { skip }, (t) => {
+  const { cwd, at } = makeSite(t);
+  chmodSync(cwd, 0o755);
+  const asUser = resolve(import.meta.dirname, '../../support/as-user.js');
+  const ask = ({ words, after: operands = [] }: Reader) =>
+    spawnSync(process.execPath, [asUser, '54321', ...words, 'out', ...operands], {
+      cwd,
+      encoding: 'utf8',
+    });
+  // `why` and `report` read files of this checkout, which the other user may not be able to.
+  const readers = Object.entries(READERS).filter(([name]) => name !== 'why' && name !== 'report');
+  for (const [name, reader] of readers) {
+    const { stdout, stderr } = ask(reader);
+    assert.match(stdout + stderr, reader.whole, name);
+  }
+  chmodSync(at('out/.flockstep'), 0o700);
+  for (const [name, reader] of readers) {
+    const { status, stderr } = ask(reader);
+    assert.equal(status, reader.readsResultsAlone ? 0 : 69, name);
+    assert.match(stderr, /this user may not look into .*\.flockstep/, name);
+  }
+});

@@ -1,0 +1,143 @@
+/** `--with`, `--name` and `--from` with values. pipeline-model.test.ts has their second runs. */
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Shell } from '../pipeline-helpers.ts';
+
+const rowsOf = async (shell: Shell, job: string): Promise<string[]> =>
+  (await shell.expect(0, `results ${job} --columns input,last`)).stdout
+    .trimEnd()
+    .split('\n')
+    .toSorted();
+
+const namesIn = (shell: Shell, folder: string): string[] =>
+  readdirSync(join(shell.path, folder)).filter((name) => !name.startsWith('.'));
+
+test('wrong sources and names are refused before anything is stored', async (context) => {
+  const shell = new Shell(context);
+  shell.write('sheet', 'sample,kind\nann,x\nbob,x\n');
+  await shell.expect(0, 'run --table sheet --output a', 'echo {}');
+  await shell.expect(0, 'run --with all=a --output b', 'ls {all}', ':::', '1');
+  const refusals = {
+    '--with ref=absent --table sheet': /no such file/,
+    '--with ref=. --table sheet': /its own results/,
+    '--with ref=/dev/null --table sheet': /device/,
+    '--with ref= --table sheet': /NAME=PATH/,
+    '--with out=sheet --table sheet': /already has a meaning/,
+    '--with kind=sheet --table sheet': /a column has that name/,
+    '--with kind=sheet --from a': /a column has that name/,
+    '--from a --table sheet': /both have a column sample/,
+    '--name {kind} --table sheet': /line 2 and line 3 both get the name x/,
+    '--name {kind} --from a': /(ann x.*bob x|bob x.*ann x) both get the name x/,
+    '--name {size} --table sheet': /no column is called size/,
+    '--name {} --input sheet': /keeps its own name/,
+  };
+  for (const [options, cause] of Object.entries(refusals)) {
+    assert.match((await shell.expect(2, `run --output c ${options}`, 'true')).stderr, cause);
+    assert.equal(existsSync(join(shell.path, 'c')), false, options);
+  }
+  const cycle = await shell.expect(2, 'run --with x=b --table sheet --output a', 'true');
+  assert.match(cycle.stderr, /cycle: b reads a/);
+  assert.match((await shell.expect(2, 'run --output b', 'ls {all}')).stderr, /--with/);
+  assert.match((await shell.expect(2, 'add b ::: 2')).stderr, /--with/);
+});
+
+test('names stand in results, exports and groups, and a corrected row replaces its result', async (context) => {
+  const shell = new Shell(context);
+  for (const value of ['old', 'new']) {
+    shell.write('sheet', `sample,value\nann,${value}\n../up,1\n${value === 'old' ? 'cy,2\n' : ''}`);
+    await shell.expect(0, 'run --table sheet --name {sample} --output a', 'echo {value}');
+  }
+  assert.deepEqual(await rowsOf(shell, 'a'), ['../up\t1', 'ann\tnew', 'cy\t2']);
+  await shell.expect(0, 'results a --current --export deep/e');
+  assert.deepEqual([namesIn(shell, 'deep'), shell.lines('deep/e/ann/stdout')], [['e'], ['new']]);
+  const { stdout, stderr } = await shell.expect(
+    0,
+    'run --quiet --print --from a --gather',
+    'ls {}',
+  );
+  assert.deepEqual(stdout.split('\n').toSorted(), ['', '%2E.%2Fup', 'ann']);
+  assert.match(stderr, /leaves out 1 done item .*: cy\n/);
+  shell.write('sheet', 'sample,value\ndee,3\n');
+  const listed = await shell.expect(0, 'results --columns state');
+  assert.equal(listed.stdout, 'outdated\n');
+  assert.match(listed.stderr, /step a is outdated: sheet has changed/);
+});
+
+test('the last step names an edited input file of the first, but not a touched one', async (context) => {
+  const shell = new Shell(context);
+  for (const name of ['ann', 'bob']) shell.write(`in/${name}`, 'old');
+  const steps = async (): Promise<void> => {
+    await shell.expect(0, 'run --input in --output a', 'cat {}');
+    await shell.expect(0, 'run --from a --gather --output b', 'cat {}/*/stdout');
+  };
+  const notice = async (): Promise<string> => (await shell.expect(0, 'wait --quiet b')).stderr;
+  await steps();
+  shell.write('in/ann', 'old');
+  assert.equal(await notice(), '');
+  shell.write('in/bob', 'new');
+  assert.match(await notice(), /step a is outdated: in\/bob has changed/);
+  await steps();
+  assert.equal(await notice(), '');
+});
+
+test('unchanged input files run again when a shared directory has another content', async (context) => {
+  const shell = new Shell(context);
+  // A file of this size is recognised without being read.
+  for (const name of ['a', 'b']) shell.write(`in/${name}`, 'x'.repeat(5000));
+  const line = ['run --input in --with db=db --output a', 'cat {db}/sub/v | tee -a ran'] as const;
+  for (const version of [1, 2, 1]) {
+    shell.write('db/sub/v', `${version}\n`);
+    if (version === 2) {
+      assert.match(
+        (await shell.expect(0, 'wait a')).stderr,
+        /db\/sub\/v \(--with db\) has changed/,
+      );
+      const { stderr } = await shell.expect(0, `${line[0]} --dry-run`, line[1]);
+      assert.match(stderr, /would run: a: db \(--with db\) has changed/);
+    }
+    await shell.expect(0, ...line);
+    assert.deepEqual(await rowsOf(shell, 'a'), [`a\t${version}`, `b\t${version}`]);
+  }
+  assert.deepEqual(shell.lines('ran'), ['1', '1', '2', '2']);
+});
+
+test('a shared job is prepared once, and no result counts after a shared file has changed', async (context) => {
+  const shell = new Shell(context);
+  await shell.expect(0, 'run --output a', 'echo {} >{out}/f', ':::', 'x', 'y');
+  await shell.expect(
+    0,
+    'run --with all=a --output b',
+    'echo {all} $(cat "$all"/*/f) >>ran',
+    ':::',
+    '1',
+    '2',
+  );
+  const [first = '', second] = shell.lines('ran');
+  assert.deepEqual(
+    [first, first.slice(-4), existsSync(first.slice(0, -4))],
+    [second, ' x y', false],
+  );
+  shell.write('own/x/f', 'x\n');
+  for (const path of ['a', 'own']) {
+    const { stderr } = await shell.expect(
+      1,
+      `run --with all=${path} --output c`,
+      'echo y >new; touch -r own/x/f new; cp -p new {all}/x/f',
+      ':::',
+      '1',
+    );
+    assert.match(stderr, /x\/f.* changed/);
+  }
+});
+
+test('the index of a shared file is watched, and one that a command adds to a directory is named', async (context) => {
+  const shell = new Shell(context);
+  for (const name of ['ref', 'ref.index', 'db/a', 'db/.nfs0001']) shell.write(name);
+  const line = 'run --quiet --with ref=ref --with db=db';
+  const { stderr } = await shell.expect(0, line, 'mv {db}/.nfs0001 {db}/a.index', ':::', '1');
+  assert.match(stderr, /a\.index .* was added/);
+  shell.write('ref.index', 'rebuilt');
+  assert.match((await shell.expect(0, 'why')).stdout, /ref\.index has changed/);
+});

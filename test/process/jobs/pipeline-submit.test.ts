@@ -1,0 +1,79 @@
+/** Steps whose earlier job, or whose own directory, changes before they run. Slurm is imitated. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { awaitedBy } from '../../../src/jobs/batch/earlier-steps.ts';
+import { runProgram } from '../../../src/jobs/batch/program.ts';
+import { StoredSubmission } from '../../../src/jobs/batch/submission.ts';
+import { pbs } from '../../../src/jobs/batch/systems/pbs.ts';
+import { openCoordinationForReading } from '../../../src/host/fs/open.ts';
+import { readResults } from 'flockstep';
+import { ResultRecords } from '../../../src/jobs/store/records.ts';
+import { outputDigest } from '../../../src/jobs/pipelines/output.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { setUp } from '../submit-place.ts';
+
+test('a plain run submits the steps behind it, except one that has been run since', (context) => {
+  const { run, lines } = setUp(context);
+  run(`set -e; trap 'touch go' EXIT
+    flockstep run --output a --workers 2 -- sh -c 'touch up; until [ -e {} ]; do sleep 0.2; done' ::: up go &
+    until [ -e up ]; do sleep 0.2; done
+    flockstep submit --from a --output b -- echo old
+    flockstep submit --from b --gather --output c -- sh -c 'cat {}/*/stdout >ran'
+    flockstep run --from a --output b -- sh -c 'touch begun; echo new' &
+    until [ -e begun ]; do sleep 0.2; done
+    touch go; wait`);
+  assert.equal(lines('queue').length, 1);
+  run('begin $(cut -d"|" -f1 queue) && flockstep wait b && flockstep wait c');
+  assert.deepEqual(lines('ran'), ['new', 'new']);
+});
+
+test('a submit with nothing to run tells the next step that an input is no longer refused', (context) => {
+  const { run, lines } = setUp(context);
+  run(`set -e; mkdir fq; echo ann >fq/ann; ln -s none fq/bob
+    flockstep run --input fq --output a -- cat {} || [ $? = 1 ]
+    rm fq/bob; flockstep submit --input fq --output a -- cat {}; flockstep wait a
+    flockstep submit --from a --gather --output b -- cat {}/ann/stdout`);
+  assert.equal(lines('queue').length, 2, 'one batch job records the inputs of the first step');
+});
+
+test('a step waits behind queued batch jobs on Slurm, but not on PBS or if they never start', async (context) => {
+  const { root, run } = setUp(context);
+  run('flockstep submit --output a -- echo ::: x && flockstep submit --from a --output b -- ls');
+  const open = (name: string): Promise<StoredSubmission | null> =>
+    StoredSubmission.open(openCoordinationForReading(join(root, name, '.flockstep')));
+  const [first, second] = [await open('a'), await open('b')];
+  assert.ok(first !== null && second !== null);
+  const queued = { id: '1', state: 'waiting', reason: '', startsAt: '' };
+  for (const [system, isStuck, awaited] of [
+    [first.system, false, ['1']],
+    [first.system, true, null],
+    [pbs, false, null],
+  ] as const) {
+    Object.assign(first, {
+      system: { ...system, queue: () => Promise.resolve([{ ...queued, isStuck }]) },
+    });
+    assert.deepEqual(await awaitedBy(second, () => Promise.resolve(first)), awaited);
+  }
+});
+
+test('a link out of a result counts as other output once its job was made anew', async (context) => {
+  const { root, run } = setUp(context);
+  run(`flockstep run --output a -- sh -c 'ln -s "$PWD"/{} {out}/link' ::: ran`);
+  const output = join(root, 'a');
+  const digests = new Set<string>();
+  for await (const row of readResults({ output })) {
+    const record = new ResultRecords(output).of(row) ?? assert.fail();
+    for (const epoch of [record.epoch, record.epoch, 'e'.repeat(64)])
+      digests.add(outputDigest({ ...record, epoch }, output));
+  }
+  assert.equal(digests.size, 2);
+});
+
+test('a removed directory of submit is not taken for a missing program', async (context) => {
+  const directory = join(temporaryDirectory(context), 'removed');
+  await assert.rejects(
+    runProgram(['true'], { environment: process.env, directory, timeoutMs: 60_000 }),
+    /removed does not exist/,
+  );
+});

@@ -1,0 +1,297 @@
+/** Steps that read other jobs, on one host. pipeline-model.test.ts has the second runs. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, readdirSync, renameSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { openCoordinationForReading } from '../../../src/host/fs/open.ts';
+import { readResults } from 'flockstep';
+import { layout } from '../../../src/base/records/layout.ts';
+import { EarlierResults } from '../../../src/jobs/pipelines/earlier-results.ts';
+import { openStep } from '../../../src/jobs/pipelines/step.ts';
+import { waitUntil } from '../cli-helpers.ts';
+import { Shell } from '../pipeline-helpers.ts';
+
+const HOLDING = 'echo {} >>begun; while [ {} = slow ] && [ -e hold ]; do sleep 0.2; done; echo {}';
+const COPYING = 'cat {}/stdout | tee -a second';
+
+const assertRefused = (
+  shell: Shell,
+  from: string,
+  own: string,
+  exitCode: number,
+  message: RegExp,
+): Promise<void> => {
+  const output = join(shell.path, own);
+  const options = { from: [join(shell.path, from)], gathers: false, allowsFailed: false };
+  const opening = openStep(options, { output, directory: join(output, '.flockstep') });
+  return assert.rejects(opening, { exitCode, message });
+};
+
+/** Runs the job `a` again. Its master stalls right after its view, while a step polls the job. */
+const pollStalledRun = async (
+  shell: Shell,
+  line: readonly [string, string],
+): Promise<EarlierResults> => {
+  const output = join(shell.path, 'a');
+  const directory = openCoordinationForReading(join(output, '.flockstep'));
+  const results = new EarlierResults({ name: 'a', directory, output }, 'origin', assert.fail);
+  const { child, ended } = shell.start(...line);
+  while (!existsSync(directory.hostPath(layout.view(2))) && child.exitCode === null) await sleep(1);
+  child.kill('SIGSTOP');
+  try {
+    // A master counts as running for the first seconds of its silence.
+    for (let polls = 0; polls < 15 && results.activity?.kind !== 'ended'; polls += 1) {
+      await sleep(1_000);
+      await results.poll();
+    }
+  } finally {
+    child.kill('SIGCONT');
+  }
+  assert.equal((await ended).status, 0);
+  return results;
+};
+
+test('with one slow item in the first step, the others finish the second step before it ends', async (context) => {
+  const shell = new Shell(context);
+  shell.write('hold');
+  const first = shell.start('run --output a --workers 2', HOLDING, ':::', 'slow', 'x', 'y');
+  await shell.untilLines('begun', 1);
+  const second = shell.start('run --from a --output b --masters 2', COPYING);
+  await shell.untilLines('second', 2);
+  await waitUntil(async () => {
+    let done = 0;
+    for await (const { status } of readResults({ output: join(shell.path, 'b') }))
+      done += Number(status === 'done');
+    return done === 2;
+  }, 'two results of the second step');
+  assert.match((await shell.expect(0, 'status b')).stdout, /waits for a \(running\)/);
+  // While a busy host delays a master's heartbeat, `why` rightly names that master instead.
+  await waitUntil(
+    async () => (await shell.expect(0, 'why b')).stdout.includes('waits for a (running)'),
+    'why to name the earlier step',
+  );
+  shell.remove('hold');
+  assert.deepEqual([(await first.ended).status, (await second.ended).status], [0, 0]);
+  assert.deepEqual(shell.lines('second'), ['slow', 'x', 'y']);
+});
+
+test('a failure two steps before blocks only its group, until the step between has read the repair', async (context) => {
+  const shell = new Shell(context);
+  shell.write('rows.csv', 'who,lane\nann,1\nann,2\nbob,1\nbob,2\n');
+  shell.write('bob2');
+  const first = [
+    'run --table rows.csv --output a --results table --retry-failed',
+    '[ ! -e {who}{lane} ] && echo {lane}',
+  ] as const;
+  const merging = 'echo {who} $(cat {}/*/stdout) >>merged';
+  await shell.expect(1, ...first);
+  await shell.expect(1, 'run --from a --output b', COPYING);
+  const { stderr } = await shell.expect(1, 'run --from b --group-by who --output c', merging);
+  assert.match(stderr, /1 item failed in a: bob 2 \(--retry-failed [^)]*\); 1 group \(bob\)/);
+  assert.deepEqual(shell.lines('merged'), ['ann 1 2']);
+  await shell.expect(1, 'run --from b --group-by who --output c --allow-failed', merging);
+  shell.remove('bob2');
+  const stalled = await pollStalledRun(shell, first);
+  assert.ok(
+    !stalled.hasEnded || stalled.activity?.state?.items.failed === 0,
+    'the old results are taken for final',
+  );
+  assert.match(
+    (await shell.expect(75, 'wait c')).stderr,
+    /more may come.*b has not read the latest run of a/s,
+  );
+
+  // Both steps start at once, and the earlier one is late.
+  const between = shell.start('run --output b', COPYING);
+  between.child.kill('SIGSTOP');
+  const last = shell.start('run --from b --group-by who --output c', merging);
+  await Promise.race([once(last.child.stderr ?? assert.fail(), 'data'), last.ended]);
+  last.child.kill('SIGSTOP');
+  between.child.kill('SIGCONT');
+  const { status } = await between.ended;
+  shell.remove('a');
+  last.child.kill('SIGCONT');
+  assert.deepEqual([status, (await last.ended).status], [0, 0]);
+  assert.match((await last.ended).stderr, /waiting for process \d+/);
+  await assertRefused(shell, 'c', 'a', 2, /cycle/);
+  assert.deepEqual(shell.lines('merged'), ['ann 1 2', 'bob 1', 'bob 1 2']);
+});
+
+test('a gather that is refused for a lost record advises no retry, and its export stays', async (context) => {
+  const shell = new Shell(context);
+  const gather = ['run --from a --gather --output b --export final', 'cat {}/*/stdout'] as const;
+  await shell.expect(0, 'run --output a', 'echo {}', ':::', 'ann', 'bob');
+  await shell.expect(0, ...gather);
+  const names = readdirSync(join(shell.path, 'a/results'), { recursive: true, encoding: 'utf8' });
+  shell.remove(`a/results/${names.find((name) => name.endsWith('.json')) ?? assert.fail()}`);
+  const refused = await shell.expect(1, ...gather);
+  assert.match(refused.stderr, /a has lost the results of \w+ \(--rerun changed/);
+  assert.doesNotMatch(refused.stderr, /--retry-failed/);
+  const { stderr } = await shell.expect(0, 'results b --current --export final');
+  assert.deepEqual(shell.lines('final/all/stdout'), ['ann', 'bob']);
+  assert.match(stderr, /this export removes nothing/);
+});
+
+test('a refused input counts as failed in every later step and for wait, until it is removed', async (context) => {
+  const shell = new Shell(context);
+  const first = ['run --input in --output a', 'cat {}'] as const;
+  const second = ['run --from a --output b --export e', 'cat {}/stdout'] as const;
+  const gather = ['run --from b --gather --output c', 'cat {}/*/stdout >>merged'] as const;
+  for (const name of ['ann', 'bob']) shell.write(`in/${name}`, `${name}\n`);
+  for (const [line, script] of [first, second]) await shell.expect(0, line, script);
+  // No item changes, so only the refusal tells the later steps.
+  symlinkSync('none', join(shell.path, 'in/cat'));
+  await shell.expect(1, ...first);
+  assert.match((await shell.expect(1, 'wait a')).stderr, /has refused an input \(cat: /);
+  await shell.expect(75, 'wait b');
+  shell.remove('in/bob');
+  symlinkSync('none', join(shell.path, 'in/bob'));
+  await shell.expect(1, ...first);
+  assert.doesNotMatch((await shell.expect(1, ...second)).stderr, /removes them/);
+  assert.match((await shell.expect(1, ...gather)).stderr, /a has refused.*nothing is gathered/);
+  await shell.expect(0, 'results b --current --export e');
+  assert.deepEqual([shell.lines('e/bob/stdout'), shell.lines('merged')], [['bob'], []]);
+  for (const name of ['bob', 'cat']) shell.remove(`in/${name}`);
+  for (const [line, script] of [first, second, gather]) await shell.expect(0, line, script);
+  assert.deepEqual(shell.lines('merged'), ['ann']);
+});
+
+test('every name gets one directory of its own in a group, and wrong pipelines are refused', async (context) => {
+  const shell = new Shell(context);
+  const names = [
+    '..',
+    '.',
+    '../up',
+    '/',
+    'a',
+    'a/b',
+    'a%2Fb',
+    'a/stdout',
+    '$(x) y',
+    'n'.repeat(300),
+  ];
+  await shell.expect(
+    0,
+    'run --output a',
+    'echo "$0"; echo "$0" >{out}/stdout',
+    '{}',
+    ':::',
+    ...names,
+  );
+  await shell.expect(
+    0,
+    'run --from a --gather --output b',
+    'cat {}/*/stdout >all; cat {}/*/stdout~ >files',
+  );
+  assert.deepEqual(
+    [shell.lines('all'), shell.lines('files')],
+    [names.toSorted(), names.toSorted()],
+  );
+  await assertRefused(shell, 'b', 'a', 2, /cycle: .*b reads a/);
+  await assertRefused(shell, 'c', 'c', 2, /its own results/);
+  await assertRefused(shell, 'none', 'c', 69, /none does not exist/);
+  // The last line would exit with 75 if the wrong column had begun a selection.
+  for (const [status, line, cause] of [
+    [2, 'run --from a --group-by size --output b -- true', /has only 1/],
+    [2, 'add b ::: more', /earlier step/],
+    [1, 'run --from a --from b --output c -- true', /do not each have one item/],
+  ] as const)
+    assert.match((await shell.expect(status, line)).stderr, cause);
+});
+
+test('a command that reads a cut standard output fails, and one that reads only files does not', async (context) => {
+  const shell = new Shell(context);
+  const first = ['seq {}; echo {} >{out}/n', ':::', '3', '100000'] as const;
+  await shell.expect(0, 'run --output a --max-output 10K', ...first);
+  const ofFiles = await shell.expect(
+    0,
+    'run --quiet --from a --output b',
+    'cat {}/n >>files; readlink {}/stdout >>placeholders; cp -r {}/. {out}',
+  );
+  assert.match(ofFiles.stderr, /a has only a part of the standard output of 100000/);
+  assert.deepEqual(shell.lines('files'), ['100000', '3']);
+  assert.deepEqual(shell.lines('placeholders').map(existsSync), [false]);
+  // The pipe would hide a failure of `cat`.
+  const counting = ['run --print --from a --gather --output c', 'cat {}/*/stdout | wc -l'] as const;
+  const { stderr } = await shell.expect(1, ...counting);
+  assert.match(stderr, /failed: not counted: the file stdout of 100000 in a is cut/);
+  const third = await shell.expect(1, 'run --from b --output d', 'wc -c <{}/stdout~ | cat');
+  assert.match(third.stderr, /failed: not counted: the file stdout~ of 100000 in b is cut/);
+  await shell.expect(0, 'run --output a --rerun changed', ...first);
+  assert.equal((await shell.expect(0, ...counting)).stdout, '100003\n');
+});
+
+const isRoot = process.geteuid?.() === 0;
+/** Root loses its privileges in such a namespace, and can still read this checkout. */
+const AS_USER = isRoot ? 'unshare --map-user=1 --map-group=1' : '';
+const fails = (line: string, cwd?: string): boolean =>
+  spawnSync('sh', ['-c', line], { cwd }).status !== 0;
+
+test('large files of the earlier job', async (context) => {
+  const shell = new Shell(context);
+  const making = 'yes {} | head -c 2000000 >{out}/big; echo 1 >{out}/small; echo $PPID >stamp';
+  await shell.expect(0, 'run --output a', making, ':::', 'tries', 'writes', 'before');
+  const stored = (): string[] =>
+    readdirSync(join(shell.path, 'a/files'), { recursive: true, encoding: 'utf8' });
+  const clones = !fails('cp --reflink=always stamp clone', shell.path);
+  const isShared = clones ? ':' : '[ $(stat -c %h {}/big) = 2 ] || exit';
+
+  await context.test(
+    'withstand chmod, because a command gets a clone, or as root a copy',
+    { skip: !clones && !isRoot && 'needs clones, or root' },
+    async () => {
+      const script = 'chmod u+w {}/big && echo no | tee {}/big {}/small && touch {}/index';
+      await shell.expect(0, 'run --from a --output b', script);
+      assert.ok(
+        !fails(
+          'for file in a/files/*/*; do sha256sum <$file | grep -q ${file##*/} || exit; done',
+          shell.path,
+        ),
+      );
+    },
+  );
+
+  await context.test(
+    'fail the item and are set aside if they are changed through a link',
+    { skip: (clones || fails(`${AS_USER} true`)) && 'needs an ordinary user, and no clones' },
+    async () => {
+      shell.before = `exec ${AS_USER} "$@"`;
+      assert.ok(!fails('printf X 1<>$(grep -rl before a/files)', shell.path));
+      // The write keeps both the size and the modification time.
+      const script = `${isShared}; echo {/} >>ran; echo no | tee {}/big {}/small; chmod u+w {}/big
+      [ {/} = tries ] || { touch -r {}/big stamp; printf X 1<>{}/big; touch -r stamp {}/big; }`;
+      const { stderr } = await shell.expect(1, 'run --from a --output c', script);
+      assert.match(stderr, /the file big of writes in a was changed while the command ran/);
+      assert.match(stderr, /not run: the file big of before in a is damaged/);
+      assert.deepEqual(shell.lines('ran'), ['tries', 'writes']);
+      assert.equal(stored().filter((name) => name.endsWith('.damaged')).length, 2);
+    },
+  );
+});
+
+test('a step notices a result that is replaced, and a job that is renamed, while it reads them', async (context) => {
+  const shell = new Shell(context);
+  shell.write('hold');
+  await shell.expect(0, 'run --output a', 'echo old {}', ':::', 'slow', 'x');
+  cpSync(join(shell.path, 'a'), join(shell.path, 'moved'), { recursive: true });
+  shell.start('run --output b --workers 2', HOLDING, ':::', 'slow', 'x');
+  await shell.untilLines('begun', 1);
+  const line = ['run --from a --from b --output c', 'cat {}/a/stdout >>second'] as const;
+  const step = shell.start(...line);
+  const orphan = shell.start('run --from moved --from b --output d', 'echo {} >>third');
+  await Promise.all([shell.untilLines('second', 1), shell.untilLines('third', 1)]);
+  renameSync(join(shell.path, 'moved'), join(shell.path, 'elsewhere'));
+  await shell.expect(0, 'run --output a --rerun all', 'echo new {}', ':::', 'slow', 'x');
+  assert.equal((await orphan.ended).status, 69);
+  assert.match((await orphan.ended).stderr, /moved was removed or renamed/);
+  shell.remove('hold');
+  assert.equal((await step.ended).status, 75);
+  await shell.expect(0, ...line);
+  assert.deepEqual(
+    shell.lines('second').filter((it) => it.startsWith('new')),
+    ['new slow', 'new x'],
+  );
+});

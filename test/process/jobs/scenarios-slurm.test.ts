@@ -1,0 +1,22 @@
+/** Each scenario has a Slurm of its own and mostly waits for it, so several run at once. */
+import { isLong } from '../../support/long.ts';
+import { PATIENCE_MS } from '../batch/cluster.ts';
+import { describeScenarios } from '../batch/scenarios.ts';
+import { missingSlurm, SlurmCluster } from '../slurm-cluster.ts';
+
+describeScenarios('on Slurm', { skip: missingSlurm(), concurrency: 5 }, async (context) => {
+  // In the short form, a killed node is back before Slurm has missed it.
+  const nodeTimeoutSeconds = isLong ? 30 : 300;
+  const slurm = await SlurmCluster.start(context, 2, { isOrdinary: true, nodeTimeoutSeconds });
+  const numberOf = (node: string): number => Number(node.slice(1));
+  return {
+    system: 'slurm',
+    queues: ['main', 'gpu'],
+    on: (_host, lines) => slurm.shell(lines, PATIENCE_MS),
+    control: async (action, id) => slurm.administer(action, id),
+    kill: async (host) =>
+      host === 'ctl' ? slurm.stopController() : slurm.killNode(numberOf(host)),
+    start: async (host) =>
+      host === 'ctl' ? slurm.startController() : slurm.startNode(numberOf(host)),
+  };
+});

@@ -1,0 +1,90 @@
+/** An output directory that the owner's umask opens to a colleague, who may only read. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { chmodSync, existsSync, lstatSync, readdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { makeGround, type Ground } from '../cli-helpers.ts';
+import { CLI } from '../../support/processes.ts';
+
+const COLLEAGUE = 54_321;
+const skip = process.getuid?.() === 0 ? false : 'needs root, to be two users';
+const asUser = resolve(import.meta.dirname, '../../support/as-user.js');
+
+const say = (ground: Ground, ...words: string[]) =>
+  spawnSync(process.execPath, words, { cwd: ground.path, encoding: 'utf8' });
+
+/** The page of `report` stands in this checkout. */
+const page = resolve(import.meta.dirname, '../../../src/report/page.html');
+const isPageOpen = (): boolean => {
+  const look = `process.setuid(${COLLEAGUE}); require('fs').accessSync(process.argv[1])`;
+  return spawnSync(process.execPath, ['-e', look, page]).status === 0;
+};
+
+const jobWithMask = (context: TestContext, mask: number): Ground => {
+  const ground = makeGround(context, 3);
+  chmodSync(ground.path, 0o755);
+  const before = process.umask(mask);
+  const words = ['run', '--input', ground.input, '--output', ground.output, '--', ground.quick];
+  const { status, stderr } = say(ground, CLI, ...words, '{}');
+  process.umask(before);
+  assert.equal(status, 0, stderr);
+  return ground;
+};
+
+/** Of all files and directories, those whose mode has a bit of `bits`. */
+const withBits = (root: string, bits: number): string[] =>
+  readdirSync(root, { recursive: true, encoding: 'utf8' }).filter(
+    (name) => (lstatSync(join(root, name)).mode & bits) !== 0,
+  );
+
+test('a colleague reads results and state, and cannot work there', { skip }, (context) => {
+  const ground = jobWithMask(context, 0o022);
+  const { output } = ground;
+  assert.equal(lstatSync(output).mode & 0o777, 0o755);
+  const dir = join(output, '.flockstep');
+  for (const words of [
+    ['status', dir],
+    ['verify', dir],
+    ['leases', 'list', dir],
+    ['logs', '--output', output, '0.txt'],
+    ...(isPageOpen() ? [['report', output, '-o', '-']] : []),
+  ]) {
+    const { status, stdout, stderr } = say(ground, asUser, String(COLLEAGUE), ...words);
+    assert.equal(status, 0, `${words.join(' ')}: ${stderr}`);
+    assert.notEqual(stdout + stderr, '');
+  }
+  const run = ['run', '--input', ground.input, '--output', output, '--', 'cat', '{}'];
+  const refused = say(ground, asUser, String(COLLEAGUE), ...run);
+  assert.equal(refused.status, 69, refused.stderr);
+  assert.match(refused.stderr, /belongs to another user \(uid 0, we are 54321\)/);
+});
+
+test('a colleague who may write is refused by gc and leases as by cancel', { skip }, (context) => {
+  const ground = jobWithMask(context, 0o002);
+  const { output } = ground;
+  execFileSync('chgrp', ['-R', String(COLLEAGUE), output]);
+  const leftover = join(output, '.flockstep', 'tmp', 'f'.repeat(32));
+  writeFileSync(leftover, '');
+  const asColleague = (...words: string[]) => {
+    const { status, stderr } = say(ground, asUser, String(COLLEAGUE), ...words);
+    return { status, stderr };
+  };
+  const refusal = asColleague('cancel', output, '0.txt');
+  assert.equal(refusal.status, 69);
+  assert.match(refusal.stderr, /belongs to another user/);
+  assert.deepEqual(asColleague('gc', output, '--yes'), refusal);
+  assert.deepEqual(asColleague('gc', output, '--yes', '--retire'), refusal);
+  assert.deepEqual(asColleague('leases', 'release', output, '--all', '--yes'), refusal);
+  assert.equal(asColleague('gc', output).status, 0, 'a dry run only reads');
+  assert.ok(existsSync(leftover));
+});
+
+test('the umask decides, but nothing is ever writable by everybody', { skip }, (context) => {
+  const open = jobWithMask(context, 0);
+  assert.deepEqual(withBits(open.output, 0o002), []);
+  assert.ok(withBits(open.output, 0o020).length > 10);
+  const closed = jobWithMask(context, 0o077);
+  assert.equal(lstatSync(closed.output).mode & 0o777, 0o700);
+  assert.deepEqual(withBits(closed.output, 0o077), []);
+});

@@ -1,0 +1,17 @@
+/** Several jobs that publish in one output directory, as the library reads them. */
+import assert from 'node:assert/strict';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { readResults } from 'flockstep';
+import { steeredJob } from '../steering-helpers.ts';
+
+test('readResults gives the results of all jobs that publish in one directory', async (t) => {
+  const job = steeredJob(t, 0);
+  for (const name of ['a', 'b']) mkdirSync(join(job.path, `records-${name}`));
+  for (const name of ['a', 'b'])
+    await job.ask(`run --output out --dir records-${name} -- echo ::: ${name}`);
+  const names: (string | null)[] = [];
+  for await (const { name } of readResults({ output: join(job.path, 'out') })) names.push(name);
+  assert.deepEqual(names, ['b', 'a']);
+});

@@ -1,0 +1,257 @@
+/**
+ * What happens to jobs on a real Slurm: time limits, preemptions, dead nodes and changes of mind. Each
+ * test has a Slurm of its own and mostly waits for it, so several run at once. Slurm's shortest time
+ * limit is a minute, so the tests that wait for limits come first. What is not specific to Slurm is
+ * in batch/scenarios.ts.
+ */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { missingSlurm } from '../slurm-cluster.ts';
+import { Site, until } from '../slurm-site.ts';
+import { publishedResults, repository } from '../targets/support.ts';
+import { stepsOf } from '../../support/console-page.ts';
+
+const together = { skip: missingSlurm(), concurrency: 6 };
+const ONE_JOB = 'docs/examples/slurm/one-job.sh cases flockstep-out ./solve {}';
+
+/** The pages with lines for Slurm, in which each console block is reduced to a shell block of its commands. */
+const PAGES = ['submit.md', 'slurm-scripts.md']
+  .map((name) => readFileSync(join(repository, 'docs/how-to', name), 'utf8'))
+  .join('')
+  .replaceAll(/```console untested\n[\s\S]*?```/g, (block) => {
+    const commands = stepsOf(block.replace(' untested', '')).map(({ typed }) => typed);
+    // One block shows a refusal, and one leaves batch jobs that never start.
+    if (block.includes('[E_USAGE]'))
+      return `\`\`\`sh\n${commands.join('').trim()} 2>&1 | grep 'an item needs'\n\`\`\``;
+    if (block.includes('PartitionDown')) commands.push('flockstep stop --output p\n');
+    return `\`\`\`sh\n${commands.join('')}\`\`\``;
+  });
+
+describe('submit, and the scripts and lines of the manual', together, () => {
+  test('allocations without progress are not replaced for ever', async (context) => {
+    const site = await Site.open(context, { nodes: 1, items: 20 });
+    await site.run('touch hold');
+    const [id = ''] = await site.submit('--workers 1 --time 1m');
+    assert.match(
+      (await site.run('flockstep wait', 75)).stderr,
+      /no command has ended in its last 4/,
+    );
+    assert.deepEqual([await site.cluster.restarts(id), await site.cluster.queue()], [3, []]);
+  });
+
+  test('one-job.sh: after a killed master it is still requeued, and completes', async (context) => {
+    const site = await Site.open(context, { nodes: 2, items: 16 });
+    await site.run(`touch hold; echo 5 >seconds; sbatch --nodes=2 --time=1 ${ONE_JOB}`);
+    await site.untilWorking(2);
+    site.cluster.killMasterOn(1);
+    await until('its command to end', () => site.cluster.commandsOn(1) === 0);
+    await site.run('rm hold');
+    await until('the requeue', async () => (await site.cluster.restarts('1')) > 0);
+    await site.run('touch hold');
+    const begun = site.witnessed('begun').length;
+    await until('both masters', () => site.witnessed('begun').length >= begun + 2);
+    site.cluster.killMasterOn(1);
+    await until('its command to end', () => site.cluster.commandsOn(1) === 0);
+    await site.run('echo 0 >seconds; rm hold');
+    await site.assertDoneOnce();
+    assert.deepEqual(await site.cluster.verdict('1'), { state: 'COMPLETED', status: '0:0' });
+  });
+
+  test('a job that Slurm does not tell its end asks for it, and is requeued in time', async (context) => {
+    const site = await Site.open(context, { nodes: 1, items: 14 });
+    const line = /^sbatch .*--wrap=.*$/m.exec(PAGES)?.[0] ?? assert.fail();
+    const short = line
+      .replace(/--time=\S+/, '--time=1')
+      .replace("'", "'unset SLURM_JOB_END_TIME; ");
+    await site.run(`echo 5 >seconds; FLOCKSTEP_WORKERS=1 ${short}`);
+    await until('the requeue', async () => (await site.cluster.restarts('1')) > 0);
+    await site.assertDoneOnce();
+    assert.deepEqual(await site.cluster.verdict('1'), { state: 'COMPLETED', status: '0:0' });
+  });
+
+  test('with --watch one node stays, and another comes back for new files', async (context) => {
+    const site = await Site.open(context, { nodes: 2, items: 6 });
+    await site.run('mkdir later; mv cases/* later');
+    await site.submit('--nodes 2 --workers 1 --watch --watch-idle 60 --leave-idle 3');
+    await until('a node to leave', async () => (await site.cluster.queue()).length === 1);
+    await site.run('touch hold; mv later/* cases');
+    await site.untilWorking(2);
+    await site.run('rm hold; flockstep wait');
+    await site.assertDoneOnce();
+  });
+
+  test('with one long last item, the idle nodes are given back, root too', async (context) => {
+    const site = await Site.open(context, { nodes: 3, items: 9 });
+    await site.run('touch hold');
+    await site.submit('--nodes 1 --workers 1');
+    await site.untilWorking(1);
+    await site.submit('--nodes 3 --workers 1');
+    await site.untilWorking(3);
+    const { item, node } = site.witnessed('begun').at(-1) ?? assert.fail();
+    await site.run(`touch hold-${item}; rm hold`);
+    await until('all other items', () => site.witnessed('ended').length === 8);
+    await until('two nodes to leave', async () => (await site.cluster.queue()).length === 1);
+    assert.equal((await site.run('squeue -h -o %N')).stdout.trim(), node);
+    await site.run(`rm hold-${item}; flockstep wait`);
+    await site.assertDoneOnce();
+  });
+
+  test('one-job.sh: the others finish when a node dies', async (context) => {
+    const site = await Site.open(context, { nodes: 3, items: 9, nodeTimeoutSeconds: 30 });
+    await site.run(`touch hold; FLOCKSTEP_MEMBER_TTL=20 sbatch --nodes=3 ${ONE_JOB}`);
+    await site.untilWorking(3);
+    site.cluster.killNode(2);
+    await until('Slurm to notice', async () =>
+      /down/.test((await site.run('sinfo -h -n n2 -o %t')).stdout),
+    );
+    await site.run('rm hold');
+    await site.assertDoneOnce();
+    assert.deepEqual(await site.cluster.verdict('1'), { state: 'COMPLETED', status: '0:0' });
+    assert.equal(await site.cluster.restarts('1'), 0);
+  });
+
+  test('every line of the Slurm pages, as it is written', async (context) => {
+    const site = await Site.open(context, { nodes: 4, items: 6 });
+    await site.run(`cp solve train; printf 'mesh,cpus\\nfine,4\\n' >runs.csv`);
+    for (const [, block = ''] of PAGES.matchAll(/```sh\n([\s\S]*?)```/g)) {
+      // Occupied nodes keep the stopped batch jobs queued. One that had begun would end with 75.
+      const occupy = `other=$(sbatch --parsable --partition=gpu -N4 --exclusive --wrap='sleep 600')`;
+      const isStopped = block.includes('flockstep stop');
+      await site.run(isStopped ? `${occupy}\n${block}\nscancel $other` : block);
+      await site.cluster.untilEmpty();
+    }
+    for (const output of ['out', 'flockstep-out', 'direct', 'one', 'many'])
+      assert.equal(publishedResults(join(site.cluster.root, output)).length, site.items, output);
+    const stopped = /^seq [\s\S]*?\{\}$/m.exec(PAGES)?.[0] ?? assert.fail();
+    await site.run(`${stopped}\nflockstep wait sweep`);
+    assert.equal(publishedResults(join(site.cluster.root, 'sweep')).length, 8);
+    await site.cluster.untilEmpty();
+    assert.doesNotMatch((await site.run('scontrol show jobs')).stdout, /JobState=(FAILED|TIMEOUT)/);
+  });
+
+  test('the only master is killed', async (context) => {
+    const site = await Site.open(context, { nodes: 1, items: 4 });
+    await site.run('touch hold');
+    const [id = ''] = await site.submit('--workers 1');
+    await site.untilWorking(1);
+    site.cluster.killMasterOn(0);
+    await until('the next start', () => site.witnessed('begun').length === 2);
+    await site.run('rm hold; flockstep wait');
+    await site.assertDoneOnce();
+    assert.equal(await site.cluster.restarts(id), 1);
+  });
+
+  for (const [how, options] of [
+    ['requeues', ''],
+    ['cancels', '--partition scavenger'],
+    ['may not requeue', '--sbatch --no-requeue'],
+  ])
+    test(`a preemption by a site that ${how}`, async (context) => {
+      const site = await Site.open(context, { nodes: 1, items: 6 });
+      await site.run('touch hold');
+      await site.submit(`--workers 2 ${options}`);
+      await site.untilWorking(1);
+      await site.run('srun --partition=urgent --exclusive rm hold');
+      await site.run('flockstep wait');
+      await site.assertDoneOnce();
+      assert.ok(site.witnessed('begun').length > site.items, 'commands were interrupted');
+    });
+
+  test('stop, then the same line again', async (context) => {
+    const site = await Site.open(context, { nodes: 2, items: 10 });
+    await site.run('touch hold');
+    await site.submit('--nodes 3 --workers 1');
+    await site.untilWorking(2);
+    await site.stopWhileHeld();
+    await site.run('flockstep wait', 75);
+    await site.cluster.untilEmpty();
+    assert.equal(site.witnessed('ended').length, 2, 'the running commands finish, and no others');
+    assert.equal((await site.submit('--nodes 3 --workers 1')).length, 3);
+    await site.run('flockstep wait');
+    await site.assertDoneOnce();
+  });
+
+  test('scancel is not undone, and the same line adds that node again', async (context) => {
+    const site = await Site.open(context, { nodes: 2, items: 10 });
+    await site.run('touch hold');
+    const [id = ''] = await site.submit('--nodes 2 --workers 1');
+    await site.untilWorking(2);
+    await site.run(`scancel ${id}`);
+    assert.equal((await site.submit('--nodes 2 --workers 1')).length, 1);
+    assert.equal((await site.cluster.verdict(id)).state, 'CANCELLED');
+    await site.run('rm hold; flockstep wait');
+    await site.assertDoneOnce();
+  });
+
+  test('a command that always fails, and a setup that does', async (context) => {
+    const site = await Site.open(context, { nodes: 2, items: 6 });
+    const failing = await site.submit('--nodes 3', 'false');
+    await site.run('flockstep wait', 1);
+    assert.equal((await site.status()).items.failed, 6);
+    const unfit = await site.submit('--nodes 2 --output other --setup false');
+    assert.match((await site.run('flockstep wait other', 69)).stderr, /E_SETUP/);
+    await site.cluster.untilEmpty();
+    for (const id of [...failing, ...unfit]) assert.equal(await site.cluster.restarts(id), 0);
+  });
+
+  test('a refusal and a limit of the partition are shown, and the corrected line works', async (context) => {
+    const site = await Site.open(context, { nodes: 1, items: 2 });
+    const refused = await site.run(
+      'flockstep submit --partition none --input cases -- ./solve {}',
+      69,
+    );
+    assert.match(refused.stderr, /sbatch: invalid partition specified: none.*E_BATCH/);
+    await site.submit('--partition short --time 1h');
+    assert.match((await site.run('flockstep wait', 69)).stderr, /PartitionTimeLimit/);
+    assert.match((await site.run('flockstep why', 1)).stdout, /PartitionTimeLimit/);
+    await site.submit('--partition short --time 5m');
+    await site.run('flockstep wait');
+    await site.assertDoneOnce();
+  });
+
+  test('odd names of directories stay text, for the log too', async (context) => {
+    const site = await Site.open(context, { nodes: 1, items: 2 });
+    for (const output of [`100%j "o'\n#SBATCH -x`, String.raw`a\%j`]) {
+      const typed = `'${output.replaceAll("'", String.raw`'\''`)}'`;
+      const [id] = await site.submit(`--output ${typed}`);
+      await site.run(`flockstep wait ${typed}`);
+      await site.cluster.untilEmpty();
+      assert.match(
+        readFileSync(join(site.cluster.root, output, `allocations/${id}.log`), 'utf8'),
+        /all 2 items done/,
+      );
+    }
+  });
+
+  test('stop reaches the masters of an array, and lets their commands finish', async (context) => {
+    const site = await Site.open(context, { nodes: 2, items: 8 });
+    await site.run(
+      'touch hold; sbatch docs/examples/slurm/array.sh cases flockstep-out ./solve {}',
+    );
+    await until('both elements', () => site.witnessed('begun').length === 2);
+    await site.stopWhileHeld();
+    await site.cluster.untilEmpty();
+    assert.equal(publishedResults(join(site.cluster.root, 'flockstep-out')).length, 2);
+  });
+
+  test('the srun line of the manual gives each master its whole node', async (context) => {
+    const site = await Site.open(context, { nodes: 4, items: 4 });
+    const srun = /^srun .*(?=\\$)/m.exec(PAGES)?.[0] ?? assert.fail();
+    // A master takes no more workers than this machine has processors, unless Node is told of more.
+    const more = `require('node:os').availableParallelism = () => 64; require('node:module').syncBuiltinESMExports()`;
+    await site.run(`echo "${more}" >more.cjs; touch hold`);
+    const ran = site.run(
+      `NODE_OPTIONS='--require ./more.cjs' ${srun} flockstep master --create --input cases -- ./solve {}`,
+    );
+    await site.untilWorking(1);
+    await until(
+      '16 workers on each node',
+      async () =>
+        (await site.status()).masters.filter(({ workers }) => workers === 16).length === 4,
+    );
+    await site.run('rm hold');
+    await ran;
+  });
+});

@@ -1,0 +1,58 @@
+/** A real Slurm and its squeue: the signals of the early warning do not end a long command. */
+import assert from 'node:assert/strict';
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { PAST_SECOND_REQUEST_MS, untilDraining } from '../batch/draining.ts';
+import { askUntil } from '../cli-helpers.ts';
+import { missingSlurm, SlurmCluster } from '../slurm-cluster.ts';
+import { publishedResults } from '../targets/support.ts';
+import { waitUntil } from '../../support/wait.ts';
+
+/** A batch job whose command runs until `began` is removed. */
+const runningJob = async (t: TestContext, options: string) => {
+  const cluster = await SlurmCluster.start(t, 1);
+  const began = join(cluster.root, 'began');
+  const output = join(cluster.root, 'out');
+  const command = `sh -c 'trap "touch saved; exit" TERM; touch ${began}; while [ -e ${began} ]; do sleep 0.5; done; echo $0' {} ::: 1 2`;
+  const job = await cluster.submit([
+    `--wrap=exec flockstep run --workers 1 ${options} --output ${output} -- ${command}`,
+  ]);
+  await waitUntil(() => existsSync(began), 'the command to begin');
+  // What --signal=B:TERM@120 does, without waiting for a limit, which counts in minutes.
+  const warn = async (): Promise<void> => {
+    for (const signal of ['CONT', 'TERM']) {
+      const sent = await cluster.command('scancel', ['--batch', `--signal=${signal}`, job]);
+      assert.equal(sent.status, 0, sent.stderr);
+      await sleep(300);
+    }
+  };
+  return { cluster, began, output, job, warn };
+};
+
+describe('CONT and TERM to a running job', { skip: missingSlurm(), concurrency: true }, () => {
+  for (const options of ['', '--shutdown-grace 60'])
+    test(`let its command finish ${options}`, async (t) => {
+      const { cluster, began, output, job, warn } = await runningJob(t, options);
+      await warn();
+      await untilDraining(output);
+      await sleep(PAST_SECOND_REQUEST_MS);
+      rmSync(began);
+      await cluster.untilEmpty();
+      assert.equal((await cluster.verdict(job)).status, '75:0');
+      assert.equal(publishedResults(output).length, 1);
+    });
+
+  test('reach its command in the grace time of a preemption, with --shutdown-grace', async (t) => {
+    const { cluster, job, warn } = await runningJob(t, '--shutdown-grace 60');
+    cluster.administer('update', 'PartitionName=main', 'GraceTime=3600');
+    await cluster.submit(['--partition=urgent', '--exclusive', '--wrap=true']);
+    await askUntil(
+      () => cluster.command('scontrol', ['show', 'job', job]),
+      ({ stdout }) => / PreemptTime=[0-9]/.test(stdout),
+    );
+    await warn();
+    await waitUntil(() => existsSync(join(cluster.root, 'saved')), 'the checkpoint');
+  });
+});

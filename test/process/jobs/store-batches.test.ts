@@ -1,0 +1,66 @@
+/** What `gc` keeps, and what a retired job lists, if several batches or jobs have used one output directory. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { test, type TestContext } from 'node:test';
+import { KeptContents } from '../../../src/host/inputs/submitted-contents.ts';
+import { command } from '../../support/command.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+
+const project = (context: TestContext) => {
+  const cwd = temporaryDirectory(context);
+  /** Resolves to the sorted lines of the output. */
+  const expect = async (status: number, line: string): Promise<string[]> => {
+    const ended = await command(line.split(' '), { cwd });
+    assert.equal(ended.status, status, `${line}: ${ended.stdout}${ended.stderr}`);
+    return ended.stdout.trim().split('\n').toSorted();
+  };
+  const sh = (script: string): string =>
+    execFileSync('sh', ['-ec', script], { cwd, encoding: 'utf8' }).trim();
+  return { cwd, expect, sh };
+};
+
+test('the results of a job that was retired before the last one are not current', async (context) => {
+  const { expect, sh } = project(context);
+  for (const edit of [
+    'mkdir in; echo old >in/a; echo dropped >in/b',
+    'rm in/b; echo newer >in/a',
+  ]) {
+    sh(edit);
+    await expect(0, 'run --input in --output o -- cat');
+    await expect(0, 'gc o --retire --yes');
+  }
+  assert.deepEqual(await expect(0, 'results o --current --columns last'), ['newer']);
+  assert.deepEqual(await expect(0, 'results o --columns last'), ['dropped', 'newer']);
+});
+
+test('a batch that counts as a moved directory neither replaces a result nor hides it', async (context) => {
+  const { expect, sh } = project(context);
+  const run = (status: number, input: string, program: string) =>
+    expect(status, `run --max-attempts 1 --input ${input} --output o -- ${program}`);
+  const script = 'cat "$1"; cp "$1" "$2"; ! grep -q broken "$1"';
+  sh(`echo '${script}' >copy; mkdir monday; echo first >monday/a`);
+  await run(0, 'monday', 'sh copy {} {out}');
+  sh('rm -r monday; mkdir tuesday; echo second >tuesday/a');
+  await run(0, 'tuesday', 'sh copy {} {out}');
+  sh('echo now broken >tuesday/a');
+  await run(1, 'tuesday', 'sh copy {} {out}');
+  await expect(0, 'gc o --replaced --yes');
+  assert.equal(sh('cat o/files/*/* | sort'), 'first\nnow broken\nsecond');
+  const listed = await expect(0, 'results o --columns last,current');
+  await expect(0, 'gc o --retire --unfinished --yes');
+  assert.deepEqual(await expect(0, 'results o --columns last,current'), listed);
+  assert.ok(listed.some((line) => line.startsWith('first')));
+});
+
+test('gc frees the earlier attempts of a retired job, but no input that was published', async (context) => {
+  const { cwd, expect, sh } = project(context);
+  sh(`echo 'cp word "$2"' >copy`);
+  for (const word of ['earlier', 'latest']) {
+    sh(`echo ${word} >word`);
+    await expect(0, 'run --rerun all --output o -- sh copy {} {out} ::: a');
+  }
+  await new KeptContents(`${cwd}/o`, 100).keep({ bytes: Buffer.from('published\n') });
+  await expect(0, 'gc o --retire --yes');
+  await expect(0, 'gc o --replaced --yes');
+  assert.equal(sh('cat o/files/*/* | sort'), 'latest\npublished');
+});

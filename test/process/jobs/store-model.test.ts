@@ -1,0 +1,142 @@
+/**
+ * Seeded histories of a job's store, on real files of one host: runs, edits, purges, damage, copies,
+ * and `gc`, which is killed or stalls while a whole run takes place. A kill is imitated: every later
+ * change of a file fails. Stale caches are not modelled.
+ */
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { amount, isLong } from '../../support/long.ts';
+import { Killed, NAMES, StoreWorld } from '../../support/store-world.ts';
+
+const root = mkdtempSync(join(tmpdir(), 'flockstep-store-model-'));
+after(() => rmSync(root, { recursive: true, force: true }));
+
+type Option = 'replaced' | 'files';
+
+const EVENTS = 14;
+const CALLS = Array.from({ length: 24 }, (_, index) => index + 1);
+
+const assertPresent = (paths: readonly string[], what: string): void =>
+  assert.deepEqual(
+    paths.filter((path) => !existsSync(path)),
+    [],
+    what,
+  );
+
+const killedAt =
+  (last: number) =>
+  async (call: number): Promise<void> => {
+    if (call >= last) throw new Killed();
+  };
+
+/** Resolves to false if `gc` has ended before that call. */
+const stallBesideRun = async (world: StoreWorld, option: Option, at: number): Promise<boolean> => {
+  let hasRun = false;
+  const outcome = await world.gc(option, async (call) => {
+    if (call !== at) return;
+    // The run needs exactly the files that gc has decided to remove.
+    if (option === 'replaced') world.salt = 1 - world.salt;
+    await world.run('--rerun', 'all');
+    hasRun = true;
+  });
+  if (!hasRun) return false;
+  assert.match(outcome, /^(done|E_IN_USE)$/);
+  assertPresent(world.storedOf(NAMES), `gc --${option} stalled at call ${at}`);
+  assert.deepEqual((await world.export()).lacking, []);
+  return true;
+};
+
+/** Without freed items, the advised run repeats exactly those that the export lacks. */
+const followAdvice = async (world: StoreWorld): Promise<void> => {
+  const { lacking, stderr } = await world.export();
+  if (lacking.length === 0) return;
+  const rerun = /to remake .* --rerun (all|changed)/.exec(stderr)?.[1];
+  assert.ok(rerun, stderr);
+  assert.deepEqual(await world.run('--rerun', rerun), rerun === 'all' ? NAMES : lacking);
+  assert.deepEqual((await world.export()).lacking, []);
+};
+
+const history = async (seed: number): Promise<void> => {
+  let draws = 0;
+  const pick = <const T>(values: readonly T[]): T =>
+    values[
+      createHash('sha256').update(`${seed} ${draws++}`).digest().readUInt32BE() % values.length
+    ] as T;
+  let world = new StoreWorld(root, seed % 3 === 0 ? ['--results', 'table'] : []);
+  const anyStored = (): string | undefined =>
+    pick([...world.filesIn('files'), ...world.filesIn('results')]);
+  const gc = async (option: Option): Promise<void> => {
+    const { lacking } = await world.export();
+    const present = world.storedOf(NAMES).filter(existsSync);
+    const outcome = await world.gc(option, killedAt(pick([Infinity, pick(CALLS)])));
+    assert.match(outcome, lacking.length > 0 ? /^(done|killed|E_RECORD)$/ : /^(done|killed)$/);
+    const now = await world.export();
+    if (lacking.length === 0) assert.doesNotMatch(now.stderr, /is lost/);
+    if (option === 'files') return;
+    assertPresent(present, 'gc --replaced keeps current files');
+    assert.deepEqual(now.lacking, lacking);
+  };
+  const events: Record<string, () => unknown> = {
+    edit: () => {
+      world.edit(pick(NAMES), pick(['a', 'b']));
+      return world.run();
+    },
+    rerun: () => {
+      world.salt = 1 - world.salt;
+      return world.run('--rerun', 'all');
+    },
+    purge: (path = anyStored()) => path !== undefined && rmSync(path),
+    damage: (path = anyStored()) =>
+      path !== undefined && writeFileSync(path, readFileSync(path).fill('X', 0, 1)),
+    copy: () => {
+      const original = world;
+      world = original.copy();
+      original.remove();
+    },
+    replaced: () => gc('replaced'),
+    files: () => gc('files'),
+    stall: () => stallBesideRun(world, pick(['replaced', 'files']), pick(CALLS)),
+    mend: () => followAdvice(world),
+  };
+  await world.run();
+  for (let count = 0; count < EVENTS; count++) {
+    await pick(Object.values(events))();
+    // An export marks damage, which must also be left unnoticed at times.
+    if (pick([true, false])) await world.export();
+  }
+  await followAdvice(world);
+  world.remove();
+};
+
+for (let seed = 1; seed <= amount('FLOCKSTEP_STORE_SEEDS', 3, 300); seed++)
+  test(`no reader gives wrong bytes, and the advised run mends the job (seed ${seed})`, () =>
+    history(seed));
+
+for (const option of ['replaced', 'files'] as const)
+  test(`P-280: gc --${option} may be killed at each call, or stall there beside a run`, async () => {
+    const start = new StoreWorld(root);
+    await start.run();
+    start.edit('ann', 'b');
+    start.salt = 1;
+    await start.run('--rerun', 'all');
+    let calls = 1;
+    for (; ; calls++) {
+      const world = start.copy();
+      const outcome = await world.gc(option, killedAt(calls));
+      assert.doesNotMatch((await world.export()).stderr, /is lost/);
+      assert.equal(await world.gc(option), 'done');
+      const current = [...new Set(world.storedOf(NAMES))].toSorted();
+      if (option === 'replaced') assert.deepEqual(world.filesIn('files'), current);
+      else assert.deepEqual(current.filter(existsSync), []);
+      const verified = await world.flockstep('verify', 'out');
+      assert.equal(verified.status, 0, verified.stdout);
+      if (outcome === 'done') break;
+    }
+    assert.ok(calls > 10);
+    for (let call = isLong ? 1 : 2; call < (isLong ? calls : 9); call += isLong ? 1 : 3)
+      assert.ok(await stallBesideRun(start.copy(), option, call));
+  });

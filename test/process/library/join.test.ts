@@ -1,0 +1,283 @@
+/** The library's members: coordination in a process of its own, on a real directory. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join as joinPath } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { join, type Cluster, type FlockstepError, type JoinOptions } from 'flockstep';
+import { outputLayout } from '../../../src/base/records/output-layout.ts';
+import { openResult } from '../../../src/base/records/result.ts';
+import { startCluster } from 'flockstep/testing';
+import { makeGround, type Ground } from '../cli-helpers.ts';
+import { command } from '../../support/command.ts';
+import { parsePrometheus, valueOf } from '../../support/prometheus.ts';
+import { isLong } from '../../support/long.ts';
+
+const optionsOf = (ground: Ground, size: number, rank: number): JoinOptions => ({
+  dir: joinPath(ground.path, 'coordination'),
+  output: ground.output,
+  create: true,
+  size,
+  rank,
+  renewIntervalMs: 0,
+});
+
+const members = async (
+  context: TestContext,
+  ground: Ground,
+  size: number,
+  more: Partial<JoinOptions> = {},
+): Promise<Cluster[]> => {
+  const clusters = await Promise.all(
+    Array.from({ length: size }, (_, rank) => join({ ...optionsOf(ground, size, rank), ...more })),
+  );
+  context.after(() => Promise.all(clusters.map((cluster) => cluster.stop('now').catch(() => {}))));
+  return clusters;
+};
+
+test('two members share inputs, exchange values, and end together', async (context) => {
+  const ground = makeGround(context, 6);
+  const handlers = process.listenerCount('SIGTERM') + process.listenerCount('SIGINT');
+  const clusters = await members(context, ground, 2, { input: ground.input });
+  assert.equal(process.listenerCount('SIGTERM') + process.listenerCount('SIGINT'), handlers);
+  const [first] = clusters;
+  assert.ok(first !== undefined);
+  const sums = await Promise.all(
+    clusters.map((cluster) => cluster.allreduce(cluster.rank + 1, (a, b) => a + b)),
+  );
+  assert.deepEqual(sums, [3, 3]);
+  const done = await Promise.all(
+    clusters.map(async (cluster) => {
+      const ids: string[] = [];
+      for await (const item of cluster) {
+        await item.write('copy', await item.read());
+        assert.equal(await item.complete({ stdout: Uint8Array.of(0xff) }), 'published');
+        ids.push(item.id);
+      }
+      return ids;
+    }),
+  );
+  const ids = done.flat();
+  assert.equal(new Set(ids).size, 6);
+  for (const id of ids) {
+    const opened = openResult(readFileSync(joinPath(ground.output, outputLayout.result(id))));
+    assert.ok(opened.ok);
+    assert.deepEqual(
+      opened.value.files.map(({ name, sha256 }) => [name, sha256]),
+      [['copy', id]],
+    );
+    assert.equal(opened.value.stdout.base64, '/w==');
+  }
+  assert.deepEqual(
+    (await Promise.all(clusters.map((cluster) => cluster.ended))).map(({ exitCode }) => exitCode),
+    [0, 0],
+  );
+});
+
+test('a member keeps the metrics of its calls in a file', async (context) => {
+  const ground = makeGround(context, 0);
+  const metrics = joinPath(ground.path, 'member.prom');
+  const [member] = await members(context, ground, 1, { metrics });
+  const end = await member?.leave();
+  assert.deepEqual(end, { exitCode: 0, error: null });
+  const samples = parsePrometheus(readFileSync(metrics, 'utf8'));
+  const names = ['exit_status', 'calls_resent_total', 'reply_cache_max_bytes'];
+  assert.deepEqual(
+    names.map((name) => valueOf(samples, `flockstep_${name}`)),
+    [0, 0, 2 ** 30],
+  );
+});
+
+test('a program that blocks its event loop for longer than the TTL stays a member', async (context) => {
+  const ground = makeGround(context, 2);
+  const blockedMs = isLong ? 60_000 : 12_000;
+  const memberTtlMs = 10_000;
+  const [first, second] = await members(context, ground, 2, { input: ground.input, memberTtlMs });
+  assert.ok(first !== undefined && second !== undefined);
+  const item = await first.claim();
+  assert.ok(item !== null);
+  // Neither this member's heartbeats nor the other one's come from this thread.
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, blockedMs);
+  assert.equal(await item.complete(), 'published');
+  assert.deepEqual(
+    await Promise.all([first, second].map((cluster) => cluster.exchange(cluster.view))),
+    [
+      [first.view, first.view],
+      [first.view, first.view],
+    ],
+  );
+  const last = await second.claim();
+  assert.equal(await last?.complete(), 'published');
+  assert.deepEqual(await Promise.all([first.claim(), second.claim()]), [null, null]);
+  context.diagnostic(`blocked for ${blockedMs} ms with a member TTL of ${memberTtlMs} ms`);
+});
+
+test('what cannot be joined rejects with the code of the agent', async (context) => {
+  const ground = makeGround(context, 0);
+  const code = (expected: string) => (error: FlockstepError) => {
+    assert.equal(error.code, expected, error.message);
+    return true;
+  };
+  const options = optionsOf(ground, 1, 0);
+  await assert.rejects(join({ ...options, create: false }), code('E_DIRECTORY'));
+  await assert.rejects(join({ ...options, rank: 4 }), code('E_USAGE'));
+  await assert.rejects(
+    join({ ...options, procedures: { 'flockstep.stop': { effect: 'none', run: () => ({}) } } }),
+    code('E_USAGE'),
+  );
+  await assert.rejects(
+    join({ ...options, signal: AbortSignal.abort(new Error('no more')) }),
+    /no more/,
+  );
+  await assert.rejects(join({ ...options, size: 2, joinTimeoutMs: 500 }), code('E_RENDEZVOUS'));
+});
+
+test('the cluster for tests runs on a real directory as well', async (context) => {
+  const ground = makeGround(context, 0);
+  const cluster = await startCluster({
+    masters: 2,
+    inputs: { a: 'a', b: 'b' },
+    directory: joinPath(ground.path, 'cluster'),
+    options: { renewIntervalMs: 0 },
+  });
+  context.after(() => cluster.close());
+  const [first, second] = cluster.members;
+  assert.ok(first !== undefined && second !== undefined);
+  const from = first.communicator();
+  await from.send(1, 3, ['hello']);
+  assert.deepEqual(await second.communicator().receive(), { from: 0, tag: 3, data: ['hello'] });
+  const done = await Promise.all(
+    [first, second].map(async (member) => {
+      let count = 0;
+      for await (const item of member) {
+        await item.complete({ stdout: await item.read() });
+        count += 1;
+      }
+      return count;
+    }),
+  );
+  assert.equal(
+    done.reduce((sum, count) => sum + count),
+    2,
+  );
+});
+
+test('two members add arrays of 20 MB, and gc removes the value that nobody has read', async (context) => {
+  const ground = makeGround(context, 0);
+  const clusters = await members(context, ground, 2);
+  const length = 2_500_000;
+  const numbers = (factor: number) => Float64Array.from({ length }, (_, index) => index * factor);
+  const add = (left: Float64Array, right: Float64Array) =>
+    left.map((each, index) => each + (right[index] ?? NaN));
+  const sums = await Promise.all(
+    clusters.map((each) => each.allreduce<Float64Array>(numbers(each.rank + 1), add)),
+  );
+  for (const sum of sums) assert.deepEqual(sum, numbers(3));
+  // A message of this size is too large for a register, so it needs a mailbox.
+  await clusters[0]?.communicator().send(1, 0, 'x'.repeat(20_000));
+  const dir = joinPath(ground.path, 'coordination');
+  const [id, epoch] = [clusters[0]?.id, clusters[0]?.epoch ?? ''];
+  const ends = await Promise.all(clusters.map((each) => each.leave()));
+  assert.deepEqual(
+    ends.map(({ exitCode }) => exitCode),
+    [0, 0],
+  );
+  const values = () =>
+    readdirSync(joinPath(dir, 'payloads')).filter((name) => name.includes('.value'));
+  const mailboxes = () => readdirSync(joinPath(dir, 'epochs', epoch, 'calls'));
+  assert.deepEqual([values(), mailboxes().length], [[], 1]);
+  writeFileSync(joinPath(dir, 'payloads', `${id}.9.value`), 'unread');
+  const collect = async () => (await command(['gc', '--yes', ground.output])).status;
+  assert.deepEqual([await collect(), readdirSync(joinPath(dir, 'payloads'))], [0, []]);
+  await (await join(optionsOf(ground, 1, 0))).leave();
+  assert.deepEqual([await collect(), mailboxes()], [0, []]);
+});
+
+test('calls have the types of their procedures, and `await using` ends a member', async (context) => {
+  const ground = makeGround(context, 0);
+  const run = async () => {
+    await using cluster = await join({
+      ...optionsOf(ground, 1, 0),
+      procedures: {
+        square: { effect: 'none', run: async ({ side }: { side: number }) => side * side },
+        take: {
+          effect: 'journal',
+          initialState: 1,
+          decide: (next: number) => ({ outcome: { ok: true, result: `${next}` }, effect: 1 }),
+          reduce: (next: number, taken: number) => next + taken,
+        },
+      },
+    });
+    const area = await cluster.call(0, 'square', { side: 7 });
+    assert.equal(area.kind === 'replied' && area.ok && area.result.toFixed(1), '49.0');
+    // @ts-expect-error The procedure takes a number.
+    await cluster.call(0, 'square', { side: '7' });
+    const ticket = await cluster.call(0, 'take', {});
+    const untyped: Cluster = cluster;
+    return { ticket: ticket.kind === 'replied' && ticket.ok && ticket.result.trim(), untyped };
+  };
+  const { ticket, untyped } = await run();
+  assert.deepEqual([ticket, await untyped.ended], ['1', { exitCode: 0, error: null }]);
+  assert.equal((await run()).ticket, '2');
+});
+
+test('members take their place from a launcher, unless their options give it', async (context) => {
+  const under = (variables: Record<string, string>, options: JoinOptions): Promise<Cluster> => {
+    // `join` starts its agent before it returns.
+    Object.assign(process.env, variables);
+    const joined = join(options);
+    for (const name of Object.keys(variables)) delete process.env[name];
+    context.after(async () => (await joined).leave());
+    return joined;
+  };
+  const place = (): JoinOptions => {
+    const { path, output } = makeGround(context, 0);
+    return { dir: joinPath(path, 'coordination'), output, create: true };
+  };
+  const task = (rank: number) => ({ OMPI_COMM_WORLD_RANK: `${rank}`, OMPI_COMM_WORLD_SIZE: '2' });
+  const script = { SLURM_JOB_ID: '7', SLURM_PROCID: '0', SLURM_NTASKS: '4' };
+  const shared = { ...place(), failFast: true };
+  const clusters = await Promise.all([
+    under(task(1), shared),
+    under(task(0), shared),
+    under(task(1), { ...place(), size: 1 }),
+    under(task(1), { ...place(), join: true }),
+    under(script, place()),
+  ]);
+  const places = clusters.map(({ rank, size }) => `${rank} of ${size}`);
+  assert.deepEqual(places, ['1 of 2', '0 of 2', '0 of 1', '0 of 1', '0 of 1']);
+  await clusters[0].leave();
+  assert.deepEqual(
+    await clusters[1].ended,
+    { exitCode: 0, error: null },
+    'failFast ends the other',
+  );
+  await Promise.all(clusters.map((each) => each.leave()));
+});
+
+test('more operations at once than the agent takes in do not block each other', async (context) => {
+  const procedures = { echo: { effect: 'none', run: (args: object) => args } } as const;
+  const clusters = await members(context, makeGround(context, 0), 2, { procedures });
+  const many = <T>(operation: (index: number) => Promise<T>): Promise<T[]> =>
+    Promise.all(Array.from({ length: 300 }, (_, index) => operation(index)));
+  await Promise.all(
+    clusters.map(async (each) => {
+      const answers = await many((index) => each.call(1 - each.rank, 'echo', { index }));
+      assert.ok(answers.every((answer) => answer.kind === 'replied' && answer.ok));
+      const values = await many((index) => each.broadcast(Int16Array.of(index)));
+      assert.deepEqual(values.at(-1), Int16Array.of(299));
+    }),
+  );
+});
+
+test('a program without a listener is warned when a map reuses results', async (context) => {
+  const ground = makeGround(context, 0);
+  const warn = context.mock.method(process, 'emitWarning', () => {});
+  for (const warnings of [[], ['ResumeWarning']]) {
+    await using cluster = await join(optionsOf(ground, 1, 0));
+    assert.deepEqual(await cluster.map([1, 2], (value) => 2 * value), [2, 4]);
+    assert.deepEqual(
+      warn.mock.calls.map((call) => call.arguments[1]),
+      warnings,
+    );
+  }
+});

@@ -1,0 +1,171 @@
+/** flockstep.mpi with real processes on one host. python/mpi/programs.py has the ranks' checks. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { LAUNCHERS } from '../../../src/jobs/site/launcher.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { CLI } from '../../support/processes.ts';
+import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../../support/python.ts';
+import { inDirectory, launch, MPI, programNamed } from '../mpi-helpers.ts';
+import { start } from '../targets/support.ts';
+
+const PROGRAMS = programNamed('programs.py');
+const PATIENCE_MS = 120_000;
+
+const run = (context: TestContext, masters: number, ...words: string[]) =>
+  launch(context, masters, ['-n', '4', PROGRAMS, ...words]).ended;
+
+const eventually = async <T>(find: () => T | false, what: string): Promise<T> => {
+  for (const untilMs = Date.now() + PATIENCE_MS; Date.now() < untilMs; await sleep(200)) {
+    const found = find();
+    if (found !== false) return found;
+  }
+  return assert.fail(`${what} has not happened`);
+};
+
+const isRunning = (pid: string): boolean =>
+  /^[^Z]/.test(spawnSync('ps', ['-o', 'stat=', '-p', pid], { encoding: 'utf8' }).stdout);
+
+describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
+  test('keeps the semantics of MPI, and gives only rank 0 the input', (context) => {
+    const [env = '', ...words] = [...inDirectory(temporaryDirectory(context)), ...MPI];
+    const options = { input: 'typed', encoding: 'utf8', timeout: PATIENCE_MS } as const;
+    const ended = spawnSync(env, [...words, '-n', '3', PROGRAMS, 'semantics'], options);
+    assert.deepEqual(
+      [ended.status, ended.stdout, ended.stderr],
+      [0, "at exit: last word ['typed', '', '']\n", ''],
+    );
+  });
+
+  test('tasks of a launcher meet in a new directory, and remove it', async (context) => {
+    const directory = temporaryDirectory(context);
+    const line = [...inDirectory(directory), ...MPI, '-n', '4', PROGRAMS, 'children'];
+    const step = { SLURM_JOB_ID: '7', SLURM_STEP_ID: '0', SLURM_NTASKS: '3' };
+    const tasks = ['0', '1', '2'].map((id) => start(context, line, { ...step, SLURM_PROCID: id }));
+    for (const { status, stderr } of await Promise.all(tasks.map(({ ended }) => ended)))
+      assert.deepEqual({ status, stderr }, { status: 0, stderr: '' });
+    assert.deepEqual(readdirSync(directory), ['command']);
+  });
+
+  test('asks the runtime for its place under every launcher', () => {
+    const source = readFileSync(join(PACKAGE_PATH, 'flockstep/mpi/_master/placement.py'), 'utf8');
+    for (const { name, rank, when = [] } of LAUNCHERS)
+      assert.ok(
+        [rank, ...when].some((variable) => source.includes(`"${variable}"`)),
+        name,
+      );
+  });
+
+  test('refuses what is outside the subset by its name', async (context) => {
+    const { statuses, stdout } = await launch(context, 1, [PROGRAMS, 'refusals']).ended;
+    const names = /Spawn.*Create_cart.*Send_init.*py2f.*GPU.*Win.*File.*Open_port.*derived.*h5py/s;
+    assert.deepEqual(statuses, [0]);
+    assert.match(stdout, names);
+    assert.match(stdout, /^(.*flockstep\.mpi does not provide .*\n){13}$/);
+  });
+
+  test('refuses a wrong command line in one line', async (context) => {
+    for (const line of ['', '-n 0 x', '-n', '--np 2 x', 'absent.py', '--masters 2 -c 1', '-m']) {
+      const { statuses, stderr } = await launch(context, 1, line.split(' ').filter(Boolean)).ended;
+      assert.deepEqual(statuses, [2], line);
+      assert.match(stderr, /^flockstep: .* \[E_USAGE\]\n$/);
+    }
+  });
+
+  test('does not change what `import mpi4py` gives outside a rank', () => {
+    const code = 'import flockstep.mpi._master.start, sys; assert "mpi4py" not in sys.modules';
+    const env = { PYTHONPATH: PACKAGE_PATH };
+    assert.equal(spawnSync(PYTHON, ['-B', '-c', code], { env }).status, 0);
+    assert.deepEqual(readdirSync(PACKAGE_PATH).toSorted(), ['README.md', 'flockstep']);
+  });
+
+  test('lines of different ranks do not mix', async (context) => {
+    const { stdout } = await run(context, 1, 'pieces');
+    assert.deepEqual(stdout.split('\n').toSorted(), ['', '000', '111', '222', '333']);
+  });
+
+  for (const [kind, module] of [
+    ['pool', ['-m', 'mpi4py.futures']],
+    ['comm', []],
+  ] as const)
+    test(`the ${kind} executor runs the program's functions`, async (context) => {
+      const { ended } = launch(context, 1, ['-n', '3', ...module, PROGRAMS, 'pool', kind]);
+      const stdout = "2 ValueError('negative') True\n";
+      assert.deepEqual(await ended, { statuses: [0], stdout, stderr: '' });
+    });
+
+  for (const [how, masters, status, said] of [
+    ['raise', 1, 1, /bad input\nflockstep: rank 3 on \S+ has failed: ValueError: bad input\n$/],
+    ['all-raise', 2, 1, /rank \d on \S+ has failed/],
+    ['abort', 2, 7, /rank 3 on \S+ has called Abort\(7\)/],
+    ['exit', 1, 3, /rank 3 on \S+ has ended with status 3/],
+    ['crash', 1, 137, /rank 3 on \S+ was ended by signal 9/],
+    ['SIGINT', 1, 130, /^flockstep: the master on \S+ was stopped by SIGINT\n$/],
+    ['SIGTERM', 2, 143, /was stopped by SIGTERM/],
+    ['kill-master', 2, 1, /the master of ranks 2 and 3 on \S+ is gone/],
+  ] as const)
+    test(`${how} ends all ranks of ${masters} masters, and their children`, async (context) => {
+      const { statuses, stdout, stderr } = await run(context, masters, 'fails', how);
+      const expected = Array(how === 'kill-master' ? 1 : masters).fill(status);
+      assert.deepEqual(statuses.filter(Boolean), expected, stderr);
+      assert.match(stderr, said);
+      assert.equal(stderr.split('Traceback').length - 1, how.endsWith('raise') ? 1 : 0);
+      assert.match(stdout, /^[0-9 ]+\n$/);
+      await eventually(() => !stdout.trim().split(' ').some(isRunning), 'the end of all processes');
+    });
+
+  test('after `sys.exit` on one rank, the others still print', async (context) => {
+    const code = `import os, sys, time
+if os.environ["FLOCKSTEP_MPI_RANK"] == "0":
+    time.sleep(0.5)
+    print("usage")
+sys.exit(2)`;
+    const { statuses, stdout } = await launch(context, 1, ['-n', '2', '-c', code]).ended;
+    assert.deepEqual([statuses, stdout], [[2], 'usage\n']);
+  });
+
+  test('collectives that differ without a deadlock give a warning', async (context) => {
+    const code = 'from mpi4py.MPI import COMM_WORLD as comm; comm.bcast(1, root=comm.rank)';
+    const { stderr } = await launch(context, 1, ['-n', '2', '-c', code]).ended;
+    assert.match(stderr, /^flockstep: warning: the collectives of rank 1 on COMM_WORLD/);
+  });
+
+  const WAITS = [
+    /rank 0: waiting in ssend for rank 3 to receive a message with tag 5, at programs\.py:\d+/,
+    /rank 2: waiting in Barrier, at programs\.py:\d+/,
+    /rank 3: waiting in waitall for a message from rank 0 with tag 6, at/,
+  ];
+
+  test('`why` shows who waits, a further master is refused, and a deadlock ends the run', async (context) => {
+    const { directory, ended } = launch(context, 2, ['-n', '4', PROGRAMS, 'stuck', 'go']);
+    const why = () =>
+      spawnSync(process.execPath, [CLI, 'why', 'masters'], { cwd: directory, encoding: 'utf8' });
+    const shown = await eventually(() => {
+      const answer = why();
+      return WAITS.every((wait) => wait.test(answer.stdout)) && answer;
+    }, 'a report of the waits');
+    assert.equal(shown.status, 0, shown.stdout);
+    assert.match(shown.stdout, /rank 1: computing/);
+    const meeting = ['--masters', '2', '--dir', 'masters', '-c', 'pass'];
+    const extra = await start(context, [...inDirectory(directory), ...MPI, ...meeting]).ended;
+    assert.equal(extra.status, 69);
+    assert.match(extra.stderr, /^flockstep: 2 masters already run in .*\[E_IN_USE\]\n$/);
+    writeFileSync(join(directory, 'go'), '');
+    const { statuses, stderr } = await ended;
+    assert.deepEqual(statuses, [1, 1]);
+    for (const wait of [...WAITS, /rank 1: ended/]) assert.match(stderr, wait);
+    assert.match(why().stdout, /^The run has failed: deadlock/);
+  });
+});
+
+test('two masters run with the standard library alone', async (context) => {
+  const [python = '', ...module] = MPI;
+  const program = 'from mpi4py import MPI; print(MPI.COMM_WORLD.allreduce(1))';
+  const words = [python, '-S', ...module, '--masters', '2', '--dir', 'masters', '-c', program];
+  const line = [...inDirectory(temporaryDirectory(context)), ...words];
+  for (const { stdout, stderr } of await Promise.all([0, 1].map(() => start(context, line).ended)))
+    assert.equal(stdout, '2\n', stderr);
+});

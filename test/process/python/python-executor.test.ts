@@ -1,0 +1,85 @@
+/** Runs each test of the folder `python` in a process and a directory of its own. */
+import { spawn } from 'node:child_process';
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { after, describe, test, type TestContext } from 'node:test';
+import { environment, FLOCKSTEP } from '../../../bench/product.ts';
+import { helperEnvironment } from '../../../src/base/records/helper-environment.ts';
+import { shellWords } from '../../../src/base/strings/words.ts';
+import { killMarked, markedEnvironment } from '../../../src/host/process/process-group.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { isLong } from '../../support/long.ts';
+import { missingCloudpickle, missingNumerics, PACKAGE_PATH, PYTHON } from '../../support/python.ts';
+import { repository } from '../targets/support.ts';
+
+const FOLDER = join(repository, 'test/process/python');
+const NUMERIC = ['plain_loop.PlainLoop', 'scientific.Scientific'];
+const SUITES = [
+  ...NUMERIC,
+  'calls.Calls',
+  'conformance.Standard',
+  'conformance.Flockstep',
+  'identity.Identity',
+  'stored.Stored',
+  'log_lines.LogLines',
+  'interrupted.Interrupted',
+];
+const TABLE = 'plain_loop.PlainLoop.test_scripts_give_the_results_of_a_plain_loop';
+/** It starts processes by each method of `multiprocessing`, whose internals the package extends. */
+const SPAWNING = 'calls.Calls.test_definitions_of_the_script_work_in_this_run_and_the_next';
+/** `.ci/run` installs the oldest and the newest Python that the package supports, in this order. */
+const OTHER_PYTHONS = process.env['FLOCKSTEP_TEST_PYTHONS']?.split(':') ?? [''];
+const PATIENCE_MS = isLong ? 3_600_000 : 400_000;
+
+/** The tests start Python a hundred times, and share its compiled modules. */
+const BYTECODE = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
+after(() => rmSync(BYTECODE, { recursive: true, force: true }));
+
+const runTest = async (context: TestContext, name: string, python = PYTHON): Promise<void> => {
+  const [cwd, bin] = [temporaryDirectory(context), temporaryDirectory(context)];
+  const launcher = `#!/bin/sh\nexec ${shellWords(FLOCKSTEP)} "$@"\n`;
+  writeFileSync(join(bin, 'flockstep'), launcher, { mode: 0o755 });
+  const mark = randomUUID();
+  const env = {
+    ...markedEnvironment(helperEnvironment(environment()).given, mark),
+    LONG: String(isLong),
+    FLOCKSTEP: join(bin, 'flockstep'),
+    PATH: `${bin}:${process.env['PATH']}`,
+    PYTHONDONTWRITEBYTECODE: '',
+    PYTHONPYCACHEPREFIX: BYTECODE,
+    PYTHONPATH: `${PACKAGE_PATH}:${FOLDER}`,
+  };
+  const child = spawn(python, ['-Xfaulthandler', '-m', 'unittest', name], {
+    cwd,
+    env,
+    stdio: ['ignore', 'ignore', 'pipe'],
+    timeout: PATIENCE_MS,
+    killSignal: 'SIGABRT',
+  });
+  let stderr = '';
+  child.stderr.on('data', (chunk: Buffer) => (stderr += chunk.toString()));
+  child.once('exit', () => killMarked(mark));
+  await once(child, 'close');
+  assert.equal(child.exitCode, 0, stderr);
+};
+
+describe('the Python package', { concurrency: 3 }, () => {
+  for (const python of OTHER_PYTHONS)
+    for (const name of python === OTHER_PYTHONS.at(-1) ? [TABLE, SPAWNING] : [TABLE]) {
+      const skip = python === '' && 'FLOCKSTEP_TEST_PYTHONS names no other Python';
+      const title = `${basename(python) || 'another Python'}: ${name.split('.test_')[1]?.replaceAll('_', ' ')}`;
+      test(title, { skip }, (context) => runTest(context, name, python));
+    }
+  for (const suite of SUITES) {
+    const source = readFileSync(join(FOLDER, `${suite.split('.')[0]}.py`), 'utf8');
+    const skip = NUMERIC.includes(suite) ? missingNumerics() : missingCloudpickle;
+    for (const [, name = ''] of source.matchAll(/def test_(\w+)/g))
+      test(`${suite}: ${name.replaceAll('_', ' ')}`, { skip }, (context) =>
+        runTest(context, `${suite}.test_${name}`),
+      );
+  }
+});

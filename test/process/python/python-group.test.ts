@@ -1,0 +1,178 @@
+/** Members in Python with real agents on one host. test/process/python/members.py has their checks. */
+import assert from 'node:assert/strict';
+import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test, type TestContext } from 'node:test';
+import { join as joinCluster } from 'flockstep';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { missingCloudpickle, missingNumpy, PACKAGE_PATH, PYTHON } from '../../support/python.ts';
+import { main } from '../agent-helpers.ts';
+import { repository, start } from '../targets/support.ts';
+
+const MEMBERS = join(repository, 'test/process/python/members.py');
+const SINGLE_FILE = join(repository, 'docs/examples/python');
+const RELEASED_FILE = join(repository, 'test/released/flockstep-eefef21.py');
+
+interface Launch {
+  readonly options?: object;
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly status?: number | null;
+}
+
+/** Returns a function that runs one member of the program, and resolves to what it has printed. */
+const membersOf = (context: TestContext, program: string) => {
+  const root = temporaryDirectory(context);
+  const run = async ({ options, environment, status = 0 }: Launch = {}): Promise<string> => {
+    const plan = { command: [process.execPath, main], create: true, quiet: true, ...options };
+    const words = ['env', '-C', root, PYTHON, '-B', MEMBERS, program, JSON.stringify(plan)];
+    const ended = await start(context, words, { PYTHONPATH: SINGLE_FILE, ...environment }).ended;
+    assert.equal(ended.status, status, ended.stderr);
+    return ended.stdout;
+  };
+  return { root, run };
+};
+
+const SUITE = { skip: missingCloudpickle, concurrency: 2, timeout: 600_000 };
+
+describe('members in Python', SUITE, () => {
+  test(
+    'arrays of 20 MB, shares, messages and calls cross the languages',
+    { skip: missingNumpy() },
+    async (context) => {
+      const { root, run } = membersOf(context, 'beside_typescript');
+      const inTypeScript = async (): Promise<void> => {
+        const twice = ({ numbers }: { numbers: Float64Array }) => numbers.map((each) => 2 * each);
+        const cluster = await joinCluster({
+          dir: join(root, 'coordination'),
+          output: join(root, 'out'),
+          create: true,
+          size: 2,
+          rank: 1,
+          procedures: { twice: { effect: 'none', run: twice } },
+        });
+        context.after(() => cluster.leave().catch(() => undefined));
+        const halves = new Float64Array(2_500_000).fill(0.5);
+        const sum = await cluster.allreduce(halves, (a, b) =>
+          a.map((each, at) => each + (b[at] ?? NaN)),
+        );
+        assert.ok(sum.length === halves.length && sum.every((each, at) => each === at + 0.5));
+        const share = Float64Array.from({ length: 9000 }, (_, at) => at);
+        assert.deepEqual(await cluster.scatter(null), share);
+        await cluster.scatter([{ share: Buffer.of(0) }, null], 1);
+        const communicator = cluster.communicator();
+        const { ramp } = (await communicator.receive()).data as { ramp: Float64Array };
+        assert.ok(ramp.length === 1_250_000 && ramp.every((each, at) => each === 2 * at));
+        await communicator.send(0, 2, Buffer.alloc(100_000));
+        const summed = await cluster.call(0, 'sumOf', share);
+        assert.deepEqual(summed, { kind: 'replied', ok: true, result: (8999 * 9000) / 2 });
+        assert.match(JSON.stringify(await cluster.call(0, 'always_fails', {})), /not today/);
+        await cluster.broadcast(await cluster.broadcast(null), 1);
+        await cluster.barrier();
+        await cluster.leave();
+      };
+      const environment = { PYTHONPATH: PACKAGE_PATH };
+      await Promise.all([run({ options: { size: 2, rank: 0 }, environment }), inTypeScript()]);
+      const files = readdirSync(root, { recursive: true, encoding: 'utf8' });
+      assert.deepEqual(
+        files.filter((name) => name.endsWith('.value')),
+        [],
+      );
+    },
+  );
+
+  test('a death between two collectives fails the next, and the others recover', async (context) => {
+    const { run } = membersOf(context, 'survive');
+    await Promise.all(
+      [0, null, 0].map((status, rank) => run({ options: { size: 3, rank }, status })),
+    );
+  });
+
+  test('rank 0 reduces large values for all, unless a member would get another result', async (context) => {
+    const { run } = membersOf(context, 'reduce_large');
+    await Promise.all([0, 1, 2].map((rank) => run({ options: { size: 3, rank } })));
+  });
+
+  test('a refused value or Ctrl-C fails the round for all, until they recover', async (context) => {
+    const { run } = membersOf(context, 'fail_rounds');
+    await Promise.all([0, 1].map((rank) => run({ options: { size: 2, rank } })));
+  });
+
+  test('a receive from anybody outlasts a member that has finished, but not one that has failed', async (context) => {
+    const { run } = membersOf(context, 'finish');
+    await Promise.all(
+      [0, 0, 3, 0].map((status, rank) => run({ options: { size: 4, rank }, status })),
+    );
+  });
+
+  test('the released single file works in one group with the package', async (context) => {
+    const { root, run } = membersOf(context, 'beside_release');
+    copyFileSync(RELEASED_FILE, join(root, 'flockstep.py'));
+    await Promise.all(
+      [root, PACKAGE_PATH].map((PYTHONPATH, rank) =>
+        run({ options: { size: 2, rank }, environment: { PYTHONPATH } }),
+      ),
+    );
+  });
+
+  test('a computation fails, resumes and is replaced, as status, why and gc see it', async (context) => {
+    const { root, run } = membersOf(context, 'count_in_rounds');
+    const both = (...rounds: (number | null)[]): Promise<string[]> => {
+      const environment = { ROUNDS: JSON.stringify(rounds) };
+      return Promise.all([0, 1].map((rank) => run({ options: { size: 2, rank }, environment })));
+    };
+    const said = async (...words: string[]): Promise<string> => {
+      const line = ['env', '-C', root, process.execPath, main, ...words, 'out'];
+      return (await start(context, line).ended).stdout;
+    };
+    const programs = (): number =>
+      new Set(
+        readdirSync(root, { recursive: true, encoding: 'utf8' }).flatMap(
+          (path) => /iterations\/[^.]+/.exec(path) ?? [],
+        ),
+      ).size;
+    assert.deepEqual(await both(3, 1, 2), ['1 KeyError False\n', '1 KeyError True\n']);
+    assert.match(await said('status'), /the state of round 2 was stored/);
+    assert.match(await said('why'), /has not finished, and goes on with round 3/);
+    await both(1, 7, null);
+    await said('gc', '--yes', '--retire');
+    assert.deepEqual([await both(3, 1, null), programs()], [['3\n', '3\n'], 2]);
+    assert.deepEqual(await both(4, 1, null), ['4\n', '4\n']);
+    assert.deepEqual(await both(4, 5, null), ['5\n', '5\n']);
+    assert.equal(programs(), 3);
+    await said('gc', '--yes', '--replaced');
+    assert.equal(programs(), 1);
+    assert.match(await said('status'), /the last state, of round 1,/);
+  });
+
+  test('a step is known by its code and its default values', async (context) => {
+    const { run } = membersOf(context, 'tell_steps_apart');
+    for (const step of [0, 1, 2, 3])
+      assert.equal(await run({ environment: { STEP: `${step}` } }), `${step + 1}\n`);
+  });
+
+  test('without a launcher a member is alone, and its journal outlives it', async (context) => {
+    const { root, run } = membersOf(context, 'keep_effects');
+    assert.deepEqual([await run(), await run()], ['[1, 2]\n', '[3, 4]\n']);
+    const marks = readdirSync(root).filter((name) => name.startsWith('mark-'));
+    assert.deepEqual(
+      marks.map((name) => readFileSync(join(root, name), 'utf8')),
+      ['noted', 'noted'],
+    );
+  });
+
+  test('an item gets another attempt when an exception has left its loop', async (context) => {
+    await membersOf(context, 'leave_loop').run();
+  });
+
+  test('members take their ranks from the launcher, and fail fast when one is lost', async (context) => {
+    const { run } = membersOf(context, 'fail_fast');
+    await Promise.all(
+      ['0', '1'].map((rank) =>
+        run({
+          status: rank === '0' ? 0 : null,
+          environment: { OMPI_COMM_WORLD_RANK: rank, OMPI_COMM_WORLD_SIZE: '2' },
+        }),
+      ),
+    );
+  });
+});

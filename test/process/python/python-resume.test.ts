@@ -1,0 +1,167 @@
+/** What a Python script reads and writes for the calls that are done, and what readers see afterwards. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { missingCloudpickle as skip, PACKAGE_PATH, PYTHON } from '../../support/python.ts';
+import { setUp } from '../submit-place.ts';
+
+const CALLS = 200;
+const WATCHED = `NODE_OPTIONS='--import ${new URL('../targets/executor-opens.js', import.meta.url).href}'`;
+
+/** Its arguments are the keywords of the executor, the numbers, and a statement for the end. */
+const SCRIPT = `
+import os, signal, subprocess, sys, time, flockstep
+
+def double(number):
+    with open(f"in/{number % 50}") as file:
+        return int(file.read()) * number
+
+def talk():
+    print("x" * 200_000)
+
+def check(pool, function, argument, text):
+    # After a wait between these calls, the executor could store its request early, with one key more.
+    failing, talking = pool.submit(function, argument), pool.submit(talk)
+    assert text in repr(failing.exception())
+    talking.result()
+
+def current():
+    return len(subprocess.check_output(["flockstep", "results", "--current", "--columns", "input"]).split())
+
+def begin(batch_job, call):
+    while subprocess.run(["grep", "-rqF", call, "--include=*.json", "--exclude-dir=additions", "flockstep-out"]).returncode:
+        time.sleep(0.2)
+    subprocess.run(["begin", str(batch_job)], check=True)
+
+def outlast_batch_job(pool):
+    for name in "abc":
+        pool.submit(os.system, f"[ -e again ] || warn-master # {name}")
+
+def main(options, numbers, ending="pass"):
+    pool = flockstep.Executor(workers=2, **eval(options))
+    results = pool.map(double, eval(numbers))
+    exec(ending)
+    if "nodes" not in options:
+        assert list(results) == [2 * number for number in eval(numbers)]
+
+main(*sys.argv[1:])
+`;
+
+const scriptIn = (context: TestContext) => {
+  const place = setUp(context);
+  const { root } = place;
+  writeFileSync(join(root, 'script.py'), SCRIPT);
+  for (let number = 0; number < 50; number++) writeFileSync(join(root, `in/${number}`), '2');
+  const records = (): string[] =>
+    readdirSync(root, { recursive: true, encoding: 'utf8' })
+      .filter((name) => /\/(ledger|additions|requests|summaries)\/.*\.\w+$/.test(name))
+      .map((name) => join(root, name))
+      .filter((path) => statSync(path).isFile());
+  return {
+    ...place,
+    python: (words: string): string =>
+      `FLOCKSTEP=$PWD/bin/flockstep PYTHONPATH='${PACKAGE_PATH}' '${PYTHON}' -B script.py ${words}`,
+    /** Runs lines of bash. Returns the records from before, and the item keys in the new ones. */
+    observe: (lines: string, status = 0): { old: string[]; keys: Set<string> } => {
+      const old = records();
+      place.run(lines, status);
+      const added = records().filter((path) => !old.includes(path) && path.endsWith('.json'));
+      const text = added.map((path) => readFileSync(path, 'utf8')).join('');
+      const lists = text.match(/"item":"\w+"|"(keys|except)":\[.*?\]/g) ?? [];
+      return { old, keys: new Set(lists.join().match(/[0-9a-f]{64}/g)) };
+    },
+    opens: (kind: string): string[] =>
+      place.lines('opens').flatMap((line) => new RegExp(`^${kind} (.*)`).exec(line)?.[1] ?? []),
+    current: async (): Promise<number[]> => {
+      const { stdout } = await place.call('flockstep results --current --columns input');
+      return (stdout.match(/\d+/g) ?? []).map(Number).toSorted((a, b) => a - b);
+    },
+  };
+};
+
+const assertReadOnce = (records: readonly string[], opened: readonly string[]): void => {
+  const read = opened.filter(
+    (path) => records.includes(path) && /\/(ledger|summaries)\//.test(path),
+  );
+  assert.ok(read.length > 0);
+  assert.deepEqual(read, [...new Set(read)]);
+};
+
+const range = (from: number, to: number): number[] =>
+  Array.from({ length: to - from }, (_, index) => from + index);
+
+test(
+  'a script that resumes reads the ledger once, and writes only for changed calls',
+  { skip },
+  async (t) => {
+    const { run, python, observe, opens, current, call, lines } = scriptIn(t);
+    const failing = `'check(pool, int, "x", "ValueError")'`;
+    run(`${WATCHED} ${python(`{} 'range(${CALLS})' ${failing}`)}`);
+    const isOfCall = (path: string): boolean =>
+      /\/(results|failures|files)\/.|\/in\/\d+$/.test(path);
+    assert.deepEqual(opens('blocking').filter(isOfCall), []);
+
+    run(`printf '#!/bin/sh\\necho >>ran; exit 1' >bin/mkfifo; chmod +x bin/mkfifo`);
+    const unchanged = observe(
+      `${WATCHED} ${python(`{} 'range(${CALLS})' ${failing}`)} && rm bin/mkfifo`,
+    );
+    assert.deepEqual(lines('ran'), [], 'no worker host has started');
+    assert.equal(unchanged.keys.size, 1, 'only the failed call is named');
+    assertReadOnce(unchanged.old, opens('\\w+'));
+    assert.deepEqual(opens('blocking').filter(isOfCall), []);
+    assert.ok(new Set(opens('pooled').filter(isOfCall)).size > 50);
+    assert.deepEqual(await current(), range(0, CALLS));
+
+    // The ledger's ending shows that the failure had a record, so the call runs again without it.
+    run('rm -r flockstep-out/failures');
+    const changed = observe(python(`{} 'range(2, ${CALLS + 3})' ${failing}`));
+    assert.equal(changed.keys.size, 2 + 3 + 1, 'the dropped, the new and the failed calls');
+    assert.deepEqual(await current(), range(2, CALLS + 3));
+
+    // The request is stored before the script ends, and also when it is killed at once.
+    const wait = `while current() != ${CALLS}: time.sleep(1)`;
+    assert.equal(observe(python(`{} 'range(${CALLS})' '${wait}'`)).keys.size, 3 + 2 + 2);
+    const kill = 'list(results); os.kill(os.getpid(), signal.SIGKILL)';
+    run(`${python(`{} 'range(1, ${CALLS})' '${kill}'`)} | cat`);
+    assert.deepEqual(await current(), range(1, CALLS));
+    await call('flockstep verify');
+  },
+);
+
+test(
+  'with nodes, a script writes only for its new calls, and the nodes select the others',
+  { skip },
+  async (t) => {
+    const { run, python, observe, opens, current, call } = scriptIn(t);
+    run(python(`'dict(results="files")' 'range(${CALLS})'`));
+    const options = `'dict(results="files", nodes=1, time="10m", leave_idle=1)'`;
+
+    assert.equal(observe(`${WATCHED} ${python(`${options} 'range(1, ${CALLS})'`)}`).keys.size, 0);
+    const isRecord = (path: string): boolean => /\/results\/..\/\w+\.json$/.test(path);
+    assert.deepEqual(
+      [opens('blocking'), opens('pooled')].map((paths) => paths.filter(isRecord).length),
+      [0, CALLS - 1],
+    );
+
+    const submitted = observe(
+      `${WATCHED} ${python(`${options} 'range(1, ${CALLS + 1})'`)} && begin 1`,
+    );
+    assert.equal(submitted.keys.size, 1 + 1);
+    assertReadOnce(submitted.old, opens('\\w+'));
+    assert.deepEqual(await current(), range(1, CALLS + 1));
+
+    // These done calls come after the nodes have ended.
+    const late = `begin(2, "double(${CALLS + 1})"); list(pool.map(double, range(${CALLS - 1})))`;
+    run(python(`${options} '[${CALLS + 1}]' '${late}'`));
+    assert.deepEqual(await current(), [...range(0, CALLS - 1), CALLS + 1]);
+
+    // Another script runs before a batch job is requeued, with one of its done calls and a new one.
+    run(python(`${options} 'range(${CALLS - 1})' 'outlast_batch_job(pool); list(results)'`));
+    run('echo $$ >pid; exec begin 3', 75);
+    run(python(`'dict(results="files")' '[1, ${2 * CALLS}]'`));
+    run('touch again; begin 3');
+    assert.deepEqual(await current(), range(0, CALLS - 1));
+    await call('flockstep verify');
+  },
+);

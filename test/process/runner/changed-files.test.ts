@@ -1,0 +1,251 @@
+/** A result belongs to the program and the files that made it. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { readResults } from 'flockstep';
+import { command as inProcess } from '../../support/command.ts';
+import { askUntil, flockstep, makeGround } from '../cli-helpers.ts';
+
+const jobOn = (t: TestContext) => {
+  const { path: cwd } = makeGround(t, 0);
+  const write = (name: string, text: string): void =>
+    fs.writeFileSync(join(cwd, name), text, { mode: 0o755 });
+  /** `ran` is what the commands have appended to the file `ran`. */
+  const call = async (...words: string[]) => {
+    write('ran', '');
+    const ended = await inProcess(words, { cwd });
+    assert.equal(ended.status, 0, ended.stderr);
+    const ran = fs.readFileSync(join(cwd, 'ran'), 'utf8').trim().split('\n').toSorted().join(' ');
+    return { ...ended, ran };
+  };
+  return { cwd, write, call };
+};
+
+test('--rerun changed finds exactly the items that ran another version of a program', async (t) => {
+  const { cwd, write, call } = jobOn(t);
+  // Item 2 installs the edit, and item 4 takes it back. Quicker items would share a look.
+  const version = (name: string): string =>
+    `#!/bin/sh\necho $1 >>ran; echo ${name}; sleep 0.15\n[ -e next-$1 ] && mv next-$1 work.sh\nexit 0\n`;
+  write('work.sh', version('first'));
+  write('next-2', version('edited'));
+  write('next-4', version('first'));
+  const run = (...more: string[]) =>
+    call(
+      ...['run', '--workers', '1', ...more],
+      ...['--', './work.sh', ':::', '1', '2', '3', '4', '5'],
+    );
+  const { stderr } = await run();
+  assert.equal(stderr.match(/\.\/work\.sh has changed since the run began/g)?.length, 1, stderr);
+  assert.doesNotMatch(stderr, /finished item/);
+
+  write('work.sh', version('edited'));
+  const kept = await run('--dry-run', '--rerun', 'changed');
+  assert.deepEqual(kept.stdout.match(/\d/g), ['1', '2', '4', '5'], 'item 3 has run this version');
+
+  write('work.sh', version('first'));
+  assert.match((await run('--quiet')).stderr, /work\.sh has changed: 3 finished items keep/);
+  assert.equal((await run('--rerun', 'changed')).ran, '2 3 4');
+  assert.doesNotMatch((await call('why')).stdout, /changed/);
+  const lines = [];
+  for await (const { lastLine } of readResults({ output: join(cwd, 'flockstep-out') }))
+    lines.push(lastLine);
+  assert.deepEqual(lines, Array(5).fill('first'));
+});
+
+test('a file that a column names counts as it was when its command ended', async (t) => {
+  const { cwd, write, call } = jobOn(t);
+  for (const name of ['a', 'b', 'c', 'd']) write(`${name}.dat`, name === 'd' ? '' : 'old');
+  write('sheet.csv', 'from,to\na.dat,a.out\nb.dat,b.out\nc.dat,c.out\nd.dat,d.out\n');
+  const script = 'echo {from} >>ran; cp {from} {to}; test -s {from}';
+  const words = (...more: string[]) => [
+    ...['run', '--table', 'sheet.csv', '--max-attempts', '1', ...more],
+    ...['--', 'sh', '-c', script],
+  ];
+  assert.equal((await inProcess(words(), { cwd })).status, 1);
+  write('a.dat', 'new');
+  fs.utimesSync(join(cwd, 'a.dat'), 1e9, 1e9);
+  fs.chmodSync(join(cwd, 'b.dat'), 0o600);
+  fs.rmSync(join(cwd, 'c.dat'));
+  write('d.dat', 'corrected');
+  const notice = /a\.dat, d\.dat have changed: 2 finished items keep/;
+  assert.match((await call(...words('--dry-run'))).stderr, notice);
+  assert.match((await call('why')).stdout.replaceAll('\n', ' '), notice);
+  assert.equal((await call(...words('--rerun', 'changed'))).ran, 'a.dat d.dat');
+  const last = await call(...words());
+  assert.equal(last.ran, '');
+  assert.doesNotMatch(last.stderr, /changed/);
+});
+
+test('an input that is edited while its command runs is reported, also if it is restored', async (t) => {
+  const { write, call } = jobOn(t);
+  for (const name of ['edited', 'linked']) write(`in/${name}`, name);
+  const script = `echo {/} >>ran; sleep 0.3
+    if [ {/} = linked ]; then ln {} link; elif mkdir once; then echo other >{}; fi`;
+  const run = (...more: string[]) =>
+    call('run', '--input', 'in', ...more, '--', 'sh', '-c', script);
+  const { stderr } = await run();
+  assert.deepEqual(stderr.match(/\w+(?= changed while its command ran)/g), ['edited']);
+  write('in/edited', 'edited');
+  assert.equal((await run('--rerun', 'changed')).ran, 'edited');
+});
+
+test('the last content of a watched file counts, and a failure of its first part is withdrawn', async (t) => {
+  const { cwd, write } = jobOn(t);
+  const output = join(cwd, 'flockstep-out');
+  const words = ['run', '--watch', '--input', 'in', '--max-attempts', '1', '--', 'grep', 'whole'];
+  const becomes = async (text: string, expected: string): Promise<void> => {
+    write('in/upload', text);
+    const rows = async (): Promise<string> => {
+      await sleep(200);
+      const found: string[] = [];
+      try {
+        for await (const { status, lastLine, current } of readResults({ output }))
+          found.push(`${status} ${lastLine}${current ? '' : ' (old)'}`.trim());
+      } catch {
+        // The job has not begun yet.
+      }
+      return found.toSorted().join(', ');
+    };
+    assert.equal(await askUntil(rows, (found) => found === expected), expected);
+  };
+  const running = flockstep(t, words, { cwd });
+  await becomes('half', 'failed');
+  await becomes('whole 1', 'done whole 1');
+  await becomes('whole 2', 'done whole 1 (old), done whole 2');
+  await becomes('whole 1', 'done whole 1, done whole 2 (old)');
+  running.child.kill('SIGTERM');
+  await running.ended;
+});
+
+test('a file to which all items append is output, and an edit of a common input is a change', async (t) => {
+  const { write, call } = jobOn(t);
+  write('reference', 'old');
+  const run = async (...values: string[]): Promise<string> => {
+    const command = ['sh', '-c', 'echo {1} | tee -a ran >>{2}; cat {3}'];
+    const lists = [':::', ...values, ':::', 'all', ':::', 'reference'];
+    return (await call('run', '--rerun', 'changed', '--workers', '1', '--', ...command, ...lists))
+      .ran;
+  };
+  assert.equal(await run('a', 'b'), 'a b');
+  assert.equal(await run('a', 'b'), '');
+  write('reference', 'corrected');
+  assert.equal(await run('c'), 'c');
+  assert.equal(await run('a', 'b', 'c'), 'a b');
+  write('all', '');
+  assert.equal(await run('a', 'b', 'c'), '');
+});
+
+test('an edit in a case directory runs exactly that case, again and again', async (t) => {
+  const { cwd, write, call } = jobOn(t);
+  write('prog', `#!/bin/sh\ncat INPUT >>'${cwd}/ran'; date +%N >OUTPUT\n`);
+  const cases = [':::', 'cases/a/', 'cases/b/'];
+  const forms = [
+    ['--workdir', '{}', '--', './prog', ...cases],
+    ['--output', 'other', '--', 'sh', '-c', 'cd {} && ../../prog', ...cases],
+  ];
+  for (const form of forms) {
+    const run = async (): Promise<string> => {
+      const { ran, stderr } = await call('run', '--rerun', 'changed', ...form);
+      assert.doesNotMatch(stderr, /doubt|changed/);
+      return ran;
+    };
+    fs.rmSync(join(cwd, 'cases'), { recursive: true, force: true });
+    for (const name of ['a', 'b']) {
+      fs.mkdirSync(join(cwd, 'cases', name), { recursive: true });
+      write(`cases/${name}/INPUT`, `${name}\n`);
+    }
+    assert.equal(await run(), 'a b');
+    for (const text of ['c', 'd']) {
+      write('cases/b/INPUT', `${text}\n`);
+      assert.equal(await run(), text);
+    }
+    assert.equal(await run(), '');
+  }
+});
+
+test('a path in doubt is named by runs, results and later steps, until either remedy is followed', async (t) => {
+  const { write, call } = jobOn(t);
+  write('data', 'old');
+  write('edit.sh', 'echo $1 >>ran; [ -e calm ] || echo more >>$1');
+  const run = (...more: string[]) =>
+    call('run', '--quiet', ...more, '--', 'sh', 'edit.sh', ':::', 'data');
+  const doubt = /in doubt: data changed .* --makes.* --rerun all/;
+  assert.match((await run()).stderr, doubt);
+  const again = await run('--rerun', 'changed');
+  assert.deepEqual([again.ran, doubt.test(again.stderr)], ['', true]);
+  assert.match((await call('results')).stderr, doubt);
+  const later = await call('run', '--from', 'flockstep-out', '--output', 'later', '--', 'true');
+  assert.match(later.stderr, doubt);
+  const declared = await run('--rerun', 'changed', '--makes', '{}');
+  assert.deepEqual([declared.ran, declared.stderr], ['', '']);
+  assert.equal((await call('results')).stderr, '');
+  write('calm', '');
+  const repeated = await run('--rerun', 'all');
+  assert.deepEqual([repeated.ran, repeated.stderr], ['data', '']);
+});
+
+test('a newer file beside the script is named until --with has it; a missing program counts once it is there', async (t) => {
+  const { cwd, write, call } = jobOn(t);
+  fs.mkdirSync(join(cwd, 'code'));
+  write('code/helper.sh', 'word=old');
+  write('code/main.sh', '. code/helper.sh; echo $word >>ran');
+  const words = ['--rerun', 'changed', '--', 'sh', '-c', 'sh code/main.sh | sieve', ':::', 'a'];
+  const environment = { PATH: `${cwd}/in:${process.env['PATH']}` };
+  const run = async (...more: string[]): Promise<[string, boolean]> => {
+    write('ran', '');
+    const { stderr } = await flockstep(t, ['run', '--accept-exit', 'any', ...more, ...words], {
+      cwd,
+      environment,
+    }).ended;
+    return [fs.readFileSync(join(cwd, 'ran'), 'utf8'), /code\/helper\.sh; .*--with/.test(stderr)];
+  };
+  assert.deepEqual(await run(), ['old\n', false]);
+  write('in/sieve', '#!/bin/sh\n');
+  assert.deepEqual(await run(), ['old\n', false]);
+  write('code/helper.sh', 'word=new');
+  assert.deepEqual(await run(), ['', true]);
+  assert.deepEqual(await run('--with', 'code/helper.sh'), ['new\n', false]);
+  const { stderr } = await call('run', '--dry-run', '--with', './code/helper.sh', ...words);
+  assert.match(stderr, /compared: code\/main.sh, .\/code\/helper.sh\n[^]*1 done, 0 would run/);
+});
+
+test('another setup counts as a change, and so does a program that it provides or rebuilds', async (t) => {
+  const { write, call } = jobOn(t);
+  const setup = 'mkdir -p bin; cp tool.in bin/tool; cp built.in built; PATH=$PWD/bin:$PATH';
+  const run = (text: string, ...more: string[]) =>
+    call('run', '--setup', text, ...more, '--', 'sh', '-c', 'tool {}; ./built', ':::', 'a');
+  const rerun = async (): Promise<string> => {
+    const { ran, stderr } = await run(setup, '--rerun', 'changed');
+    assert.doesNotMatch(stderr, /changed/);
+    return ran;
+  };
+  write('tool.in', '#!/bin/sh\necho $1 >>ran\n');
+  for (const name of ['built.in', 'built']) write(name, '#!/bin/sh\n');
+  assert.equal(await rerun(), 'a');
+  write('built.in', '#!/bin/sh\n# second\n');
+  assert.equal(await rerun(), 'a');
+  write('tool.in', '#!/bin/sh\necho $1$1 >>ran\n');
+  assert.equal(await rerun(), 'aa');
+  assert.equal(await rerun(), '');
+  assert.match((await run(`${setup}; :`)).stderr, /--setup has changed: 1 finished item keeps/);
+});
+
+test('--watch tells of the names that it skips, and of placeholders that lack the directory', async (t) => {
+  const { write, call } = jobOn(t);
+  write('in/wing.part', '');
+  const { stderr } = await call(
+    'run',
+    '--input',
+    'in',
+    '--watch',
+    '--watch-idle',
+    '1',
+    '--',
+    'echo',
+    '{.}',
+  );
+  assert.equal(stderr.match(/--watch skips names .* such as wing\.part/g)?.length, 1, stderr);
+  assert.match(stderr, /\{\.\} are relative to the input directory/);
+});

@@ -1,0 +1,296 @@
+/** `--makes`: what commands write outside the job stays as a run from scratch would leave it. */
+import assert from 'node:assert/strict';
+import { chmodSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Shell } from '../pipeline-helpers.ts';
+
+/** Runs a line, and returns the items that its commands have noted in `ran`. */
+const ranBy = async (shell: Shell, ...line: Parameters<Shell['start']>): Promise<string[]> => {
+  shell.remove('ran');
+  await shell.expect(0, ...line);
+  return shell.lines('ran');
+};
+
+const treeOf = (shell: Shell, name: string): Record<string, string> => {
+  const root = join(shell.path, name);
+  const files = readdirSync(root, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name: leaf }) => join(parentPath, leaf));
+  return Object.fromEntries(
+    files.map((path) => [path.slice(root.length + 1), readFileSync(path, 'utf8')]),
+  );
+};
+
+const CONVERT = 'echo {rel} >>ran; tr a-z A-Z <{} >thumbs/{rel.}.jpg';
+const MIRROR = 'run --input photos --rerun changed --makes ran --makes thumbs/{rel.}.jpg';
+
+test('a mirror tree stays right after a source is added, edited or restored, and an output is deleted or edited', async (context) => {
+  const shell = new Shell(context);
+  const expect = async (ran: string[], tree: Record<string, string>): Promise<void> => {
+    assert.deepEqual(await ranBy(shell, MIRROR, CONVERT), ran);
+    assert.deepEqual(treeOf(shell, 'thumbs'), tree);
+  };
+  shell.write('photos/a.png', 'one');
+  await expect(['a.png'], { 'a.jpg': 'ONE' });
+  shell.write('photos/day one/a.png', 'two');
+  const both = { 'a.jpg': 'ONE', 'day one/a.jpg': 'TWO' };
+  await expect(['day one/a.png'], both);
+  shell.write('photos/a.png', 'new');
+  await expect(['a.png'], { ...both, 'a.jpg': 'NEW' });
+  shell.write('photos/a.png', 'one');
+  await expect(['a.png'], both);
+  shell.remove('thumbs/day one');
+  shell.write('thumbs/a.jpg', 'OWN');
+  const lost =
+    /2 results are lost: a.png \(thumbs\/a.jpg has changed\), day one\/a.png \(.* is missing\)/;
+  assert.match((await shell.expect(0, 'why')).stdout.replaceAll('\n', ' '), lost);
+  assert.match((await shell.expect(0, `${MIRROR} --dry-run`, CONVERT)).stderr, /2 would run/);
+  await expect(['a.png', 'day one/a.png'], both);
+  await expect([], both);
+  await shell.expect(0, 'gc --replaced --files --yes');
+  await shell.expect(0, 'gc --retire --yes');
+  assert.deepEqual(treeOf(shell, 'thumbs'), both);
+});
+
+test('an attempt fails unless it has made each declared path itself', async (context) => {
+  const shell = new Shell(context);
+  shell.write('made/stale', 'half');
+  const script = `[ {} = unstaged ] || touch {out}/sub/f; [ {} = absent -o -e made/{} ] || echo whole >made/{}`;
+  const line = 'run --max-attempts 1 --makes made/{} --makes {out}/sub/f --makes common.log';
+  await shell.expect(1, line, script, ':::', 'absent', 'right', 'stale', 'unstaged');
+  const { stdout } = await shell.expect(0, 'results --failed --jsonl');
+  const reasons = stdout
+    .trim()
+    .split('\n')
+    .map((row) => (JSON.parse(row) as { reason: string }).reason);
+  assert.deepEqual(reasons, [
+    'did not make made/absent (--makes)',
+    'did not make made/stale (--makes); if the command skips what exists, remove the old one or give --clean',
+    'did not make {out}/sub/f (--makes)',
+  ]);
+});
+
+test('an item whose master died after the command makes its path again', async (context) => {
+  const shell = new Shell(context);
+  shell.before = 'export MASTER=$$; exec "$@"';
+  const script =
+    'echo {} >>ran; echo whole >made/{}; [ -e died ] || { touch died; kill -9 $MASTER; }';
+  const words = ['run --makes made/{} --member-ttl 2', script, ':::', 'a'] as const;
+  await shell.start(...words).ended;
+  assert.deepEqual(await ranBy(shell, ...words), ['a']);
+});
+
+test('a declared directory is lost with a file below it, and a later step runs again once it is remade', async (context) => {
+  const shell = new Shell(context);
+  shell.write('sheet.csv', 'sample,rel\na,x\nb,y\n');
+  const first = [
+    'run --output first --table sheet.csv --rerun changed --makes runs/{rel}/',
+    'echo {sample} >>ran; mkdir -p runs/{rel}/deep; echo {sample} >runs/{rel}/deep/f',
+  ] as const;
+  const last = [
+    'run --output last --from first --gather --rerun changed --makes all.txt',
+    'echo all >>ran; cat runs/*/deep/f >all.txt',
+  ] as const;
+  assert.deepEqual(await ranBy(shell, ...first), ['a', 'b']);
+  assert.deepEqual(await ranBy(shell, ...last), ['all']);
+  shell.remove('runs/y/deep/f');
+  assert.match((await shell.expect(0, ...last)).stderr, /earlier step first .*runs\/y has changed/);
+  assert.deepEqual(await ranBy(shell, ...first), ['b']);
+  assert.deepEqual(await ranBy(shell, ...last), ['all']);
+  shell.remove('all.txt');
+  assert.deepEqual(await ranBy(shell, ...last), ['all']);
+  assert.deepEqual(shell.lines('all.txt'), ['a', 'b']);
+});
+
+test('an item of a later step fails if a declared path of its earlier item is missing', async (context) => {
+  const shell = new Shell(context);
+  const script = 'echo {} >made/{}; [ {} = silent ] || echo done';
+  const names = [':::', 'kept', 'loud', 'silent'] as const;
+  const first = ['run --output a --rerun changed --makes made/{}', script, ...names] as const;
+  const second = ['run --output b --from a', 'echo {1} >>ran'] as const;
+  await shell.expect(0, ...first);
+  for (const name of ['loud', 'silent']) shell.remove(`made/${name}`);
+  const { stderr } = await shell.expect(1, ...second);
+  assert.match(stderr, /silent in a is lost: made\/silent is missing/);
+  assert.deepEqual(shell.lines('ran'), ['kept']);
+  await shell.expect(1, 'run --output all --from a --gather', 'true');
+  await shell.expect(0, ...first);
+  assert.deepEqual(await ranBy(shell, ...second), ['loud', 'silent']);
+  // An item that is done no longer needs the path.
+  shell.remove('made');
+  assert.deepEqual(await ranBy(shell, ...second), []);
+});
+
+test('a run names the files that its commands write among the inputs, and a declaration that leaves them out', async (context) => {
+  const shell = new Shell(context);
+  for (const name of ['a', 'deep/b']) shell.write(`ligands/${name}.pdbqt`, name);
+  shell.write('dock.sh', 'echo "$1" >>ran; cp "$1" "${1%.pdbqt}_out.pdbqt"');
+  const line = 'run --input ligands --include *.pdbqt --rerun changed --quiet';
+  const { stderr } = await shell.expect(0, line, 'sh dock.sh {}');
+  const [, remedy] =
+    /a_out.pdbqt and 1 more have appeared .* add --makes '(.*)' to/.exec(stderr) ?? [];
+  assert.equal(remedy, '{.}_out.pdbqt', stderr);
+  assert.deepEqual(await ranBy(shell, `${line} --makes ${remedy}`, 'sh dock.sh {}'), []);
+  shell.write('ligands/c.pdbqt', 'c');
+  assert.equal((await shell.expect(0, `${line} --makes ${remedy}`, 'sh dock.sh {}')).stderr, '');
+  assert.equal(shell.lines('ran').length, 1);
+});
+
+test('a path stays with its item in later runs, and only a corrected row takes it over', async (context) => {
+  const shell = new Shell(context);
+  for (const day of ['monday', 'tuesday']) shell.write(`${day}/s1`, day);
+  const batch = (day: string): string => `run --input ${day} --makes out/{/}`;
+  const owned = /out\/s1 is the output of monday\/s1/;
+  await shell.expect(0, batch('monday'), 'cp {} out/{/}');
+  shell.write('out/s1', 'with a note');
+  assert.match(
+    (await shell.expect(1, `${batch('tuesday')} --dry-run`, 'cp {} out/{/}')).stderr,
+    owned,
+  );
+  assert.match(
+    (await shell.expect(1, `${batch('tuesday')} --clean`, 'cp {} out/{/}')).stderr,
+    owned,
+  );
+  assert.deepEqual(treeOf(shell, 'out'), { s1: 'with a note' });
+  shell.remove('out/s1');
+  await shell.expect(0, `${batch('tuesday')} --retry-failed`, 'cp {} out/{/}');
+
+  const rows = 'run --output rows --table sheet.csv --makes fits/{sample}';
+  const fit = (rate: number, more = '') => {
+    shell.write('sheet.csv', `sample,rate\nann,${rate}\n`);
+    return shell.expect(0, rows + more, 'echo {rate} >fits/{sample}');
+  };
+  await fit(1);
+  assert.match((await fit(2)).stderr, /fits\/ann \(--makes\) is overwritten; it was made for /);
+  await fit(3, ' --name {sample}');
+  assert.match((await fit(4, ' --name {sample}')).stderr, /made for other values of ann/);
+});
+
+test('--clean removes neither the input nor the output of another item', async (context) => {
+  const shell = new Shell(context);
+  const run = async (status: number, ...values: string[]): Promise<string> =>
+    (await shell.expect(status, 'run --clean --makes out/{}', 'mkdir -p out/{}', ':::', ...values))
+      .stderr;
+  await run(0, 'a/b');
+  assert.match(await run(1, 'a'), /out\/a\/b is the output of a\/b/);
+  for (const values of [
+    ['c', 'out/c/x'],
+    ['out/c/x', 'c'],
+  ])
+    assert.match(await run(2, ...values), /path of c is or contains an input of out\/c\/x/);
+});
+
+test('a repeated item may take the number of another repeated one, but not that of a kept one', async (context) => {
+  const shell = new Shell(context);
+  const run = (status: number, ...values: string[]) =>
+    shell.expect(status, 'run --rerun all --makes out/{#}', 'echo {1} >out/{#}', ':::', ...values);
+  await run(0, 'a', 'b');
+  await run(0, 'b', 'a');
+  assert.match((await run(1, 'a')).stderr, /out\/1 is the output of b/);
+  assert.deepEqual(treeOf(shell, 'out'), { 1: 'b\n', 2: 'a\n' });
+});
+
+test('a retry that appends to its half file is named, and --clean removes that file first', async (context) => {
+  const shell = new Shell(context);
+  const script = 'echo part >>out/{}; [ "$FLOCKSTEP_ATTEMPT" = 2 ]';
+  const { stderr } = await shell.expect(0, 'run --makes out/{}', script, ':::', 'a');
+  assert.match(stderr, /out\/a \(--makes\) has grown from the file that was there before/);
+  await shell.expect(0, 'run --makes out/{} --clean', script, ':::', 'b');
+  assert.deepEqual(treeOf(shell, 'out'), { a: 'part\npart\n', b: 'part\n' });
+  assert.match(
+    (await shell.expect(2, 'run --makes log --clean', script, ':::', 'c')).stderr,
+    /no placeholder/,
+  );
+});
+
+test('an output that is declared afterwards is lost once it is edited; --workdir and * make none', async (context) => {
+  const shell = new Shell(context);
+  const work = ['echo {} >>ran; seq 9 >{}.txt', ':::', 'a', 'b'] as const;
+  const declared = 'run --rerun changed --makes {}.txt';
+  await shell.expect(0, 'run', ...work);
+  assert.deepEqual(await ranBy(shell, declared, ...work), []);
+  shell.write('b.txt', 'cut');
+  assert.deepEqual(await ranBy(shell, declared, ...work), ['b']);
+  const failure = async (options: string): Promise<string> =>
+    (await shell.expect(1, `run --output other --retry-failed ${options}`, 'true', ':::', 'a'))
+      .stderr;
+  assert.match(
+    await failure('--workdir runs/{}/w --makes runs/{}'),
+    /written nothing into its --workdir/,
+  );
+  assert.match(await failure('--makes x{}.*'), /\* and \? are no wildcards/);
+});
+
+test('two items cannot declare one path, whichever masters would read them', async (context) => {
+  const shell = new Shell(context);
+  for (const name of ['a.gif', 'a.png', 'a.tif']) shell.write(`photos/${name}`, name);
+  const { stderr } = await shell.expect(2, `${MIRROR} --masters 2`, CONVERT);
+  assert.match(stderr, /a.gif and a.png would both write thumbs\/a.jpg/);
+  assert.deepEqual(shell.lines('ran'), []);
+});
+
+test('a declared path below the input directory is no input, even when its source is gone', async (context) => {
+  const shell = new Shell(context);
+  const line = [
+    'run --input data --makes {.} --makes data/sums/{rel}.sum',
+    'echo {rel} >>ran; cp {} {.}; cp {} data/sums/{rel}.sum',
+  ] as const;
+  shell.write('data/a.gz', 'a');
+  shell.write('data/sums/gone.gz.sum', 'of a source that is gone');
+  assert.deepEqual(await ranBy(shell, ...line), ['a.gz']);
+  shell.write('data/sub/b.gz', 'b');
+  assert.deepEqual(await ranBy(shell, ...line), ['sub/b.gz']);
+});
+
+test('without --makes, a run names the outputs that are gone or of another content, and its advice remakes only those', async (context) => {
+  const shell = new Shell(context);
+  const [line, script] = ['run --input in --rerun changed', 'echo {/} >>ran; cp {} made/{/}'];
+  for (const name of ['in/restored', 'in/deleted', 'in/kept', 'made/other'])
+    shell.write(name, 'first');
+  for (const content of ['first', 'second']) {
+    shell.write('in/restored', content);
+    assert.doesNotMatch((await shell.expect(0, line, script)).stderr, /--makes/);
+  }
+  shell.write('in/restored', 'first');
+  shell.remove('made/deleted');
+  const { stderr } = await shell.expect(0, line, script);
+  assert.match(stderr, /restored has an earlier content again.*--makes/);
+  assert.match(stderr, /made\/deleted.* is missing.*--makes/);
+  assert.deepEqual(await ranBy(shell, `${line} --makes made/{/}`, script), ['deleted', 'restored']);
+  assert.equal(treeOf(shell, 'made')['restored'], 'first');
+});
+
+test('each value of a file has its own path, which is made again if lost', async (context) => {
+  const shell = new Shell(context);
+  shell.write('in/a.txt', 'one');
+  const line = 'run --input in --rerun changed --makes ran --makes made/{rel.}-{1}';
+  const words = [line, 'echo {rel} {1} >>ran; cat {} >made/{rel.}-{1}', ':::', '1', '2'] as const;
+  assert.deepEqual(await ranBy(shell, ...words), ['a.txt 1', 'a.txt 2']);
+  shell.remove('made/a-2');
+  assert.deepEqual(await ranBy(shell, ...words), ['a.txt 2']);
+  for (const text of ['two', 'one']) {
+    shell.write('in/a.txt', text);
+    assert.deepEqual(await ranBy(shell, ...words), ['a.txt 1', 'a.txt 2']);
+    assert.deepEqual(treeOf(shell, 'made'), { 'a-1': text, 'a-2': text });
+  }
+});
+
+test('a directory that is declared later is compared, and a missing input is named', async (context) => {
+  const shell = new Shell(context);
+  const line = 'run --rerun changed --table cases.csv --makes ran';
+  const script = 'echo {case} >>ran; cat ref.txt && ./solve {case}';
+  shell.write('cases.csv', 'case,size\na,1\nb,1\n');
+  shell.write('solve', '#!/bin/sh\ncat $1/INPUT >>$1/OUTPUT\n');
+  chmodSync(join(shell.path, 'solve'), 0o755);
+  for (const name of ['ref.txt', 'a/INPUT', 'a/OUTPUT', 'b/INPUT', 'b/OUTPUT'])
+    shell.write(name, 'one');
+  assert.match((await shell.expect(0, line, script)).stderr, /in doubt: a\/OUTPUT, b\/OUTPUT /);
+  shell.write('b/INPUT', 'other');
+  assert.deepEqual(await ranBy(shell, `${line} --makes {case}`, script), ['b']);
+  shell.remove('ref.txt');
+  symlinkSync('nowhere', join(shell.path, 'ref.txt'));
+  const { stderr } = await shell.expect(0, `${line} --makes {case}`, script);
+  assert.match(stderr, /missing or a dangling link: ref.txt; /);
+  assert.doesNotMatch(stderr, /in doubt/);
+});

@@ -1,0 +1,26 @@
+/** An exploration queues no leases, so each execution would cost two transactions if they were not shared. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import type { Transaction } from '../../../src/base/records/record-kinds.ts';
+import { flockstep, makeGround } from '../cli-helpers.ts';
+
+const SEEDS = 8;
+
+test('in an exploration, a result and the next claim share a transaction', async (t) => {
+  const { path, output } = makeGround(t, SEEDS);
+  const options = 'explore --input in --output out --engine command --workers 1 --shards 1';
+  // A result of this size is written to a file first, so the claim must wait for it.
+  const command = ['sh', '-c', 'sleep 0.1; seq 3000', 'sh', '{}', '{out}'];
+  const ended = await flockstep(t, [...options.split(' '), '--', ...command], { cwd: path }).ended;
+  assert.equal(ended.status, 0, ended.stderr);
+  const epochs = join(output, '.flockstep/epochs');
+  const claims = readdirSync(epochs, { recursive: true, encoding: 'utf8' })
+    .filter((name) => /\/ledger\/.*\/\d+\.json$/.test(name))
+    .map((name) => JSON.parse(readFileSync(join(epochs, name), 'utf8')) as Transaction)
+    .map(({ operations }) => operations.map(({ kind }) => kind).join())
+    .filter((kinds) => kinds.includes('claim'));
+  const shared = claims.filter((kinds) => kinds.includes('commit,claim'));
+  assert.deepEqual([claims.length, shared.length], [SEEDS, SEEDS - 1], claims.join(' '));
+});

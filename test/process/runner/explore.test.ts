@@ -1,0 +1,65 @@
+/** `explore` with a concolic executor on z3: what it finds must not depend on the masters. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { skipUnlessLong } from '../../support/long.ts';
+import { flockstep, makeGround, masterOf, reportIn, waitUntil } from '../cli-helpers.ts';
+import { missingPrograms, publishedResults, repository } from '../targets/support.ts';
+
+const skip = missingPrograms({ python3: 'python3', z3: 'z3' });
+const EXECUTOR = ['python3', '-IS', join(repository, 'test/process/targets/concolic.py')];
+
+const begin = (t: TestContext, options: readonly string[], wrapper: readonly string[] = []) => {
+  const ground = makeGround(t, 0);
+  writeFileSync(join(ground.input, 'seed'), 'hello');
+  const words = ['explore', '--input', ground.input, '--output', ground.output, '--json'];
+  const command = ['--workers', '1', '--', ...wrapper, ...EXECUTOR, '{}', '{out}'];
+  return { ...ground, run: flockstep(t, [...words, ...options, ...command], { cwd: ground.path }) };
+};
+
+const assertBugFound = async ({ run, output }: ReturnType<typeof begin>): Promise<void> => {
+  const ended = await run.ended;
+  assert.equal(ended.status, 0, ended.stderr);
+  const crashes = readdirSync(join(output, 'crashes'));
+  assert.ok(crashes.length > 0);
+  for (const name of crashes)
+    assert.match(readFileSync(join(output, 'crashes', name), 'latin1'), /^k=0*42;?$/);
+  assert.equal(reportIn(ended).campaign?.crashes, crashes.length);
+};
+
+// In the short form, the test with a killed master finds the bug.
+for (const masters of [1, 2, 4])
+  test(
+    `the planted bug is found with --masters ${masters}`,
+    { skip: skipUnlessLong || skip },
+    (t) => assertBugFound(begin(t, ['--masters', `${masters}`])),
+  );
+
+test('the planted bug is found after kill -9 of a master', { skip }, async (t) => {
+  // From the fourth on, executions wait for the kill, so that it meets a master with an item.
+  const script =
+    'echo >>marks; until [ "$(wc -l <marks)" -lt 4 -o -e go ]; do sleep 0.1; done; exec "$@"';
+  const job = begin(t, ['--masters', '2'], ['sh', '-c', script, 'sh']);
+  await waitUntil(() => job.executions().length >= 5, 'an execution on each master');
+  process.kill(masterOf(job.run.child, 0) ?? NaN, 'SIGKILL');
+  job.allow();
+  await assertBugFound(job);
+  assert.match(job.run.words(), /master 0.*SIGKILL/);
+});
+
+test(
+  'with --keep all, the explored set is the closure that one process finds',
+  { skip },
+  async (t) => {
+    const { run, input, output } = begin(t, ['--masters', '2', '--keep', 'all']);
+    const ended = await run.ended;
+    assert.equal(ended.status, 0, ended.stderr);
+    const words = [...EXECUTOR.slice(1), '--closure', join(input, 'seed')];
+    const closure = execFileSync('python3', words, { encoding: 'utf8' }).trim().split('\n');
+    assert.ok(closure.length > 20, `only ${closure.length} inputs are reached`);
+    const explored = publishedResults(output).map(({ record }) => record.stdout.text.trim());
+    assert.deepEqual(explored.toSorted(), closure.toSorted());
+  },
+);

@@ -1,0 +1,121 @@
+/** What an item is: a name and its content, or a content alone where a job or its source says so. */
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { makeGround, type Ground } from '../cli-helpers.ts';
+import { printedIn, recordsIn, runToEnd } from '../job-files.ts';
+import { sha256 } from '../../support/fs.ts';
+
+const INI = 'x = 1\n';
+const NAMES = ['1', '2', '3', 'caseA/config.ini', 'caseB/config.ini'];
+const TELL = ['--', 'sh', '-c', 'echo "$1 $FLOCKSTEP_ITEM"', 'sh', '{id}', '{}'];
+
+/** Three empty files, and two equal ones in directories of their own. */
+const equalInputs = (context: TestContext): Ground => {
+  const ground = makeGround(context, 0);
+  for (const name of NAMES) {
+    const isCase = name.startsWith('case');
+    if (isCase) mkdirSync(join(ground.input, name, '..'));
+    writeFileSync(join(ground.input, name), isCase ? INI : '');
+  }
+  return ground;
+};
+
+const jobOf = ({ output }: Ground): unknown => {
+  const epochs = join(output, '.flockstep', 'epochs');
+  const [epoch = ''] = readdirSync(epochs);
+  return JSON.parse(readFileSync(join(epochs, epoch, 'job.json'), 'utf8'));
+};
+
+test('equal inputs with names of their own are run each, also those added later', async (t) => {
+  const ground = equalInputs(t);
+  const first = await runToEnd(ground, TELL);
+  assert.deepEqual([first.status, first.report.items, first.report.attempts], [0, 5, 5]);
+  const results = recordsIn(ground.output, 'results');
+  assert.deepEqual(results.map(({ name }) => name ?? '').toSorted(), NAMES);
+  for (const { name, content, stdout } of results) {
+    assert.equal(content, sha256(name?.startsWith('case') === true ? INI : ''), name ?? '');
+    assert.equal(stdout.text, `${content} ${content}\n`, '{id} and FLOCKSTEP_ITEM');
+  }
+  // Where scripts look for them: the first of a content goes by the content alone.
+  const keys = new Set(results.map(({ item }) => item));
+  assert.equal(keys.size, 5);
+  assert.ok(keys.has(sha256('')) && keys.has(sha256(INI)));
+
+  writeFileSync(join(ground.input, '4'), '');
+  const later = await runToEnd(ground, ['--once-per-content', ...TELL]);
+  assert.deepEqual([later.status, later.report.items, later.report.attempts], [0, 6, 1]);
+  assert.equal((jobOf(ground) as { items: string }).items, 'named', 'a job stays as it began');
+});
+
+test('--once-per-content runs equal inputs once, for the whole life of the job', async (t) => {
+  const ground = equalInputs(t);
+  const first = await runToEnd(ground, ['--once-per-content', ...TELL]);
+  assert.deepEqual([first.status, first.report.items, first.report.attempts], [0, 2, 2]);
+  const keys = recordsIn(ground.output, 'results').map(({ item }) => item);
+  assert.deepEqual(keys, [sha256(INI), sha256('')].toSorted());
+  writeFileSync(join(ground.input, '4'), '');
+  const later = await runToEnd(ground, TELL);
+  assert.deepEqual([later.status, later.report.items, later.report.attempts], [0, 2, 0]);
+  assert.equal((jobOf(ground) as { items: string }).items, 'content', 'a job stays as it began');
+});
+
+/** Inputs that say how their command ends, having left files for others. */
+const ENDS = `
+exec 2>/dev/null
+leave() { printf left-"$1" >"$out/$2"; }
+out=$2; case $(cat "$1") in
+  abort) leave 1 a; leave 2 b; kill -ABRT $$;;
+  segv) leave 2 c; echo said; kill -SEGV $$;;
+  kill) leave 3 d; kill -KILL $$;;
+  late) leave 4 e; trap 'kill -ABRT $$' TERM; while :; do sleep 0.05; done;;
+  left-*) echo ran; leave 1 again;;
+esac`;
+const ENDINGS = ['abort', 'segv', 'kill', 'late'];
+const endings = ['--timeout', '2', '--max-attempts', '2', '--', 'sh', '-c', ENDS, 'sh'];
+
+test('with --feedback a crash is a finding, and what it left is adopted once per content', async (t) => {
+  const ground = makeGround(t, 0);
+  for (const name of ENDINGS) writeFileSync(join(ground.input, name), name);
+  const found = await runToEnd(ground, ['--feedback', ...endings, '{}', '{out}']);
+  const results = new Map(recordsIn(ground.output, 'results').map((each) => [each.content, each]));
+  for (const [name, signal] of Object.entries({ abort: 'SIGABRT', segv: 'SIGSEGV' })) {
+    const result = results.get(sha256(name));
+    assert.deepEqual(
+      [result?.finding, result?.signal, result?.attempts],
+      ['crash', signal, 1],
+      name,
+    );
+  }
+  for (const left of ['left-1', 'left-2']) {
+    const result = results.get(sha256(left));
+    assert.deepEqual([result?.item, result?.stdout.text], [sha256(left), 'ran\n'], left);
+    assert.equal(result?.finding, undefined);
+  }
+  const late = results.get(sha256('late'));
+  assert.deepEqual(
+    [late?.timedOut, late?.finding],
+    [true, undefined],
+    'a time limit is no finding',
+  );
+  assert.equal(results.size, 6, 'what it left before its time limit has run too');
+  assert.deepEqual(
+    found.report.failedItems.map(({ name }) => name),
+    ['kill'],
+    'a KILL is no finding',
+  );
+  assert.deepEqual([found.status, found.report.attempts], [1, 8]);
+
+  const output = join(ground.path, 'plain');
+  const plain = await runToEnd({ ...ground, output }, [...endings, '{}', '{out}']);
+  assert.deepEqual([plain.status, plain.report.failed], [1, 4], 'without --feedback as before');
+  assert.deepEqual(printedIn(output), {});
+  // The silent ones have a record too, because it keeps their files.
+  assert.deepEqual(printedIn(output, 'failures'), {
+    abort: '',
+    kill: '',
+    late: '',
+    segv: 'said\n',
+  });
+});

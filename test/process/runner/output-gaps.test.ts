@@ -1,0 +1,145 @@
+/** `--print` and `--joblog` across stops, crashes and masters that come and go. One host. */
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { buildShim, shimMissing } from '../../../src/testing/faults/index.ts';
+import { isLong } from '../../support/long.ts';
+import { command } from '../../support/command.ts';
+import { flockstep, makeGround, masterOf, waitUntil } from '../cli-helpers.ts';
+import type { Ground, Running } from '../cli-helpers.ts';
+import { linesIn } from '../../support/fs.ts';
+
+const PRINT_GAP = /^flockstep: warning: --print may have skipped .*`flockstep (results .*)`/m;
+const JOBLOG_GAP = /^flockstep: warning: --joblog may lack items/m;
+const ITEMS = ['1', '2', '3', '4'];
+
+/** Item 1 waits for `ground.allow`, so that --keep-order holds the others back. */
+const FIRST_WAITS = 'while [ "$1" = 1 ] && [ ! -e go ]; do sleep 0.2; done; echo "$1"';
+
+const start = (t: TestContext, ground: Ground, words: readonly string[]): Running =>
+  flockstep(
+    t,
+    [
+      ...['run', '--output', 'out', '--quiet', '--member-ttl', '6', '--workers', '4'],
+      ...['--print', '--keep-order', '--joblog', 'log', ...words],
+      ...['--', 'sh', '-c', FIRST_WAITS, 'sh', '{}', ':::', ...ITEMS],
+    ],
+    { cwd: ground.path },
+  );
+
+/** The rows of the job log below its header, as columns. */
+const logged = (ground: Ground): string[][] =>
+  linesIn(join(ground.path, 'log'))
+    .slice(1)
+    .map((line) => line.split('\t'));
+
+const startUntilHeld = async (
+  t: TestContext,
+  ground: Ground,
+  words: string[],
+): Promise<Running> => {
+  const running = start(t, ground, words);
+  await waitUntil(() => logged(ground).length === 3, 'the three quick items');
+  return running;
+};
+
+for (const masters of isLong ? ['1', '2'] : ['2'])
+  test(`a run of ${masters} master(s) that was killed with output held back: the next says so`, async (t) => {
+    const ground = makeGround(t, 0);
+    const first = await startUntilHeld(t, ground, ['--masters', masters]);
+    const children = [0, 1].flatMap((rank) => masterOf(first.child, rank) ?? []);
+    first.child.kill('SIGKILL');
+    for (const pid of children) process.kill(pid, 'SIGKILL');
+    assert.equal((await first.ended).stdout, '');
+    ground.allow();
+    const second = await start(t, ground, ['--masters', masters]).ended;
+    assert.deepEqual([second.status, second.stdout], [0, '1\n']);
+    assert.match(second.stderr, JOBLOG_GAP);
+    const advice = PRINT_GAP.exec(second.stderr)?.[1] ?? assert.fail(second.stderr);
+    await command(advice.split(' '), { cwd: ground.path });
+    for (const item of ITEMS)
+      assert.equal(readFileSync(join(ground.path, 'DIR', item, 'stdout'), 'utf8'), `${item}\n`);
+    assert.deepEqual(await start(t, ground, []).ended, { status: 0, stdout: '', stderr: '' });
+  });
+
+test('a run that goes on without a killed master reports the gap itself', async (t) => {
+  const ground = makeGround(t, 0);
+  const running = await startUntilHeld(t, ground, ['--masters', '2']);
+  process.kill(masterOf(running.child, 0) ?? assert.fail('no root'), 'SIGKILL');
+  ground.allow();
+  const { status, stdout, stderr } = await running.ended;
+  assert.deepEqual([status, stdout], [0, '1\n2\n3\n4\n']);
+  assert.match(stderr, PRINT_GAP);
+});
+
+test('a run that is stopped prints what it held back, and leaves no gap', async (t) => {
+  const ground = makeGround(t, 0);
+  const first = await startUntilHeld(t, ground, ['--masters', '2', '--member-ttl', '60']);
+  // To the process group, as a terminal sends it. The second signal ends the waiting command.
+  const group = -(first.child.pid ?? assert.fail('not started'));
+  process.kill(group, 'SIGINT');
+  process.kill(group, 'SIGTERM');
+  const stopped = await first.ended;
+  assert.deepEqual([stopped.status, stopped.stdout], [75, '2\n3\n4\n']);
+  ground.allow();
+  assert.deepEqual(await start(t, ground, []).ended, { status: 0, stdout: '1\n', stderr: '' });
+  assert.deepEqual(
+    logged(ground)
+      .map(([place]) => place)
+      .toSorted((a, b) => Number(a) - Number(b)),
+    ITEMS,
+  );
+});
+
+test(
+  'masters take turns at one job log, also as they come and go',
+  { skip: shimMissing() },
+  async (t) => {
+    const ground = makeGround(t, 0);
+    // The shim notes the first and the last call of each append, and makes the time between them long.
+    const shim = buildShim(ground.path);
+    shim.set(['write delay 60 * /log$', 'fsync delay 1 * /log$']);
+    const places = Array.from({ length: 30 }, (_, index) => index + 1);
+    writeFileSync(join(ground.path, 'values'), places.map((place) => `${place}\n`).join(''));
+    mkdirSync(join(ground.output, '.flockstep'), { recursive: true });
+    const joiner = (name: string): Running =>
+      flockstep(
+        t,
+        [
+          ...[
+            'master',
+            '--join',
+            '--output',
+            'out',
+            '--workers',
+            '2',
+            '--quiet',
+            '--joblog',
+            'log',
+          ],
+          ...['--each-line', 'values', '--', 'sh', '-c'],
+          'echo "$1" >>"by-$WHO"; while [ ! -e go ]; do sleep 0.2; done; sleep 0.1',
+          ...['sh', '{}'],
+        ],
+        { cwd: ground.path, environment: { ...shim.environment, WHO: name } },
+      );
+    const masters: Running[] = [];
+    for (const name of ['first', 'second', 'third']) {
+      masters.push(joiner(name));
+      await waitUntil(() => existsSync(join(ground.path, `by-${name}`)), `the ${name} master`);
+    }
+    ground.allow();
+    await waitUntil(() => logged(ground).length >= 10, 'some lines');
+    masters[0]?.child.kill('SIGTERM');
+    const ends = await Promise.all(masters.map(({ ended }) => ended));
+    for (const { status, stderr } of ends.slice(1)) assert.deepEqual([status, stderr], [0, '']);
+    const numbers = logged(ground).map(([place]) => Number(place));
+    assert.deepEqual(
+      numbers.toSorted((a, b) => a - b),
+      places,
+    );
+    const calls = shim.struck().map((line) => line.split(' ')[0]);
+    assert.match(`${calls.join(' ')} `, /^(write fsync )+$/, 'no two appends overlap');
+  },
+);

@@ -1,0 +1,15 @@
+/** Seeded sequences of changes and runs against a model of the manual, through the real command line. */
+import { test } from 'node:test';
+import { amount } from '../../support/long.ts';
+import { commandLine } from '../../support/second-runs/command-line.ts';
+import { emptyTally, playSequence } from '../../support/second-runs/sequence.ts';
+
+const FIRST = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
+const SEEDS = amount('FLOCKSTEP_SEEDS', 1, 50);
+
+for (let seed = FIRST; seed < FIRST + SEEDS; seed += 1)
+  test(`the command lines of seed ${seed} do what the manual says`, async (context) => {
+    const tally = emptyTally();
+    await playSequence(seed, commandLine(context), tally);
+    context.diagnostic(JSON.stringify(tally));
+  });

@@ -1,0 +1,102 @@
+/**
+ * A master sleeps for longer than its TTL and wakes after its leases were granted again, to the other
+ * masters or (--fail-fast) to a second run. It must start no command under its old leases: it joins
+ * the others again, or with --fail-fast ends.
+ *
+ * It is stopped by a signal, or hangs in a file call between its claim and the start of the command,
+ * as on a hard mount that is cut off. The long form tries each way with both kinds of successors.
+ */
+import assert from 'node:assert/strict';
+import { describe, test, type TestContext } from 'node:test';
+import { shimForSuite, shimMissing } from '../../fault/shim.ts';
+import { isLong } from '../../support/long.ts';
+import { publishedResults } from '../targets/support.ts';
+import { allExitWith, WitnessedJob } from '../witnessed-job.ts';
+import { waitUntil } from '../../support/wait.ts';
+import { untilListed } from '../../support/listed.ts';
+
+const SLEEPER = 1;
+const NAME = `first/${SLEEPER}`;
+const HANG_MS = 15_000;
+
+interface Sleep {
+  readonly environment: Readonly<Record<string, string>>;
+  /** Lets the sleeper go on from its first commands to the place where it is stopped. */
+  approach(job: WitnessedJob): Promise<void>;
+}
+
+async function sleepThrough(context: TestContext, sleep: Sleep, failFast: boolean): Promise<void> {
+  const job = new WitnessedJob(context, 16);
+  const flags = failFast ? ['--fail-fast'] : [];
+  const first = job.startRun(2, { flags, environments: { [SLEEPER]: sleep.environment } });
+  const sleeper = first[SLEEPER]!;
+  await Promise.all([job.untilBusy('first/0'), job.untilBusy(NAME)]);
+  await untilListed(job.output, job.directory);
+  await sleep.approach(job);
+  // A hanging master is stopped too, so that it cannot wake before the others have its leases.
+  process.kill(sleeper.pid, 'SIGSTOP');
+  const survivors = first.toSpliced(SLEEPER, 1);
+  if (failFast) await allExitWith(75, survivors);
+  const finishers = failFast ? job.startRun(1, { run: 'second', flags }) : survivors;
+  // One item keeps the job open.
+  job.releaseAll({ except: job.starts('first/0')[0]!.item });
+  await waitUntil(
+    () => job.starts().some(({ master, token }) => master !== NAME && token > 1),
+    'an item of the sleeper to be granted again',
+  );
+  const before = job.starts(NAME);
+  process.kill(sleeper.pid, 'SIGCONT');
+  await (failFast ? sleeper.ended : job.untilProved(3));
+  job.releaseAll();
+  const woken = await sleeper.ended;
+  await allExitWith(0, finishers);
+  const after = job.starts(NAME).slice(before.length);
+  assert.equal(woken.status, failFast ? 75 : 0, woken.stderr);
+  if (failFast) {
+    assert.deepEqual(after, [], 'it started nothing after it woke');
+    assert.match(woken.stderr, /E_EVICTED/);
+  }
+  for (const { item, token } of after) {
+    const isLater = job.starts().some((other) => other.item === item && other.token > token);
+    assert.ok(!isLater, `it started ${item} under a lease that it had lost`);
+  }
+  assert.equal(publishedResults(job.output).length, job.items);
+}
+
+describe('a sleeping master', { concurrency: 2 }, () => {
+  for (const failFast of isLong ? [false, true] : [false])
+    test(`row 29: a master that was stopped does not use its leases when they were granted anew ${failFast ? 'to a second run' : 'to the others'}`, (context) =>
+      sleepThrough(
+        context,
+        {
+          environment: {},
+          approach: (job) => {
+            job.release(NAME);
+            return job.untilBusy(NAME, 4);
+          },
+        },
+        failFast,
+      ));
+
+  describe('inside a file call', { skip: shimMissing, concurrency: 1 }, () => {
+    const shim = shimForSuite();
+
+    for (const failFast of isLong ? [false, true] : [true])
+      test(`a master that hung before a start does not start it when it wakes${failFast ? ', with --fail-fast' : ''}`, (context) =>
+        sleepThrough(
+          context,
+          {
+            environment: shim.environment,
+            approach: (job) => {
+              shim.set([`open delay ${HANG_MS} 1 ${job.input}/ main.js`]);
+              job.release(NAME);
+              return waitUntil(
+                () => shim.struck().some((line) => line.includes(job.input)),
+                'the call to hang',
+              );
+            },
+          },
+          failFast,
+        ));
+  });
+});

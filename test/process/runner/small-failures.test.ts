@@ -1,0 +1,98 @@
+/** Real masters: an input that kills them, a host without the program, a limit of failures. */
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { flockstep, makeGround, reportIn, waitUntil } from '../cli-helpers.ts';
+import { command } from '../../support/command.ts';
+
+describe('small failures', { concurrency: 2 }, () => {
+  test('an input that kills its only master fails, and the others are done', async (context) => {
+    const ground = makeGround(context, 4);
+    const marks = join(ground.path, 'deaths');
+    writeFileSync(join(ground.input, '1.txt'), 'deadly\n');
+    // Waits to be killed with its master, as where memory runs out.
+    const script = `if grep -q deadly "$1"; then echo >>"${marks}"; sleep 600; fi; cat "$1"`;
+    const words = [
+      ...['run', '--input', ground.input, '--output', ground.output, '--json', '--workers', '2'],
+      ...['--member-ttl', '10', '--max-attempts', '2', '--', 'sh', '-c', script, 'sh', '{}'],
+    ];
+    const deaths = (): number => (existsSync(marks) ? readFileSync(marks, 'utf8').length : 0);
+    for (const count of [1, 2, 3, 4]) {
+      const { child, ended } = flockstep(context, words);
+      await waitUntil(() => deaths() === count || child.exitCode !== null, 'the deadly input');
+      child.kill('SIGKILL');
+      assert.equal((await ended).status, null);
+    }
+    const last = await command(words);
+    assert.equal(last.status, 1, last.stderr);
+    const report = reportIn(last);
+    assert.deepEqual([report.published, report.failed], [3, 1]);
+    const [failed] = report.failedItems;
+    assert.equal(failed?.reason, 'its master died 2 times');
+    assert.equal(deaths(), 4);
+    const path = join(ground.output, 'failures', failed.item.slice(0, 2), `${failed.item}.json`);
+    const record = JSON.parse(readFileSync(path, 'utf8')) as Record<string, unknown>;
+    assert.deepEqual(
+      [record['reason'], record['exitStatus'], record['signal']],
+      ['its master died 2 times', null, null],
+    );
+  });
+
+  test('of three masters one lacks the program: no item fails, and it says so', async (context) => {
+    const ground = makeGround(context, 40);
+    const programs = join(ground.path, 'programs');
+    mkdirSync(programs);
+    writeFileSync(
+      join(programs, 'tool-of-one-host'),
+      `#!/bin/sh\nexec "${ground.patient}" "$1"\n`,
+      {
+        mode: 0o755,
+      },
+    );
+    const PATH = process.env['PATH'] ?? '';
+    const masters = [0, 1, 2].map((rank) =>
+      flockstep(
+        context,
+        [
+          ...['master', '--create', '--size', '3', '--rank', `${rank}`, '--workers', '2', '--json'],
+          ...['--input', ground.input, '--output', ground.output, '--max-attempts', '2'],
+          ...['--', 'sh', '-c', 'tool-of-one-host "$1"', 'sh', '{}'],
+        ],
+        { environment: { PATH: rank === 1 ? PATH : `${programs}:${PATH}` } },
+      ),
+    );
+    await waitUntil(
+      () => masters[1]?.words().includes('all failed at once') === true,
+      'its notice',
+    );
+    ground.allow();
+    const ended = await Promise.all(masters.map((master) => master.ended));
+    for (const { status, stderr } of ended) assert.equal(status, 0, stderr);
+    const [root, lacking] = ended;
+    assert.ok(root !== undefined && lacking !== undefined);
+    assert.equal(reportIn(root).published, 40);
+    assert.match(
+      lacking.stderr,
+      /the last \d+ commands on .+ all failed at once \(exit status 127: .*not found\)/,
+    );
+  });
+
+  test('--max-failures stops a job that only fails, and it can be resumed', async (context) => {
+    const ground = makeGround(context, 30);
+    const run = (words: readonly string[]) =>
+      command(['run', '--input', ground.input, '--output', ground.output, ...words]);
+    const script = 'sleep 1; echo no licence >&2; exit 3';
+    const limits = ['--masters', '2', '--workers', '1', '--max-attempts', '1'];
+    const stopped = await run([...limits, '--max-failures', '4', '--', 'sh', '-c', script]);
+    assert.equal(stopped.status, 75, stopped.stderr);
+    assert.match(
+      stopped.stderr,
+      /have failed for good; .*exit status 3: no licence.*\[E_FAILURES\]/,
+    );
+    const words = ['--max-failures', '10%', '--retry-failed', '--json', '--', ground.quick];
+    const resumed = await run(words);
+    assert.equal(resumed.status, 0, resumed.stderr);
+    assert.deepEqual([reportIn(resumed).published, reportIn(resumed).failed], [30, 0]);
+  });
+});

@@ -1,0 +1,96 @@
+/** `stop`, `pause`, `status` and `wait` with a wrong clock, and with a master that a signal has stopped. */
+import assert from 'node:assert/strict';
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import type { Status } from '../../../src/base/records/generated/status.ts';
+import { bindfsMissing, MountGround } from '../../support/mounts.ts';
+import { faketime } from '../../support/storm-processes.ts';
+import { otherHostsMissing, type Ended } from '../cli-helpers.ts';
+import { steeredJob } from '../steering-helpers.ts';
+
+const faketimeMissing = faketime === '' && 'the Debian package faketime is missing';
+
+/** Only the wall clock is wrong: file times and the monotonic clock stay as they are. */
+const clockAt = (offset: string): Record<string, string> => ({
+  LD_PRELOAD: faketime,
+  FAKETIME: offset,
+  FAKETIME_DONT_FAKE_MONOTONIC: '1',
+  NO_FAKE_STAT: '1',
+});
+
+const assertConfirmed = ({ status, stdout, stderr }: Ended, live: boolean): void => {
+  assert.equal(status, 0, stdout + stderr);
+  const answer = JSON.parse(stdout) as object;
+  assert.deepEqual(answer, { ...answer, live, confirmed: true, unconfirmed: 0 });
+};
+
+/** The output directory as the master's host and the user's host see it. */
+const twoMounts = (t: TestContext): [string, string] => {
+  const ground = new MountGround(t);
+  mkdirSync(join(ground.root, 'back'));
+  const mount = (name: string): string =>
+    join(ground.bindfs('back', name, ['--multithreaded', '--enable-lock-forwarding']), 'out');
+  return [mount('node'), mount('user')];
+};
+
+for (const isShared of [false, true])
+  test(
+    `a clock that is ahead or behind steers and follows a job ${isShared ? 'of another host' : 'on a local disk'}`,
+    { skip: faketimeMissing || (isShared && (bindfsMissing || otherHostsMissing)) },
+    async (t) => {
+      const job = steeredJob(t, 3);
+      const [own, seen] = isShared ? twoMounts(t) : ['out', 'out'];
+      const line = `master --join --create --input in --output ${own} --shards 2`;
+      const master = job.work(line, isShared ? { host: 'node' } : {});
+      await job.untilBegun(1);
+      const at = (offset: string, command: string) =>
+        job.start([command, seen, '--json'], { environment: clockAt(offset) });
+      const offsets = ['+6m', '-6m'];
+      const waits = offsets.map((offset) => at(offset, 'wait'));
+      for (const offset of offsets) {
+        const { stdout } = await at(offset, 'status').ended;
+        assert.equal((JSON.parse(stdout) as Status).state, 'running', offset);
+        assertConfirmed(await at(offset, 'pause').ended, true);
+      }
+      for (const offset of offsets) assertConfirmed(await at(offset, 'stop').ended, true);
+      for (const { child, words } of waits) assert.equal(child.exitCode, null, words());
+      job.allow();
+      assert.equal((await master.ended).status, 75);
+      assert.equal(job.began().length, 1);
+      for (const { ended } of waits) assert.equal((await ended).status, 75);
+    },
+  );
+
+test('a stopped process within its long TTL is not called dead, and obeys when it goes on', async (t) => {
+  const job = steeredJob(t, 3);
+  const master = job.work('master --join --create --input in --member-ttl 1h');
+  await job.untilBegun(1);
+  master.child.kill('SIGSTOP');
+  t.after(() => master.child.kill('SIGCONT'));
+  job.allow();
+  // By this clock, the master has been silent for longer than its TTL.
+  const environment = faketime === '' ? {} : clockAt('+2h');
+  for (const command of ['pause', 'stop']) {
+    const words = [command, '--answer-timeout', '1', '--json'];
+    const { status, stdout } = await job.start(words, { environment }).ended;
+    const answer = JSON.parse(stdout) as object;
+    assert.deepEqual([status, answer], [1, { ...answer, confirmed: false, unconfirmed: 1 }]);
+  }
+  master.child.kill('SIGCONT');
+  assert.equal((await master.ended).status, 75);
+  assert.equal(job.began().length, 1);
+});
+
+test('`stop` waits only for the short TTL of a stopped process, which still obeys', async (t) => {
+  const job = steeredJob(t, 3);
+  const master = job.work('master --join --create --input in --member-ttl 3');
+  await job.untilBegun(1);
+  master.child.kill('SIGSTOP');
+  t.after(() => master.child.kill('SIGCONT'));
+  job.allow();
+  assertConfirmed(await job.call('stop --answer-timeout 1h --json'), false);
+  master.child.kill('SIGCONT');
+  assert.equal((await master.ended).status, 75);
+  assert.equal(job.began().length, 1);
+});

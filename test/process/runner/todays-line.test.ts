@@ -1,0 +1,54 @@
+/** All commands judge a result alike, by today's files and limits. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { Shell } from '../pipeline-helpers.ts';
+
+test('after --accept-exit is narrowed, a run, its dry run and all readers call a result outdated', async (context) => {
+  const shell = new Shell(context);
+  const work = ['echo {} >>ran; exit {}', ':::', '3', '10'] as const;
+  const why = /--accept-exit no longer takes its exit status 3/;
+  await shell.expect(0, 'run --accept-exit any', ...work);
+  const narrowed = 'run --accept-exit 10 --max-attempts 1';
+  assert.match(
+    (await shell.expect(0, `${narrowed} --rerun changed --dry-run`, ...work)).stderr,
+    why,
+  );
+  assert.doesNotMatch((await shell.expect(0, 'status')).stdout, /outdated/);
+  assert.match((await shell.expect(0, narrowed, ...work)).stderr, why);
+  for (const reader of ['status', 'why', 'results']) {
+    const { stdout, stderr } = await shell.expect(0, reader);
+    assert.match((stdout + stderr).replaceAll(/\s+/g, ' '), why, reader);
+  }
+  await shell.expect(0, 'report');
+  assert.match(readFileSync(join(shell.path, 'report.html'), 'utf8'), why);
+  await shell.expect(1, `${narrowed} --rerun changed`, ...work);
+  await shell.expect(1, `${narrowed} --rerun changed`, ...work);
+  assert.deepEqual(shell.lines('ran'), ['10', '3', '3']);
+});
+
+test('an item that is done at its limit need not make its path, and is not lost for that', async (context) => {
+  const shell = new Shell(context);
+  const line = 'run --timeout 0.2 --accept-exit timeout --makes out/{} --rerun changed';
+  await shell.expect(0, line, 'sleep 600', ':::', 'a');
+  assert.match((await shell.expect(0, line, 'sleep 600', ':::', 'a')).stderr, /done already/);
+  await shell.expect(0, 'run --output later --from flockstep-out --gather', 'test -d {}/a');
+});
+
+test('a checkpoint of JupyterLab is no change of a directory', async (context) => {
+  const shell = new Shell(context);
+  const names = ['shared', 'common', 'own/a', 'made/a'];
+  for (const name of names) shell.write(`${name}/x`);
+  const run = () =>
+    shell.expect(
+      0,
+      'run --rerun changed --with shared --makes made/{}',
+      ': common own/{}; echo >made/{}/x',
+      ':::',
+      'a',
+    );
+  await run();
+  for (const name of names) shell.write(`${name}/.ipynb_checkpoints/x`);
+  assert.match((await run()).stderr, /done already/);
+});

@@ -1,7 +1,0 @@
-/** The scenarios share the given cluster and kill its hosts, so they run one after another. */
-import { givenCluster, missingGivenCluster } from './batch/given-cluster.ts';
-import { describeScenarios } from './batch/scenarios.ts';
-
-const options = { skip: missingGivenCluster(), concurrency: 1 };
-
-describeScenarios('on a given cluster', options, givenCluster);

@@ -1,0 +1,14 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { mountDiagnoses } from '../../../src/base/mounts/mount-diagnoses.ts';
+
+const KEEPS_FLOCK_LOCAL = { none: false, posix: false, flock: true, all: true };
+
+for (const [value, isLocal] of Object.entries(KEEPS_FLOCK_LOCAL))
+  test(`local_lock=${value} is ${isLocal ? 'a' : 'no'} finding`, () => {
+    const options = `rw,vers=3,local_lock=${value}`;
+    const codes = mountDiagnoses({ type: 'nfs', source: 'server:/', options }).map(
+      ({ code }) => code,
+    );
+    assert.equal(codes.includes('nfs-local-lock'), isLocal);
+  });

@@ -1,0 +1,94 @@
+/** Generated scripts under real shells: a name is never run or changed, and seldom refused. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import test, { type TestContext } from 'node:test';
+import * as fc from 'fast-check';
+import { commandExpander } from '../../../src/base/template/expansion.ts';
+import { bytesOfText, textOfBytes } from '../../../src/base/strings/bytes.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { amount } from '../../support/long.ts';
+import { NAME, TAKES, hazardsFor, scriptsFor, type Script } from '../shell-grammar.ts';
+
+const SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
+const SCRIPTS = amount('FLOCKSTEP_SEEDS', 200, 10_000);
+const BATCH = 200;
+
+/** Each creates the file `ran` if a shell evaluates it in some way. */
+const ATTACKS = [
+  ...['$(:>ran)', '`:>ran`', ';:>ran;', "';:>ran;'", '";:>ran;"', '\n:>ran\n', '\nEOF\n:>ran\n'],
+  ...['a[$(:>ran)]', 'a[`:>ran`]=1', '($(:>ran))', '-va[$(:>ran)]', '<(:>ran)', '1]+a[$(:>ran)'],
+];
+const PIECES = [...' \t\n\'"`\\$!#&;|<>(){}[]*?~=%-,a1é\u0001\udce9', '$p', 'OF', ...ATTACKS];
+const PLAIN = ['alpha.txt', 'é_1', 'a,b', 'a=b', 'c++', '7', '50%', 'x@y:z'];
+const ORDINARY = ['a b.txt', "it's", 'say "hi"', 'a  (1).txt', 'naïve 日本.csv', "a 'b' [c]*"];
+
+const hostile = fc.oneof(
+  fc.constantFrom(...ATTACKS, 'OF', 'EOF', 'a-'),
+  fc.array(fc.constantFrom(...PIECES), { minLength: 1, maxLength: 5 }).map((all) => all.join('')),
+);
+
+interface Trial {
+  readonly script: Script;
+  readonly name: string;
+  /** The script must take this name if its `takes` is at least this. */
+  readonly needs: number;
+}
+
+/** Runs each argument in a shell of its own. Prints its output, and whether it has made `ran`. */
+const DRIVER = `for script; do
+  "$0" -c "$script" 2>/dev/null
+  if [ -e ran ]; then rm ran; printf '\\0ran\\0'; else printf '\\0\\0'; fi
+done`;
+
+/** Returns the number of trials that were not refused. */
+const check = (t: TestContext, shell: string, trials: readonly Trial[]): number => {
+  const accepted = trials.flatMap(({ script, name, needs }) => {
+    const expand = commandExpander({ command: [shell, '-c', script.text] });
+    const expansion = expand({ path: name, id: '', out: null });
+    const about = JSON.stringify({ script: script.text, name, ...expansion });
+    if ('argv' in expansion) return [{ script, name, about, text: expansion.argv[2] ?? '' }];
+    assert.ok(script.takes < needs, `refused: ${about}`);
+    return [];
+  });
+  // xargs starts the driver, because Node cannot pass every byte.
+  const { stdout } = spawnSync('xargs', ['-0', 'dash', '-c', DRIVER, shell], {
+    input: bytesOfText(accepted.map(({ text }) => text).join('\0')),
+    cwd: temporaryDirectory(t),
+    env: { PATH: process.env['PATH'], SHELL: shell, LC_ALL: 'C' },
+  });
+  const outputs = textOfBytes(stdout).split('\0');
+  for (const [at, { script, name, about }] of accepted.entries()) {
+    assert.equal(outputs[2 * at + 1], '', `executed: ${about}`);
+    assert.equal(outputs[2 * at], script.prints.split(NAME).join(name), `changed: ${about}`);
+  }
+  return accepted.length;
+};
+
+const isMissing = (shell: string): boolean => spawnSync(shell, ['-c', ':']).status !== 0;
+
+for (const shell of ['dash', 'bash'] as const) {
+  const skip = ['dash', shell].some(isMissing) && `dash or ${shell} is missing`;
+
+  test(`no generated script runs or changes a name under ${shell}`, { skip }, (t) => {
+    const names = fc.tuple(fc.constantFrom(...PLAIN), fc.constantFrom(...ORDINARY), hostile);
+    const cases = fc.tuple(scriptsFor(shell), names);
+    let run = 0;
+    for (let done = 0; done < SCRIPTS; done += BATCH) {
+      const batch = fc.sample(cases, { seed: SEED + done, numRuns: BATCH, unbiased: true });
+      const trials = batch.flatMap(([script, [plain, ordinary, attack]]) => [
+        { script, name: plain, needs: TAKES.plain },
+        { script, name: ordinary, needs: TAKES.ordinary },
+        { script, name: attack, needs: TAKES.all },
+      ]);
+      run += check(t, shell, trials);
+    }
+    t.diagnostic(`${SCRIPTS} scripts with 3 names each: ${run} ran, the others were refused`);
+  });
+
+  test(`no construct of ${shell} that evaluates a word runs a name`, { skip }, (t) => {
+    const trials = hazardsFor(shell).flatMap((script) =>
+      ATTACKS.map((name) => ({ script, name, needs: TAKES.all })),
+    );
+    check(t, shell, trials);
+  });
+}

@@ -1,0 +1,361 @@
+/** Placeholders inside the script of a shell, checked against real shells. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import test from 'node:test';
+import * as fc from 'fast-check';
+import { configurationDigest } from '../../../src/runner/master/configuration.ts';
+import {
+  commandExpander,
+  programVaries,
+  shellSyntaxWarner,
+  usesOut,
+} from '../../../src/base/template/expansion.ts';
+import { commandIdentity } from '../../../src/base/template/template.ts';
+import { bytesOfText, textOfBytes } from '../../../src/base/strings/bytes.ts';
+import { golden } from '../../support/golden.ts';
+import { amount } from '../../support/long.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+
+const SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
+const RUNS = amount('FLOCKSTEP_SEEDS', 25, 2000);
+
+/** The expanded arguments, or the refusal. */
+const expand = (command: string[], path: string, placeholder?: string): string[] | string => {
+  const values = { path, id: 'f00d', out: path, scratch: path };
+  const expansion = commandExpander({ command, placeholder })(values);
+  return 'argv' in expansion ? expansion.argv : expansion.refusal;
+};
+
+/** Scripts that print their placeholder, for any name. */
+const QUOTABLE = [
+  '{}',
+  "'{}'",
+  '"{}"',
+  '{out}',
+  '"{scratch}"',
+  '""{}\'\'',
+  '"${none}{}"',
+  '2>&1 {}>&1',
+  '{} # it\'s "{}',
+  '"${none:+\'a\'}"{}',
+  '"${none#"}"}{}"',
+]
+  .map((word) => `printf %s ${word}`)
+  .concat(
+    ['{}', "'{}'", '"{}"'].flatMap((word) => [
+      `x=$(printf %s. ${word}); printf %s "\${x%.}"`,
+      `x="$(printf %s "$(printf %s. ${word})")"; printf %s "\${x%.}"`,
+      `x="$(case a in b) ;; (c) ;; a) printf %s. ${word};; esac)"; printf %s "\${x%.}"`,
+      `x=${word}; : \\' "\\"" $((1 << 2)) a#b; { : "'"; }; ( printf %s "$x" )`,
+      `: <<'A' <<-B\nit's\nA\n\t"\n\tB\n# don't\nprintf %s ${word}`,
+      `: $(( $(printf %s ${word} | wc -c) + 1 )); printf %s ${word}`,
+    ]),
+  );
+
+/** Scripts that print their placeholder if the name is not refused. */
+const LIMITED = [
+  ...['{}', "'{}'", '"{}"'].map((word) => `x="\`printf %s. ${word}\`"; printf %s "\${x%.}"`),
+  'x=`printf %s. "{}"`; printf %s "${x%.}"',
+  'head -c -1 <<EOF\n{}\nEOF',
+  "head -c -1 <<'EOF'\n{}\nEOF",
+  'head -c -1 <<EOF\n$(printf %s {})\nEOF',
+  'printf %s "${none:-{}}"',
+];
+
+const PIECES = [
+  ...' \t\n\r\'"`\\$!#&;|<>(){}[]*?~=%-,a1é😀\u0001\u007f\udce9\udcff',
+  '$(>ran)',
+  '`>ran`',
+  ';>ran;',
+  '\nEOF\n',
+  'EOF',
+  '\\\n',
+  "'\\''",
+  '${x}',
+  '{}',
+];
+const anyName = fc.oneof(
+  fc.array(fc.constantFrom(...PIECES), { minLength: 1 }).map((pieces) => pieces.join('')),
+  fc.uint8Array({ min: 1, minLength: 1 }).map((bytes) => textOfBytes(Buffer.from(bytes))),
+);
+
+/** The output of each script. xargs starts the shell, because Node cannot pass every byte. */
+const outputsOf = (shell: string, scripts: readonly string[], cwd: string): string[] => {
+  const input = bytesOfText(scripts.join("\nprintf '\\0'\n"));
+  const { stdout } = spawnSync('xargs', ['-0', shell, '-c'], { input, cwd });
+  return textOfBytes(stdout).split('\0');
+};
+
+for (const shell of ['dash', 'bash', 'zsh']) {
+  const skip = spawnSync(shell, ['-c', ':']).status === 0 ? false : `${shell} is missing`;
+  test(`any file name reaches the command unchanged under ${shell}`, { skip }, (t) => {
+    const cwd = temporaryDirectory(t);
+    const property = fc.property(anyName, (name) => {
+      const scripts = [...QUOTABLE, ...LIMITED].flatMap((script) => {
+        const argv = expand([shell, '-c', script], name);
+        assert.ok(Array.isArray(argv) || LIMITED.includes(script), `refused: ${script}`);
+        return Array.isArray(argv) ? [argv[2] as string] : [];
+      });
+      const outputs = outputsOf(shell, scripts, cwd);
+      for (const [at, script] of scripts.entries()) assert.equal(outputs[at], name, script);
+      assert.deepEqual(readdirSync(cwd), []);
+    });
+    const examples: [string][] = [['a (1).txt'], ['7'], ['=ls'], ['EOF'], [PIECES.join('')]];
+    fc.assert(property, { seed: SEED, numRuns: RUNS + examples.length, examples });
+  });
+}
+
+const UNQUOTABLE = [
+  'echo `cat {}`',
+  'cat <<EOF\n{}\nEOF',
+  'echo $(( {} + 1 ))',
+  'echo ${x:-{}}',
+  "echo $'{}'",
+  'echo \\{}',
+  'eval "cat {}"',
+  'echo "{}',
+  'cat {} >& {}.log',
+  'f={}; eval "cat $f"',
+  'read {}',
+  'program=bash; $program -c {}',
+  'kill {}',
+  'alias e=eval\ne {}',
+];
+const ALSO_UNQUOTABLE = [
+  '(( {} ))',
+  'echo $[{}]',
+  'let x={}',
+  'a[{}]=1',
+  '[[ -n a && {} -gt 1 ]]',
+  'cat <<{}\n',
+  'if :; then trap "rm {}" 0; fi',
+  'nice bash -ec "cat {}"',
+  'echo `echo \\`cat {}\\``',
+  "echo $'\\'' {} \\'",
+  'echo "${x:-\'}" {} "\'}"',
+  'cat <<E\n\\\nE\n{}\nE',
+  'echo $(cat {}',
+];
+
+test('a name that cannot be quoted in its place is refused with the cause', (t) => {
+  const name = '`>ran`';
+  for (const script of UNQUOTABLE) golden(t, expand(['sh', '-c', script], name) as string);
+  for (const script of ALSO_UNQUOTABLE)
+    assert.equal(typeof expand(['sh', '-c', script], name), 'string', script);
+  for (const script of ['bash -c \'cat "$1"\' sh {}', '[[ $(wc -c <{}) -gt 1 ]]', 'ls {} -lt'])
+    assert.ok(Array.isArray(expand(['sh', '-c', script], name)), script);
+});
+
+test('scripts as people write them take names with spaces and quotes', () => {
+  const scripts = [
+    'set -euo pipefail; cd {//} && ./tool --in={/} >{out}/log 2>&1 || echo "failed: {}" >&2',
+    'eval "$(conda shell.bash hook)"; source {//}/env; module load x; "$HOME/bin/tool" {}',
+    'tmp=$(mktemp); trap \'rm -f "$tmp"\' EXIT; ${CC:-cc} -c {} -o "$tmp"',
+    'f={}; n=$(stat -c %s "$f"); (( n > 0 )) && echo $(( $(grep -c x {}) / n ))',
+    'while IFS= read -r line; do [[ $line == *.@(a|b) ]] && echo {}; done < <(sort {})',
+    'if ! [ -s {} ]; then exit 1; elif [[ {} -nt x || {} =~ \\.(gz|xz)$ ]]; then :; fi',
+    'mapfile -t lines <{}; read -rp "Remove {}? " answer; printf "done with {}\\n"',
+    'time -p tool {} |& tee {out}/log; exec -a name tool {} {,.bak}',
+    'function run() { local -r f={}; "$@"; }; for x do run tool {}; done',
+    'alias ll="ls -l"\nll {}; compgen -G {}"/*"; flock lock gcc -c {}',
+  ];
+  for (const script of scripts)
+    for (const name of ['a (1).txt', 'it\'s "é"'])
+      assert.ok(Array.isArray(expand(['bash', '-c', script], name)), `${script} with ${name}`);
+  assert.ok(Array.isArray(expand(['bash', '-c', 'tool >& {/}.log'], 'a (1).txt')));
+});
+
+test('a program from a variable takes any name unless the script makes it an evaluator', () => {
+  const scripts = [
+    '"$TOOL" {}',
+    '${CAT:-cat} {}',
+    '$(which cat) {}',
+    '"$(command -v cat)" {}',
+    '$CC -c {}',
+    'P=${P:-cat}; $P {}',
+    'trap : 0; eval "$(conda hook)"; $CARGO test {} | sort',
+    'ssh "$HOST" "ls $PWD"; eval "$SETUP"; cat {}',
+    'exec > >(tee log); cat {}',
+  ];
+  for (const script of scripts)
+    for (const name of ['R&D.txt', 'a;`b`'])
+      assert.ok(Array.isArray(expand(['bash', '-c', script], name)), `${script} with ${name}`);
+  for (const script of ['$SH -c "cat {}"', '${E:-eval} cat {}', 'a=ssh; b=$a; $b host cat {}'])
+    assert.equal(typeof expand(['bash', '-c', script], 'R&D.txt'), 'string', script);
+});
+
+for (const shell of ['dash', 'bash', 'zsh']) {
+  const skip = spawnSync(shell, ['-c', ':']).status === 0 ? false : `${shell} is missing`;
+  test(`every variable in which ${shell} itself keeps a name is followed`, { skip }, (t) => {
+    const uses =
+      'mkdir {}; cd {}; cd .; getopts n: o -n "$PWD"; p="(.*)"; [[ {} =~ $p ]]; read <<E\n$PWD\nE\n: {}';
+    const script = `${uses.replaceAll('{}', 'marker')}; set`;
+    const options = { cwd: temporaryDirectory(t), env: { PATH: process.env['PATH'] } };
+    const listed = String(spawnSync(shell, ['-c', script], options).stdout);
+    const variables = listed.match(/^\w+(?==.*marker)/gm) ?? [];
+    assert.ok(variables.length > 1);
+    const accepting = uses.replace('"$PWD"', 'x').replace('<<E\n$PWD\nE', '<<<{}');
+    assert.ok(Array.isArray(expand([shell, '-c', accepting], 'a;b')));
+    for (const variable of variables) {
+      const evaluating = `${accepting}; eval ": $${variable}"`;
+      assert.equal(typeof expand([shell, '-c', evaluating], 'a;b'), 'string', variable);
+    }
+  });
+}
+
+test('ssh gets a name quoted for the remote shell, except in its own options', () => {
+  assert.deepEqual(expand(['sh', '-c', 'timeout 5 ssh -i {} host -t cat {} <{}'], 'a b'), [
+    ...['sh', '-c', String.raw`timeout 5 ssh -i 'a b' host -t cat ''\''a b'\''' <'a b'`],
+  ]);
+  assert.equal(typeof expand(['sh', '-c', 'ssh host cat {}'], 'a;b'), 'string');
+});
+
+test('a plain name is refused where the shell would give it a meaning', () => {
+  const cases = [
+    ['{} x', 'eval'],
+    ['{} x', 'a=b'],
+    ['x >&{}', '2'],
+    ['a=([2]={})', '\u0001'],
+    ['x >&{}', 'a-'],
+    ['printf {}', '-v'],
+    ['printf "{}"', '5%d'],
+    ['cat <<EOF\nE{}\nEOF', 'OF'],
+    ['cat <<EOF\nE{}\nEOF', 'é'],
+    ['echo "\\{/.}"', '.profile'],
+  ] as const;
+  for (const [script, name] of cases) {
+    assert.equal(typeof expand(['sh', '-c', script], name), 'string', script);
+    assert.ok(Array.isArray(expand(['sh', '-c', script], 'plain')), script);
+  }
+});
+
+test('any text is scanned to its end, and a plain name stays in it', () => {
+  const tokens = [...PIECES, ...'case in esac [[ ]] =~ << <( $( (( a=( eval function'.split(' ')];
+  const scripts = fc.array(fc.constantFrom(...tokens, ' ', ' {} '), { size: 'medium' });
+  const property = fc.property(scripts, (parts) => {
+    const argv = expand(['bash', '-c', `${parts.join('')} {}`], '/name');
+    assert.match(argv[2] ?? '', /\/name/);
+  });
+  fc.assert(property, { seed: SEED, numRuns: RUNS * 40 });
+});
+
+test('a plain name is inserted as it is in every place', () => {
+  const name = '/in/é-1_a=b.txt';
+  for (const script of [...QUOTABLE, ...LIMITED, ...UNQUOTABLE, ...ALSO_UNQUOTABLE]) {
+    const expected = script.replaceAll(/\{(out|scratch|)\}/g, name);
+    assert.deepEqual(expand(['sh', '-c', script], name), ['sh', '-c', expected]);
+  }
+});
+
+test('the script is found behind options and other programs, and nowhere else', () => {
+  const starts = [
+    '/bin/sh -c',
+    'bash -euo pipefail -c',
+    'bash -ec',
+    'dash -c -e --',
+    'bash -co pipefail',
+    'bash --norc --rcfile x -O extglob +x -c',
+    'zsh -oerrexit -c',
+    'zsh -o errexit -c',
+    'env A=b timeout -k 1 5 nice -n 3 /usr/bin/bash -lc',
+    'apptainer exec image sh -c',
+  ];
+  for (const words of starts.map((start) => start.split(' ')))
+    assert.deepEqual(expand([...words, 'wc {} {/.}', 'sh', '-c', '{}'], 'a b/.c'), [
+      ...[...words, "wc 'a b/.c' ''", 'sh', '-c', 'a b/.c'],
+    ]);
+  assert.deepEqual(expand(['nice', 'sh', '-c', '{}'], 'a b'), ['nice', 'sh', '-c', "'a b'"]);
+  for (const start of ['sh', 'sh x.sh -c', 'bash -o noclobber', 'grep bash -c', 'python3 -c'])
+    assert.equal(expand([...start.split(' '), '{}'], 'a b').at(-1), 'a b', start);
+});
+
+test('braces after a dollar sign belong to the shell', () => {
+  const command = ['sh', '-c', 'echo ${id} ${out} ${scratch} ${}', '${out}'];
+  assert.deepEqual(expand(command, 'a'), [...command, 'a']);
+  assert.equal(usesOut({ command }), false);
+});
+
+test('a chosen placeholder stands for the path, and all braces stay', () => {
+  const script = 'f=%; echo "%" ${f%.c} {} {out}';
+  assert.deepEqual(expand(['sh', '-c', script, '%', '{/}'], 'a b', '%'), [
+    ...['sh', '-c', 'f=\'a b\'; echo "a b" ${f%.c} {} {out}', 'a b', '{/}'],
+  ]);
+  assert.deepEqual(expand(['p', '{}{id}', '${}'], 'a', '{}'), ['p', 'a{id}', '${}']);
+  assert.deepEqual(expand(['p', '{}'], 'a', '%'), ['p', '{}', 'a']);
+  assert.equal(programVaries({ command: ['{}'], placeholder: '%' }), false);
+  assert.equal(programVaries({ command: ['./%'], placeholder: '%' }), true);
+  assert.equal(usesOut({ command: ['p', '{out}'], placeholder: '%' }), false);
+  assert.equal(usesOut({ command: ['sh', '-c', 'ls $FLOCKSTEP_OUT'], placeholder: '%' }), true);
+});
+
+test('a chosen placeholder is part of the identity of a command', () => {
+  const command = ['p', '%'];
+  assert.deepEqual(commandIdentity({ command }), command);
+  const judging = { feedback: false, timeoutMs: 0, maxAttempts: 1, acceptExit: [0] };
+  const shared = { command, ...judging, shards: null, memberTtlMs: 1, clusterTimeoutMs: 1 };
+  const digests = [undefined, '%', '@'].map((placeholder) =>
+    configurationDigest({ ...shared, placeholder }),
+  );
+  assert.equal(new Set(digests).size, 3);
+});
+
+const namesFile = (value: string): boolean => ['d/day one.txt', 'a&b'].includes(value);
+
+test('a value that names a file is quoted as a path, with its parts', () => {
+  const scriptOf = (script: string, values: readonly string[], exists = namesFile): string => {
+    const parameters = values.map((value, at) => ({ name: `${at + 1}`, value }));
+    const expander = commandExpander({ command: ['sh', '-c', script] }, exists);
+    const expansion = expander({ path: '', id: '', out: '', parameters });
+    return 'argv' in expansion ? (expansion.argv[2] ?? '') : expansion.refusal;
+  };
+  for (const [script, expected] of [
+    ['sort {1} >{1}.sorted', "sort 'd/day one.txt' >'d/day one.txt'.sorted"],
+    ['sort {2} "{1}" >{1/.}', `sort -n -r "d/day one.txt" >'day one'`],
+    ['sort {}', "sort 'd/day one.txt' -n -r"],
+    ['echo {.}', "echo 'd/day one' -n -r"],
+    ['{1}', 'd/day one.txt'],
+  ] as const)
+    assert.equal(scriptOf(script, ['d/day one.txt', '-n -r']), expected);
+  assert.match(scriptOf('eval cat {}', ['a&b']), /^not run: /);
+  assert.equal(scriptOf('eval cat {}', ['a&c']), 'eval cat a&c');
+  assert.equal(scriptOf('cat {}', ['plain.txt'], assert.fail), 'cat plain.txt');
+});
+
+test('values are inserted as they are, with one warning if one holds shell syntax', (t) => {
+  const warningsFor = (script: string, values: readonly string[]): string[] => {
+    const warnings: string[] = [];
+    const see = shellSyntaxWarner(
+      { command: ['sh', '-c', script, 'sh', '{}'] },
+      namesFile,
+      (text) => warnings.push(text),
+    );
+    for (const value of values) see([{ name: '1', value }]);
+    return warnings;
+  };
+  const [warning, ...more] = warningsFor('cc {1}', ['-O2 -g', 'a;b', '$(c)']);
+  golden(t, warning);
+  assert.deepEqual(more, []);
+  assert.equal(warningsFor('cc "{}"', ['$x']).length, 1);
+  for (const script of ['cc "$1"', '{}', "cc '{}'", 'cc "{}"'])
+    assert.deepEqual(warningsFor(script, ['a;b']), [], script);
+  assert.deepEqual(warningsFor('cat {} >{.}.txt', ['a&b', 'd/day one.txt']), []);
+  for (const script of ['cat in/{}', 'cat {}_1.fq', 'date > {}'])
+    assert.match(warningsFor(script, ['day two']).join(), /as several words/, script);
+  assert.match(warningsFor('cd d; cat {}', ['a.c b.c', 'day one.txt']).join(), /value day one/);
+  assert.deepEqual(warningsFor('cat "in/{}"', ['day two']), []);
+  const parameters = [{ name: '1', value: '-O2 *.c' }];
+  const expander = commandExpander({ command: ['sh', '-c', 'cc {} -o {out}/a'] });
+  assert.deepEqual(expander({ path: '', id: '', out: '/o ut', parameters }), {
+    argv: ['sh', '-c', "cc -O2 *.c -o '/o ut'/a"],
+  });
+});
+
+test('any bytes survive as text, also through JSON', () => {
+  const property = fc.property(fc.uint8Array(), fc.string({ unit: 'grapheme' }), (raw, text) => {
+    const bytes = Buffer.concat([raw, Buffer.from(`${text}\u{10080}`), raw]);
+    const sent = JSON.parse(JSON.stringify(textOfBytes(bytes))) as string;
+    assert.deepEqual(bytesOfText(sent), bytes);
+  });
+  fc.assert(property, { seed: SEED });
+});

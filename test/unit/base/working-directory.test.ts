@@ -1,0 +1,86 @@
+/** What `--workdir` does to the words of a command. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { commandExpander, usesOut, usesScratch } from '../../../src/base/template/expansion.ts';
+import { ItemNames } from '../../../src/base/template/item-names.ts';
+import { commandIdentity } from '../../../src/base/template/template.ts';
+
+const HERE = '/here';
+const EXISTING = new Set(['a.txt', 'a b.txt', '1', 'cases', 'cases/', 'cases/a/', 'tree', 'tree/']);
+
+const expand = (workdir: string, command: readonly string[], ...values: string[]) =>
+  commandExpander({ command, workdir, here: HERE }, (path) => EXISTING.has(path))({
+    path: values.join(' '),
+    id: 'id',
+    out: '/out',
+    scratch: '/scratch',
+    parameters: values.map((value, at) => ({ name: `${at + 1}`, value })),
+  });
+
+const argumentsOf = (words: readonly string[], value: string): string[] => {
+  const expansion = expand('{out}', ['run', ...words], value);
+  assert.ok('argv' in expansion);
+  return expansion.argv.slice(1);
+};
+
+test('the program and the values that are paths become absolute, and plain words stay', () => {
+  assert.deepEqual(expand('{out}', ['./sim', 'a.txt', '{1}', '{2}'], 'a.txt', 'cases/a/'), {
+    argv: [`${HERE}/sim`, 'a.txt', `${HERE}/a.txt`, `${HERE}/cases/a/`],
+    directory: '/out',
+  });
+  assert.deepEqual(argumentsOf(['{}'], 'cases/new.txt'), [`${HERE}/cases/new.txt`]);
+  assert.deepEqual(argumentsOf(['-I{}', '--in={}', '{.}.log', '{/}'], 'a.txt'), [
+    ...[`-I${HERE}/a.txt`, `--in=${HERE}/a.txt`, `${HERE}/a.log`, 'a.txt'],
+  ]);
+});
+
+test('a value stays if it only resembles a path, or continues one', () => {
+  for (const value of ['1', 'tree', '1/2', 'none.txt', 'cases/a cases/b', 'https://x/y', ''])
+    assert.deepEqual(argumentsOf(['{}'], value), [value]);
+  assert.deepEqual(argumentsOf(['../{}', 'copy_{}', '{out}/{}'], 'a.txt'), [
+    '../a.txt',
+    'copy_a.txt',
+    '/out/a.txt',
+  ]);
+});
+
+test('a script gets an absolute path quoted, and a value that is the script as it is', () => {
+  const scriptOf = (script: string, value: string): string | undefined =>
+    argumentsOf(['sh', '-c', script], value).at(-1);
+  assert.equal(scriptOf('cat {} ;', 'a b.txt'), `cat '${HERE}/a b.txt' ;`);
+  assert.equal(scriptOf('cat >{}', 'cases/$new'), `cat >'${HERE}/cases/$new'`);
+  assert.deepEqual(expand('{out}', ['sh', '-c', '{}'], 'cases/run'), {
+    argv: ['sh', '-c', 'cases/run'],
+    directory: '/out',
+  });
+});
+
+test('the item is appended unless the command or the directory has it', () => {
+  assert.deepEqual(expand('{}', ['make'], 'cases/a/'), { argv: ['make'], directory: 'cases/a/' });
+  assert.deepEqual(expand('runs/{1}', ['make'], 'x'), { argv: ['make'], directory: 'runs/x' });
+  assert.deepEqual(argumentsOf([], 'a.txt'), [`${HERE}/a.txt`]);
+  assert.ok('refusal' in expand('{}', ['make'], ''));
+});
+
+test('the base name of a directory with a final slash names a working directory and an item', () => {
+  assert.deepEqual(expand('runs/{1/}', ['make', '{1//}'], 'cases/a/'), {
+    argv: ['make', `${HERE}/cases`],
+    directory: 'runs/a',
+  });
+  const parameters = [{ name: '1', value: 'cases/a.b/' }];
+  const names = ['{1/}', '{/.}', '{1}'].map((template) =>
+    new ItemNames(template).take('cases/a.b/', parameters, 'row'),
+  );
+  assert.deepEqual(names, ['a.b', 'a', 'cases/a.b/']);
+});
+
+test('the directory asks for {out} and {scratch}, and is a part of the command', () => {
+  const command = ['make'];
+  assert.ok(usesOut({ command, workdir: '{out}/x' }) && !usesOut({ command, workdir: '{}' }));
+  assert.ok(usesScratch({ command, workdir: '{scratch}' }));
+  assert.deepEqual(commandIdentity({ command }), command);
+  assert.notDeepEqual(
+    commandIdentity({ command, workdir: 'a' }),
+    commandIdentity({ command, workdir: 'b' }),
+  );
+});

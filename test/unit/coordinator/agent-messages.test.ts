@@ -1,0 +1,112 @@
+/** Lines of an agent's client: what is a request, and why not. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import * as fc from 'fast-check';
+import { parseRequest } from '../../../src/coordinator/wire/messages.ts';
+import { isAgentMessage } from '../../../src/base/records/generated/agent-message.ts';
+import { JSON_DEPTH_MAX, repeatedKey } from '../../../src/base/strings/wire-text.ts';
+import { golden } from '../../support/golden.ts';
+
+const reason = (line: string | null): string => {
+  const parsed = parseRequest(line);
+  return parsed.ok ? '' : parsed.reason;
+};
+
+test('requests need not be canonical text', () => {
+  for (const line of [
+    '{"type":"claim","count":1}',
+    ' { "count" : 1 , "type" : "claim" } ',
+    '{"type":"claim","count":1e0}',
+    '{"type":"publish","id":1,"name":"\\u00e9","content":"\\u00e9"}',
+    '{"type":"send","id":1,"to":0,"tag":0,"data":{"a":[{"a":1},{"a":1}],"b":"a:"}}',
+  ])
+    assert.equal(reason(line), '', line);
+});
+
+test('what is no request is refused by name', (t) => {
+  const cases = [
+    null,
+    '',
+    'null',
+    '{}',
+    '{"type":1}',
+    '{"type":"constructor"}',
+    '{"type":"hello"}',
+    '{"type":"hello","v":"1"}',
+    '{"type":"claim"}',
+    '{"type":"claim","count":1.5}',
+    '{"type":"complete","item":"x","token":1}',
+    '{"type":"complete","type":"claim","count":1}',
+    '{"type":"send","id":1,"to":0,"tag":0,"data":{"a":1, "\\u0061" :2}}',
+    `{"type":"send","data":${'['.repeat(JSON_DEPTH_MAX)}`,
+    '{"type":"send","data":"\\ud800"}',
+    '{"type":"send","__proto__":1}',
+  ];
+  for (const line of cases) golden(t, reason(line));
+});
+
+test('id 0 is as good as any, in each request that has one and in its answer', (t) => {
+  for (const line of [
+    '{"type":"publish","id":0,"name":null,"content":""}',
+    '{"type":"call","id":0,"peer":0,"procedure":"add","arguments":{}}',
+    '{"type":"exchange","id":0,"kind":"sum","payload":1}',
+    '{"type":"send","id":0,"to":0,"tag":0,"data":1}',
+    '{"type":"receive","id":0}',
+    '{"type":"probe","id":0}',
+    '{"type":"cancel","id":0}',
+  ])
+    assert.equal(reason(line), '', line);
+  golden(t, reason('{"type":"probe","id":-1}'));
+  assert.ok(isAgentMessage({ type: 'published', id: 0, item: 'a'.repeat(64), added: true }));
+  assert.ok(isAgentMessage({ type: 'refused', id: 0, code: 'E_USAGE', text: 'no' }));
+});
+
+test('a text above 1 MiB is refused by its length, with the way out', (t) => {
+  const long = 'x'.repeat(2 ** 20);
+  const base64 = Buffer.from(long).toString('base64');
+  const publish = { type: 'publish', id: 1, name: 'n' };
+  const complete = { type: 'complete', item: 'a'.repeat(64), token: 1 };
+  const said = (request: object): string => reason(JSON.stringify(request));
+  for (const request of [
+    { ...publish, content: long },
+    { ...publish, contentBase64: base64 },
+    { ...complete, stdout: long },
+    { ...complete, stdoutBase64: base64 },
+  ])
+    assert.equal(said(request), '');
+  assert.equal(
+    said({ ...publish, content: `${long}x` }),
+    'publish: content is longer than 1 MiB, give a path',
+  );
+  golden(t, said({ ...publish, contentBase64: `${base64}xxxx` }));
+  golden(t, said({ ...complete, stdout: `${long}x` }));
+  golden(t, said({ ...complete, stdoutBase64: `${base64}xxxx` }));
+  golden(t, reason(null));
+});
+
+test('a key is found twice exactly when an object has it twice', () => {
+  fc.assert(
+    fc.property(fc.jsonValue({ maxDepth: 4 }), fc.string(), (value, key) => {
+      const text = JSON.stringify(value, null, 1);
+      if (text.includes('\\ud')) return;
+      assert.equal(repeatedKey(text), null);
+      const name = JSON.stringify(key);
+      if (name.includes('\\ud')) return;
+      assert.equal(
+        repeatedKey(`[${text},{${name}:${text},"${'x'.repeat(40)}":0,${name} :1}]`),
+        key,
+      );
+    }),
+    { seed: 1, numRuns: 300 },
+  );
+});
+
+test('a character that is escaped as two halves is accepted, and one half is not', () => {
+  const isAccepted = (name: string): boolean =>
+    parseRequest(`{"type":"publish","id":1,"name":"${name}","content":""}`).ok;
+  assert.deepEqual(['\\ud83d\\ude00', '\\ud83d', '\\\\ud83d\\ude00'].map(isAccepted), [
+    true,
+    false,
+    false,
+  ]);
+});

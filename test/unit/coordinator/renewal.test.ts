@@ -1,0 +1,278 @@
+/** The renewals of several masters over one disk, from root's request to everybody's count. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { exchangeToken, lockIdentity } from '../../../src/coordinator/proof/rules/digest.ts';
+import { FlockstepError } from '../../../src/base/errors/errors.ts';
+import { silentLog } from '../../../src/base/ports/log.ts';
+import { layout } from '../../../src/base/records/layout.ts';
+import { createNonceFiles } from '../../../src/coordinator/proof/nonce-files.ts';
+import { Renewal, type RenewalContext } from '../../../src/coordinator/proof/renewal.ts';
+import { renewalTiming } from '../../../src/coordinator/proof/rules/renewal.ts';
+import type { ProofResult } from '../../../src/coordinator/proof/rules/result.ts';
+import type { ViewMembership } from '../../../src/coordinator/members/membership.ts';
+import { golden } from '../../support/golden.ts';
+import {
+  Bus,
+  Client,
+  Disk,
+  EPOCH,
+  observationFor,
+  rootObserver,
+  runGeneration,
+  testRandom,
+  VirtualClock,
+} from '../support/proof-world.ts';
+
+const VIEW = '01'.repeat(32);
+const OPTIONS = { renewJitter: 0, clusterTimeoutMs: 30_000, memberTtlMs: 6_000 };
+const INTERVAL_MS = 5_000;
+/** T: a third of the member TTL. */
+const TIMEOUT_MS = 2_000;
+
+interface Told {
+  readonly results: ProofResult[];
+  readonly fatal: string[];
+  readonly unheard: string[];
+}
+
+/** Masters that have proved the lock once. What a test changes here is so from the next generation on. */
+class World {
+  readonly disk = new Disk();
+  readonly clock = new VirtualClock();
+  readonly clients: string[];
+  readonly faults: { lockAlwaysAcquired?: boolean }[];
+  readonly masters: Renewal[] = [];
+  readonly told: Told[] = [];
+  /** What stands in root's register. */
+  request: object | null = null;
+  heartbeat: RenewalContext['heartbeat'] = async () => [];
+  private readonly buses = new Map<bigint, Bus>();
+
+  constructor(clients: readonly string[]) {
+    this.clients = [...clients];
+    this.faults = clients.map(() => ({}));
+  }
+
+  static async of(
+    clients: readonly string[],
+    changes: Partial<RenewalContext> = {},
+  ): Promise<World> {
+    const world = new World(clients);
+    const { disk, clock } = world;
+    const { results } = await runGeneration({ disk, clock, masters: clients });
+    for (const [rank, first] of results.entries()) world.add(rank, first, changes);
+    return world;
+  }
+
+  private add(rank: number, first: ProofResult, changes: Partial<RenewalContext>): void {
+    const { disk, clock, clients } = this;
+    const { locks, directory } = new Client(disk, this.faults[rank]);
+    const members = clients.map((_, each) => ({ rank: each }));
+    const ports = {
+      clock,
+      locks,
+      directory,
+      random: testRandom,
+      log: silentLog,
+      roots: [rootObserver('state root', locks, layout.state(EPOCH))],
+      identity: { observe: () => observationFor(disk, this.clients[rank] ?? '').identity },
+    };
+    const membership = {
+      rank,
+      ports,
+      options: { ...OPTIONS, renewIntervalMs: INTERVAL_MS },
+      view: { epoch: EPOCH, view: 1, digest: VIEW, members },
+      observation: observationFor(disk, clients[rank] ?? ''),
+      own: {
+        update: ({ renewal }: { renewal: object }) => (this.request = renewal),
+        flush: () => undefined,
+      },
+      peers: { frame: () => ({ renewal: this.request }) },
+    } as unknown as ViewMembership;
+    const told: Told = { results: [], fatal: [], unheard: [] };
+    this.told.push(told);
+    const context: RenewalContext = {
+      membership,
+      timing: renewalTiming({ ...OPTIONS, renewIntervalMs: INTERVAL_MS }, 0),
+      isReliedOn: true,
+      exchange: (generation, deadlineMs) =>
+        this.busOf(generation, deadlineMs).exchangeOf(
+          rank,
+          exchangeToken(lockIdentity(EPOCH), generation),
+        ),
+      nonceFiles: createNonceFiles({ directory, random: testRandom }, EPOCH),
+      proved: { root: disk.rootIdentity, locks: new Map() },
+      heartbeat: () => this.heartbeat(),
+      record: async (result) => void told.results.push(result),
+      fatal: (error) => told.fatal.push((error as Error).message),
+      onTimeout: null,
+      changed: () => undefined,
+      ...changes,
+    };
+    this.masters.push(new Renewal(context, first));
+  }
+
+  private busOf(generation: bigint, deadlineMs: number): Bus {
+    const ranks = this.clients.map((_, rank) => rank);
+    const bus = this.buses.get(generation) ?? new Bus(ranks, this.clock, deadlineMs);
+    this.buses.set(generation, bus);
+    return bus;
+  }
+
+  /** Lets time pass, then all look once, root first, and end what they began. */
+  async turn(afterMs = INTERVAL_MS, masters: readonly Renewal[] = this.masters): Promise<void> {
+    await this.clock.drive(this.clock.sleep(afterMs));
+    for (const master of masters) master.poll(true);
+    await this.clock.drive(Promise.all(masters.map((master) => master.settled())));
+  }
+
+  /** Generation, successes, failures: the same on all masters. */
+  counts(masters: readonly Renewal[] = this.masters): (string | number)[] {
+    const all = masters.map((master) => {
+      const { generation, successes, failures } = master.metrics(null);
+      return [generation, successes, failures];
+    });
+    for (const each of all) assert.deepEqual(each, all[0]);
+    return all[0] ?? [];
+  }
+}
+
+test('fifty generations over one lock file: counts grow, nothing else does', async () => {
+  const world = await World.of(['a', 'b']);
+  await world.turn();
+  const files = world.disk.files.size;
+  for (let generation = 2; generation <= 50; generation++) {
+    await world.turn();
+    assert.deepEqual(world.counts(), [String(generation), generation, 0]);
+    assert.deepEqual([world.disk.files.size, world.disk.openDescriptors], [files, 0]);
+  }
+  // Nothing is due yet, and a request that was obeyed is no news.
+  await world.turn(INTERVAL_MS - 1);
+  assert.deepEqual(world.counts(), ['50', 50, 0]);
+  assert.deepEqual(
+    world.masters.map(({ quarantined }) => quarantined),
+    [0, 0],
+  );
+});
+
+test('P-97: a lock that stops excluding fails the next generation, alike on every master', async (t) => {
+  const world = await World.of(['a', 'b', 'b']);
+  await world.turn();
+  for (const faults of world.faults) faults.lockAlwaysAcquired = true;
+  await world.turn();
+  assert.deepEqual(world.counts(), ['2', 1, 1]);
+  for (const { fatal, results } of world.told) {
+    golden(t, fatal.join());
+    assert.deepEqual(
+      results.map(({ verified }) => verified),
+      [true, false],
+    );
+  }
+  for (const master of world.masters) assert.equal(master.isProofValid(), false);
+  // After a failure no generation begins, whoever asks for it.
+  world.masters[0]?.ask(9n);
+  await world.turn();
+  assert.deepEqual(world.counts(), ['2', 1, 1]);
+});
+
+test('P-95: other clients than at the start are a failure on every master, and told as one', async (t) => {
+  for (const clients of [
+    ['a', 'b', 'c'],
+    ['a', 'a', 'a'],
+  ] as const) {
+    const world = await World.of(['a', 'b', 'b']);
+    world.clients.splice(0, 3, ...clients);
+    await world.turn();
+    assert.deepEqual(world.counts(), ['1', 0, 1]);
+    for (const { fatal, results } of world.told) {
+      golden(t, fatal.join());
+      assert.deepEqual([results[0]?.clean, results[0]?.transcript], [false, '']);
+      assert.ok(fatal.join().endsWith(results[0]?.error || 'no error'));
+    }
+  }
+});
+
+test('P-92: requests that do not fit are counted once and change nothing', async () => {
+  const world = await World.of(['a', 'b']);
+  const [root, peer] = world.masters;
+  assert.ok(root && peer);
+  await world.turn();
+  const right = world.request;
+  for (const request of [{ ...right, view: 'cd'.repeat(32) }, { ...right, generation: '7' }, {}]) {
+    world.request = request;
+    await world.turn(1, [peer, peer]);
+  }
+  assert.equal(peer.quarantined, 3);
+  world.request = right;
+  await world.turn(1, [peer]);
+  assert.equal(peer.quarantined, 3);
+  await world.turn();
+  assert.deepEqual(world.counts(), ['2', 2, 0]);
+});
+
+test('P-93: a heartbeat that fails or hangs is told by its master to all', async (t) => {
+  for (const heartbeat of [
+    () => Promise.reject(new Error('disk gone')),
+    () => new Promise(() => undefined),
+  ] as const) {
+    const world = await World.of(['a', 'b']);
+    world.heartbeat = () => {
+      world.heartbeat = async () => [];
+      return heartbeat();
+    };
+    await world.turn();
+    assert.deepEqual(world.counts(), ['1', 0, 1]);
+    golden(t, world.told[0]?.fatal.join());
+  }
+  const world = await World.of(['a', 'b']);
+  const stopped = new FlockstepError('E_INTERRUPTED', 'asked to stop');
+  world.heartbeat = () => Promise.reject(stopped);
+  await world.turn();
+  assert.deepEqual(world.told[0]?.fatal, ['asked to stop']);
+});
+
+test('P-99: silence is a failed generation, once, where no other view can come', async (t) => {
+  const world = await World.of(['a', 'b']);
+  const peers = world.masters.slice(1);
+  await world.turn(INTERVAL_MS + TIMEOUT_MS, peers);
+  assert.deepEqual(world.counts(peers), ['0', 0, 0]);
+  for (let turn = 0; turn < 2; turn++) await world.turn(1, peers);
+  assert.deepEqual(world.counts(peers), ['1', 0, 1]);
+  assert.equal(world.told[1]?.fatal.length, 1);
+  golden(t, world.told[1]?.fatal[0]);
+
+  const root = world.masters.slice(0, 1);
+  await world.turn(0, root);
+  assert.deepEqual(world.counts(), ['1', 0, 1]);
+  golden(t, world.told[0]?.fatal.join());
+});
+
+test('silence suspends the view where another one can come, unless the root is another one', async (t) => {
+  for (const isExchanged of [false, true]) {
+    const unheard: string[] = [];
+    const world = await World.of(['a', 'b'], { onTimeout: ({ message }) => unheard.push(message) });
+    if (isExchanged) world.disk.rootIdentity = world.disk.newIdentity();
+    await world.turn(INTERVAL_MS + TIMEOUT_MS + 1, world.masters.slice(1));
+    assert.deepEqual([unheard.length, world.told[1]?.fatal.length], isExchanged ? [0, 1] : [1, 0]);
+    golden(t, [...unheard, ...(world.told[1]?.fatal ?? [])].join());
+    assert.equal(world.masters[1]?.failedGeneration, isExchanged ? '1' : '0');
+  }
+});
+
+test('P-99: whoever fails counts the generation that the others are in, or have failed', async () => {
+  const world = await World.of(['a', 'b']);
+  const [root, peer] = world.masters;
+  await world.turn();
+  peer?.concede(new FlockstepError('E_STORE', 'disk gone'));
+  assert.equal(peer?.failedGeneration, '0');
+  await world.turn(INTERVAL_MS, world.masters.slice(0, 1));
+  assert.equal(root?.failedGeneration, '2');
+  peer?.concede(new FlockstepError('E_STORE', 'disk gone'));
+  assert.deepEqual(world.counts(), ['2', 1, 1]);
+
+  const other = await World.of(['a', 'b']);
+  const details = { failedGeneration: '1' };
+  for (const master of other.masters)
+    master.concede(new FlockstepError('E_CONTROL', 'the others failed', { details }));
+  assert.deepEqual(other.counts(), ['1', 0, 1]);
+});

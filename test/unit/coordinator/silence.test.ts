@@ -1,0 +1,20 @@
+/** When a master counts as lost: after its TTL, or sooner where its process is gone from the observer's host. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { isLost } from '../../../src/coordinator/members/pace.ts';
+
+const [here, gone] = [() => false, () => true];
+
+test('a silent master is waited for as long as its TTL, unless its process is gone from this host', () => {
+  assert.equal(isLost(29_000, 30_000, here), false);
+  assert.equal(isLost(30_001, 30_000, here), true);
+  assert.equal(isLost(7_000, 30_000, gone), true);
+});
+
+test('a process that cannot be found may be in another container: its register must have missed a heartbeat', () => {
+  // Heartbeats are 3.75 s apart with this TTL, and 5 s with the next one.
+  assert.equal(isLost(5_000, 30_000, gone), false);
+  assert.equal(isLost(8_000, 60_000, gone), false);
+  // With a short TTL its commands must have had the time to end.
+  assert.equal(isLost(2_500, 4_000, gone), false);
+});

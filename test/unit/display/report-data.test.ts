@@ -1,0 +1,370 @@
+/** What the page of `report` is told: pure, from results and records to columns, figures and words. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { JobFacts } from '../../../src/display/html/columns.ts';
+import { reportData } from '../../support/report-data.ts';
+import { eventsOf, machinesOf } from '../../../src/display/html/events.ts';
+import {
+  hostsOf,
+  progressOf,
+  spansOf,
+  timesOf,
+  totalsOf,
+} from '../../../src/display/html/figures.ts';
+import { headlineOf } from '../../../src/display/html/headline.ts';
+import { History } from '../../../src/display/html/history.ts';
+import { lanesOf } from '../../../src/display/html/lanes.ts';
+import { EVERYTHING, Selection } from '../../../src/display/html/selection.ts';
+import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';
+import { NOT_MEASURED } from '../../../src/jobs/reader/results/measures.ts';
+import type { Dated } from '../../../src/jobs/reader/records.ts';
+import type { Evidence } from '../../../src/base/records/generated/evidence.ts';
+import type { Transaction } from '../../../src/base/records/generated/transaction.ts';
+import type { View } from '../../../src/base/records/generated/view.ts';
+
+const BEGAN = 1_700_000_000_000;
+
+const result = (name: string, more: Partial<ItemResult> = {}): ItemResult => ({
+  item: name.padEnd(64, '0'),
+  content: '',
+  name,
+  parameters: [],
+  status: 'done',
+  reason: '',
+
+  exitStatus: 0,
+  signal: null,
+  timedOut: false,
+  cause: null,
+  memoryPerItemBytes: null,
+  timeoutMs: null,
+  finding: null,
+  startedAt: BEGAN,
+  durationMs: 1000,
+  attempts: 1,
+  host: 'a',
+  worker: 1,
+  stdoutBytes: 0,
+  stderrBytes: 0,
+  origin: null,
+  current: true,
+  superseded: false,
+  ...NOT_MEASURED,
+  lastLine: '',
+  path: null,
+  ...more,
+});
+
+const facts = (results: readonly ItemResult[], more: Partial<JobFacts> = {}): JobFacts => ({
+  results,
+  attempts: [],
+  madeAt: BEGAN + 60_000,
+  place: '/out',
+  state: 'finished',
+  events: () => [],
+  commands: [],
+  machines: [],
+  proof: '',
+  ...more,
+});
+
+const failure = (name: string, lastLine: string, reason = 'exit status 3'): ItemResult =>
+  result(name, { status: 'failed', exitStatus: 3, reason, lastLine });
+
+test('a failure shows its message in place of the end of a backtrace', () => {
+  const results = [failure('a', 'Execution halted'), failure('b', 'Execution halted')];
+  const messageOf = ({ name }: ItemResult): string => (name === 'a' ? 'no rows' : 'no licence');
+  const { causes, lines } = reportData(facts(results, { messageOf }));
+  assert.deepEqual(lines, ['no rows', 'no licence']);
+  assert.deepEqual(
+    causes.map(({ said }) => said),
+    lines,
+  );
+});
+
+test('causes are told by how often they occur, with an example each', () => {
+  const data = reportData(
+    facts([
+      failure('one', 'no room for 1'),
+      result('fine'),
+      failure('two', 'cannot open /a/b'),
+      failure('three', 'cannot open /c'),
+    ]),
+  );
+  assert.deepEqual(data.causes, [
+    { text: 'exit status 3: cannot open …', item: 2, said: 'cannot open /a/b' },
+    { text: 'exit status 3: no room for N', item: 0, said: 'no room for 1' },
+  ]);
+  assert.deepEqual(data.items.cause, [1, -1, 0, 0]);
+});
+
+test('an item whose name cannot be typed is found by its id', () => {
+  const names = ['-dash', 'a b', 'two\nlines', 'esc\u001b[1m'];
+  const { words } = reportData(
+    facts(names.map((name, place) => result(name, { item: `${place}`.repeat(64) }))),
+  );
+  assert.deepEqual(words, { 0: '0'.repeat(12), 2: '2'.repeat(12), 3: '3'.repeat(12) });
+});
+
+test('last lines of items that are done are kept up to a limit, those of failures whole', () => {
+  const long = 'x'.repeat(200);
+  const one = result('one');
+  const many = Array.from({ length: 42_000 }, (_, index) => ({
+    ...one,
+    lastLine: `${index}${long}`,
+  }));
+  const { lines, items } = reportData(facts([...many, failure('last', long)]));
+  assert.ok(lines.reduce((sum, line) => sum + line.length, 0) < 4_001_000);
+  assert.equal(lines[items.line[0] ?? -1]?.length, 101);
+  assert.equal(lines[items.line.at(-1) ?? -1], long);
+});
+
+test('totals leave out pauses; progress counts each item where it ended', () => {
+  const hour = 3_600_000;
+  const data = reportData(
+    facts([
+      result('a', { durationMs: 4000 }),
+      result('b', { worker: 2, durationMs: 2000 }),
+      failure('c', ''),
+      result('d', { startedAt: BEGAN + hour, durationMs: 6000 }),
+      result('e', {
+        status: 'waiting',
+        startedAt: null,
+        durationMs: null,
+        host: null,
+        worker: null,
+      }),
+    ]),
+  );
+  const spans = spansOf(data);
+  const totals = totalsOf(data, spans);
+  assert.deepEqual(totals, {
+    done: 3,
+    failed: 1,
+    running: 0,
+    waiting: 1,
+    earlier: 0,
+    wallMs: hour + 6000,
+    pausedMs: hour - 4000,
+    commandMs: 13_000,
+    atOnce: 1.3,
+  });
+  assert.equal(headlineOf({ state: 'stopped' }, totals), 'Stopped: 3 done, 1 failed, 1 left');
+  const { at, done, failed, running } = progressOf(spans.slice(0, 3), 4000, 4);
+  assert.deepEqual(at, [0, 1000, 2000, 3000, 4000]);
+  assert.deepEqual(
+    [done, failed],
+    [
+      [0, 0, 1, 1, 2],
+      [0, 1, 1, 1, 1],
+    ],
+  );
+  assert.deepEqual(running, [0, 3, 2, 1, 1]);
+});
+
+test('attempts before the last one are told of their host and lane, the last one with its item alone', () => {
+  const attempt = { item: 'a'.padEnd(64, '0'), durationMs: 500, host: 'b', worker: 1 };
+  const data = reportData(
+    facts([result('a', { startedAt: BEGAN + 700 }), result('b', { startedAt: BEGAN + 900 })], {
+      attempts: [
+        { ...attempt, startedAt: BEGAN },
+        { ...attempt, startedAt: BEGAN + 700, host: 'a' },
+      ],
+    }),
+  );
+  assert.equal(data.from, BEGAN);
+  assert.deepEqual(data.retried, { item: [0], start: [0], took: [500], host: [1], worker: [1] });
+  assert.deepEqual(
+    hostsOf(data).map(({ host, done, retried, commandMs }) => [host, done, retried, commandMs]),
+    [
+      ['a', 2, 0, 2000],
+      ['b', 0, 1, 500],
+    ],
+  );
+  // Two masters of host a have a worker 1 each.
+  assert.deepEqual(
+    lanesOf(data.hosts, spansOf(data)).map(({ host, lanes }) => [
+      host,
+      lanes.map((lane) => lane.length),
+    ]),
+    [
+      ['a', [1, 1]],
+      ['b', [1]],
+    ],
+  );
+});
+
+test('times: every item is in one bin, and the slowest come first', () => {
+  const binsOf = (times: readonly number[]) => {
+    const results = times.map((durationMs, index) => result(`i${index}`, { durationMs }));
+    return timesOf(reportData(facts(results)));
+  };
+  const { bins, medianMs, maxMs, slowest, count } = binsOf([0, 1, 19, 20, 150, 150, 4000]);
+  assert.deepEqual([count, medianMs, maxMs, slowest[0]], [7, 20, 4000, 6]);
+  const found = ({ bins: all }: Pick<ReturnType<typeof binsOf>, 'bins'>) =>
+    all.filter((bin) => bin.count > 0).map((bin) => [bin.fromMs, bin.toMs, bin.count]);
+  assert.deepEqual(found({ bins }), [
+    [0, 1, 1],
+    [1, 2, 1],
+    [10, 20, 1],
+
+    [20, 50, 1],
+    [100, 200, 2],
+    [2000, 5000, 1],
+  ]);
+  assert.deepEqual(found(binsOf([720, 739, 815])), [
+    [720, 730, 1],
+    [730, 740, 1],
+    [810, 820, 1],
+  ]);
+  assert.deepEqual(found(binsOf([60_000, 60_000])), [[60_000, 61_000, 2]]);
+  assert.deepEqual(found(binsOf([5, 10 ** 10])), [
+    [5, 10, 1],
+    [240 * 3_600_000, Infinity, 1],
+  ]);
+  assert.equal(timesOf(reportData(facts([]))).count, 0);
+});
+
+test('a search finds words in whatever is known of an item; sorting counts as people do', () => {
+  const selection = new Selection(
+    reportData(
+      facts([
+        result('case-10', { lastLine: 'SAT', durationMs: 5 }),
+        failure('case-9', 'cannot open'),
+        result('case-2', {
+          host: 'node7',
+          parameters: [{ name: 'seed', value: '0.5' }],
+          durationMs: null,
+        }),
+      ]),
+    ),
+  );
+  const input = { key: 'input', isDescending: false } as const;
+  const found = (text: string): number[] => [...selection.rows({ ...EVERYTHING, text }, input)];
+  assert.deepEqual(
+    [
+      found(''),
+      found('sat'),
+      found('case open'),
+      found('NODE7'),
+      found('0.5'),
+      found('case zebra'),
+    ],
+    [[0, 1, 2], [0], [1], [2], [2], []],
+  );
+  assert.deepEqual([...selection.rows({ ...EVERYTHING, status: 'f' }, input)], [1]);
+  assert.deepEqual([...selection.rows({ ...EVERYTHING, cause: 0 }, input)], [1]);
+  const sorted = (key: 'names' | 'took' | 'status', isDescending: boolean): number[] => [
+    ...selection.rows(EVERYTHING, { key, isDescending }),
+  ];
+  assert.deepEqual(
+    [sorted('names', false), sorted('names', true)],
+    [
+      [2, 1, 0],
+      [0, 1, 2],
+    ],
+  );
+  assert.deepEqual(
+    [sorted('took', false), sorted('took', true)],
+    [
+      [0, 1, 2],
+      [1, 0, 2],
+    ],
+  );
+  assert.deepEqual(sorted('status', false), [1, 0, 2]);
+});
+
+const view = (number: number, hosts: readonly string[], cause: Partial<View['cause']> = {}): View =>
+  ({
+    view: number,
+    members: hosts.map((host, rank) => ({ rank, host, incarnation: `of ${host}`, pid: 1 })),
+    cause: { kind: 'founded', joined: [], left: [], evicted: [], ...cause },
+  }) as unknown as View;
+
+const dated = <T>(record: T, at: number | null): Dated<T> => ({ record, at });
+
+test('a master that is lost is told with what it had in hand', () => {
+  const history = new History();
+  const transaction = (number: number, operations: Transaction['operations']): Transaction =>
+    ({ shard: 0, view: number, incarnation: 'of b', operations }) as unknown as Transaction;
+  const [item, other] = ['1'.repeat(64), '2'.repeat(64)];
+  history.apply(
+    transaction(1, [
+      { kind: 'claim', item, token: 1 },
+      { kind: 'claim', item: other, token: 1 },
+      { kind: 'release', item: other, token: 1 },
+    ]),
+  );
+  history.apply(transaction(2, [{ kind: 'view', members: ['of a'] }]));
+  const views = [
+    dated(view(1, ['a', 'b']), BEGAN),
+    dated(view(2, ['a'], { kind: 'changed', evicted: ['of b'] }), BEGAN + 5),
+  ];
+  const proof = { verified: true, clients: 2, error: '', members: [] } as unknown as Evidence;
+  const records = {
+    views,
+    evidence: [dated(proof, BEGAN + 1)],
+    aborts: [],
+    losses: history.losses,
+  };
+  assert.deepEqual(
+    eventsOf(records, BEGAN + 10).map(({ at, kind, text }) => [(at ?? 0) - BEGAN, kind, text]),
+    [
+      [0, 'view', '2 masters on a, b began'],
+      [1, 'proof', 'lock: proved between 2 hosts'],
+      [5, 'loss', '1 master on b lost, 1 item leased on b ran again'],
+    ],
+  );
+  const copied = eventsOf(records, BEGAN - 3_600_000).map(({ at }) => at);
+  assert.deepEqual(copied, [null, null, null], 'files of a copy say nothing of the job');
+});
+
+test('hosts that are alike are told together', () => {
+  const member = (host: string, source: string) => ({
+    host,
+    kernel: 'Linux 6',
+    mount: { type: 'nfs4', source, options: 'rw', server: '' },
+  });
+  const evidence = {
+    members: [member('a', 'nas:/x'), member('b', 'nas:/x'), member('c', 'nas:/y')],
+  } as unknown as Evidence;
+  assert.deepEqual(machinesOf([dated(view(1, ['a', 'b', 'c']), null)], [dated(evidence, null)]), [
+    { hosts: ['a', 'b'], masters: 2, kernel: 'Linux 6', mount: 'nas:/x nfs4 (rw)' },
+    { hosts: ['c'], masters: 1, kernel: 'Linux 6', mount: 'nas:/y nfs4 (rw)' },
+  ]);
+});
+
+test('columns that are longer than a compressed block arrive whole', () => {
+  for (const length of [4096, 4097, 9000]) {
+    const names = Array.from({ length }, (_, index) => `é "${index}"`);
+    const { items } = reportData(facts(names.map((name) => failure(name, 'wrong'))));
+    assert.deepEqual([items.names, items.cause], [names, names.map(() => 0)]);
+  }
+});
+
+test('a Python call shows its result or its error, and nothing that only its executor reads', () => {
+  const parameters = [{ name: 'python-function', value: 'f'.repeat(32) }];
+  const call = (status: 'done' | 'failed', said: Record<string, string>): ItemResult => {
+    const all = { ...said, pickle: 'gAWV' };
+    const fields = Object.entries(all).map(([name, text]) => ({ name, text, json: `"${text}"` }));
+    return result(status, { status, parameters, fields, lastLine: JSON.stringify(all) });
+  };
+  const data = reportData(
+    facts([call('done', { 'result.x': '1' }), call('failed', { error: 'KeyError: 2' })]),
+  );
+  assert.deepEqual(
+    data.parameters.map(({ name }) => name),
+    ['result.x'],
+  );
+  assert.deepEqual(data.lines, ['', 'KeyError: 2']);
+});
+
+test('an earlier result is listed as such, and counts in no figure', () => {
+  const earlier = result('old', { current: false, startedAt: BEGAN - 9000, durationMs: 5000 });
+  const data = reportData(facts([result('new'), earlier]));
+  const totals = totalsOf(data, spansOf(data));
+  assert.equal(data.items.status, 'de');
+  assert.equal(headlineOf(data, totals), 'Finished: 1 item done');
+  assert.deepEqual([totals.earlier, totals.wallMs, totals.commandMs], [1, 1000, 1000]);
+  assert.deepEqual([timesOf(data).maxMs, hostsOf(data)[0]?.commandMs], [1000, 1000]);
+});

@@ -1,0 +1,165 @@
+/** Whether a Python call gets its stored outcome or runs again, one ingredient at a time. */
+import assert from 'node:assert/strict';
+import { appendFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import type { Call } from '../../../src/frontends/executor/call.ts';
+import { CallHistory } from '../../../src/frontends/executor/history.ts';
+import { HOST_FAILED, Outcomes } from '../../../src/frontends/executor/outcomes.ts';
+import type { FlagValues } from '../../../src/library/options/flags.ts';
+import { namedFileOf } from '../../../src/host/inputs/named-files.ts';
+import type { EndedItem } from '../../../src/runner/ledger/shard/follower.ts';
+import { ARGUMENTS, callKeyOf, FUNCTION } from '../../../src/base/records/items/python-call.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { ResultRecords } from '../../../src/jobs/store/records.ts';
+import { PythonFiles } from '../../../src/jobs/reader/states/python-files.ts';
+import type { Result } from '../../../src/base/records/result.ts';
+
+const CALL: Call = {
+  id: 1,
+  name: 'f(input)',
+  identity: 'a'.repeat(32),
+  version: '1'.repeat(16),
+  shared: '',
+  argv: 'now',
+  isVariant: false,
+  function: '',
+  arguments: '',
+};
+const OTHER_VERSION = '2'.repeat(16);
+const FIRST = callKeyOf(CALL.identity, CALL.version, 0);
+const SECOND = callKeyOf(CALL.identity, CALL.version, 1);
+const TOKEN = 7;
+
+interface Change {
+  readonly flags?: FlagValues;
+  readonly call?: Partial<Call>;
+  /** Fields of the stored outcome. */
+  readonly fields?: object;
+  readonly exitStatus?: number;
+  readonly isCancelled?: true;
+  readonly isInputEdited?: true;
+  readonly isUnseen?: true;
+  /** What the script is told about the stored outcome. */
+  readonly doubt?: string;
+  readonly unfinished?: string;
+}
+
+/** The choice for a call that names a file and has ended once. */
+const chooseAfter = async (context: TestContext, status: EndedItem['status'], change: Change) => {
+  const output = temporaryDirectory(context);
+  const input = join(output, 'input');
+  writeFileSync(input, 'first');
+  const { bytes, modifiedNs } = namedFileOf(input, statSync(input, { bigint: true }))!;
+  const line = JSON.stringify({ files: [[input, `${bytes} ${modifiedNs}`]], ...change.fields });
+  if (change.isInputEdited) appendFileSync(input, ' and more');
+  const exitStatus = change.exitStatus ?? (status === 'done' ? 0 : 1);
+  const record = {
+    epoch: 'e'.repeat(64),
+    item: FIRST,
+    token: TOKEN,
+    exitStatus,
+    files: [],
+    stdout: { text: line, base64: null },
+    stderr: {},
+    parameters: [
+      { name: FUNCTION, value: 'f'.repeat(32) },
+      { name: ARGUMENTS, value: '[]' },
+    ],
+  } as unknown as Result;
+  const records = new ResultRecords(output);
+  records.ofEnded = () => (change.isUnseen ? 'unseen' : record);
+  records.ofFinished = () => (change.isUnseen ? null : record);
+  const outcomes = new Outcomes(output, new PythonFiles(output, () => []), records);
+  const ended = {
+    kind: 'ended',
+    epoch: record.epoch,
+    item: FIRST,
+    token: TOKEN,
+    status,
+    state: { phase: status, cancelled: change.isCancelled },
+    ending: { result: { exitStatus } },
+  } as EndedItem;
+  const history = new CallHistory(change.flags ?? {}, {
+    has: (item) => item === change.unfinished,
+    done: () => ended,
+    read: (...stored) => outcomes.ofStored(...stored),
+  });
+  history.note(ended);
+  const call = { ...CALL, ...change.call };
+  await outcomes.readStored([history.likelyEnding(call) ?? []].flat());
+  const { kept, outcome, ...choice } = history.choose(call);
+  if (kept === undefined) return choice;
+  const doubt = outcome?.loss === undefined ? outcome?.doubt : 'loss';
+  return { item: choice.item, kept: kept.item, ...(doubt && { doubt }) };
+};
+
+const KEPT = { item: FIRST, kept: FIRST };
+
+const CHANGES: Record<string, Change> = {
+  'its input file was edited': { isInputEdited: true, doubt: 'file' },
+  'a module was edited before it ran': { fields: { edited: true }, doubt: 'code' },
+  'its arguments share other containers': { call: { shared: 'abc' }, doubt: 'sharing' },
+  'its record is not visible': { isUnseen: true, doubt: 'loss' },
+  'its value is lost': { fields: { pickle: `@${'0'.repeat(32)}` }, doubt: 'loss' },
+  'it has read other options': { fields: { argv: 'then' }, doubt: 'argv' },
+};
+
+const REASONS_TO_RETRY: Record<string, Change> = {
+  ...CHANGES,
+  'it was cancelled': { isCancelled: true },
+  'its host was to blame': { exitStatus: HOST_FAILED },
+  '--retry-failed is given': { flags: { 'retry-failed': true } },
+  '--rerun failed is given': { flags: { rerun: 'failed' } },
+  '--rerun all is given': { flags: { rerun: 'all' } },
+};
+
+const REASONS_TO_RERUN: Record<string, Change> = {
+  '--rerun all is given': { flags: { rerun: 'all' } },
+  'its rerun was interrupted': { unfinished: SECOND },
+  'its value is lost and failures are retried': {
+    fields: { pickle: `@${'0'.repeat(32)}` },
+    flags: { rerun: 'failed' },
+  },
+};
+
+test('an unchanged call keeps its failure or its result', async (t) => {
+  assert.deepEqual(await chooseAfter(t, 'failed', {}), { ...KEPT, doubt: 'failure' });
+  for (const flags of [{}, { rerun: 'changed' }, { rerun: 'failed' }] as const)
+    assert.deepEqual(await chooseAfter(t, 'done', { flags }), KEPT);
+});
+
+for (const [reason, change] of Object.entries(REASONS_TO_RETRY))
+  test(`a failed call runs again if ${reason}`, async (t) => {
+    assert.deepEqual(await chooseAfter(t, 'failed', change), { item: FIRST, failedToken: TOKEN });
+  });
+
+for (const [reason, change] of Object.entries(REASONS_TO_RERUN))
+  test(`a successful call runs again if ${reason}`, async (t) => {
+    assert.deepEqual(await chooseAfter(t, 'done', change), { item: SECOND });
+  });
+
+for (const [reason, change] of Object.entries(CHANGES))
+  test(`a successful call needs --rerun changed to run again if ${reason}`, async (t) => {
+    const flags = { rerun: 'changed' } as const;
+    assert.deepEqual(await chooseAfter(t, 'done', change), { ...KEPT, doubt: change.doubt });
+    assert.deepEqual(await chooseAfter(t, 'done', { ...change, flags }), { item: SECOND });
+  });
+
+test('edited code runs after a failure, and after a success only with --rerun changed', async (t) => {
+  const call = { version: OTHER_VERSION };
+  assert.deepEqual(await chooseAfter(t, 'failed', { call }), {
+    item: callKeyOf(CALL.identity, OTHER_VERSION, 0),
+  });
+  assert.deepEqual(await chooseAfter(t, 'done', { call }), { ...KEPT, doubt: 'code' });
+  assert.deepEqual(await chooseAfter(t, 'done', { call, flags: { rerun: 'changed' } }), {
+    item: callKeyOf(CALL.identity, OTHER_VERSION, 1),
+  });
+});
+
+test('a call never gets the outcome of another', async (t) => {
+  const identity = 'b'.repeat(32);
+  assert.deepEqual(await chooseAfter(t, 'done', { call: { identity } }), {
+    item: callKeyOf(identity, CALL.version, 0),
+  });
+});

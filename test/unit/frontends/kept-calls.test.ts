@@ -1,0 +1,87 @@
+/** How an executor names the done calls of a script in one request, and when it stores that. */
+import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
+import { test } from 'node:test';
+import { KeptCalls } from '../../../src/frontends/executor/kept-calls.ts';
+import { doneState } from '../../../src/runner/ledger/rules/item-table.ts';
+import { emptyShard, type ShardState } from '../../../src/runner/ledger/rules/ledger.ts';
+import { keptSetOf, keysIn, unselectedIn } from '../../../src/runner/steering/rules/kept.ts';
+
+const PRESENT = 9;
+const keyOf = (number: number): string => hash('sha256', String(number));
+const keysOf = (from: number, to: number): string[] =>
+  Array.from({ length: to - from }, (_, index) => keyOf(from + index));
+
+/** Item n is done, and was last named by `selections[n]`. */
+const shardWith = (selections: readonly number[]): ShardState => {
+  const state = emptyShard('0'.repeat(64), 0, 1);
+  for (const [number, selection] of selections.entries())
+    state.items.set(keyOf(number), { ...doneState(1, ''), selection });
+  state.selection = PRESENT;
+  return state;
+};
+
+const repeated = (count: number, selection: number): number[] =>
+  Array<number>(count).fill(selection);
+
+test('a set of done calls selects exactly those, whichever runs have named them last', () => {
+  const selections = [1, 1, 2, 2, 2, 5, 5, PRESENT];
+  const states = [shardWith(selections)];
+  const all = keysOf(0, selections.length);
+  for (let chosen = 0; chosen < 2 ** all.length; chosen++) {
+    const keys = new Set(all.filter((_, at) => (chosen >> at) % 2 === 1));
+    const set = keptSetOf(states, keys, keys);
+    assert.deepEqual(
+      [...unselectedIn(states, set)],
+      [...keys].filter((key) => key !== all.at(-1)),
+    );
+    assert.ok(keysIn(set) <= Math.min(keys.size, all.length - keys.size));
+  }
+});
+
+test('a call of an old run does not make the set list what that run has left behind', () => {
+  const states = [shardWith([...repeated(500, 1), ...repeated(500, 2)])];
+  const keys = new Set(keysOf(499, 999));
+  assert.deepEqual(keptSetOf(states, keys, keys), {
+    keys: [keyOf(499)],
+    since: { selection: 2, except: [keyOf(999)] },
+  });
+});
+
+test('a call that the script has not made stays outside, also if it ends after the request', () => {
+  const state = shardWith(repeated(10, 1));
+  state.items.set(keyOf(10), { ...doneState(1, ''), phase: 'committing', selection: 1 });
+  const keys = new Set(keysOf(0, 10));
+  const set = keptSetOf([state], keys, keys);
+  state.items.set(keyOf(10), { ...doneState(1, ''), selection: 1 });
+  assert.deepEqual([...unselectedIn([state], set)], [...keys]);
+});
+
+test('done calls are due after a pause if their set is short, and otherwise much later', (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  const states = [shardWith(repeated(3_000, 1))];
+  const lengths: number[] = [];
+  const onDue = t.mock.fn();
+  const calls = new KeptCalls(() => states, onDue);
+  const wait = (seconds: number): void => {
+    for (let second = 0; second < seconds; second++) {
+      t.mock.timers.tick(1_000);
+      if (onDue.mock.callCount() > lengths.length) lengths.push(...calls.take().map(keysIn));
+    }
+  };
+  for (const key of keysOf(0, 1_500)) calls.keep(key);
+  wait(30);
+  assert.deepEqual(lengths, []);
+  wait(2);
+  assert.deepEqual(lengths, [1_500]);
+  for (const key of keysOf(1_500, 2_999)) calls.keep(key);
+  wait(2);
+  assert.deepEqual(lengths, [1_500]);
+  wait(1);
+  assert.deepEqual(lengths, [1_500, 1]);
+});
+
+test('the calls of a small job are listed, so that it needs no capability', () => {
+  const states = [shardWith(repeated(99, 1))];
+  assert.equal(new KeptCalls(() => states, assert.fail).keep(keyOf(0)), false);
+});

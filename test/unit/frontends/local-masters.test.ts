@@ -1,0 +1,91 @@
+/** What `run` makes of the reports of its masters. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { mostSevere } from '../../../src/frontends/terminal/exit-statuses.ts';
+import {
+  combinedReport,
+  endOf,
+  nothingReported,
+  remarks,
+  type LocalRun,
+  type MasterEnd,
+} from '../../../src/frontends/run/local-masters.ts';
+import { reportOf } from '../../../src/jobs/reader/report-record.ts';
+import type { ErrorCode } from '../../../src/base/errors/errors.ts';
+import type { Report } from '../../../src/base/records/generated/report.ts';
+
+const report = (exitCode: number, code: ErrorCode | null, message = 'm'): Report =>
+  reportOf(
+    {
+      exitCode,
+      error: code === null ? null : { code, message },
+      rank: null,
+      summary: null,
+    },
+    { run: 'r', elapsedMs: 1 },
+  );
+
+const runOf = (...ends: readonly Omit<MasterEnd, 'rank'>[]): LocalRun => ({
+  exitCode: mostSevere(ends.map((end) => end.exitCode)),
+  ends: ends.map((end, rank) => ({ rank, ...end })),
+});
+const ended = (
+  exitCode: number,
+  code: ErrorCode | null,
+  message?: string,
+): Omit<MasterEnd, 'rank'> => ({
+  exitCode,
+  lost: '',
+  report: report(exitCode, code, message),
+});
+const { rank: _rank, ...killed } = endOf(1, { status: null, signal: 'SIGKILL' }, null);
+
+test('root’s report is the run’s', () => {
+  const run = runOf(ended(0, null), ended(0, null));
+  assert.deepEqual(combinedReport(run), run.ends[0]?.report);
+  assert.deepEqual(remarks(run, combinedReport(run)), []);
+});
+
+test('the printed exit status is the run’s, with the cause of whoever had it', () => {
+  const run = runOf(ended(75, 'E_MEMBER_LOST'), ended(70, 'E_CONTROL', 'broken'));
+  const combined = combinedReport(run);
+  assert.deepEqual([combined?.exitCode, combined?.error?.code], [70, 'E_CONTROL']);
+  assert.deepEqual(combined?.error?.message, 'broken');
+});
+
+test('a master that was killed at the very end is told, and the run is not done', () => {
+  const run = runOf(ended(0, null), killed);
+  const combined = combinedReport(run);
+  assert.deepEqual([run.exitCode, combined?.exitCode], [75, 75]);
+  assert.deepEqual(combined?.error, {
+    code: 'E_MEMBER_LOST',
+    message: 'master 1 was ended by SIGKILL',
+  });
+  assert.deepEqual(remarks(run, combined), ['[master 1] was ended by SIGKILL']);
+});
+
+test('a cause that all masters share is told once', () => {
+  const run = runOf(ended(65, 'E_NOT_QUALIFIED', 'x'), ended(65, 'E_NOT_QUALIFIED', 'x'));
+  assert.deepEqual(remarks(run, combinedReport(run)), []);
+  const other = runOf(ended(65, 'E_NOT_QUALIFIED', 'x'), ended(69, 'E_STORE', 'y\u0007'));
+  assert.deepEqual(remarks(other, combinedReport(other)), ['[master 1] y? [E_STORE]']);
+});
+
+test('a master that ends by the signal it was sent was interrupted, not lost', () => {
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+    const { rank: _, ...asked } = endOf(0, { status: null, signal, asked: signal }, null);
+    const run = runOf(asked, asked);
+    assert.deepEqual([run.exitCode, nothingReported(run).code], [75, 'E_INTERRUPTED']);
+    assert.deepEqual(remarks(run, null), []);
+    const late = combinedReport(runOf(asked, ended(75, 'E_INTERRUPTED', 'before they met')));
+    assert.equal(late?.error?.code, 'E_INTERRUPTED');
+  }
+  const other = endOf(0, { status: null, signal: 'SIGKILL', asked: 'SIGINT' }, null);
+  assert.equal(other.lost, 'was ended by SIGKILL');
+});
+
+test('nobody could report', () => {
+  const run = runOf(killed, { exitCode: 70, lost: '', report: null });
+  assert.equal(combinedReport(run), null);
+  assert.equal(nothingReported(run).message, 'master 0 was ended by SIGKILL; master 1 ended 70');
+});

@@ -1,0 +1,33 @@
+/** The warning about files that appear among the inputs names a declaration that fits them. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FirstListing } from '../../../src/host/inputs/files/appeared-files.ts';
+import { appearedText } from '../../../src/runner/master/appeared-inputs.ts';
+
+const INPUTS = ['a.txt', 'a_2.txt', 'day/b.txt'].map((name) => ({ name }));
+
+test('a new file gets the declaration that derives it from its input', () => {
+  const expected = {
+    'a_out.txt': '{.}_out.txt',
+    'a_2_out.txt': '{.}_out.txt',
+    'a.txt.idx': '{}.idx',
+    'day/b': '{.}',
+    'day/sorted-b.txt': '{//}/sorted-{/}',
+    'day/sorted-b.csv': '{//}/sorted-{/.}.csv',
+    'b.log': null,
+    'data.txt': null,
+  };
+  const listing = new FirstListing(INPUTS);
+  for (const [name, declaration] of Object.entries(expected))
+    assert.deepEqual(listing.appearedIn([...INPUTS, { name }]), {
+      first: name,
+      count: 1,
+      declaration,
+    });
+  assert.equal(listing.appearedIn(INPUTS.slice(1)), null);
+});
+
+test('with -I, the warning has no braces', () => {
+  const appeared = { first: 'a.log', count: 1, declaration: '{.}.log' };
+  assert.match(appearedText(appeared, { placeholder: '%' }), /add --makes to the line$/);
+});

@@ -1,0 +1,99 @@
+/** One pipe serves command after command. */
+import assert from 'node:assert/strict';
+import { writeSync } from 'node:fs';
+import { test, type TestContext } from 'node:test';
+import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
+import { createCapturePipes } from '../../../src/host/workers/command/capture-pipe.ts';
+
+test('the hang-up of a command does not close the pipe of the next one', async (context) => {
+  const [other, pipe] = createCapturePipes(2);
+  assert.ok(other !== undefined && pipe !== undefined);
+  for (const each of [other, pipe]) {
+    context.after(() => each.close());
+    each.listen();
+  }
+  await delay(20);
+  const heard = new Promise<string>((resolve) => {
+    pipe.onData = (chunk) => {
+      resolve(chunk.toString());
+      return null;
+    };
+  });
+  // The next command begins in the turn that has the hang-up, before the hang-up is looked at.
+  other.onData = () => {
+    pipe.listen();
+    writeSync(pipe.hold(), 'next');
+    return null;
+  };
+  writeSync(other.hold(), 'begin');
+  assert.equal(pipe.finish(), 'clean');
+  assert.equal(await heard, 'next');
+  await delay(20);
+  assert.equal(pipe.finish(), 'clean');
+});
+
+/** A pipe that has read enough single lines to be in the gap after a read. */
+const spacedPipe = async (context: TestContext) => {
+  const [pipe] = createCapturePipes(1);
+  assert.ok(pipe !== undefined);
+  context.after(() => pipe.close());
+  context.mock.timers.enable({ apis: ['setTimeout'] });
+  let text = '';
+  pipe.onData = (chunk) => {
+    text += chunk.toString();
+    return null;
+  };
+  /** Resolves to what the pipe delivers without a timer. */
+  const write = async (written: string): Promise<string> => {
+    text = '';
+    writeSync(pipe.hold(), written);
+    for (let turns = 0; turns < 3; turns++) await nextTurn();
+    return text;
+  };
+  pipe.listen();
+  for (let line = 0; line < 17; line++) assert.equal(await write('line\n'), 'line\n');
+  assert.equal(await write('held\n'), '');
+  return { pipe, write, delivered: () => text };
+};
+
+test('lines that keep coming are read together, and the end of the command loses none', async (context) => {
+  const { pipe, write, delivered } = await spacedPipe(context);
+  context.mock.timers.tick(10);
+  assert.equal(delivered(), 'held\n');
+  assert.equal(await write('last\n'), '');
+  assert.equal(pipe.finish(), 'clean');
+  assert.equal(delivered(), 'last\n');
+});
+
+test('a line after a silent gap is read at once', async (context) => {
+  const { write } = await spacedPipe(context);
+  for (let gaps = 0; gaps < 2; gaps++) context.mock.timers.tick(100);
+  assert.equal(await write('next\n'), 'next\n');
+});
+
+test('the next command is spaced from its first line, unless the last one stopped that', async (context) => {
+  const { pipe, write } = await spacedPipe(context);
+  assert.equal(pipe.finish(), 'clean');
+  pipe.listen();
+  assert.deepEqual([await write('a\n'), await write('b\n')], ['a\n', '']);
+  pipe.stopSpacing();
+  assert.equal(pipe.finish(), 'clean');
+  pipe.listen();
+  for (const line of ['a\n', 'b\n']) assert.equal(await write(line), line);
+});
+
+test('a writer that may have filled the pipe during a gap meets no further gap', async (context) => {
+  const { write, delivered } = await spacedPipe(context);
+  const much = 'x'.repeat(30_000);
+  assert.equal(await write(much), '');
+  context.mock.timers.tick(10);
+  assert.equal(delivered(), `held\n${much}`);
+  for (let line = 0; line < 40; line++) assert.equal(await write('line\n'), 'line\n');
+});
+
+test('a pipe that stops spacing delivers the lines of its gap at once', async (context) => {
+  const { pipe, write, delivered } = await spacedPipe(context);
+  pipe.stopSpacing();
+  assert.equal(delivered(), 'held\n');
+  for (let line = 0; line < 40; line++) assert.equal(await write('line\n'), 'line\n');
+});

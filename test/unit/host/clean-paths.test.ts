@@ -1,0 +1,68 @@
+/** What `--clean` removes, and what it refuses to. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { dirname } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { DeclaredOutputs } from '../../../src/host/inputs/declared-outputs.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+
+const FILES = ['out/a/old', 'out/b/old', 'data/in', 'jobs/a/sub/.flockstep/x', 'cases/a/INPUT'];
+const KEPT = [
+  { path: '.', what: 'the working directory' },
+  { path: 'data/in', what: 'an input' },
+];
+
+const prepare = (context: TestContext) => {
+  const before = process.cwd();
+  context.after(() => process.chdir(before));
+  process.chdir(temporaryDirectory(context));
+  for (const name of FILES) {
+    fs.mkdirSync(dirname(name), { recursive: true });
+    fs.writeFileSync(name, '');
+  }
+  return async (makes: string, value: string, script = ':'): Promise<string> => {
+    const line = { command: ['sh', '-c', script], makes: makes.split(' ') };
+    const item = { id: '', out: null, path: value, parameters: [{ name: '1', value }] };
+    const prepared = await new DeclaredOutputs(line, KEPT).prepare(item);
+    return 'refusal' in prepared ? prepared.refusal : '';
+  };
+};
+
+const left = (): string[] => FILES.filter((name) => fs.existsSync(name));
+
+test('it removes the paths of one item, and a link instead of its target', async (context) => {
+  const clean = prepare(context);
+  fs.symlinkSync('../../data', 'out/a/link');
+  fs.symlinkSync('../data', 'out/c');
+  fs.symlinkSync('../cases', 'out/d');
+  assert.equal(await clean('out/{}', 'a', 'x -o out/{} >out/{}/old'), '');
+  assert.equal(await clean('out/{}/', 'c'), '');
+  assert.equal(await clean('out/{}/.', 'd'), '');
+  assert.deepEqual(fs.readdirSync('out'), ['b']);
+  assert.deepEqual(left(), FILES.slice(1));
+});
+
+test('it refuses a path that has more than the output of the item, and then removes none', async (context) => {
+  const clean = prepare(context);
+  fs.symlinkSync('cases/a/INPUT', 'alias');
+  fs.symlinkSync('../cases', 'out/via');
+  for (const [makes, value, script, why] of [
+    ['out/{}', '', ':', /turns out\/\{\} into out,/],
+    ['out/{}/a', '', ':', /is not the item's own/],
+    ['out/{}/a', '.', ':', /is not the item's own/],
+    ['{}/absent', '..', ':', /is not the item's own/],
+    ['cases/{}', 'a', 'cat cases/{}/IN*', /cases\/a, which the command names/],
+    ['out/{}', '../cases', ':', /is not the item's own/],
+    ['out/b{} d{}', 'ata', ':', /data\/in, an input/],
+    ['{}', 'cases/a', ':', /cases\/a, which the item reads/],
+    ['{}', process.cwd(), ':', /the working directory/],
+    ['out/{} cases/{}', 'a', 'x cases/{}/INPUT', /INPUT, which the command names/],
+    ['cases/{}/INPUT', 'a', 'x <cases/{}/INPUT', /which the item reads/],
+    ['cases/{}', 'a', 'x alias', /alias, which the command names/],
+    ['out/{}', 'via', 'x out/via/a/INPUT', /which the command names/],
+    ['jobs/{}', 'a', ':', /the job in jobs\/a/],
+  ] as const) {
+    assert.match(await clean(makes, value, script), why);
+    assert.deepEqual(left(), FILES);
+  }
+});

@@ -1,0 +1,340 @@
+/** Which paths a command names, and which changes of them make an item outdated or put it in doubt. */
+import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
+import fs from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { fileWordsOf, type NamedPath } from '../../../src/base/template/file-words.ts';
+import type { CommandSource } from '../../../src/base/template/template.ts';
+import { realDependencies } from '../../../src/host/inputs/dependencies.ts';
+import { FileFinder } from '../../../src/host/inputs/file-finder.ts';
+import { PathRecorder } from '../../../src/host/inputs/path-recorder.ts';
+import { hasDigests, digestsOf, PathComparison } from '../../../src/host/inputs/path-states.ts';
+import { PathRule, withDeclared } from '../../../src/runner/ledger/rules/dependencies.ts';
+import type { AttemptResult, ComparedPath } from '../../../src/base/records/items/item.ts';
+import { pathsOf } from '../../../src/base/records/legacy/named-files.ts';
+import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';
+import { ground } from '../support/inputs.ts';
+
+const isRecorded = ({ exemption }: NamedPath): boolean => exemption === undefined;
+const itemOf = (value: string) => ({ id: '', path: value, parameters: [{ name: 's', value }] });
+
+test('values, arguments and plain words of a script may be paths; declared output is not', () => {
+  const namesOf = (source: CommandSource, more = {}): string[] | undefined =>
+    fileWordsOf(
+      source,
+      { environment: { DB: '/db' }, here: process.cwd() },
+      () => false,
+    )({ ...itemOf('ann'), ...more })
+      ?.filter(isRecorded)
+      .map(({ name, place }) => (place === undefined ? name : `own ${name}`));
+  const wordsOf = (...command: string[]): string[] => namesOf({ command })?.slice(1) ?? [];
+  assert.deepEqual(
+    wordsOf('x', 'a b', '--ref=r', 'in/{s}.fq', '{out}/x', '/dev/stdout', '.', '/'),
+    ['a b', 'r', 'own in/ann.fq'],
+  );
+  const script = 'cat 2 $DB/x $s.fq $other log <{s}.in >>log 2>&2 | tee t; cd d; tool --ref=r';
+  assert.deepEqual(wordsOf('sh', '-c', script), [
+    '2',
+    '/db/x',
+    'own ann.fq',
+    'own ann.in',
+    'd',
+    'd/r',
+  ]);
+  for (const line of ['(cd {out}; x); cat d/r', 'cd {out}; cd -; cat d/r', 'D=d; x --ref=$D/$1'])
+    assert.ok(wordsOf('sh', '-c', line, 'sh', 'r').includes('d/r'), line);
+  assert.deepEqual(wordsOf('sh', '-c', 'x {out} >>"$0"', 'witness'), []);
+  assert.deepEqual(namesOf({ command: ['x', 'o', 'o/{s}', 'p'], makes: ['o/{s}', '{s}'] }), [
+    'o',
+    'p',
+  ]);
+  assert.deepEqual(namesOf({ command: ['x', 'in'], workdir: '{}' }), ['own ann', 'own ann/in']);
+  assert.deepEqual(namesOf({ command: ['cat', '{}/x'] }, { from: [] }), []);
+  assert.deepEqual(namesOf({ command: ['cat', '-f{s}'] }, { from: [] }), ['own ann']);
+});
+
+let version = 0;
+/** Gives the file another content and size. */
+const edit = (...names: string[]): void => {
+  for (const name of names) {
+    fs.mkdirSync(dirname(name), { recursive: true });
+    fs.writeFileSync(name, 'x'.repeat((version += 1)));
+  }
+};
+
+/** A job in a new working directory. Its commands do what the test gives to `run`. */
+const jobOf = (context: TestContext, ...command: string[]) => {
+  const before = process.cwd();
+  context.after(() => process.chdir(before));
+  process.chdir(ground(context).inputs);
+  const wordsOf = fileWordsOf({ command }, { environment: {}, here: process.cwd() }, () => false);
+  const recorder = new PathRecorder();
+  const replaced: (readonly ComparedPath[])[] = [];
+  const last = new Map<string, readonly ComparedPath[]>();
+  const run = async (value: string, action = (): void => undefined, hasFailed = false) => {
+    recorder.expire();
+    const watch = await recorder.begin(wordsOf(itemOf(value))?.filter(isRecorded) ?? []);
+    action();
+    watch.end();
+    recorder.expire();
+    replaced.push(last.get(value) ?? []);
+    last.set(value, await watch.paths(hasFailed));
+  };
+  /** For example "a edited ref, b doubted log". */
+  const verdicts = async (): Promise<string> => {
+    const [rule, { differing }] = [new PathRule(), new PathComparison()];
+    const all = [];
+    for (const [item, paths] of last) all.push({ item, paths, others: await differing(paths) });
+    for (const paths of replaced) rule.noteWrites(paths, null);
+    for (const { paths, others } of all) rule.noteWrites(paths, others);
+    for (const { item, paths } of all) rule.noteReads(item, paths, true);
+    return all
+      .flatMap(({ item, paths, others }) =>
+        [...new Set([...paths, ...others])].flatMap((path) => {
+          const kind = rule.judge(path, others.includes(path));
+          return kind === null ? [] : [`${item} ${kind} ${path.name}`];
+        }),
+      )
+      .join(', ');
+  };
+  return { run, verdicts, last };
+};
+
+test('a common file that changes under a command is in doubt, whatever its name, until it is edited', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', 'all.log');
+  edit('all.log');
+  await run('a');
+  await run('b', () => fs.appendFileSync('all.log', 'more'));
+  await run('c');
+  assert.equal(await verdicts(), 'a doubted all.log, b doubted all.log');
+  edit('all.log');
+  assert.equal(await verdicts(), 'a edited all.log, b edited all.log, c edited all.log');
+});
+
+test('if a command names more paths than a record holds, later runs name the directory of the rest', async (t) => {
+  const names = Array.from({ length: 1100 }, (_, index) => `data/${index}`);
+  const { verdicts, last } = jobOf(t, 'x');
+  edit(...names);
+  const port = realDependencies(async () => new Map(), {
+    fileWords: () => () => names.map((name) => ({ name, isLikePath: true, outputs: [] })),
+  });
+  const paths = await (await port.beginFiles(itemOf('a') as never))!.paths(false);
+  assert.equal(paths.length, 1024);
+  last.set('a', paths);
+  assert.equal(await verdicts(), 'a unlisted data');
+});
+
+test('what a command has created is output, also for a later attempt', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', 'common', '{}.out');
+  await run('a', () => edit('a.out'), true);
+  await run('b', () => edit('common', 'b.out'));
+  await run('a', () => edit('a.out'));
+  edit('killed.out');
+  await run('killed', () => edit('common', 'killed.out'));
+  edit('common', 'a.out', 'b.out');
+  assert.equal(await verdicts(), '');
+});
+
+test('a file that only a replaced attempt has created is still output', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', 'common', '{}.out');
+  await run('a', () => edit('common', 'a.out'));
+  await run('a', () => edit('common', 'a.out'));
+  assert.equal(await verdicts(), '');
+});
+
+test('an item’s own file that changes under its command is edited if another item leaves its file alone', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', '{}');
+  edit('a', 'b', 'c');
+  for (const name of ['a', 'b']) await run(name, () => edit(name));
+  assert.equal(await verdicts(), 'a doubted a, b doubted b');
+  await run('c');
+  assert.equal(await verdicts(), 'a edited a, b edited b');
+  await run('a', () => edit('a'));
+  await run('b', () => fs.chmodSync('b', 0o600));
+  assert.equal(await verdicts(), 'a edited a');
+});
+
+test('files of one size and time are told apart, and a copy or a removal is no change', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', '{}');
+  for (const name of ['a', 'b', 'copied', 'gone']) {
+    fs.writeFileSync(name, name[0] ?? '');
+    fs.utimesSync(name, 1e9, 1e9);
+    await run(name);
+  }
+  for (const [from, to] of ['at', 'ba', 'tb']) fs.renameSync(from ?? '', to ?? '');
+  for (const name of ['copied', 'gone']) fs.rmSync(name);
+  fs.writeFileSync('copied', 'c');
+  assert.equal(await verdicts(), 'a edited a, b edited b');
+});
+
+test('an absent path that appears is a change; a plain word only for a failed item', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', 'reads/{}.fq');
+  await run('done');
+  await run('failed', undefined, true);
+  edit('done', 'failed', 'reads/done.fq');
+  assert.equal(await verdicts(), 'done edited reads/done.fq, failed edited failed');
+});
+
+for (const count of [0, 70])
+  test(`a case directory with ${count} more files is compared without its output, again and again`, async (t) => {
+    const { run, verdicts } = jobOf(t, 'sh', '-c', 'cd {} && x INPUT >log');
+    const solve = (name: string) =>
+      run(name, () => edit(`${name}/OUTPUT`, `${name}/log`, `${name}/1/U`));
+    edit(
+      'a/INPUT',
+      'b/INPUT',
+      'a/log',
+      'a/mesh/0',
+      ...Array.from({ length: count }, (_, at) => `a/${at}.dat`),
+    );
+    for (const name of ['a', 'b']) await solve(name);
+    for (const change of [() => edit('a/mesh/0'), () => edit('a/new'), () => fs.rmSync('a/new')]) {
+      edit('a/OUTPUT', 'a/1/U', 'a/.snapshots/INPUT');
+      assert.equal(await verdicts(), '');
+      change();
+      assert.match(await verdicts(), /^a edited a[^,]*$/);
+      await solve('a');
+    }
+  });
+
+test('a case that was copied with a directory of output is not in doubt', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', '{}');
+  edit('a/INPUT', 'copy/INPUT', 'copy/post/t', 'copy/other/t');
+  await run('new', () => edit('new/x'));
+  await run('a', () => edit('a/post/t'));
+  await run('copy', () => edit('copy/post/t', 'copy/other/t'));
+  assert.equal(await verdicts(), 'copy doubted copy/other/t');
+});
+
+test('items that share a directory do not outdate each other', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', '{//}', 'db', 'empty', 'results');
+  edit('case/INPUT', 'db/x', 'results/README');
+  fs.mkdirSync('empty');
+  for (const name of ['case/1', 'case/2'])
+    await run(name, () => edit(`${name}.out`, `empty/${name}`, `results/${name}`));
+  edit('empty/more', 'results/more');
+  assert.equal(await verdicts(), 'case/1 doubted results, case/2 doubted results');
+  edit('case/INPUT', 'db/x');
+  assert.match(
+    await verdicts(),
+    /^(?:case\/\d edited case\/INPUT, case\/\d edited db, [^,]+(?:, )?){2}$/,
+  );
+});
+
+test('a directory with too many names is said to be unlisted', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', 'db');
+  fs.mkdirSync('db');
+  for (let at = 0; at <= DIRECTORY_NAMES_MAX; at += 1) fs.writeFileSync(`db/${at}`, '');
+  await run('a');
+  assert.equal(await verdicts(), 'a unlisted db');
+});
+
+test('a directory that all items name is looked up once, however many other paths they name', async (t) => {
+  const { run, last } = jobOf(t, 'x', 'db');
+  edit('db/x');
+  const { mock } = t.mock.method(FileFinder.prototype, 'exists');
+  for (let at = 0; at < 600; at += 1) await run(`${at}.fq`);
+  assert.equal(mock.calls.filter((call) => call.arguments[0] === 'db').length, 1);
+  const { differing } = new PathComparison();
+  await differing(last.get('0.fq') ?? []);
+  // A second listing would show this.
+  edit('db/x');
+  for (const paths of last.values()) assert.deepEqual(await differing(paths), []);
+});
+
+test('a write to a common directory casts no doubt on the attempts of a later round', () => {
+  const rule = new PathRule();
+  const read = { name: 'db', directory: {} };
+  rule.noteWrites([{ ...read, during: 'changed' }], [], 2);
+  assert.deepEqual(
+    [1, 2, 3].map((round) => rule.judge(read, true, round)),
+    ['doubted', 'doubted', 'edited'],
+  );
+});
+
+test('a common file stays in doubt while a command without a record may have written it', () => {
+  const log = { name: 'log', during: 'changed', file: { bytes: 1, modifiedNs: '1' } } as const;
+  const verdicts = [true, false].map((isUnfinished) => {
+    const rule = new PathRule(() => isUnfinished);
+    rule.noteWrites([log], [log]);
+    return rule.judge(log, true);
+  });
+  assert.deepEqual(verdicts, ['doubted', 'edited']);
+});
+
+test('a declaration ends a doubt however either path is spelled', () => {
+  const { absolute } = new PathComparison().port;
+  const paths = ['log', resolve('log'), 'other'].map((name) => ({
+    name,
+    during: 'changed' as const,
+  }));
+  assert.deepEqual(
+    withDeclared(paths, [absolute('./log')], absolute).map(({ during }) => during),
+    ['created', 'created', 'changed'],
+  );
+});
+
+test('a file that has become a directory has changed', async (t) => {
+  const { run, verdicts } = jobOf(t, 'x', 'ref');
+  edit('ref');
+  await run('a');
+  fs.rmSync('ref');
+  edit('ref/x');
+  assert.equal(await verdicts(), 'a edited ref');
+});
+
+test('quick commands share the looks at a common file, and look anew after an edit', async (t) => {
+  jobOf(t, 'x');
+  edit('ref');
+  const { mock } = t.mock.method(FileFinder.prototype, 'exists');
+  const recorder = new PathRecorder();
+  const run = async (): Promise<number | undefined> => {
+    const watch = await recorder.begin([{ name: 'ref', isLikePath: false, outputs: [] }]);
+    watch.end();
+    return (await watch.paths(false))[0]?.file?.bytes;
+  };
+  await Promise.all(Array.from({ length: 20 }, run));
+  assert.equal(mock.callCount(), 1);
+  edit('ref');
+  recorder.expire();
+  assert.deepEqual(await Promise.all([run(), run()]), [version, version]);
+});
+
+test('the named files of earlier releases keep their meaning', async (t) => {
+  const { last, verdicts } = jobOf(t, 'x');
+  edit('read', 'made', 'value', 'rewritten');
+  const stamp = (name: string, written?: true) => {
+    const { size, mtimeNs } = fs.statSync(name, { bigint: true });
+    return { name, bytes: Number(size), modifiedNs: `${mtimeNs}`, ...(written && { written }) };
+  };
+  const namedFiles = [stamp('value', true), stamp('read'), stamp('made', true)];
+  namedFiles.push({ ...stamp('rewritten'), bytes: 0 }, stamp('rewritten', true));
+  const parameters = ['value', 'absent', 'folder'].map((value) => ({ name: value, value }));
+  last.set('a', pathsOf({ namedFiles, parameters } as AttemptResult, true));
+  edit('made', 'folder/x');
+  assert.equal(await verdicts(), 'a doubted rewritten');
+  edit('read', 'value', 'rewritten', 'absent');
+  assert.equal(
+    await verdicts(),
+    'a edited value, a edited absent, a edited read, a edited rewritten',
+  );
+});
+
+test('a digest of an earlier release that covers a checkpoint of JupyterLab still fits', (t) => {
+  jobOf(t, 'x');
+  fs.writeFileSync('x', '');
+  fs.utimesSync('x', 1, 1);
+  const status = fs.statSync('x', { bigint: true });
+  const files = ['.ipynb_checkpoints/x', 'x'].map((name): [string, typeof status] => [
+    name,
+    status,
+  ]);
+  const lines = files.map(([name]) => `${name}\u00000 1000000`);
+  const stored = { digest: hash('sha256', lines.join('\0')).slice(0, 32), coarse: '' };
+  assert.notEqual(digestsOf(files).digest, stored.digest);
+  assert.deepEqual(
+    [hasDigests(files, stored), hasDigests(files.slice(0, 1), stored)],
+    [true, false],
+  );
+});

@@ -1,0 +1,48 @@
+/** The paths in the commands of a dry run. */
+import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
+import { Readable } from 'node:stream';
+import { test } from 'node:test';
+import { commandValuesOf, preview, previewCorpus } from '../../../src/host/inputs/preview.ts';
+import { inputSources } from '../../../src/host/inputs/files/source.ts';
+import { bytesReadBy } from '../../support/bytes-read.ts';
+import { failsWith } from '../../support/fs.ts';
+import { ground, put } from '../support/inputs.ts';
+
+test('a file that a command left has its path before it is published', async () => {
+  const [id, output] = ['a'.repeat(64), '/nonexistent/out'];
+  const corpus = previewCorpus({ epoch: '', directory: `${output}/.flockstep`, output, input: [] });
+  const values = await commandValuesOf(
+    corpus,
+    { id, name: 'next', bytes: 1, adopted: true },
+    output,
+  );
+  assert.equal(values?.path, `${output}/files/aa/${id}`);
+});
+
+test('a list on standard input is refused at the limit, not after its end', async () => {
+  const stream = Readable.from(Array.from<Buffer>({ length: 100 }).fill(Buffer.alloc(65_536, 'a')));
+  const output = '/nonexistent/out';
+  await assert.rejects(
+    preview({ directory: `${output}/.flockstep`, output, input: { kind: 'stdin', stream } }, 1),
+    failsWith('E_USAGE', /standard input: .* longer than/),
+  );
+  assert.equal(stream.readableEnded, false);
+});
+
+test('the dry run of a new job reads only the files of the items that it describes', async (t) => {
+  const { root, inputs } = ground(t);
+  const content = 'x'.repeat(256 * 1024);
+  const files = Array.from({ length: 40 }, (_, at) => [`file${at}`, content] as const);
+  put(inputs, { 'a refused file': `${content}x`, ...Object.fromEntries(files) });
+  const place = { directory: `${root}/job`, output: `${root}/out`, input: inputSources(inputs) };
+  const before = bytesReadBy(process.pid);
+  const found = await preview({ ...place, needsDigest: true, itemBytesMax: content.length }, 2);
+  assert.ok(bytesReadBy(process.pid) - before < 10 * content.length);
+  assert.deepEqual([found.items, found.refused.length], [40, 1]);
+  const digest = hash('sha256', content);
+  assert.deepEqual(
+    found.first.map(({ id }) => id),
+    [digest, digest],
+  );
+});

@@ -1,0 +1,34 @@
+/** Code that goes on after a failed file call must stop at a programming error, and only there. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { hashFile } from '../../../src/host/fs/content.ts';
+import { wireError } from '../../../src/host/fs/locks/lock-messages.ts';
+import { returnAllMovedFiles } from '../../../src/host/workers/target-directory.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+
+test('a bug while an input is read does not refuse the input as unreadable', async (t) => {
+  const path = `${temporaryDirectory(t)}/input`;
+  writeFileSync(path, 'text');
+  const failingWith = (error: Error) =>
+    hashFile(path, {
+      maxBytes: 100,
+      onStatus: () => {
+        throw error;
+      },
+    });
+  await assert.rejects(failingWith(new TypeError('a bug')), TypeError);
+  const denied = Object.assign(new Error('denied'), { code: 'EACCES' });
+  assert.equal((await failingWith(denied)).kind, 'unreadable');
+});
+
+test('a bug in the lock process is not reported as a failed lock', () => {
+  assert.equal(wireError(new TypeError('a bug')).code, 'E_INVARIANT');
+  assert.equal(wireError(new Error('a failure')).code, 'E_LOCK');
+});
+
+test('the scratch directory of a master that was killed while it made it can be cleared', (t) => {
+  const scratch = temporaryDirectory(t);
+  writeFileSync(`${scratch}/.flockstep-target-made`, '');
+  assert.doesNotThrow(() => returnAllMovedFiles(scratch));
+});

@@ -1,0 +1,115 @@
+/** Which recorded root a directory is, and the origins of the files below it. */
+import assert from 'node:assert/strict';
+import { cpSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { matchRoots, type Match, type Root } from '../../../src/host/inputs/files/matching.ts';
+import { joinPath, resolvePath } from '../../../src/host/inputs/files/origins.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+
+const jobIn = (context: TestContext, directories: readonly string[]) => {
+  const top = temporaryDirectory(context);
+  const at = (name: string): string => join(top, name);
+  const make = (name: string): void => void mkdirSync(at(name), { recursive: true });
+  for (const name of directories) make(name);
+  let roots: Root[] = [];
+  let selection = 0;
+  /** A name that begins with @ is the base of a list. */
+  const run = (names: readonly string[], { output = 'out', joins = false } = {}): Match => {
+    if (!joins) selection += 1;
+    const named = names.map((name) => ({
+      kind: name.startsWith('@') ? ('base' as const) : ('directory' as const),
+      path: at(name.replace('@', '')).replace(/\/$/, ''),
+    }));
+    const match = matchRoots(roots, named, { output: at(output), selection });
+    roots = match.roots;
+    return match;
+  };
+  const origin = (match: Match, name: string): string | null => match.origins.originOf(at(name));
+  return { at, make, run, origin };
+};
+
+test('a file keeps its origin when directories inside or around its root are named', (t) => {
+  const { run, origin } = jobIn(t, ['data/in/sub']);
+  assert.equal(origin(run(['data/in']), 'data/in/sub/x'), 'in/sub/x');
+  for (const names of [['data/in/sub'], ['data'], ['@'], ['data/in/sub', 'data/in']])
+    assert.equal(origin(run(names), 'data/in/sub/x'), 'in/sub/x', names.join());
+});
+
+test('directories of one name are different roots while both exist', (t) => {
+  const { run, origin } = jobIn(t, ['a/in', 'b/in']);
+  run(['a/in']);
+  const match = run(['b/in']);
+  assert.deepEqual([origin(match, 'a/in/x'), origin(match, 'b/in/x')], ['in/x', 'in~2/x']);
+});
+
+test('a copied job, and a job whose output alone has moved, keep their roots', (t) => {
+  const { at, run, origin } = jobIn(t, ['p/in', 'p/out']);
+  run(['p/in'], { output: 'p/out' });
+  cpSync(at('p'), at('q'), { recursive: true });
+  assert.equal(origin(run(['q/in'], { output: 'q/out' }), 'q/in/x'), 'in/x');
+  const moved = run(['q/in'], { output: 'archive/deep/out' });
+  assert.deepEqual([origin(moved, 'q/in/x'), moved.moves], ['in/x', []]);
+});
+
+test('directories that moved together are paired by their names', (t) => {
+  const { at, run, origin } = jobIn(t, ['s1/left', 's1/right']);
+  run(['s1/left', 's1/right']);
+  renameSync(at('s1'), at('s2'));
+  const match = run(['s2/right', 's2/left']);
+  assert.deepEqual(
+    [origin(match, 's2/left/x'), origin(match, 's2/right/x')],
+    ['left/x', 'right/x'],
+  );
+});
+
+test('a batch that was removed long ago is not taken for a new one', (t) => {
+  const { at, run, origin } = jobIn(t, ['b1', 'b2', 'b3']);
+  run(['b1']);
+  run(['b2']);
+  rmSync(at('b1'), { recursive: true });
+  assert.equal(origin(run(['b3']), 'b3/x'), 'b3/x');
+});
+
+test('a new directory at the place of one that moved away shares no origin with it', (t) => {
+  const { at, make, run, origin } = jobIn(t, ['work/b1']);
+  run(['@work']);
+  run(['work/b1']);
+  renameSync(at('work/b1'), at('work/b2'));
+  run(['work/b2']);
+  make('work/b1');
+  for (const match of [run(['@work']), run(['work/b1'])]) {
+    const origins = ['work/b1/x', 'work/b2/x'].map((name) => origin(match, name) ?? '');
+    assert.deepEqual(origins, ['work/b1/./x', 'work/b1/x']);
+    const paths = origins.map((each) => match.origins.locate(each)?.path);
+    assert.deepEqual(paths, [at('work/b1/x'), at('work/b2/x')]);
+  }
+});
+
+test('a master with a copy on its own host shares the root, and records nothing', (t) => {
+  const { at, run, origin } = jobIn(t, ['node1/in', 'node2/in']);
+  const { roots } = run(['node1/in']);
+  rmSync(at('node1'), { recursive: true });
+  const joined = run(['node2/in'], { joins: true });
+  assert.equal(origin(joined, 'node2/in/x'), 'in/x');
+  assert.equal(joined.roots, roots);
+});
+
+test('the base of a list stays where it is when the output below it moves', (t) => {
+  const { run, origin } = jobIn(t, ['p/in', 'p/other', 'p/archive/out']);
+  run(['@p'], { output: 'p/out' });
+  for (const names of [[], ['p/in']])
+    assert.equal(origin(run(names, { output: 'p/archive/out' }), 'p/in/x'), 'p/in/x');
+  assert.equal(origin(run(['p/other'], { output: 'out' }), 'p/other/x'), 'p/other/x');
+});
+
+test('joinPath and resolvePath agree with Node on every path of up to three segments', () => {
+  const segments = ['', '.', '..', '...', '.a', 'a', '\n'];
+  const longer = (paths: string[]) =>
+    paths.flatMap((path) => segments.map((segment) => `${path}/${segment}`));
+  for (const path of [...segments, ...longer(segments), ...longer(longer(segments))]) {
+    assert.equal(resolvePath(path), resolve(path));
+    for (const directory of ['/', '/in'])
+      assert.equal(joinPath(directory, path), join(directory, path));
+  }
+});

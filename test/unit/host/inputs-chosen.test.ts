@@ -1,0 +1,93 @@
+/** Which files of a directory `--include` and `--exclude` leave. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import type { ScanEntry } from '../../../src/base/ports/inputs.ts';
+import { goldenError } from '../../support/golden.ts';
+import { ALL, ground, namesOf, put, scan } from '../support/inputs.ts';
+
+const TREE = {
+  'a.cnf': '1',
+  'b.txt': '2',
+  'hard/c.cnf': '3',
+  'hard/deep/d.cnf': '4',
+  'hard/deep/e.txt': '5',
+  'old/hard/f.cnf': '6',
+};
+
+const CHOICES: readonly [include: string[], exclude: string[], left: string][] = [
+  [['*.cnf'], [], 'a.cnf hard/c.cnf hard/deep/d.cnf old/hard/f.cnf'],
+  [['a.*', '*.txt'], [], 'a.cnf b.txt hard/deep/e.txt'],
+  [['hard/*.cnf'], [], 'hard/c.cnf'],
+  [['hard/**'], [], 'hard/c.cnf hard/deep/d.cnf hard/deep/e.txt'],
+  [['hard/'], ['*.txt'], 'hard/c.cnf hard/deep/d.cnf'],
+  [['./*.cnf'], [], 'a.cnf'],
+  [['**/*.{txt,md}'], [], 'b.txt hard/deep/e.txt'],
+  [[], ['hard'], 'a.cnf b.txt'],
+  [[], ['hard/'], 'a.cnf b.txt'],
+  [[], ['/hard'], 'a.cnf b.txt old/hard/f.cnf'],
+  [[], ['hard/deep', 'old'], 'a.cnf b.txt hard/c.cnf'],
+  [['*.cnf'], ['hard/**'], 'a.cnf old/hard/f.cnf'],
+];
+
+test('patterns: without a slash of the last part of a name, with one of the path below', async (t) => {
+  const { inputs, corpus } = ground(t);
+  put(inputs, TREE);
+  for (const [include, exclude, left] of CHOICES) {
+    const entries = await scan(corpus(undefined, { patterns: { include, exclude } }));
+    assert.equal(
+      namesOf(entries).join(' '),
+      left,
+      `${include.join(' ')} without ${exclude.join(' ')}`,
+    );
+  }
+});
+
+test('patterns hold for each of several directories, and for no list', async (t) => {
+  const { root, inputs, corpus } = ground(t);
+  put(inputs, TREE);
+  put(root, { 'more/hard/g.cnf': '7', 'more/g.txt': '8', 'x.txt': '9', list: 'x.txt\n' });
+  const patterns = { include: ['hard/*'], exclude: [] };
+  const sources = [inputs, join(root, 'more'), join(root, 'list')];
+  const names = ['in/hard/c.cnf', 'more/hard/g.cnf', 'x.txt'].map((name) => `${root}/${name}`);
+  assert.deepEqual(namesOf(await scan(corpus(sources, { patterns }))), names);
+});
+
+test('an excluded directory is not looked into', async (t) => {
+  const { inputs, corpus, remarks } = ground(t);
+  put(inputs, TREE);
+  const patterns = { include: [], exclude: ['old', 'hard', 'nothing'] };
+  assert.deepEqual(namesOf(await scan(corpus(undefined, { patterns }))), ['a.cnf', 'b.txt']);
+  assert.deepEqual(remarks, ['--exclude "nothing" matches none of 2 files']);
+});
+
+test('a pattern that fits nothing is told; a job without inputs for that reason does not begin', async (t) => {
+  const { inputs, corpus, remarks } = ground(t);
+  put(inputs, TREE);
+  const patterns = { include: ['*.cnf', '*.cfn'], exclude: ['nothing'] };
+  assert.equal((await scan(corpus(undefined, { patterns }))).length, 4);
+  assert.deepEqual(remarks, [
+    '--include "*.cfn" matches none of 6 files',
+    '--exclude "nothing" matches none of 6 files',
+  ]);
+  const none = corpus(undefined, { patterns: { include: ['*.cfn'], exclude: [] } });
+  await assert.rejects(scan(none), goldenError(t, 'E_USAGE'));
+  const known = { count: 4, has: () => true };
+  assert.deepEqual(await scan(none, { ...ALL, known }), [], 'what the job has goes on');
+});
+
+test('patterns choose among watched files too', async (t) => {
+  const { inputs, corpus } = ground(t);
+  put(inputs, TREE);
+  const ending = new AbortController();
+  const patterns = { include: ['*.cnf'], exclude: ['hard'] };
+  const entries: ScanEntry[] = [];
+  for await (const entry of corpus(undefined, { patterns, watch: true }).scan({
+    ...ALL,
+    signal: ending.signal,
+  })) {
+    if (entry.kind === 'pause' && entries.length > 0) ending.abort();
+    else if (entry.kind !== 'pause') entries.push(entry);
+  }
+  assert.deepEqual(namesOf(entries), ['a.cnf']);
+});

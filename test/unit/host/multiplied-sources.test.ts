@@ -1,0 +1,171 @@
+/** `:::` beside a table, lines or files, and `--header :`: the commands that a line makes. */
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { RealCorpus } from '../../../src/host/inputs/corpus.ts';
+import { inputSources } from '../../../src/host/inputs/files/source.ts';
+import { Values } from '../../../src/host/inputs/values/value-inputs.ts';
+import type { FoundInput, KnownVersion, ScanShare } from '../../../src/base/ports/inputs.ts';
+import { sourcesOf } from '../../../src/base/records/items/combinations.ts';
+import { command } from '../../support/command.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+
+const FILES = {
+  'grid.csv': 'n,k\n10,a\n50,b\n',
+  'numbered.csv': '"","n"\n"1",10\n"2",50\n',
+  'named.csv': '"","n"\n"low",10\n',
+  'pairs.tsv': 'x\ty\n1\t2\n3\n',
+  lines: 'p\nq\n',
+  wrapper: '# Two at once.\nexec parallel -j2 "$@"\n',
+  'in/a b.txt': 'a',
+};
+
+const ground = (t: TestContext) => {
+  const cwd = temporaryDirectory(t);
+  mkdirSync(join(cwd, 'in'));
+  for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
+  return async (line: string) => {
+    const ended = await command(['run', '--dry-run', ...line.split(' ')], { cwd });
+    return { ...ended, lines: ended.stdout.replaceAll(`${cwd}/`, '').trim().split('\n') };
+  };
+};
+
+test('each row, line or file runs with each combination', async (t) => {
+  const dryRun = ground(t);
+  const expected = {
+    '--table grid.csv -- echo {n}{k}{1} ::: x y': ['10ax', '10ay', '50bx', '50by'],
+    '--table grid.csv --no-header -- echo {1}{3} ::: x': ['nx', '10x', '50x'],
+    '--table numbered.csv -- echo {n}{1} ::: x': ['10x', '50x'],
+    '--table named.csv -- echo {row}{n}{1} ::: x': ['low10x'],
+    '--each-line lines -- echo {1}{2} ::: x y': ['px', 'py', 'qx', 'qy'],
+    '--each-line lines -- echo {1}{2} :::+ x y': ['px', 'qy'],
+    '--input in -- echo {} {1}{2} ::: x y ::: z': ["'in/a b.txt' xz", "'in/a b.txt' yz"],
+    '--input in -- echo {rel.}{1} ::: x': ["'a bx'"],
+    '--header : -- echo {size}{1} ::: rate 1 2 ::: size s': ['s1', 's2'],
+    '--header : -- echo {x}{y}{z} :::: pairs.tsv :::+ z a b': ['12a', '3b'],
+    '--header : --each-line lines -- echo {p}': ['q'],
+    '--header : --table grid.csv -- echo {n}{seed} ::: seed 7': ['107', '507'],
+  };
+  for (const [line, words] of Object.entries(expected)) {
+    const { lines, stderr } = await dryRun(line);
+    assert.deepEqual(
+      lines,
+      words.map((each) => `echo ${each}`),
+      line,
+    );
+    assert.doesNotMatch(stderr, /warning|stays as it is|has no \{/, line);
+  }
+});
+
+test('the run says what becomes of values and placeholders that do not meet', async (t) => {
+  const dryRun = ground(t);
+  const expected: [line: string, first: string, said: RegExp][] = [
+    ['--input in -- echo ::: x', "echo 'in/a b.txt' x", /no \{1\}.* after the path.* sh -c /],
+    ['--each-line lines -- echo {} ::: x', 'echo p x', /no \{2\}.* after the other values/],
+    ['--quiet --table grid.csv -- echo {n} ::: x', 'echo 10', /no \{1\}.* does not get them/],
+    ['--input in --header : -- echo {/} ::: s x', "echo 'a b.txt'", /only as the variable s/],
+    ['-- echo {rate} {} ::: x', "echo '{rate}' x", /\{rate\} stays as it is; with --header :/],
+    ['--input in -- echo {1} {2} ::: x', "echo x '{2}'", /\{2\} stays as it is/],
+    ['--each-line lines -- echo parallel {} ::: x', 'echo parallel p ::: x', /GNU parallel/],
+    ['--input in -- sh wrapper {1} ::: x', 'sh wrapper x', /wrapper seems to start GNU.* sh -c /],
+  ];
+  for (const [line, first, said] of expected) {
+    const { lines, stderr } = await dryRun(line);
+    assert.equal(lines[0], first, line);
+    assert.match(stderr, said, line);
+  }
+});
+
+test("the placeholders that a Python executor's calls fill in cause no notice", async (t) => {
+  const worker = 'echo x/_worker.py out --flockstep-resident {python-function} {python-arguments}';
+  const { status, stderr } = await ground(t)(`--each-line lines -- ${worker}`);
+  assert.equal(status, 0, stderr);
+  assert.doesNotMatch(stderr, /stays as it is/);
+});
+
+test('groups that cannot be named or combined are refused', async (t) => {
+  const dryRun = ground(t);
+  const expected = {
+    '--header : -- echo ::: 0.1 0.5': /"0.1" of source 1 cannot be/,
+    '--header : -- echo ::: rate': /has no values/,
+    '--header : -- echo :::: grid.csv': /--table/,
+    '--header : -- echo {1} :::: pairs.tsv': /says \{1\}, and the columns are called x, y/,
+    '--header : --table grid.csv -- echo ::: n 1': /two columns are called "n"/,
+    '--header : --input in -- echo ::: file 1': /two columns are called "file"/,
+    '--header 2 --table grid.csv -- echo': /--header-line/,
+    '--table grid.csv -- echo :::+ 1': /cannot pair/,
+    '--input in --feedback -- echo ::: 1': /does not fit --feedback/,
+    '--input - -- echo :::: -': /only one list/,
+  };
+  for (const [line, said] of Object.entries(expected)) {
+    const { status, stderr } = await dryRun(line);
+    assert.equal(status, 2, line);
+    assert.match(stderr, said, line);
+  }
+});
+
+/** One file that is large enough to be recognised by its time, with two values. */
+const filesWithValues = (t: TestContext, versionsOf: (origin: string) => KnownVersion[]) => {
+  const output = temporaryDirectory(t);
+  const directory = temporaryDirectory(t);
+  const file = join(directory, 'f');
+  writeFileSync(file, Buffer.alloc(5000));
+  const sources = sourcesOf([':::', 'x', 'y']);
+  const values = new Values(
+    { kind: 'combinations', sources, endsWithNul: false, multiplies: 'files' },
+    { command: [], remark: () => undefined },
+  );
+  const input = inputSources(directory);
+  const corpus = new RealCorpus({ epoch: '', directory: output, output, input, values });
+  corpus.enterJob({ selection: 1, byName: false, files: { versionsOf } });
+  const scan = async (share: Partial<ScanShare> = {}): Promise<FoundInput[]> => {
+    const found: FoundInput[] = [];
+    for await (const entry of corpus.scan({ rank: 0, size: 1, ...share }))
+      if (entry.kind === 'input') found.push(entry.input);
+    return found;
+  };
+  return { file, corpus, scan };
+};
+
+test('an unchanged file is read only while one of its items is not done', async (t) => {
+  const done = new Map<string | undefined, string | undefined>();
+  const { scan } = filesWithValues(t, (origin) => {
+    const id = done.get(origin);
+    return id === undefined ? [] : [{ id, isFinished: true, isUnchanged: true, selection: 1 }];
+  });
+  const first = await scan();
+  assert.equal(new Set(first.map(({ key }) => key)).size, 2);
+  done.set(first[0]?.origin, first[0]?.key);
+  assert.deepEqual(
+    (await scan()).map(({ id, key }) => [id, key]),
+    first.map(({ id, key }) => [id, key]),
+  );
+  done.set(first[1]?.origin, first[1]?.key);
+  assert.deepEqual(
+    (await scan()).map(({ id, isFinished }) => [id, isFinished]),
+    first.map(({ key }) => [key, true]),
+  );
+});
+
+test('root finds all items, and a second scan only those that it asks for', async (t) => {
+  const { scan } = filesWithValues(t, () => []);
+  const names = async (share: Partial<ScanShare>) => (await scan(share)).map(({ name }) => name);
+  assert.deepEqual(await names({ rank: 0, size: 2 }), ['f x', 'f y']);
+  assert.deepEqual(await names({ rank: 1, size: 2 }), []);
+  assert.deepEqual(await names({ only: (name) => name === 'f y' }), ['f y']);
+});
+
+test('a file that is edited before its turn becomes the item that the next scan finds', async (t) => {
+  const { file, corpus, scan } = filesWithValues(t, () => []);
+  const [, before] = await scan();
+  assert.ok(before !== undefined);
+  assert.deepEqual(await corpus.open({ ...before, adopted: false }), { path: file });
+  writeFileSync(file, 'edited');
+  const opened = await corpus.open({ ...before, adopted: false });
+  const [, after] = await scan();
+  assert.ok('changed' in opened);
+  const { name, origin, key } = opened.changed;
+  assert.deepEqual([name, origin, key], ['f y', before.origin, after?.key]);
+  assert.notEqual(key, before.key);
+});

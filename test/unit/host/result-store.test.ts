@@ -1,0 +1,418 @@
+/** The store of results on real files whose fsync fails: no data is relied on after that. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { ResultStore } from '../../../src/runner/commit/result-store.ts';
+import { lostOutputErrno } from '../../../src/runner/commit/stage-errors.ts';
+import { contentDigest } from '../../../src/base/records/content.ts';
+import { storeError } from '../../../src/base/errors/errors.ts';
+import { outputLayout, StageLayout } from '../../../src/base/records/output-layout.ts';
+import { buildResult } from '../../../src/base/records/result.ts';
+import { openForReading } from '../../../src/host/fs/open.ts';
+import { RealOutputFiles } from '../../../src/host/fs/output-files.ts';
+import { syncSlotsFor, withSyncSlot } from '../../../src/host/fs/sync-slots.ts';
+import { poolThreads } from '../../../src/host/process/thread-pool.ts';
+import { noResult } from '../../../src/runner/scheduler/attempt.ts';
+import { isTransientStoreError } from '../../../src/base/async/retry-policy.ts';
+import { isLaterAttempt, latestInTables } from '../../../src/jobs/store/published.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+
+const EPOCH = 'e'.repeat(64);
+const STAGES = new StageLayout(EPOCH);
+const ITEM = 'ab'.repeat(32);
+const OUTPUT = Buffer.from('long output\n');
+const STREAM = { sha256: contentDigest(OUTPUT), bytes: OUTPUT.length };
+const STORED = outputLayout.file(STREAM.sha256);
+const RESULT = outputLayout.result(ITEM);
+const BUDGETS = { outputFilesMax: 9, outBytesMax: 99, outputFileBytesMax: 99 };
+
+const recordOf = (token: number, more: { isLong?: true; reason?: string } = {}): Uint8Array => {
+  const lease = { item: ITEM, name: 'x', token };
+  return buildResult({
+    epoch: EPOCH,
+    lease,
+    files: [],
+    result: noResult(lease, 1),
+    streams: { stdout: more.isLong ? STREAM : null, stderr: null },
+    ...(more.reason === undefined ? {} : { reason: more.reason }),
+  });
+};
+
+/** Logs each sync and link, and lets the next sync of a path fail. */
+const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
+  const root = temporaryDirectory(context);
+  const calls: string[] = [];
+  const appended: Uint8Array[] = [];
+  let failing: RegExp | null = null;
+  const sync = async (file: string | Buffer, real: () => Promise<void>): Promise<void> => {
+    const path = String(file);
+    if (failing?.test(path) === true) {
+      failing = null;
+      throw storeError('sync', path, { code: 'EIO' });
+    }
+    await real();
+    calls.push(`sync ${path}`);
+  };
+  class Files extends RealOutputFiles {
+    override syncFile(path: string) {
+      return sync(path, () => super.syncFile(path));
+    }
+    override syncDirectory(path: string) {
+      return sync(path, () => super.syncDirectory(path));
+    }
+    override async create(path: string, bytes: Uint8Array) {
+      const isCreated = await super.create(path, bytes);
+      if (isCreated) await sync(path, async () => undefined);
+      return isCreated;
+    }
+    override link(source: string, target: string) {
+      calls.push(`link ${target}`);
+      return super.link(source, target);
+    }
+    override async createAppendOnly(path: string) {
+      const file = await super.createAppendOnly(path);
+      calls.push('new table');
+      const append = (bytes: Uint8Array): Promise<void> => {
+        appended.push(bytes);
+        return file.append(bytes);
+      };
+      return { ...file, append, sync: () => sync('table', () => file.sync()) };
+    }
+  }
+  const open = (epoch = EPOCH, how = results) =>
+    new ResultStore(new Files(root), { epoch, results: how, budgets: BUDGETS });
+  const store = open();
+  const at = (path: string): string => join(root, path);
+  const write = (path: string, bytes: Uint8Array): void => {
+    fs.mkdirSync(dirname(at(path)), { recursive: true });
+    fs.writeFileSync(at(path), bytes);
+  };
+  const publish = async (token: number, record = recordOf(token)) => {
+    await store.seal(ITEM, token, [], record, true);
+    return store.publish(ITEM, token, contentDigest(record), record);
+  };
+  const spool = (token: number): string => {
+    const path = STAGES.stream(ITEM, token, 'stdout');
+    write(path, OUTPUT);
+    return path;
+  };
+  const failNext = (path: RegExp): void => void (failing = path);
+  return { root, store, open, calls, appended, at, write, publish, spool, failNext };
+};
+
+test('long output of a failure is synced before it enters files/, and its names after', async (t) => {
+  const { store, calls, spool } = scene(t);
+  const staged = spool(1);
+  await store.publishFailure(ITEM, 1, recordOf(1, { isLong: true, reason: 'bad' }));
+  const linked = calls.indexOf(`link ${STORED}`);
+  assert.ok(calls.slice(0, linked).includes(`sync ${staged}`), calls.join('\n'));
+  for (const path of [dirname(STORED), 'files', 'failures/ab', 'failures', ''])
+    assert.ok(calls.slice(linked).includes(`sync ${path}`), path);
+});
+
+test('the seal syncs a content, links it and syncs its names, and no name in the stage', async (t) => {
+  const { store, calls, spool } = scene(t);
+  const staged = spool(1);
+  await store.seal(ITEM, 1, [], recordOf(1, { isLong: true }), true);
+  assert.deepEqual(calls.slice(0, 2), [`sync ${staged}`, `link ${STORED}`]);
+  assert.deepEqual(calls.slice(2).sort(), ['sync ', 'sync files', `sync ${dirname(STORED)}`]);
+});
+
+test('every directory above a record that the ledger does not hold is synced', async (t) => {
+  const { store, calls, spool } = scene(t);
+  const attempt = dirname(spool(1));
+  await store.seal(ITEM, 1, [], recordOf(1), false);
+  for (const path of [attempt, dirname(attempt), dirname(dirname(attempt)), ''])
+    assert.ok(calls.includes(`sync ${path}`), path);
+});
+
+test('a content that was committed while only staged has durable names before its item ends', async (t) => {
+  const { store, calls, spool } = scene(t);
+  spool(1);
+  const record = recordOf(1, { isLong: true });
+  await store.publish(ITEM, 1, contentDigest(record), record);
+  await store.settle();
+  const linked = calls.indexOf(`link ${STORED}`);
+  for (const path of [dirname(STORED), 'files'])
+    assert.ok(linked >= 0 && calls.slice(linked).includes(`sync ${path}`), path);
+});
+
+test('a staged file whose sync fails is lost, and the step is not one to repeat', async (t) => {
+  const { at, publish, spool, failNext } = scene(t);
+  spool(1);
+  failNext(/stdout$/);
+  await assert.rejects(
+    publish(1, recordOf(1, { isLong: true })),
+    (error) => lostOutputErrno(error) === 'EIO' && !isTransientStoreError(error),
+  );
+  assert.ok(!fs.existsSync(at(STORED)));
+});
+
+for (const state of ['whole', 'unwritable', 'cut short', 'empty'] as const)
+  test(`a content that an earlier release left unsynced and ${state} becomes durable`, async (t) => {
+    const { calls, at, write, publish, spool, failNext } = scene(t);
+    const length = { whole: 99, unwritable: 99, 'cut short': 4, empty: 0 }[state];
+    write(STORED, OUTPUT.subarray(0, length));
+    const { ino } = fs.statSync(at(STORED));
+    if (state === 'unwritable') failNext(new RegExp(STORED));
+    spool(2);
+    await publish(2, recordOf(2, { isLong: true }));
+    assert.deepEqual(fs.readFileSync(at(STORED)), OUTPUT);
+    assert.equal(calls.includes(`sync ${STORED}`), state === 'whole');
+    assert.equal(fs.statSync(at(STORED)).ino === ino, state === 'whole');
+  });
+
+test('a record whose fsync has failed is written to a new file', async (t) => {
+  const { at, publish, failNext } = scene(t);
+  failNext(/\.json$/);
+  await assert.rejects(publish(1), /EIO/);
+  const { ino } = fs.statSync(at(RESULT));
+  assert.equal(await publish(1), 'published');
+  assert.notEqual(fs.statSync(at(RESULT)).ino, ino);
+  assert.deepEqual(fs.readFileSync(at(RESULT)), Buffer.from(recordOf(1)));
+});
+
+test('a record that was cut short is replaced, a later one is not', async (t) => {
+  const { at, write, publish } = scene(t);
+  for (const length of [0, 1, 200]) {
+    write(RESULT, recordOf(2).subarray(0, length));
+    assert.equal(await publish(2), 'published');
+  }
+  assert.equal(await publish(1), 'duplicate');
+  assert.deepEqual(fs.readFileSync(at(RESULT)), Buffer.from(recordOf(2)));
+  assert.deepEqual(fs.readdirSync(dirname(at(RESULT))), [`${ITEM}.json`]);
+});
+
+test('superseding removes earlier records durably and keeps later ones', async (t) => {
+  const { store, calls, at, publish } = scene(t);
+  await publish(1);
+  await store.publishFailure(ITEM, 3, recordOf(3, { reason: 'bad' }));
+  calls.length = 0;
+  await store.supersede(ITEM, 2);
+  assert.ok(fs.existsSync(at(outputLayout.replaced(ITEM, { epoch: EPOCH, token: 1 }))));
+  assert.ok(!fs.existsSync(at(RESULT)) && fs.existsSync(at(outputLayout.failure(ITEM))));
+  assert.ok(calls.includes('sync results/ab') && calls.includes('sync history/ab'));
+  await store.supersede(ITEM, 4);
+  assert.ok(!fs.existsSync(at(outputLayout.failure(ITEM))));
+  assert.equal(calls.at(-1)?.startsWith('sync '), true);
+});
+
+test('a directory whose sync has failed is synced by the next call', async (t) => {
+  const { store, calls, publish, failNext } = scene(t);
+  await publish(1);
+  failNext(/^results\/ab$/);
+  await assert.rejects(store.settle(), /EIO/);
+  calls.length = 0;
+  await store.settle();
+  assert.deepEqual(calls, ['sync results/ab']);
+});
+
+test('after a failed sync a table moves to a new file, whose name is synced', async (t) => {
+  const { root, store, calls, at, publish, failNext } = scene(t, 'table');
+  await publish(1);
+  await store.settle();
+  const [first = ''] = fs.readdirSync(at('results'));
+  await publish(3);
+  failNext(/table/);
+  await assert.rejects(store.settle(), /EIO/);
+  calls.length = 0;
+  await store.settle();
+  assert.deepEqual(calls.slice(0, 2), ['new table', 'sync table']);
+  assert.ok(calls.includes('sync results'));
+  const second = at(`results/${fs.readdirSync(at('results')).find((name) => name !== first)}`);
+  assert.deepEqual(fs.readFileSync(second), Buffer.from(recordOf(3)));
+  fs.appendFileSync(second, recordOf(9).subarray(0, 300));
+  const latest = latestInTables(openForReading(root), EPOCH).get(ITEM);
+  assert.equal(latest?.result.token, 3);
+  assert.ok([relative(root, second), `results/${first}`].includes(latest.path));
+});
+
+test('records that are published together share a write of their table', async (t) => {
+  const { appended, publish } = scene(t, 'table');
+  const tokens = [1, 2, 3];
+  await Promise.all(tokens.map((token) => publish(token)));
+  assert.deepEqual(appended, [Buffer.concat(tokens.map((token) => recordOf(token)))]);
+});
+
+test('long output is looked for in the stage of a failure, and not in that of a success', async (t) => {
+  const root = temporaryDirectory(t);
+  const keepStream = t.mock.fn(async (): Promise<void> => undefined);
+  const options = { epoch: EPOCH, results: 'files', budgets: BUDGETS, keepStream } as const;
+  const store = new ResultStore(new RealOutputFiles(root), options);
+  await store.stage(ITEM, 1);
+  await store.publish(ITEM, 1, contentDigest(recordOf(1)), recordOf(1));
+  await store.discard(ITEM, 1);
+  assert.equal(keepStream.mock.callCount(), 0);
+  await store.stage(ITEM, 2);
+  await store.publishFailure(ITEM, 2, recordOf(2, { reason: 'exit 1' }));
+  await store.discard(ITEM, 2);
+  assert.equal(keepStream.mock.callCount(), 2);
+});
+
+test('an item may have a line if it ran before, or if another job has left a table', async (t) => {
+  const { store, open, publish } = scene(t, 'table');
+  const answers = (each: ResultStore) =>
+    Promise.all([false, true].map((was) => each.mayHaveTableLine(was)));
+  assert.deepEqual(await answers(open(EPOCH, 'files')), [false, false]);
+  assert.deepEqual(await answers(store), [false, true]);
+  await publish(1);
+  assert.deepEqual(await answers(open(EPOCH, 'files')), [false, true]);
+  assert.deepEqual(await answers(open('f'.repeat(64), 'files')), [true, true]);
+});
+
+test('within a job the token orders attempts, whatever the clocks say', () => {
+  const first = { epoch: EPOCH, token: 1, startedAt: 9 };
+  assert.ok(isLaterAttempt({ epoch: EPOCH, token: 2, startedAt: 1 }, first));
+  assert.ok(!isLaterAttempt({ epoch: 'f'.repeat(64), token: 2, startedAt: 1 }, first));
+});
+
+test('syncs leave one thread of the pool free, and are at most 16', async () => {
+  const sizes = [4, 1, 2, 17, 128];
+  assert.deepEqual(sizes.map(syncSlotsFor), [3, 1, 1, 16, 16]);
+  let running = 0;
+  let most = 0;
+  const sync = async (): Promise<void> => {
+    most = Math.max(most, ++running);
+    await new Promise((resolve) => setImmediate(resolve));
+    running -= 1;
+    throw new Error('a failure frees its slot');
+  };
+  await Promise.allSettled(Array.from({ length: 40 }, () => withSyncSlot(sync)));
+  assert.equal(most, syncSlotsFor(poolThreads));
+});
+
+test('a command that leaves many files holds up neither the event loop nor other syncs', async (t) => {
+  const { root, write } = scene(t);
+  const count = 100;
+  for (let index = 0; index < count; index++) write(`${STAGES.out(ITEM, 1)}/${index}/x`, OUTPUT);
+  let [waiting, mostWaiting, turns] = [0, 0, 0];
+  const sync = async (): Promise<void> => {
+    mostWaiting = Math.max(mostWaiting, ++waiting);
+    await Promise.resolve();
+    waiting -= 1;
+  };
+  const turnsAtHashes = new Set<number>();
+  class SlowFiles extends RealOutputFiles {
+    override syncFile = sync;
+    override hash(path: string | Buffer, maxBytes: number) {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
+      turnsAtHashes.add(turns);
+      return super.hash(path, maxBytes);
+    }
+  }
+  const timer = setInterval(() => (turns += 1), 1);
+  t.after(() => clearInterval(timer));
+  const budgets = { ...BUDGETS, outputFilesMax: count, outBytesMax: Infinity };
+  const store = new ResultStore(new SlowFiles(root), { epoch: EPOCH, results: 'files', budgets });
+  const inventory = await store.inventory(ITEM, 1);
+  assert.ok('files' in inventory);
+  assert.ok(turnsAtHashes.size >= 4, `${turnsAtHashes.size} turns`);
+  const lease = { item: ITEM, name: 'x', token: 1 };
+  const record = buildResult({ epoch: EPOCH, lease, result: noResult(lease, 1), ...inventory });
+  await store.seal(ITEM, 1, inventory.files, record, true);
+  assert.equal(mostWaiting, 32);
+});
+
+test('the target of a link, and a file whose path is not UTF-8, are synced by the seal', async (t) => {
+  const { root, store, calls } = scene(t);
+  const out = await store.stage(ITEM, 1);
+  const odd = Buffer.concat([Buffer.from(out), Buffer.from('/\xff', 'latin1')]);
+  fs.mkdirSync(odd);
+  fs.writeFileSync(Buffer.concat([odd, Buffer.from('/x')]), 'x');
+  fs.symlinkSync('nowhere', join(out, 'link'));
+  for (const path of [odd, Buffer.concat([odd, Buffer.from('/x')])]) {
+    fs.chmodSync(path, 0o750);
+    fs.utimesSync(path, 5, 5);
+  }
+  const left = { mode: 0o750, modifiedUs: 5_000_000 };
+  const inventory = await store.inventory(ITEM, 1);
+  const sha256 = contentDigest(Buffer.from('nowhere'));
+  assert.ok('files' in inventory);
+  assert.deepEqual(
+    { ...inventory },
+    {
+      directories: [{ name: '\\xff', nameBase64: '/w==', ...left }],
+      files: [
+        {
+          name: '\\xff/x',
+          nameBase64: '/y94',
+          sha256: contentDigest(Buffer.from('x')),
+          bytes: 1,
+          ...left,
+        },
+        { name: 'link', sha256, bytes: 7, link: true },
+      ],
+    },
+  );
+  const lease = { item: ITEM, name: 'x', token: 1 };
+  const record = buildResult({ epoch: EPOCH, lease, result: noResult(lease, 1), ...inventory });
+  await store.seal(ITEM, 1, inventory.files, record, true);
+  for (const path of [`${STAGES.links(ITEM, 1)}/${sha256}`, `${relative(root, out)}/\ufffd/x`])
+    assert.ok(calls.includes(`sync ${path}`), path);
+  for (const file of inventory.files)
+    assert.ok(calls.includes(`sync ${dirname(outputLayout.file(file.sha256))}`), file.name);
+});
+
+test('more files than a record may list are kept as a directory, also by a repeated call', async (t) => {
+  const { root, at, write } = scene(t);
+  class CrowdedFiles extends RealOutputFiles {
+    override walk(path: string) {
+      return super.walk(path, 1);
+    }
+  }
+  const options = { epoch: EPOCH, results: 'files', budgets: BUDGETS } as const;
+  const store = new ResultStore(new CrowdedFiles(root), options);
+  for (const name of ['a', 'b']) write(`${STAGES.out(ITEM, 1)}/${name}`, OUTPUT);
+  const inventory = await store.inventory(ITEM, 1);
+  const kept = outputLayout.unlisted(ITEM, { epoch: EPOCH, token: 1 });
+  assert.ok('refused' in inventory && inventory.isOverLimit);
+  assert.ok(inventory.refused.includes('--max-out-files') && inventory.refused.endsWith(kept));
+  assert.deepEqual(await store.inventory(ITEM, 1), inventory);
+  await store.discard(ITEM, 1);
+  assert.deepEqual(fs.readdirSync(at(kept)), ['a', 'b']);
+});
+
+// The crash sweep has no job with so many files, and none that explores.
+test('an {out} with too many files has its new name synced before a record can name it', async (t) => {
+  const { store, calls, at } = scene(t);
+  const kept = outputLayout.unlisted(ITEM, { epoch: EPOCH, token: 1 });
+  t.mock.method(RealOutputFiles.prototype, 'walk', async () => null);
+  const { move } = RealOutputFiles.prototype;
+  t.mock.method(
+    RealOutputFiles.prototype,
+    'move',
+    async function (this: RealOutputFiles, source: string, target: string) {
+      await move.call(this, source, target);
+      calls.push('moved');
+    },
+  );
+  await store.stage(ITEM, 1);
+  await store.inventory(ITEM, 1);
+  assert.ok(fs.existsSync(at(kept)));
+  assert.equal(calls[0], 'moved');
+  assert.deepEqual(calls.slice(1).sort(), ['sync ', 'sync failures', `sync ${dirname(kept)}`]);
+});
+
+test('a flat file is a copy, whose name is synced', async (t) => {
+  const { at, store, calls, write } = scene(t);
+  write(STORED, OUTPUT);
+  await store.expose([{ ...STREAM, folder: 'corpus' }]);
+  assert.deepEqual(calls.slice(-2).sort(), ['sync ', 'sync corpus']);
+  const copy = at(`corpus/${STREAM.sha256}`);
+  assert.deepEqual(fs.readFileSync(copy), fs.readFileSync(at(STORED)));
+  assert.equal(fs.statSync(copy).nlink, 1);
+});
+
+for (const [state, script] of [
+  ['is removed', 'rm "$0"'],
+  ['is rewritten', 'echo other >"$0"'],
+  ['becomes a pipe', 'rm "$0"; mkfifo "$0"'],
+  ['becomes a directory', 'rm "$0"; mkdir "$0"'],
+] as const)
+  test(`a staged file that ${state} before the seal is a fault of its command`, async (t) => {
+    const { at, publish, spool } = scene(t);
+    execFileSync('sh', ['-c', script, at(spool(1))]);
+    await assert.rejects(publish(1, recordOf(1, { isLong: true })), /changed after its command/);
+  });

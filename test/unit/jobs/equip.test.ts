@@ -1,0 +1,55 @@
+/** How many commands run at once, by what each needs. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { workersThatFit } from '../../../src/frontends/run/equipment.ts';
+import { memoryGiven } from '../../../src/jobs/site/memory.ts';
+import { isFlockstepError } from '../../../src/base/errors/errors.ts';
+import { golden } from '../../support/golden.ts';
+
+const GIB = 2 ** 30;
+const room = { processors: 16, memory: 60 * GIB, devices: 4, masters: 1 };
+
+test('processors, memory and devices each set a bound, and --workers is one', () => {
+  assert.deepEqual(workersThatFit({}, 16, room), { workers: 16, notice: '' });
+  assert.deepEqual(workersThatFit({ 'cpus-per-item': 4 }, 16, room), { workers: 4, notice: '' });
+  assert.equal(workersThatFit({ 'cpus-per-item': 4 }, 3, room).workers, 3);
+  assert.equal(workersThatFit({ 'cpus-per-item': 32 }, 16, room).workers, 1);
+  assert.equal(workersThatFit({ 'memory-per-item': 7 * GIB }, 16, room).workers, 8);
+  assert.equal(workersThatFit({ 'gpus-per-item': 2 }, 16, room).workers, 2);
+  assert.equal(workersThatFit({ 'gpus-per-item': 1 }, 16, { ...room, masters: 2 }).workers, 2);
+});
+
+test('one line says why fewer run than processors allow', () => {
+  assert.equal(
+    workersThatFit({ 'memory-per-item': 7 * GIB }, 16, room).notice,
+    'at most 8 instead of 16 commands at once on this host: each needs 7.0 GiB of memory, and 60.0 GiB are available here',
+  );
+  assert.equal(workersThatFit({ 'memory-per-item': GIB }, 16, room).notice, '');
+});
+
+test('where not even one can run there is one clear line', (t) => {
+  const refusalOf = (values: Parameters<typeof workersThatFit>[0], place = room): string => {
+    try {
+      workersThatFit(values, 16, place);
+    } catch (error) {
+      assert.ok(isFlockstepError(error) && error.exitCode === 69);
+      return error.message;
+    }
+    return '';
+  };
+  golden(t, refusalOf({ 'memory-per-item': 61 * GIB }));
+  assert.match(
+    refusalOf({ 'memory-per-item': 31 * GIB }, { ...room, masters: 2 }),
+    /for 2 masters/,
+  );
+  golden(t, refusalOf({ 'gpus-per-item': 1 }, { ...room, devices: 0 }));
+  assert.match(refusalOf({ 'gpus-per-item': 8 }), /only 4 devices/);
+});
+
+test('Slurm says what memory the job has on this host', () => {
+  assert.equal(memoryGiven({ SLURM_JOB_ID: '1', SLURM_MEM_PER_NODE: '4096' }), 4 * GIB);
+  const perProcessor = { SLURM_MEM_PER_CPU: '1024', SLURM_CPUS_ON_NODE: '8' };
+  assert.equal(memoryGiven({ SLURM_JOB_ID: '1', ...perProcessor }), 8 * GIB);
+  assert.equal(memoryGiven({ SLURM_JOB_ID: '1' }), null);
+  assert.equal(memoryGiven(perProcessor), null);
+});

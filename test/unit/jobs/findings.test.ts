@@ -1,0 +1,192 @@
+/** The parts of `findings` that need no process: its text, and the removal of blocks. */
+import assert from 'node:assert/strict';
+import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { test } from 'node:test';
+import * as fc from 'fast-check';
+import { reportPathOf, type Bug } from '../../../src/jobs/reader/exploration/bugs.ts';
+import { minimizedPath, reproducerOf } from '../../../src/jobs/reader/exploration/minimized.ts';
+import { buildBeside } from '../../../src/jobs/reader/exploration/moved-build.ts';
+import {
+  detailText,
+  idCharactersOf,
+  listText,
+  minimizationText,
+} from '../../../src/display/text/findings.ts';
+import type { FindingsView, ListedBug } from '../../../src/display/text/findings.ts';
+import { removeBlocks } from '../../../src/host/fuzzing/crashes/reduction.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+import { golden } from '../../support/golden.ts';
+
+const VIEW: FindingsView = {
+  place: ['my out'],
+  idCharacters: 8,
+  canMinimize: true,
+  momentText: (milliseconds) => `at ${milliseconds}`,
+  totals: { crashes: 100, hangs: 50 },
+};
+
+const BUG: ListedBug = {
+  id: '0123456789abcdef',
+  state: 'open',
+  type: 'heap-buffer-overflow',
+  count: 51,
+  kept: 50,
+  frames: [{ function: 'parse', file: '/src/app.c', line: 12 }, { function: 'main' }],
+  foundAt: 1,
+  fixedAt: null,
+  movedTo: [],
+  lines: [12],
+  input: '/out/crashes/1',
+  bytes: 9,
+  isMinimized: false,
+  report: '/out/bugs/1.txt',
+  command: './app /out/crashes/1',
+};
+
+const list = (bugs: ListedBug[], unexamined = 0): string =>
+  listText(
+    { schema: 'flockstep-findings-v1', exitCode: 0, bugs, discardedFindings: 1, unexamined },
+    VIEW,
+  );
+
+test('the list and the details say each state, and what the limits have discarded', (t) => {
+  const fixed: ListedBug = { ...BUG, state: 'fixed', fixedAt: 2 };
+  const others: ListedBug[] = [
+    { ...BUG, state: 'hang', type: 'hang', frames: [] },
+    { ...BUG, state: 'unreproduced', type: 'SIGSEGV', frames: [] },
+    { ...BUG, state: 'moved', movedTo: ['fedcba9876543210'] },
+  ];
+  const details = [{ ...BUG, reportText: 'one\n\ttwo\n' }, fixed].map((bug) =>
+    detailText(bug, VIEW),
+  );
+  golden(t, [list([BUG, ...others, fixed], 7), ...details].join('\n'));
+});
+
+test('rows with the same title name as many callers as tell them apart', () => {
+  const stacks = ['get a main', 'get b one', 'get b two', 'put a main'];
+  const bugs = stacks.map((stack) => ({
+    ...BUG,
+    type: 'SIGSEGV',
+    frames: stack.split(' ').map((name) => ({ function: name })),
+  }));
+  assert.deepEqual(list(bugs).match(/(?<=SIGSEGV in ).*/g), [
+    'get from a',
+    'get from b from one',
+    'get from b from two',
+    'put',
+  ]);
+});
+
+test('open bugs that crash at one line are listed together, and named as such', () => {
+  const bugs = [12, 40, 12].map((line, at) => ({
+    ...BUG,
+    id: `${at}`.repeat(16),
+    frames: [{ function: 'parse', file: '/src/app.c', line }, { function: `caller${at}` }],
+  }));
+  assert.deepEqual(list(bugs).match(/^\d{8}/gm), ['00000000', '22222222', '11111111']);
+  assert.deepEqual(list(bugs).match(/^one place:.*/gm), [
+    'one place:  00000000, 22222222 crash in parse (app.c:12), and may be one fault',
+  ]);
+});
+
+test('the details name the lines of a bug, if it has several', () => {
+  assert.match(detailText({ ...BUG, lines: [12, 40] }, VIEW), /^lines: +12, 40; each may be /m);
+  assert.doesNotMatch(detailText(BUG, VIEW), /^lines:/m);
+});
+
+test('the list explains its counts only if status shows others', () => {
+  assert.match(list([BUG]), /^count: +51 in all; status .*: 100 crashes, 50 hangs$/m);
+  assert.doesNotMatch(list([{ ...BUG, count: 150 }]), /^count:/m);
+});
+
+test('a bug never has the report of an input that has joined another bug', () => {
+  const smallest = { bug: 'other', reportPath: 'theirs' };
+  const pathWith = (...more: object[]): string | null =>
+    reportPathOf({ id: BUG.id, smallest, inputs: [smallest, ...more] } as unknown as Bug);
+  assert.deepEqual([pathWith(), pathWith({ bug: BUG.id, reportPath: 'own' })], [null, 'own']);
+});
+
+test('the paths of a build follow the output directory, unless the build has stayed', (t) => {
+  const root = temporaryDirectory(t);
+  const buildIn = (directory: string) => ({
+    digest: '',
+    hangMs: 1,
+    directory,
+    output: `${root}/old/out`,
+    argv: [`${directory}/app`, `--rules=${directory}/rules`, '/dev/null', '@@'],
+    sanitizerArgv: [`${directory}/asan`],
+    variables: [
+      `LD_LIBRARY_PATH=/usr:${directory}`,
+      `ASAN_OPTIONS=suppressions="${directory}/rules"`,
+    ],
+  });
+  const make = (directory: string): void => {
+    mkdirSync(directory, { recursive: true });
+    for (const name of ['app', 'asan', 'rules']) writeFileSync(`${directory}/${name}`, '');
+  };
+  const [stored, moved] = [buildIn(`${root}/old`), buildIn(`${root}/deep/new`)];
+  const found = () => buildBeside(stored, `${moved.directory}/renamed`);
+  assert.deepEqual(found(), stored, 'it is nowhere');
+  make(moved.directory);
+  assert.deepEqual(found(), moved);
+  make(stored.directory);
+  assert.deepEqual(found(), stored);
+});
+
+test('no control character of the target reaches the terminal', () => {
+  const text = 'a\u001b]0;title\u0007\u001b[2J\u009b2J\r\u0008\u202eb';
+  const bug: ListedBug = {
+    ...BUG,
+    type: text,
+    reportText: text,
+    frames: [{ function: `${text}\nreproduce:  rm`, file: text, line: 1 }],
+    minimization: { outcome: 'impossible', bytesBefore: 9, reason: text },
+  };
+  for (const shown of [list([bug]), detailText(bug, VIEW), minimizationText(bug, VIEW)]) {
+    assert.match(shown, /^[ -~\n]+$/);
+    assert.doesNotMatch(shown, /^reproduce: +rm/m);
+  }
+});
+
+test('ids are shortened only as far as they stay distinct', () => {
+  assert.equal(idCharactersOf(['0123456789abcdef', 'f123456789abcdef']), 8);
+  assert.equal(idCharactersOf(['0123456789abcdef', '0123456789ffffff']), 11);
+});
+
+test('a minimised input is set aside once a later build has mended a part of its bug', (t) => {
+  const output = temporaryDirectory(t);
+  const smallest = { item: 'a'.repeat(64), path: 'crashes/1', bytes: 9, fixedAt: null };
+  const bugWith = (inputAt: number | null, fixedAt: number | null): Bug =>
+    ({ id: BUG.id, fixedAt, smallest, inputs: [smallest, { fixedAt: inputAt }] }) as unknown as Bug;
+  const path = minimizedPath(output, bugWith(null, null), null);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, 'x');
+  utimesSync(path, 5, 5);
+  assert.deepEqual(
+    [bugWith(null, null), bugWith(4000, null), bugWith(6000, null), bugWith(6000, 6000)].map(
+      (bug) => reproducerOf(output, bug, null).isMinimized,
+    ),
+    [true, true, false, true],
+  );
+});
+
+test('removing blocks leaves no byte that could go, and asks once for each content', () =>
+  fc.assert(
+    fc.asyncProperty(fc.stringMatching(/^[abc]{0,40}$/), fc.nat(), async (text, choice) => {
+      const needed = [...text].filter((_, at) => (choice >> (at % 31)) % 2 === 1);
+      const holds = new RegExp(`^${needed.map((letter) => `[^${letter}]*${letter}`).join('')}`);
+      const asked: string[] = [];
+      let best = text;
+      const accepts = (bytes: Uint8Array): Promise<boolean> => {
+        const candidate = Buffer.from(bytes).toString();
+        asked.push(candidate);
+        if (holds.test(candidate)) best = candidate;
+        return Promise.resolve(best === candidate);
+      };
+      await removeBlocks(Buffer.from(text), accepts, new AbortController().signal);
+      assert.equal(best, needed.join(''));
+      assert.equal(new Set(asked).size, asked.length);
+    }),
+    { seed: 1 },
+  ));

@@ -1,0 +1,158 @@
+/** Who waits for whom in a group, and how `why` and `status` say it. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MemberState } from '../../../src/base/records/generated/member-state.ts';
+import type { Overview } from '../../../src/base/records/record-kinds.ts';
+import { isRecentlySeen } from '../../../src/jobs/reader/why/masters.ts';
+import { BEAT_MS_MAX } from '../../../src/coordinator/members/rules/pace.ts';
+import { groupText, interruptionText, memberLines } from '../../../src/display/text/group.ts';
+import {
+  groupOf,
+  interruptedGroupOf,
+  type ObservedMember,
+} from '../../../src/jobs/reader/rules/group.ts';
+
+type Wait = MemberState['waits'][number];
+type Program = Partial<MemberState> & { readonly isSilent?: true };
+
+const idOf = (rank: number): string => `${rank}`.padStart(32, '0');
+
+const waitIn = (type: Wait['type'], ranks: number[] = [], more: Partial<Wait> = {}): Wait => ({
+  type,
+  members: ranks.map(idOf),
+  count: 1,
+  waitedMs: 180_000,
+  ...more,
+});
+
+const waits = (...all: Wait[]): Program => ({ program: 'waits', waits: all });
+const IN_ALLREDUCE = waits(waitIn('collective', [], { name: 'allreduce' }));
+const receives = (...ranks: number[]): Program => waits(waitIn('receive', ranks));
+const COMPUTES: Program = {};
+
+/** The states are a minute old. A null stands for a member that has left. */
+const group = (...programs: readonly (Program | null)[]) => {
+  const observed = programs.flatMap((program, rank): ObservedMember[] => {
+    if (program === null) return [];
+    const { isSilent = false, ...fields } = program;
+    const state = {
+      at: 0,
+      program: 'computes',
+      waits: [],
+      unreceived: [],
+      ...fields,
+    } as MemberState;
+    const process = { incarnation: idOf(rank), host: `node${rank}`, pid: 1, lifecycle: 'running' };
+    return [{ ...process, isAlive: !isSilent, silentMs: isSilent ? 12_000 : 0, state }];
+  });
+  return groupOf(observed, 60_000);
+};
+
+const CASES: Readonly<Record<string, readonly [readonly (Program | null)[], string]>> = {
+  'a collective that waits for a receiver': [
+    [IN_ALLREDUCE, receives(0), IN_ALLREDUCE],
+    'Probable deadlock: ranks 0 and 1 wait for each other. Ranks 0 and 2 have waited 4 min in allreduce ' +
+      'for rank 1 (node1), which waits for a message from rank 0.',
+  ],
+  'a circle of three behind a fourth member': [
+    [receives(1), receives(2), receives(3), receives(1)],
+    'Probable deadlock: ranks 1, 2 and 3 wait for each other in a circle. Ranks 0 and 3 have waited 4 min ' +
+      'for a message from rank 1 (node1), which waits for a message from rank 2 (node2), which waits for ' +
+      'a message from rank 3.',
+  ],
+  'a chain that ends at a member that computes': [
+    [IN_ALLREDUCE, receives(2), COMPUTES],
+    'Rank 0 has waited 4 min in allreduce for ranks 1 and 2 (node1 and node2). Rank 1 has waited 4 min ' +
+      'for a message from rank 2 (node2), which computes.',
+  ],
+  'a silent member, although it has begun the collective': [
+    [IN_ALLREDUCE, { ...IN_ALLREDUCE, isSilent: true }],
+    'Rank 0 has waited 4 min in allreduce for rank 1 (node1), which has given no sign of life for 12 s.',
+  ],
+  'a suspended program': [
+    [receives(1), { program: 'stopped' }],
+    'Rank 0 has waited 4 min for a message from rank 1 (node1), which is suspended by a signal.',
+  ],
+  'a receive from anybody, while one member computes': [
+    [receives(), receives(0), COMPUTES],
+    'Rank 0 has waited 4 min for a message from any rank. Rank 1 has waited 4 min for a message from ' +
+      'rank 0. Rank 2 (node2) computes.',
+  ],
+  'a receive from anybody, while all wait': [
+    [receives(), receives(0)],
+    'Probable deadlock: ranks 0 and 1 wait for each other. Rank 0 has waited 4 min for a message from ' +
+      'any rank. Rank 1 has waited 4 min for a message from rank 0.',
+  ],
+  'a member that computes beside an open receive': [
+    [receives(1), { waits: [waitIn('receive', [0])] }],
+    'Rank 0 has waited 4 min for a message from rank 1 (node1), which computes and waits for a message ' +
+      'from rank 0.',
+  ],
+  'a message with another tag': [
+    [
+      {
+        ...waits(waitIn('receive', [1], { tag: 7 })),
+        unreceived: [{ sender: idOf(1), tag: 8, count: 1 }],
+      },
+      COMPUTES,
+    ],
+    'Rank 0 has waited 4 min for a message with tag 7 from rank 1 (node1), which computes. Rank 0 has ' +
+      'not received a message with tag 8 from rank 1, though it is in its inbox.',
+  ],
+  'a barrier beside a loop over the items': [
+    [IN_ALLREDUCE, waits(waitIn('claim'))],
+    'Probable deadlock: ranks 0 and 1 wait for each other. Rank 0 has waited 4 min in allreduce for ' +
+      'rank 1 (node1), which waits for an item.',
+  ],
+  'members that all wait for items': [
+    [waits(waitIn('claim')), waits(waitIn('claim'))],
+    'Ranks 0 and 1 have waited 4 min for an item.',
+  ],
+  'the ranks of a communicator after a member has left': [
+    [{ ...receives(2), ranks: [0, 1, 2].map(idOf) }, null, COMPUTES],
+    'Rank 0 has waited 4 min for a message from rank 2 (node2), which computes.',
+  ],
+  'a large group': [
+    Array.from({ length: 64 }, (_, rank) => (rank === 1 ? COMPUTES : IN_ALLREDUCE)),
+    'Ranks 0 and 2 to 63 have waited 4 min in allreduce for rank 1 (node1), which computes.',
+  ],
+};
+
+for (const [name, [programs, text]] of Object.entries(CASES))
+  test(`why explains ${name}`, () => assert.equal(groupText(group(...programs)), text));
+
+test('a table that is cut keeps the member for which the others wait', () => {
+  const programs = Array.from({ length: 9 }, (_, rank) => (rank === 7 ? COMPUTES : IN_ALLREDUCE));
+  assert.deepEqual(memberLines(group(...programs), 3), [
+    'rank  host   program',
+    '   0  node0  has waited 4 min in allreduce for rank 7',
+    '   7  node7  computes',
+    'and 7 more members',
+  ]);
+});
+
+test('an interrupted group names its members by the ranks that each of them knew', () => {
+  const left = (rank: number, program: Program): [string, MemberState] => [
+    idOf(rank),
+    {
+      host: 'node',
+      pid: 1,
+      rank,
+      waits: [],
+      ranks: [0, 1, 2, 3].map(idOf),
+      ...program,
+    } as MemberState,
+  ];
+  const states = new Map([left(3, COMPUTES), left(2, receives(1)), left(0, IN_ALLREDUCE)]);
+  assert.equal(
+    interruptionText(interruptedGroupOf(states)),
+    'The group was interrupted: no member is alive, and ranks 0, 2 and 3 (node) had not finished. ' +
+      'At the end, rank 0 was waiting in allreduce; rank 2 was waiting for a message from rank 1.',
+  );
+});
+
+test('why does not call a member silent whose heartbeats are further apart than those of root', () => {
+  const isSeen = (silentMs: number): boolean =>
+    isRecentlySeen({ beatMs: 250, members: [{ silentMs }] } as Overview, 0);
+  assert.deepEqual([isSeen(BEAT_MS_MAX + 1_000), isSeen(20_000)], [true, false]);
+});

@@ -1,0 +1,20 @@
+/** Which item a user's word means. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { findAmong, mentionOf } from '../../../src/jobs/reader/results/item-query.ts';
+
+const found = (names: readonly string[], query: string): string[] =>
+  findAmong(
+    names
+      .filter((name) => name.includes(mentionOf(query)))
+      .map((name) => [name, { name }] as const),
+    query,
+  ).map(({ item }) => item);
+
+test('a directory is found with and without its final slash, and its exact name comes first', () => {
+  for (const name of ['mols/x/', 'mols/x'])
+    for (const query of ['mols/x', 'mols/x/', 'x', 'x/'])
+      assert.deepEqual(found([name, 'mols/xx/'], query), [name], query);
+  assert.deepEqual(found(['mols/x/', 'mols/x'], 'mols/x/'), ['mols/x/']);
+  assert.deepEqual(found(['mols/x/'], ''), []);
+});

@@ -1,0 +1,189 @@
+/** Results as people and programs read them, and the names under which they are exported. */
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import Papa from 'papaparse';
+import { ExportNames, folderName } from '../../../src/jobs/export/names.ts';
+import { columnsOf } from '../../../src/frontends/cli/commands/results-columns.ts';
+import {
+  csvText,
+  jsonLines,
+  linesText,
+  tableText,
+} from '../../../src/frontends/cli/commands/results-text.ts';
+import { listingOf } from '../../../src/jobs/reader/results/listing.ts';
+import { ExportTree } from '../../../src/jobs/export/tree.ts';
+import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';
+import { NOT_MEASURED } from '../../../src/jobs/reader/results/measures.ts';
+import { temporaryDirectory } from '../../support/fs.ts';
+
+const result = (name: string, about: Partial<ItemResult> = {}): ItemResult => ({
+  item: 'a'.repeat(64),
+  content: 'a'.repeat(64),
+  name,
+  parameters: [],
+  status: 'done',
+
+  reason: '',
+  exitStatus: 0,
+  signal: null,
+  timedOut: false,
+  cause: null,
+  memoryPerItemBytes: null,
+  timeoutMs: null,
+  finding: null,
+  attempts: 1,
+  startedAt: 1_700_000_000_000,
+  durationMs: 1500,
+  host: 'h',
+  worker: 1,
+  stdoutBytes: 0,
+  stderrBytes: 0,
+  lastLine: '',
+  path: null,
+  origin: null,
+  current: true,
+  superseded: false,
+  ...NOT_MEASURED,
+  ...about,
+});
+const columns = (results: readonly ItemResult[], wanted?: string, isForPeople = false) =>
+  columnsOf(results, { wanted, isForPeople, recordOf: () => null });
+
+const NAMES = [
+  ...['plain', 'a,b', 'say "so"', 'two\nlines', ' blanks ', 'é 漢字', '-5', '-0.5e3', '-1,5'],
+  ...['=1+1', '+49 30', '-1+cmd', '@SUM(A1)', '\tx', '\rx', '-'],
+];
+const FORMULAS = NAMES.slice(9);
+
+test('CSV has the bytes that Papa Parse writes', () => {
+  const names = [...NAMES, '', ' a', 'a ', 'a\rb', '"', 'a\ufeffb', "'", '=a"b', 'a\tb'];
+  const results = names.map((name) => result(name));
+  const grid = [
+    ['input', 'exit', 'signal'],
+    ...results.map((row) => [row.name, row.exitStatus, row.signal]),
+  ];
+  const text = [...csvText(results, columns(results, 'input,exit,signal'), { isRaw: true })].join(
+    '',
+  );
+  assert.equal(text, `\ufeff${Papa.unparse(grid, { newline: '\r\n' })}\r\n`);
+});
+
+test('CSV comes back through a reader, and no cell is a formula', () => {
+  const results = NAMES.map((name) => result(name));
+  const text = [...csvText(results, columns(results, 'input,exit'))].join('');
+  assert.ok(text.startsWith('\ufeffinput,exit\r\n'));
+  const { data, errors } = Papa.parse<string[]>(text.slice(1).trimEnd());
+  assert.deepEqual(errors, []);
+  const read = data.slice(1).map(([name = '']) => name);
+  assert.deepEqual(
+    read,
+    NAMES.map((name) => (FORMULAS.includes(name) ? `'${name}` : name)),
+  );
+  const plain = [result('plain')];
+  const marked = [...csvText(plain, columns(plain))].join('');
+  assert.ok(marked.startsWith('input,'), 'no mark where there is no need');
+});
+
+test('parameters are columns, and keep apart from those of the same name', () => {
+  const parameters = [
+    { name: '#', value: '3' },
+    { name: 'rate', value: '0.1' },
+    { name: 'host', value: 'web' },
+  ];
+  const results = [result('x', { parameters }), result('y')];
+  const [line = ''] = jsonLines(results, columns(results));
+  const row = JSON.parse(line) as Record<string, unknown>;
+  assert.deepEqual([row['rate'], row['{host}'], row['host']], ['0.1', 'web', 'h']);
+  assert.ok(!('#' in row));
+  const [chosen] = linesText(results, columns(results, '#,{rate},{host},signal,duration'));
+  assert.equal(chosen, '3\t0.1\tweb\t-\t1.5\n');
+  assert.throws(() => columns(results, 'speed'), /no "speed" among input, .*rate/);
+});
+
+test('superseded results are left out, and files of one name are shown by their origins', () => {
+  const old = result('x', { origin: 'b1/x', superseded: true });
+  const files = ['b1/x', 'b2/x', 'b2/y'].map((origin) => result(origin.slice(3), { origin }));
+  const left = [result('crash'), result('crash')];
+  const shown = [...listingOf([old, ...files, ...left], { areMarked: true }).latest()].map(
+    ({ name }) => name,
+  );
+  assert.deepEqual(shown, ['crash', 'crash', 'b1/x', 'b2/x', 'y']);
+});
+
+test('a parameter called current keeps its column, beside the one of the selection', () => {
+  const results = [result('5', { parameters: [{ name: 'current', value: '5' }], current: false })];
+  const [first] = results as [ItemResult];
+  const cells = columns(results, 'current,(current)').map((column) => column.value(first));
+  assert.deepEqual(cells, ['5', 'no']);
+});
+
+test('a table fits the terminal, and no text of a user controls it', () => {
+  const lastLine = `\u001b[2Jwipe ${'long '.repeat(30)}`;
+  const results = [
+    result('漢字.smt2', { lastLine }),
+    result(`${'deep/'.repeat(20)}x`, { status: 'failed', exitStatus: null, signal: 'SIGKILL' }),
+  ];
+  const terminal = { width: 80, colour: false };
+  const lines = [...tableText(results, columns(results, undefined, true), terminal)];
+  assert.equal(lines.length, 3);
+  for (const line of lines) {
+    assert.ok(line.length <= 81, `${line.length}: ${line}`);
+    // eslint-disable-next-line no-control-regex
+    assert.doesNotMatch(line.slice(0, -1), /[\u0000-\u001f]/);
+  }
+  assert.match(lines[1] ?? '', /^漢字\.smt2 +done +0 +1\.5 s +\?\[2Jwipe/);
+  assert.match(lines[2] ?? '', /failed +SIGKILL/);
+});
+
+test('names that lead elsewhere, are too long or meet each other get places of their own', () => {
+  for (const [name, folder] of [
+    ['a/b.txt', 'a/b.txt'],
+    ['/etc/passwd', 'etc/passwd'],
+    ['../../x', '..~/..~/x'],
+    ['./a//b/.', 'a/b'],
+    ['a/stdout/b', 'a/stdout~/b'],
+  ] as const)
+    assert.equal(folderName(name), folder);
+  for (const name of ['', '/', '.', 'é'.repeat(300), 'x/'.repeat(2000)])
+    for (const part of folderName(name).split('/')) {
+      assert.ok(part !== '' && part !== '.' && part !== '..', name.slice(0, 10));
+      assert.ok(Buffer.byteLength(part) <= 255);
+    }
+  const items = ['a', 'a/b', './a', '/a'].map((name, index) => ({
+    item: `${index}`.repeat(64),
+    name,
+  }));
+  const names = new ExportNames(items);
+  const folders = items.map(({ item }) => names.folderOf(item));
+  assert.equal(new Set(folders).size, items.length);
+  const [first = ''] = items.map(({ item }) => item);
+  const left = ['b', 'b~', 'c/d', 'stdout'];
+  assert.deepEqual(names.filesOf(first, left), ['a/b~~', 'a/b~', 'a/c/d', 'a/stdout~']);
+});
+
+test('an export follows no link out of its directory, and spares what a link leads to', async (t) => {
+  const ground = temporaryDirectory(t);
+  const [outside, root] = [join(ground, 'outside'), join(ground, 'root')];
+  mkdirSync(outside);
+  writeFileSync(join(outside, 'stdout'), 'mine');
+  const tree = new ExportTree(root);
+  symlinkSync(outside, join(root, 'a'));
+  symlinkSync(join(outside, 'stdout'), join(root, 'b'));
+  await tree.put('a/stdout', { bytes: Buffer.from('new') });
+  await tree.put('b', { path: join(root, 'a/stdout') });
+  await tree.put('b', { path: join(root, 'a/stdout') });
+  assert.equal(readFileSync(join(outside, 'stdout'), 'utf8'), 'mine');
+  assert.equal(readFileSync(join(root, 'b'), 'utf8'), 'new');
+  symlinkSync(outside, join(root, 'c'));
+  assert.ok(tree.has('c') && !tree.has('c/stdout'));
+  tree.remove('c/stdout');
+  tree.remove('c');
+  await assert.rejects(tree.put('a/../../outside/new', { bytes: Buffer.alloc(0) }), {
+    code: 'E_RECORD',
+  });
+  assert.deepEqual(readdirSync(outside), ['stdout']);
+  tree.remove('a/stdout');
+  assert.deepEqual(readdirSync(root), ['b'], 'nothing else is left');
+});

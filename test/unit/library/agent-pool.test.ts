@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { AgentMessage } from '../../../src/coordinator/wire/messages.ts';
+import { ClientPool } from '../../../src/library/agent/pool.ts';
+import type { CommandResult } from '../../../src/base/ports/workers.ts';
+import { VirtualClock } from '../support/barrier.ts';
+
+const holding = async (item: string) => {
+  const clock = new VirtualClock();
+  const sent: AgentMessage[] = [];
+  const results: CommandResult[] = [];
+  const send = (message: AgentMessage): void => void sent.push(message);
+  const pool = new ClientPool({ size: 1, clock, send, writeFile: () => undefined });
+  const result = (each: CommandResult): void => void results.push(each);
+  await pool.start({ ready: () => undefined, died: () => undefined, result });
+  pool.claim(1);
+  pool.assign(1, { item, token: 1, argv: [], environment: {}, timeoutMs: 0 });
+  const wait = (ms: number): Promise<void> => clock.drive(clock.sleep(ms));
+  return { pool, sent, results, wait };
+};
+
+test('an abandoned item is revoked after five seconds, and its attempt fails', async () => {
+  const { pool, sent, results, wait } = await holding('a');
+  pool.abandon('a', 1);
+  await wait(4_900);
+  assert.equal(results.length, 0);
+  await wait(200);
+  assert.match(results[0]?.failed ?? '', /loop was left before the item was ended.*claim\(\)/);
+  assert.equal(sent.at(-1)?.type, 'revoked');
+});
+
+test('an abandoned item can still be completed in time', async () => {
+  const { pool, sent, results, wait } = await holding('a');
+  pool.abandon('a', 2);
+  await wait(10_000);
+  pool.abandon('a', 1);
+  await wait(1_000);
+  const stdout = Buffer.from('ok');
+  pool.complete('a', 1, { exitStatus: 0, stdout, stderr: undefined, failed: undefined });
+  await wait(10_000);
+  assert.deepEqual(
+    results.map(({ failed }) => failed),
+    [undefined],
+  );
+  assert.equal(sent.at(-1)?.type, 'item');
+});

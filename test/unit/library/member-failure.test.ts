@@ -1,0 +1,61 @@
+/** A member warns of its failure exactly if no operation has reported it. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Cluster } from '../../../src/library/client/cluster.ts';
+import { memberFiles } from '../../../src/host/fs/member-files.ts';
+
+/** A member whose agent is played by the test. */
+const enter = async () => {
+  const warnings: string[] = [];
+  const agent = { say: (_message: object): void => {}, exit: (_why: string): void => {} };
+  const entered = Cluster.enter(
+    {
+      send: () => undefined,
+      close: () => undefined,
+      warn: (text) => void warnings.push(text),
+      listen: (onLine, onEnd) => {
+        agent.say = (message) => onLine(JSON.stringify(message));
+        agent.exit = onEnd;
+      },
+    },
+    memberFiles,
+  );
+  const place = { rank: 0, size: 1, view: 1, members: ['0'.repeat(32)] };
+  agent.say({ type: 'joined', ...place, epoch: '0'.repeat(64), resumed: false });
+  agent.say({ type: 'open', valuePrefix: 'values' });
+  const end = (code: string): void => {
+    agent.say({ type: 'ended', exitCode: 70, error: { code, message: 'the cause' }, report: null });
+    agent.exit('its standard error');
+  };
+  return { member: await entered, agent, end, warnings };
+};
+
+test('a failure while no operation is open gives one warning, and leave resolves', async () => {
+  const { member, end, warnings } = await enter();
+  end('E_LOCK');
+  assert.equal((await member.leave()).exitCode, 70);
+  await member[Symbol.asyncDispose]();
+  assert.deepEqual(warnings, ['this member has failed: the cause [E_LOCK]']);
+  await assert.rejects(member.barrier(), { code: 'E_LOCK', message: 'the cause' });
+});
+
+test('an interruption, or a failure that an operation reports, gives no warning', async () => {
+  const [stopped, claiming, waiting] = await Promise.all([enter(), enter(), enter()]);
+  const open = [claiming.member.claim(), waiting.member.barrier()];
+  const rejected = open.map((operation) => assert.rejects(operation, { code: 'E_LOCK' }));
+  await nextTurn();
+  stopped.end('E_INTERRUPTED');
+  claiming.end('E_LOCK');
+  waiting.agent.say({ type: 'refused', id: 1, code: 'E_LOCK', text: 'the master has ended' });
+  waiting.end('E_LOCK');
+  await Promise.all(rejected);
+  assert.deepEqual([stopped.warnings, claiming.warnings, waiting.warnings], [[], [], []]);
+});
+
+test('the end of a block warns of an agent that has died', async () => {
+  const { member, agent, warnings } = await enter();
+  agent.exit('SIGKILL');
+  await member[Symbol.asyncDispose]();
+  assert.match(warnings.join(), /the agent has ended: SIGKILL/);
+});

@@ -1,0 +1,40 @@
+/** The limits on the requests that a client has open. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { RealClock } from '../../../src/host/process/clock.ts';
+import { OPEN_REQUESTS_MAX, OpenRequests } from '../../../src/library/agent/open-requests.ts';
+import { Wait } from '../../../src/coordinator/wire/wait.ts';
+
+const wait = new Wait('a request', new RealClock(), undefined);
+
+const filledWith = (type: string, count: number, characters: number): OpenRequests => {
+  const requests = new OpenRequests();
+  for (let id = 0; id < count; id += 1) {
+    assert.ok(requests.hasRoom && requests.refusalOf(type) === null);
+    requests.add({ id, type }, wait, characters);
+  }
+  return requests;
+};
+
+for (const [what, count, characters] of [
+  ['many', OPEN_REQUESTS_MAX, 1],
+  ['large', 256, 2 * 1024 * 1024],
+] as const) {
+  test(`beyond too ${what} sends, the agent refuses messages and calls, and reads on`, () => {
+    const requests = filledWith('send', count, characters);
+    for (const type of ['send', 'receive', 'call'])
+      assert.equal(requests.refusalOf(type)?.code, 'E_BUDGET');
+    for (const type of ['exchange', 'recover', 'probe', 'publish'])
+      assert.equal(requests.refusalOf(type), null);
+    assert.ok(requests.hasRoom);
+    requests.remove(0);
+    assert.equal(requests.refusalOf('send'), null);
+  });
+
+  test(`beyond too ${what} inputs, the client waits instead`, () => {
+    const requests = filledWith('publish', count, characters);
+    assert.deepEqual([requests.hasRoom, requests.refusalOf('publish')], [false, null]);
+    requests.remove(0);
+    assert.ok(requests.hasRoom);
+  });
+}

@@ -1,0 +1,62 @@
+/** A typed option that cannot act gets a warning, and one that can gets none. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Environment } from '../../../src/base/records/environment.ts';
+import { parse } from '../../../src/library/options/parse.ts';
+import { unusedOptions } from '../../../src/library/options/unused.ts';
+
+const warningsOf = (line: string, environment: Environment = {}): string[] => {
+  const result = parse(line.split(' '), environment);
+  assert.ok(result.kind === 'command');
+  return unusedOptions(result.parsed, (path) => path === 'folder');
+};
+
+/** The option, a line on which it cannot act, and the nearest line on which it can. */
+const CASES = [
+  ['--include a', 'run % -- c ::: a', 'run % --input folder -- c'],
+  ['--exclude a', 'add % --input list', 'add % --input list --input folder'],
+  ['--watch', 'run % --input list -- c', 'run % --input folder -- c'],
+  ['--watch', 'agent %', 'agent % --input folder'],
+  ['--rehash', 'master % -- c', 'master % --input list -- c'],
+  ['--null', 'run % --input folder -- c', 'run % --input - -- c'],
+  ['--null', 'run % --table t -- c', 'run % --each-line t -- c'],
+  ['--null', 'submit % -- c ::: t', 'submit % -- c :::: t'],
+  ['--max-item-bytes 1', 'run % -- c ::: a', 'run % --feedback -- c ::: a'],
+  ['--max-item-bytes 1', 'add % ::: a', 'agent %'],
+  ['--max-out-bytes 1', 'explore % -- c', 'run % -- c'],
+  ['--max-out-files 1', 'run % --stdin -- c', 'run % -- c'],
+  ['--fuzzer-options=-d', 'explore % --fuzzers 0 -- c', 'explore % --fuzzers 1 -- c'],
+  ['--renew-whole', 'run % --renew-interval 0 -- c', 'run % -- c'],
+  ['--renew-jitter 0.1', 'agent % --renew-interval 0', 'agent %'],
+  ['--leave-idle 5', 'master % --fail-fast -- c', 'master % -- c'],
+  ['--leave-idle 5', 'submit % --fuzzers 1 -- c', 'submit % --fuzzers 0 -- c'],
+  ['--progress lines', 'wait % --quiet', 'submit % --quiet -- c'],
+  ['--csv', 'results % --export d', 'results %'],
+  ['--all', 'results % --export d', 'leases release %'],
+  ['--yes', 'report % -o -', 'report % -o page'],
+  ['--unfinished', 'gc %', 'gc % --retire'],
+  ['--table a', 'run % --table b -- c', 'run % --table a -- c'],
+  ['--steal', 'run % -- c', 'run -- c %'],
+] as const;
+
+for (const [option, unused, used] of CASES)
+  test(`${option} is named as unused in: ${unused}`, () => {
+    const [warning = '', ...more] = warningsOf(unused.replace('%', option));
+    assert.ok(warning.split(' ').includes(option.split(/[ =]/)[0] ?? ''), warning);
+    assert.deepEqual(more, []);
+    assert.deepEqual(warningsOf(used.replace('%', option)), []);
+  });
+
+test('options from the environment, overrides and --quiet get no warning', () => {
+  const environment = { FLOCKSTEP_INCLUDE: 'a', FLOCKSTEP_NULL: '1', FLOCKSTEP_STEAL: '1' };
+  assert.deepEqual(warningsOf('run -- c ::: a', environment), []);
+  assert.deepEqual(warningsOf('run --workers 1 --workers 2 -- c ::: a'), []);
+  assert.deepEqual(warningsOf('run --quiet --steal -- c ::: a'), []);
+});
+
+test('--help and --version before a command act, and the command does not run', () => {
+  const help = parse(['--help', '--all', 'gc', '--yes'], {});
+  assert.ok(help.kind === 'help');
+  assert.deepEqual([help.command?.name, help.isWhole], ['gc', true]);
+  assert.equal(parse(['--version', 'gc', '--yes'], {}).kind, 'version');
+});

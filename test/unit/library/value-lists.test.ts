@@ -1,0 +1,101 @@
+/** The lists that the options of retries take, and what masters must agree on. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { masterOptionsOf, type GivenMasterOptions } from '../../../src/library/api/defaults.ts';
+import { FLAGS } from '../../../src/library/options/flags.ts';
+import { parse } from '../../../src/library/options/parse.ts';
+import { settingsOf } from '../../../src/library/options/settings.ts';
+import { differingOptions } from '../../../src/coordinator/members/rules/configuration.ts';
+import { configurationDigest } from '../../../src/runner/master/configuration.ts';
+import { MemoryWarnings } from '../../../src/host/workers/command/memory-warnings.ts';
+
+const G = 2 ** 30;
+const HOUR = 3_600_000;
+
+test('a list of limits must grow, and a decimal comma is never taken for one', () => {
+  const [memory, time] = [FLAGS['memory-per-item'].value, FLAGS.timeout.value];
+  assert.deepEqual(memory?.read('1.5G, 4GB,16g'), [1.5 * G, 4 * G, 16 * G]);
+  assert.deepEqual(time?.read('1h,04:00:00,0'), [HOUR, 4 * HOUR, 0]);
+  assert.deepEqual(time?.read('60,600'), [60_000, 600_000]);
+  assert.deepEqual(time?.cell?.read('1h,2h'), [HOUR, 2 * HOUR]);
+  for (const text of ['4G,2G', '4G,4G', '4G,', ',4G', '1,5G', '4,500', '4G,x'])
+    assert.equal(memory?.read(text), undefined, text);
+  for (const text of ['4h,1h', '0,1h', '0,5', '1,5h', '1h,8d', '1h,0,0'])
+    assert.equal(time?.read(text), undefined, text);
+  assert.equal(time?.cell?.read('1,5'), undefined);
+});
+
+test('--retry-on takes statuses and causes, and --retry-delay times in any order', () => {
+  const [on, delay] = [FLAGS['retry-on'].value, FLAGS['retry-delay'].value];
+  assert.deepEqual(on?.read('75,signal,timeout,memory,exit'), [
+    75,
+    'signal',
+    'timeout',
+    'memory',
+    'exit',
+  ]);
+  for (const text of ['', '0', '256', '75,', 'oom']) assert.equal(on?.read(text), undefined, text);
+  assert.deepEqual(delay?.read('6'), [6000]);
+  assert.deepEqual(delay?.read('0'), [0]);
+  assert.deepEqual(delay?.read('1h,0s,10s'), [HOUR, 0, 10_000]);
+  for (const text of ['', '-1', '1,5m', '8d']) assert.equal(delay?.read(text), undefined, text);
+});
+
+test('a limit that nothing would apply is refused', () => {
+  const refusals = {
+    'run --enforce-memory': /needs --memory-per-item/,
+    'run --feedback --timeout 1h,2h': /--timeout takes one value/,
+    'explore --timeout 1h,2h': /--timeout takes one value/,
+    'explore --memory-per-item 1G --enforce-memory': /--memory-limit/,
+    'explore --memory-per-item 1G,2G': /--memory-limit/,
+  };
+  for (const [line, message] of Object.entries(refusals)) {
+    const result = parse([...line.split(' '), '--input', 'in', '--', 'cat', '{}'], {});
+    assert.ok(result.kind === 'command');
+    const host = { directory: '/', processors: 1, randomRun: 'x' };
+    assert.throws(() => settingsOf(result.parsed, { kind: 'none', run: null }, host), {
+      code: 'E_USAGE',
+      message,
+    });
+  }
+});
+
+type Given = Omit<GivenMasterOptions, 'command'>;
+
+const optionsWith = (given: Given) => masterOptionsOf({ command: ['cat'], ...given });
+
+test('masters must agree on retries and on lists, but not on one value of memory', () => {
+  const agreement = (given: Given) => ({
+    configuration: configurationDigest(optionsWith(given)),
+    timing: '',
+  });
+  const differing = (given: Given): string => differingOptions(agreement({}), agreement(given));
+  assert.equal(differing({ memoryPerItemBytes: [G] }), '');
+  assert.equal(differing({ laterTimeoutsMs: [HOUR] }), '--timeout');
+  const others: Given[] = [
+    { retryOn: [75] },
+    { retryDelaysMs: [1] },
+    { enforceMemory: true },
+    { memoryPerItemBytes: [G, 2 * G] },
+  ];
+  for (const given of others) assert.equal(differing(given), 'the options for retries and memory');
+});
+
+test('the library keeps a list of memory within the host, unless it is told otherwise', () => {
+  const capacityOf = (given: Given) => optionsWith(given).memoryCapacityBytes;
+  assert.ok(Number.isFinite(capacityOf({ memoryPerItemBytes: [G, 2 * G] })));
+  assert.equal(capacityOf({ memoryPerItemBytes: [G, 2 * G], memoryCapacityBytes: G }), G);
+  assert.equal(capacityOf({ memoryPerItemBytes: [G] }), undefined);
+});
+
+test('ten items above their memory are named, and then no command is watched', () => {
+  const said: string[] = [];
+  const warnings = new MemoryWarnings((text) => said.push(text));
+  const watches = Array.from({ length: 12 }, (_, at) =>
+    warnings.watchOf({ item: `${at}`, reservedBytes: G }),
+  );
+  for (const { reserved } of watches) reserved?.onAbove(2 * G);
+  assert.equal(said.length, 10);
+  assert.match(said.at(-1) ?? '', /^9 took .* names no further items$/);
+  assert.deepEqual(warnings.watchOf({ item: 'next', reservedBytes: G }), {});
+});

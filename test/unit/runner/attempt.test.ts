@@ -1,0 +1,68 @@
+/** Whether an execution was a success, and why not. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { failureOf, noResult, STOPPED } from '../../../src/runner/scheduler/attempt.ts';
+import type { CommandResult } from '../../../src/base/ports/workers.ts';
+import { golden } from '../../support/golden.ts';
+
+const options = { timeoutMs: 600_000, acceptExit: [10], feedback: false };
+const judge = (result: Partial<CommandResult>, isDraining = false): string | null =>
+  failureOf({ ...noResult({ item: 'a', token: 1 }, 1), ...result }, options, isDraining);
+
+test('a command that was told to end has not failed, whatever it says of it', () => {
+  assert.equal(judge({ exitStatus: 3 }), 'exit status 3');
+  assert.equal(judge({ exitStatus: 3, isStopped: true }), STOPPED);
+  assert.equal(judge({ signal: 'SIGTERM' }), 'ended by signal SIGTERM');
+  assert.equal(judge({ signal: 'SIGTERM' }, true), STOPPED);
+  assert.equal(judge({ exitStatus: 143 }, true), STOPPED, 'a shell says so of its program');
+  assert.equal(judge({ exitStatus: 3 }, true), 'exit status 3', 'nobody has told it');
+});
+
+test('a command that was told to end is not done, whatever status is accepted', () => {
+  const lenient = { timeoutMs: 0, acceptExit: 'any', feedback: true } as const;
+  const judgeLeniently = (result: Partial<CommandResult>, isDraining: boolean): string | null =>
+    failureOf({ ...noResult({ item: 'a', token: 1 }, 1), ...result }, lenient, isDraining);
+  for (const ending of [{ exitStatus: 0 }, { exitStatus: 10 }, { signal: 'SIGABRT' }]) {
+    assert.equal(judgeLeniently(ending, true), null, 'it ended by itself during the stop');
+    assert.equal(judgeLeniently({ ...ending, isStopped: true }, true), STOPPED);
+    assert.match(judge({ ...ending, timedOut: true }, true) ?? '', /--timeout/);
+    const interrupted = { ...ending, interruptedBy: 'SIGTERM' };
+    assert.equal(judgeLeniently(interrupted, true), STOPPED);
+    assert.equal(judgeLeniently(interrupted, false), 'interrupted by signal SIGTERM');
+  }
+  assert.equal(
+    judgeLeniently({ exitStatus: 143 }, true),
+    STOPPED,
+    'a shell whose program got TERM',
+  );
+  assert.equal(judgeLeniently({ exitStatus: 143 }, false), null);
+});
+
+test('with --feedback, a command that reaches its time limit has not failed', () => {
+  const searching = { ...options, feedback: true };
+  const late = (result: Partial<CommandResult>): string | null =>
+    failureOf(
+      { ...noResult({ item: 'a', token: 1 }, 1), timedOut: true, ...result },
+      searching,
+      false,
+    );
+  assert.equal(late({ signal: 'SIGTERM' }), null);
+  assert.equal(late({ signal: 'SIGKILL' }), null);
+  assert.equal(late({ exitStatus: 143 }), null, 'a shell says so of its program');
+  assert.equal(late({ exitStatus: 1, interruptedBy: 'SIGTERM' }), 'interrupted by signal SIGTERM');
+  assert.match(late({}) ?? '', /--timeout/, 'the program of an agent has not answered');
+});
+
+test('the time limit is told as it is typed', () => {
+  assert.equal(
+    judge({ timedOut: true, signal: 'SIGTERM' }),
+    'exceeded its time of 10m (--timeout)',
+  );
+});
+
+test('want of memory is told as that, with the option that helps', (t) => {
+  const killed = { signal: 'SIGKILL', lackedMemory: true } as const;
+  assert.match(judge(killed) ?? '', /--memory-per-item/);
+  golden(t, judge(killed));
+  assert.equal(judge({ signal: 'SIGKILL' }), 'ended by signal SIGKILL');
+});

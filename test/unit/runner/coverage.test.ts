@@ -1,0 +1,202 @@
+/** Lists of features, the verdict on children, and the map that entries add up to. */
+import assert from 'node:assert/strict';
+import { basename } from 'node:path';
+import { test } from 'node:test';
+import { auditCoverage } from '../../../src/runner/explore/audit.ts';
+import { SEGMENT_ENTRIES } from '../../../src/runner/explore/log.ts';
+import { CoverageMap } from '../../../src/runner/explore/rules/coverage-map.ts';
+import { judge, RANKS, type Candidate } from '../../../src/runner/explore/rules/judge.ts';
+import { contentDigest } from '../../../src/base/records/content.ts';
+import type { CoverageEntry } from '../../../src/base/records/exploration/entry.ts';
+import { parseFeatures, parseMap } from '../../../src/base/records/exploration/features.ts';
+
+type Policy = Parameters<typeof judge>[2];
+
+const child = (name: string, list: string | null, source: Candidate['source'] = 'child') => ({
+  content: contentDigest(Buffer.from(name)),
+  name,
+  bytes: 1,
+  parent: null,
+  source,
+  ...(list === null ? { features: null } : parseFeatures(list.replaceAll(',', '\n'))),
+});
+
+const commit = (
+  map: CoverageMap,
+  candidates: readonly Candidate[],
+  policy: Partial<Policy> = {},
+  more: Partial<CoverageEntry> = {},
+): CoverageEntry => {
+  const verdict = judge(map, candidates, { keep: 'new', reserveRoom: 0, ...policy });
+  const entry: CoverageEntry = {
+    schema: 'flockstep-coverage-v1',
+    epoch: '',
+    digest: '',
+    incarnation: 'one',
+    at: 0,
+    number: map.number + 1,
+    program: map.program,
+    ...verdict.entry,
+    ...verdict.discards.addTo(verdict.entry, map.bugs),
+    ...more,
+  };
+  map.apply(entry);
+  return entry;
+};
+
+const ranksIn = ({ inputs }: CoverageEntry) =>
+  Object.fromEntries(inputs.map(({ name, rank }) => [name, rank]));
+
+test('hit counts fall into the classes of AFL++', () => {
+  const counts = [1, 2, 3, 4, 7, 8, 15, 16, 31, 32, 127, 128, 255, 100_000];
+  assert.deepEqual(
+    counts.map((count) => parseFeatures(`000001:${count}\n`).features?.[0]),
+    [0, 1, 2, 3, 3, 4, 4, 5, 5, 6, 6, 7, 7, 7].map((each) => 8 + each),
+  );
+});
+
+test('any line names an edge, and repeated lines count its hits', () => {
+  const [one = 0] = parseFeatures('parse.c:12').features ?? [];
+  assert.deepEqual(parseFeatures('parse.c:12\r\n\nparse.c:12\n7:0').features, [one + 1]);
+  assert.equal(parseFeatures('parse.c:12\nparse.c:13').features?.length, 2);
+  assert.deepEqual(parseFeatures('1\n!crash SIGBUS'), {
+    features: [8],
+    finding: { kind: 'crash', signal: 'SIGBUS' },
+  });
+  assert.deepEqual(parseFeatures('!hang').finding, { kind: 'hang' });
+  assert.ok((parseFeatures('999999999999999:3').features?.[0] ?? Infinity) < 2 ** 25);
+});
+
+test('the parser for maps agrees with the general one on every text', () => {
+  const parts = ['', '0', '7', '000012', '130', '4194304', '9'.repeat(20), ':', '\n', ' ', '!hang'];
+  const lines = parts.flatMap((edge) => parts.map((count) => `${edge}:${count}`));
+  for (const first of [...lines, ...parts])
+    for (const second of [...lines, ...parts])
+      for (const text of [`${first}\n${second}\n`, `${first}\n${second}`])
+        assert.deepEqual(parseMap(text), parseFeatures(text).features, JSON.stringify(text));
+});
+
+const BATCH = [
+  child('seed', '1,2', 'seed'),
+  child('edge', '1,3'),
+  child('same', '3,1'),
+  child('count', '1,3:5'),
+  child('signature', '2,3'),
+  child('another', '1,2,3'),
+];
+
+test('P-250: a new edge comes before a new count, and a new signature needs room in the reserve', () => {
+  const map = new CoverageMap();
+  assert.deepEqual(ranksIn(commit(map, BATCH, { reserveRoom: 1 })), {
+    seed: undefined,
+    edge: RANKS.edge,
+    count: RANKS.count,
+    signature: RANKS.signature,
+  });
+  const { edges, features, kept, discarded } = map.totals;
+  assert.deepEqual([edges, features, kept, discarded], [3, 4, 3, 2]);
+  assert.deepEqual(commit(map, BATCH).inputs, []);
+  assert.deepEqual(ranksIn(commit(map, BATCH, { reserveRoom: 9 })), { another: RANKS.signature });
+});
+
+test('--keep all ranks without discarding, but takes each content once', () => {
+  const map = new CoverageMap();
+  const ranks = ranksIn(commit(map, [...BATCH, ...BATCH], { keep: 'all' }));
+  assert.deepEqual(Object.values(ranks), [undefined, 0, 3, 1, 2, 2]);
+  assert.equal(map.totals.kept, 5);
+});
+
+test('a child without features is kept once, and an import is counted apart', () => {
+  const map = new CoverageMap();
+  const files = [child('a', null), child('a', null), child('b', '1', 'import')];
+  commit(map, [...files, child('c', '1', 'import')]);
+  const { kept, discarded, imported } = map.totals;
+  assert.deepEqual({ kept, discarded, imported }, { kept: 1, discarded: 1, imported: 1 });
+});
+
+test('a finding is kept once for each signature, is not run, and hides no coverage', () => {
+  const map = new CoverageMap();
+  const entry = commit(map, [
+    child('first', '1,2,!crash SIGSEGV'),
+    child('other count', '1,2:9,!crash SIGSEGV'),
+    child('other signal', '1,2,!crash SIGABRT'),
+    child('other path', '1,!crash SIGSEGV'),
+    child('hang', '1,2,!hang'),
+    child('sound', '1,2'),
+  ]);
+  assert.deepEqual(ranksIn(entry), {
+    first: undefined,
+    'other signal': undefined,
+    'other path': undefined,
+    hang: undefined,
+    sound: RANKS.edge,
+  });
+  assert.deepEqual([map.totals.crashes, map.totals.hangs], [3, 1]);
+  assert.deepEqual(commit(map, [child('later', '2,1,!crash SIGSEGV')]).inputs, []);
+});
+
+test('a map that is restored from the head of a segment judges like the one that wrote it', () => {
+  const map = new CoverageMap();
+  commit(map, [...BATCH, child('crash', '9,!crash'), child('plain', null)], { reserveRoom: 9 });
+  const head = commit(map, [], {}, { before: map.capture(), incarnation: 'two' });
+  const restored = new CoverageMap();
+  restored.apply(head);
+  assert.deepEqual(restored.capture(), map.capture());
+  assert.deepEqual([...restored.lastEntries], [['one', 1]]);
+  const again = [child('x', '2,3'), child('y', '9,!crash'), child('plain', null), child('z', '4')];
+  assert.deepEqual(ranksIn(commit(restored, again, { reserveRoom: 9 })), { z: RANKS.edge });
+});
+
+test('a finding that another build runs well becomes an item, and is counted no more', () => {
+  const map = new CoverageMap();
+  commit(map, [child('fixed', '1,!crash'), child('dull', '2,!hang'), child('open', '3,!crash')]);
+  commit(map, [], {}, { program: 'other' });
+  const entry = commit(map, [
+    child('fixed', '1,4', 'former-finding'),
+    child('dull', '1', 'former-finding'),
+    child('open', '3,!crash', 'former-finding'),
+  ]);
+  assert.deepEqual(ranksIn(entry), { fixed: RANKS.edge, dull: RANKS.nothing, open: undefined });
+  assert.deepEqual([map.hasEdge(4), map.totals.crashes, map.totals.hangs], [true, 1, 0]);
+});
+
+test('another coverage build empties the map until the corpus is measured again', () => {
+  const map = new CoverageMap();
+  commit(map, BATCH);
+  commit(map, [], {}, { program: 'other' });
+  assert.deepEqual([map.isStale, map.hasEdge(1)], [true, false]);
+  const again = [child('edge', '7', 'again'), child('count', '8,!crash', 'again')];
+  const { inputs } = commit(map, again, {}, { remeasured: true });
+  assert.deepEqual([map.isStale, map.hasEdge(7)], [false, true]);
+  assert.deepEqual(
+    inputs.map(({ name, rank, finding }) => [name, rank, finding?.kind]),
+    [['count', undefined, 'crash']],
+  );
+});
+
+test('the audit of the log finds a gap, a repeated feature and a wrong head of a segment', () => {
+  const map = new CoverageMap();
+  const entries = Array.from({ length: SEGMENT_ENTRIES + 1 }, (_, edge) =>
+    commit(
+      map,
+      [child(`${edge}`, `${edge}`)],
+      {},
+      edge === SEGMENT_ENTRIES ? { before: map.capture() } : {},
+    ),
+  );
+  const faultWith = (number: number, change: Partial<CoverageEntry> | null): string | undefined => {
+    const listFresh = (path: string): string[] =>
+      path.endsWith('/coverage') ? ['0'] : entries.map((entry) => `${entry.number}.json`);
+    const open = (path: string): CoverageEntry | null => {
+      const entry = entries[Number.parseInt(basename(path), 10) - 1] as CoverageEntry;
+      return entry.number === number ? change && { ...entry, ...change } : entry;
+    };
+    const [finding] = auditCoverage({ listFresh }, '', open)?.findings ?? [];
+    return finding && `${basename(finding.path)} ${finding.text}`;
+  };
+  assert.equal(faultWith(1, {}), undefined);
+  assert.match(faultWith(7, null) ?? '', /^7.json is missing/);
+  assert.match(faultWith(7, { number: 8 }) ?? '', /^7.json says another number/);
+  assert.match(faultWith(7, { features: [0] }) ?? '', /^7.json claims a feature/);
+  assert.match(faultWith(7, { features: [] }) ?? '', /^257.json lacks the state/);
+});

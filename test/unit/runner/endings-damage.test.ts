@@ -1,0 +1,95 @@
+/** Damage in the part of the ledger that snapshots cover is reported, and its segment is kept. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { layout } from '../../../src/base/records/layout.ts';
+import { segmentName, segmentStart } from '../../../src/base/records/segment.ts';
+import { damagedEndings, endingsBetween } from '../../../src/runner/ledger/endings.ts';
+import { Snapshots } from '../../../src/runner/ledger/shard/snapshots.ts';
+import {
+  EPOCH,
+  World,
+  claimSome,
+  incarnationOf,
+  newItem,
+  someResult,
+} from '../../support/ledger-world.ts';
+
+const FOLDER = layout.shard(EPOCH, 0);
+const SHARD = { epoch: EPOCH, shard: 0 };
+
+/** A ledger with one snapshot, which covers its first segment. */
+const ledgerWithSnapshot = async () => {
+  const world = new World(1);
+  const ledger = world.ledger({ incarnation: incarnationOf(0), shards: 1, snapshotEvery: 8 });
+  const ports = world.ports();
+  const { directory } = ports;
+  const names = (): string[] => directory.listFresh(FOLDER) ?? [];
+  await ledger.recover();
+  await ledger.add(Array.from({ length: 40 }, (_, index) => newItem(index)));
+  while (!names().some((name) => name.startsWith('snapshot-'))) {
+    const [lease] = await claimSome(ledger, 1);
+    assert.ok(lease !== undefined);
+    await ledger.complete(lease, someResult);
+    ledger.compact();
+  }
+  await ledger.stop();
+  const first = names().find((name) => segmentStart(name) === 1) ?? '';
+  const last = directory.listFresh(`${FOLDER}/${first}`)?.length ?? 0;
+  const snapshots = new Snapshots({ ports, epoch: EPOCH, shards: 1, ended: () => null }, 0);
+  return {
+    world,
+    directory,
+    names,
+    first,
+    last,
+    retire: () => snapshots.retire(last),
+    read: () => [...endingsBetween(directory, SHARD, { after: 0, until: last })],
+    write: (path: string, text: string) =>
+      world.files.set(path, { bytes: Buffer.from(text), born: 0 }),
+  };
+};
+
+for (const damage of ['garbled', 'empty', 'missing'] as const)
+  for (const where of ['first', 'middle', 'last'] as const)
+    test(`a ${damage} ${where} transaction is reported and its segment is not retired`, async () => {
+      const { world, directory, names, first, last, retire, read, write } =
+        await ledgerWithSnapshot();
+      const whole = read();
+      const path = `${FOLDER}/${first}/${{ first: 1, middle: 4, last }[where]}.json`;
+      const copy = world.files.get(path);
+      assert.ok(copy !== undefined && whole.length > 0);
+      if (damage === 'missing') world.files.delete(path);
+      else write(path, damage === 'empty' ? '' : '{"schema":\n');
+      const before = names();
+      const reported = { code: 'E_RECORD', message: new RegExp(`^${path}: .*from a copy`) };
+      await assert.rejects(retire(), reported);
+      assert.deepEqual(names(), before);
+      assert.throws(read, reported);
+      assert.deepEqual(
+        damagedEndings(directory, SHARD).map((finding) => finding.path),
+        [path],
+      );
+      world.files.set(path, copy);
+      await retire();
+      assert.ok(!names().includes(first));
+      assert.deepEqual(read(), whole);
+    });
+
+test('a damaged file of endings is reported and does not replace its segment', async () => {
+  const { names, first, retire, read, write } = await ledgerWithSnapshot();
+  const path = layout.endings(EPOCH, 0, 1);
+  write(path, '{}\n');
+  const reported = { code: 'E_RECORD', message: new RegExp(`^${path}: `) };
+  await assert.rejects(retire(), reported);
+  assert.ok(names().includes(first));
+  assert.throws(read, reported);
+});
+
+test('an empty segment of a writer that lost its race is no damage', async () => {
+  const { world, directory, names, retire } = await ledgerWithSnapshot();
+  const orphan = segmentName(3, 'f'.repeat(32));
+  world.directories.add(`${FOLDER}/${orphan}`);
+  assert.deepEqual(damagedEndings(directory, SHARD), []);
+  await retire();
+  assert.ok(!names().some((name) => name.includes(orphan)));
+});

@@ -1,0 +1,77 @@
+/** When a master's import of inputs is open, and when the master counts as having imported. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { NO_SCANS, stepScans, type ScanEvent } from '../../../src/runner/master/rules/scans.ts';
+import {
+  NEW_IMPORT,
+  awaitsOthers,
+  isOpen,
+  needsNames,
+  stepImport,
+  type ImportEvent,
+  type ImportState,
+} from '../../../src/runner/scheduler/rules/import.ts';
+
+const BEGAN: ImportEvent = { kind: 'scan-began' };
+const SHARE: ImportEvent = { kind: 'share-scanned', share: { rank: 0, size: 2 } };
+const ENDED: ImportEvent = { kind: 'scan-ended' };
+const SECOND: ImportEvent = { kind: 'second-scan-began' };
+const COUNTING: ImportEvent = { kind: 'counting-began' };
+const REPORTED: ImportEvent = { kind: 'reported' };
+const END: ImportEvent = { kind: 'end' };
+
+const after = (...events: ImportEvent[]): ImportState => events.reduce(stepImport, NEW_IMPORT);
+
+test('P-155: the import of a share stays open until its second scan has ended', () => {
+  const events = [BEGAN, SHARE, ENDED, SECOND, COUNTING, ENDED, REPORTED];
+  const states = events.map((_, index) => after(...events.slice(0, index + 1)));
+  assert.deepEqual(states.map(isOpen), [true, true, true, true, true, false, false]);
+  assert.deepEqual(states.map(awaitsOthers), [false, false, true, false, false, false, false]);
+  assert.deepEqual(states.map(needsNames), [false, false, false, false, true, true, false]);
+  assert.equal(
+    states.findIndex(({ report }) => report === 'made'),
+    events.indexOf(REPORTED),
+  );
+});
+
+test('a scan of all inputs needs no second scan', () => {
+  assert.equal(isOpen(after(BEGAN, ENDED)), false);
+  assert.throws(() => after(BEGAN, ENDED, SECOND));
+});
+
+test('the share of a dropped master keeps the import open beyond a second scan in progress', () => {
+  const both = [BEGAN, SHARE, ENDED, SECOND, BEGAN];
+  assert.equal(isOpen(after(...both, ENDED)), true);
+  assert.equal(awaitsOthers(after(...both, SHARE, ENDED)), false);
+  assert.equal(awaitsOthers(after(...both, SHARE, ENDED, ENDED)), true);
+});
+
+test('an ended import waits for its own scans, and for no other master', () => {
+  assert.equal(isOpen(after(BEGAN, END)), true);
+  assert.equal(isOpen(after(BEGAN, END, SHARE, ENDED)), false);
+  assert.equal(needsNames(after(BEGAN, SHARE, ENDED, SECOND, END, COUNTING)), false);
+});
+
+test('a watched input is closed while it is idle, and reported only if something was found', () => {
+  const idle: ImportEvent = { kind: 'watch', watch: 'idle' };
+  assert.equal(isOpen(after(BEGAN, idle)), false);
+  assert.equal(isOpen(after(BEGAN, idle, { kind: 'watch', watch: 'active' })), true);
+  assert.equal(after(BEGAN, { kind: 'paused', hasFound: false }).report, 'made');
+  assert.equal(after(BEGAN, REPORTED, { kind: 'paused', hasFound: true }).report, 'due');
+});
+
+const kindAfter = (...events: ScanEvent[]): string => events.reduce(stepScans, NO_SCANS).kind;
+
+test('a master has imported its inputs once every requested scan has completed', () => {
+  assert.equal(kindAfter(), 'unbegun');
+  assert.equal(kindAfter('requested', 'completed'), 'imported');
+  assert.equal(kindAfter('requested', 'completed', 'requested'), 'scanning');
+  assert.equal(kindAfter('requested', 'requested', 'completed'), 'scanning');
+  assert.equal(kindAfter('requested', 'requested', 'completed', 'completed'), 'imported');
+  assert.throws(() => kindAfter('completed'));
+});
+
+test('no later scan makes up for an abandoned one', () => {
+  assert.equal(kindAfter('requested', 'requested', 'abandoned', 'completed'), 'abandoned');
+  assert.equal(kindAfter('requested', 'abandoned', 'requested', 'completed'), 'abandoned');
+});

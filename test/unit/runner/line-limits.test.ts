@@ -1,0 +1,130 @@
+/** Which finished items today's limits make outdated, and which ends at a limit count as done. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { AttemptResult } from '../../../src/base/records/items/item.ts';
+import { misfitOf, type LineLimits } from '../../../src/runner/ledger/rules/line-limits.ts';
+import { limitsOf } from '../../../src/runner/scheduler/attempt-limits.ts';
+import { failureOf, noResult } from '../../../src/runner/scheduler/attempt.ts';
+
+const MIB = 2 ** 20;
+const STREAM = { bytes: 0, sha256: '' };
+const ENDED = { exitStatus: 0, signal: null, durationMs: 500, stdout: STREAM, stderr: STREAM };
+const KILLED = { exitStatus: null, signal: 'SIGTERM' };
+const TIMED_OUT = { ...KILLED, timedOut: true, durationMs: 1100, resources: { timeoutMs: 1000 } };
+const OUT_OF_MEMORY = { ...KILLED, cause: 'memory', resources: { memoryBytes: MIB } };
+const LARGE = { startedAt: 5, usage: { peakMemoryBytes: 2 * MIB } } as Partial<AttemptResult>;
+
+type Row = [
+  Partial<AttemptResult>,
+  failure: string | undefined,
+  Partial<LineLimits>,
+  RegExp | null,
+];
+const ROWS: Readonly<Record<string, Row>> = {
+  'a status that is no longer accepted': [
+    { exitStatus: 3 },
+    undefined,
+    { acceptExit: [10] },
+    /no longer .* 3/,
+  ],
+  'a status that is still accepted': [
+    { exitStatus: 3 },
+    undefined,
+    { acceptExit: ['any', 'timeout'] },
+    null,
+  ],
+  'a status that is accepted now': [
+    { exitStatus: 3 },
+    'exit status 3',
+    { acceptExit: [3] },
+    /now takes/,
+  ],
+  'a missing output': [{}, 'did not make x (--makes)', {}, null],
+  'a time above a lowered limit': [{}, undefined, { timeout: 400 }, /more than the limit/],
+  'a time above its own limit': [
+    { resources: { timeoutMs: 400 } },
+    undefined,
+    { timeout: 400 },
+    null,
+  ],
+  'a timeout at the same limit': [TIMED_OUT, 'exceeded', { timeout: 1000 }, null],
+  'a timeout at a raised limit': [TIMED_OUT, 'exceeded', { timeout: 1001 }, /its limit was 1s/],
+  'a timeout without a limit': [TIMED_OUT, 'exceeded', {}, /its limit was 1s/],
+  'a timeout at a lowered limit': [TIMED_OUT, 'exceeded', { timeout: 500 }, null],
+  'a timeout with limits in a column': [TIMED_OUT, 'exceeded', { timeout: null }, null],
+  'a timeout that is accepted now': [
+    TIMED_OUT,
+    'exceeded',
+    { timeout: 1000, acceptExit: ['timeout'] },
+    /now takes/,
+  ],
+  'an accepted timeout without its output': [
+    TIMED_OUT,
+    'did not make x',
+    { timeout: 1000, acceptExit: ['timeout'] },
+    null,
+  ],
+  'an accepted timeout': [TIMED_OUT, undefined, { timeout: 1000, acceptExit: ['timeout'] }, null],
+  'an accepted timeout at a lowered limit': [
+    TIMED_OUT,
+    undefined,
+    { timeout: 500, acceptExit: ['timeout'] },
+    /was 1s/,
+  ],
+  'a timeout that is no longer accepted': [
+    TIMED_OUT,
+    undefined,
+    { timeout: 1000, acceptExit: 'any' },
+    /no longer/,
+  ],
+  'an end at a raised memory limit': [
+    OUT_OF_MEMORY,
+    'exceeded its memory',
+    { memory: 2 * MIB },
+    /was 1 MiB/,
+  ],
+  'a kill by the kernel': [OUT_OF_MEMORY, 'ended by signal SIGKILL', {}, null],
+  'a peak above a new memory limit': [
+    LARGE,
+    undefined,
+    { memory: MIB },
+    /more than the memory limit/,
+  ],
+  'a peak that this limit has let pass': [
+    { ...LARGE, startedAt: 15 },
+    undefined,
+    { memory: MIB },
+    null,
+  ],
+};
+
+for (const [name, [result, reason, limits, expected]] of Object.entries(ROWS))
+  test(`${name} is ${expected === null ? 'up to date' : 'outdated'}`, () => {
+    const today = { acceptExit: [0], timeout: 0, memory: 0, ...limits };
+    assert.match(
+      misfitOf({ result: { ...ENDED, ...result }, reason }, today, 10) ?? '',
+      expected ?? /^$/,
+    );
+  });
+
+test('an accepted limit ends an item only at the last value of its list', () => {
+  const options = {
+    acceptExit: ['timeout', 'memory'] as const,
+    feedback: false,
+    enforceMemory: true,
+    timeoutMs: 1000,
+    laterTimeoutsMs: [2000],
+    memoryPerItemBytes: [MIB, 2 * MIB],
+  };
+  for (const [limit, end] of [
+    ['timeout', { timedOut: true }],
+    ['memory', { exceededMemory: true }],
+  ] as const) {
+    const result = { ...noResult({ item: '', token: 1 }, 1), signal: 'SIGTERM', ...end };
+    const failureAt = (step: number, given: Parameters<typeof failureOf>[1] = options) =>
+      failureOf(result, given, false, limitsOf({ exhausted: { [limit]: step } }, options));
+    assert.match(failureAt(0) ?? '', /exceeded its/);
+    assert.equal(failureAt(1), null);
+    assert.match(failureAt(1, { ...options, acceptExit: 'any' }) ?? '', /exceeded its/);
+  }
+});

@@ -1,0 +1,60 @@
+/** How many attempts an item gets, with one ingredient changed at a time. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { NO_RETRY, retryOf, type Failed, type Retry } from '../../../src/runner/scheduler/retry.ts';
+
+const OPTIONS = {
+  maxAttempts: 3,
+  timeoutMs: 1_000,
+  laterTimeoutsMs: [2_000, 4_000],
+  memoryPerItemBytes: [100, 200],
+  retryDelaysMs: [50],
+};
+
+type Past = Parameters<typeof retryOf>[0];
+
+const LIMITS: [string, NonNullable<Past['exhausted']>, number][] = [
+  ['nothing was raised', {}, 3],
+  ['the memory was raised', { memory: 1 }, 4],
+  ['the timeout was raised', { timeout: 1 }, 4],
+  ['the timeout was raised twice', { timeout: 2 }, 5],
+  ['both were raised', { memory: 1, timeout: 2 }, 6],
+];
+
+for (const [past, exhausted, limit] of LIMITS)
+  test(`three attempts become ${limit} if ${past}, and no wait follows the last`, () => {
+    const after = (attempts: number): Retry =>
+      retryOf({ attempts, exhausted }, { cause: 'exit' }, OPTIONS);
+    assert.deepEqual(after(limit - 1), { limit, delayMs: 50 });
+    assert.deepEqual(after(limit), { limit, delayMs: 0 });
+  });
+
+const LISTS: [string, Past, Failed, Retry][] = [
+  [
+    'a timeout at the last attempt leads to the next value, and keeps the raised memory',
+    { attempts: 4, exhausted: { memory: 1 } },
+    { cause: 'timeout' },
+    { limit: 5, delayMs: 50, exhausted: { memory: 1, timeout: 1 } },
+  ],
+  [
+    'the last timeout ends the item',
+    { attempts: 3, exhausted: { timeout: 2 } },
+    { cause: 'timeout' },
+    NO_RETRY,
+  ],
+  [
+    'the last memory limit ends the item that exceeds it',
+    { attempts: 2, exhausted: { memory: 1 } },
+    { cause: 'memory', result: { exitStatus: null, exceededMemory: true } },
+    NO_RETRY,
+  ],
+  [
+    'a kill by the kernel below the last memory limit is an ordinary failure',
+    { attempts: 2, exhausted: { memory: 1 } },
+    { cause: 'memory', result: { exitStatus: null } },
+    { limit: 4, delayMs: 50 },
+  ],
+];
+
+for (const [title, past, failed, expected] of LISTS)
+  test(title, () => assert.deepEqual(retryOf(past, failed, OPTIONS), expected));

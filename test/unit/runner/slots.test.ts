@@ -1,0 +1,88 @@
+/** How many assignments a worker may have at once, and what each trait of a pool changes. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { WorkerPool } from '../../../src/base/ports/workers.ts';
+import { Slots } from '../../../src/runner/scheduler/slots.ts';
+
+const slotsFor = (traits: Partial<WorkerPool>, { mayTakeAhead = true, masters = 1 } = {}): Slots =>
+  new Slots({ pool: { size: 2, ...traits } as WorkerPool, mayTakeAhead, masters: () => masters });
+
+const QUEUING = { queuesAssignments: true };
+
+/** Fills the free slots as the work loop does, and returns how many there were. */
+const assignAll = (slots: Slots): number => {
+  let count = 0;
+  for (; slots.freeCount > 0 && count < 100; count++) slots.noteAssigned(slots.take());
+  return count;
+};
+
+/** Worker 1 runs `count` commands of 1 ms, one at a time. One slot is free afterwards. */
+const afterQuickCommands = (count: number, slots = slotsFor(QUEUING)): Slots => {
+  slots.noteReady(1);
+  for (let done = 0; done < count; done++) assert.ok(slots.noteResult(slots.take(), 1));
+  return slots;
+};
+
+test('a worker has one slot at first, and more while commands are quick', () => {
+  assert.equal(assignAll(afterQuickCommands(0)), 1);
+  // The average has fallen to 28 ms, which is not quick.
+  assert.equal(assignAll(afterQuickCommands(27)), 1);
+  // At 22 ms, five commands fill the 100 ms of a worker's queue.
+  const slots = afterQuickCommands(29);
+  assert.equal(assignAll(slots), 5);
+  slots.noteReady(2);
+  assert.equal(assignAll(slots), 5);
+  assert.equal(assignAll(afterQuickCommands(200)), 16);
+});
+
+test('a returned assignment or a slow command leaves one slot', () => {
+  for (const durationMs of [null, 10_000]) {
+    const slots = afterQuickCommands(41);
+    slots.noteResult(slots.take(), durationMs);
+    assert.equal(assignAll(slots), 1);
+  }
+});
+
+test('a worker keeps one slot if nothing may be taken ahead, or if it is alone in the job', () => {
+  const slotCount = (slots: Slots): number => assignAll(afterQuickCommands(200, slots));
+  assert.equal(slotCount(slotsFor(QUEUING, { mayTakeAhead: false })), 1);
+  assert.equal(slotCount(slotsFor({ ...QUEUING, size: 1 })), 1);
+  assert.equal(slotCount(slotsFor({ ...QUEUING, size: 1 }, { masters: 2 })), 16);
+});
+
+test('without a queue, a worker has a slot only when it reports ready', () => {
+  const slots = slotsFor({});
+  slots.noteReady(1);
+  assert.equal(assignAll(slots), 1);
+  assert.equal(slots.noteResult(1, 1), false);
+  assert.equal(slots.freeCount, 0);
+});
+
+test('only a single master with a queuing pool keeps the lease of a returned assignment', () => {
+  assert.equal(slotsFor(QUEUING).keepsReturned, true);
+  assert.equal(slotsFor(QUEUING, { masters: 2 }).keepsReturned, false);
+  assert.equal(slotsFor({}).keepsReturned, false);
+});
+
+test('no lease is taken ahead for workers that ask for their items', () => {
+  assert.equal(slotsFor({}).takesLeasesAhead, true);
+  assert.equal(slotsFor({ takesNoneAhead: true }).takesLeasesAhead, false);
+  assert.equal(slotsFor({}, { mayTakeAhead: false }).takesLeasesAhead, false);
+});
+
+test('P-165: a pool that can expect inputs brings inputs, unless it says otherwise', () => {
+  const expectsInputs = (): boolean => false;
+  assert.equal(slotsFor({}).bringsInputs, false);
+  assert.equal(slotsFor({ bringsInputs: true }).bringsInputs, true);
+  assert.equal(slotsFor({ expectsInputs }).bringsInputs, true);
+  assert.equal(slotsFor({ expectsInputs, bringsInputs: false }).bringsInputs, false);
+});
+
+test('a pool may set its traits while it starts', () => {
+  const pool = { size: 2 } as WorkerPool;
+  const slots = new Slots({ pool, mayTakeAhead: true, masters: () => 1 });
+  Object.assign(pool, { queuesAssignments: true, expectsInputs: () => true });
+  slots.noteReady(1);
+  assert.equal(slots.noteResult(slots.take(), 5), true);
+  assert.deepEqual([slots.freeCount, slots.bringsInputs], [1, true]);
+});

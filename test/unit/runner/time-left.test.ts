@@ -1,0 +1,84 @@
+/** The time left that people read, against jobs whose end is known. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { leftText, TimeLeft } from '../../../src/runner/master/rules/time-left.ts';
+
+interface Job {
+  readonly workers: number;
+  readonly durationsMs: readonly number[];
+}
+
+const STEP_MS = 500;
+
+/** What was told at each moment, and what was true. */
+const play = ({
+  workers,
+  durationsMs,
+}: Job): { readonly atMs: number; readonly told: number | null; readonly left: number }[] => {
+  const places = Array<number>(workers).fill(0);
+  const spans = durationsMs.map((duration) => {
+    const place = places.indexOf(Math.min(...places));
+    const beganMs = places[place] ?? 0;
+    places[place] = beganMs + duration;
+    return { beganMs, endedMs: beganMs + duration };
+  });
+  const endMs = Math.max(...places);
+  const timeLeft = new TimeLeft();
+  const said = [];
+  for (let atMs = 0; atMs < endMs; atMs += STEP_MS) {
+    const done = spans.filter(({ endedMs }) => endedMs <= atMs).length;
+    const pending = spans.filter(({ beganMs }) => beganMs > atMs).length;
+    const leased = spans.length - done - pending;
+    timeLeft.note({ done, failed: 0, pending, leased }, atMs);
+    said.push({ atMs, told: timeLeft.leftMs(atMs), left: endMs - atMs });
+  }
+  return said;
+};
+
+/** Between half and twice as long, from one item of mean length to the next. */
+const varied = (count: number, meanMs: number): number[] =>
+  Array.from({ length: count }, (_, index) => meanMs * (0.5 + ((index * 7919) % 101) / 100));
+
+for (const [name, job] of Object.entries({
+  'equal items': { workers: 4, durationsMs: Array<number>(60).fill(10_000) },
+  'varied items': { workers: 8, durationsMs: varied(200, 20_000) },
+  'quick items': { workers: 2, durationsMs: varied(2000, 200) },
+  'few items': { workers: 3, durationsMs: varied(12, 60_000) },
+}))
+  test(`${name}: what is told is never far off, and told for most of the time`, () => {
+    const said = play(job);
+    const told = said.filter((one) => one.told !== null);
+    assert.ok(told.length > 0.6 * said.length, `${told.length} of ${said.length}`);
+    const longest = Math.max(...job.durationsMs);
+    for (const { atMs, told: ms, left } of told)
+      assert.ok(
+        Math.abs((ms ?? 0) - left) <= 0.35 * left + longest,
+        `after ${atMs} ms: ${ms} told, ${left} left`,
+      );
+  });
+
+test('nothing is told before each worker has ended an item, nor once the last one is late', () => {
+  const said = play({
+    workers: 4,
+    durationsMs: [1000, 1000, 1000, ...varied(20, 60_000), 600_000],
+  });
+  const early = said.filter(({ atMs }) => atMs < 20_000);
+  assert.ok(early.every(({ told }) => told === null));
+  const late = said.at(-1);
+  assert.equal(late?.told, null);
+});
+
+test('it is told as coarsely as it is known', () => {
+  const minute = 60_000;
+  assert.deepEqual(
+    [0.4, 12.2, 33, 150, 13 * 60 + 20, 75 * 60].map((minutes) => leftText(minutes * minute)),
+    [
+      'less than 1 min left',
+      'about 12 min left',
+      'about 35 min left',
+      'about 2.5 h left',
+      'about 13 h left',
+      'about 3 days left',
+    ],
+  );
+});

@@ -1,0 +1,132 @@
+/** When a master that has only so much time begins nothing more, and when it ends what runs. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { jobEndIn } from '../../../src/jobs/site/job-end.ts';
+import {
+  withTimeLimit,
+  outcomeErrorOf,
+  timeLimitReason,
+} from '../../../src/runner/master/deadline.ts';
+import type { MasterControl } from '../../../src/runner/master/membership.ts';
+import { reserveMs, DurationEstimate } from '../../../src/runner/master/rules/deadline.ts';
+import { timeText } from '../../../src/base/strings/error-text.ts';
+import { stoppedEarly } from '../../../src/coordinator/members/events.ts';
+
+const MINUTE = 60_000;
+
+test('a minute is kept of hours, and half of little time', () => {
+  assert.deepEqual([120 * MINUTE, 10 * MINUTE, MINUTE, 4_000].map(reserveMs), [
+    MINUTE,
+    MINUTE / 2,
+    5_000,
+    2_000,
+  ]);
+});
+
+test('the first item may need its time limit, others half as much again as the slow ones took', () => {
+  const limited = new DurationEstimate({ timeoutMs: 10 * MINUTE, workMs: 60 * MINUTE });
+  assert.equal(limited.ms, 10 * MINUTE);
+  limited.note(1_000);
+  assert.equal(limited.ms, 1_500);
+  limited.note(9 * MINUTE);
+  assert.equal(limited.ms, 10 * MINUTE);
+  const free = new DurationEstimate({ timeoutMs: 0, workMs: 60 * MINUTE });
+  assert.equal(free.ms, 0, 'nothing is known yet: it may begin');
+  for (let index = 0; index < 100; index += 1) free.note(index % 20 === 0 ? MINUTE : 10_000);
+  assert.equal(free.ms, 15_000, 'one in twenty may have to run again');
+});
+
+test('a time limit that is longer than all there is keeps nothing from beginning', () => {
+  const needed = new DurationEstimate({ timeoutMs: 180 * MINUTE, workMs: 120 * MINUTE });
+  assert.equal(needed.ms, 0);
+});
+
+/** Time that goes on when it is told to. */
+const clockOf = () => {
+  let nowMs = 1_000;
+  const sleepers: { readonly atMs: number; readonly wake: () => void }[] = [];
+  return {
+    now: () => nowMs,
+    wall: () => nowMs,
+    sleep: (ms: number) =>
+      new Promise<void>((wake) => void sleepers.push({ atMs: nowMs + ms, wake })),
+    pass: async (ms: number): Promise<void> => {
+      for (const untilMs = nowMs + ms; nowMs < untilMs;) {
+        nowMs += 100;
+        for (const { atMs, wake } of sleepers) if (atMs <= nowMs) wake();
+        await new Promise((resolve) => setImmediate(resolve));
+      }
+    },
+  };
+};
+
+const controlOf = (leave?: AbortSignal): MasterControl => ({
+  drain: new AbortController().signal,
+  now: new AbortController().signal,
+  onEvent: () => undefined,
+  ...(leave === undefined ? {} : { leave }),
+});
+
+test('a master leaves when the next item might not end in time, and ends commands later', async () => {
+  const clock = clockOf();
+  const maxTime = { ms: 10 * MINUTE, why: 'the job ends' };
+  const { control, dispose } = withTimeLimit({ maxTime, timeoutMs: 0 }, clock, controlOf());
+  const state = () => [control.leave?.aborted, control.now.aborted];
+  control.onRan?.(MINUTE);
+  await clock.pass(7.9 * MINUTE);
+  assert.deepEqual(state(), [false, false]);
+  await clock.pass(0.2 * MINUTE);
+  assert.deepEqual(state(), [true, false], 'half a minute is kept, and the next takes 1.5');
+  assert.equal(timeLimitReason(control), 'the job ends');
+  await clock.pass(1.3 * MINUTE);
+  assert.deepEqual(state(), [true, false]);
+  await clock.pass(0.3 * MINUTE);
+  assert.deepEqual(state(), [true, true]);
+  dispose();
+});
+
+test('who is asked to leave before its time is up leaves for that', () => {
+  const leave = new AbortController();
+  const maxTime = { ms: MINUTE, why: 'the job ends' };
+  const bound = withTimeLimit({ maxTime, timeoutMs: 0 }, clockOf(), controlOf(leave.signal));
+  leave.abort('SIGTERM');
+  assert.equal(bound.control.leave?.aborted, true);
+  assert.equal(timeLimitReason(bound.control), '');
+  bound.dispose();
+});
+
+test('a stop before the masters had met says that time was up, where it was', async () => {
+  const clock = clockOf();
+  const maxTime = { ms: MINUTE, why: '--max-time 60' };
+  const { control, dispose } = withTimeLimit({ maxTime, timeoutMs: 0 }, clock, controlOf());
+  const early = stoppedEarly('the masters had met');
+  assert.equal(outcomeErrorOf(early, control)?.message, 'asked to stop before the masters had met');
+  await clock.pass(MINUTE);
+  assert.deepEqual(outcomeErrorOf(early, control), {
+    code: 'E_INTERRUPTED',
+    message: 'stopped in time before the masters had met (--max-time 60)',
+  });
+  dispose();
+});
+
+test('the end of a batch job is read from its environment', () => {
+  const facts = { nowUnixMs: 1_000_000, elapsedMs: () => 400_000 };
+  const leftMs = (environment: Record<string, string>) => jobEndIn(environment, facts)?.ms ?? null;
+  assert.equal(leftMs({ SLURM_JOB_ID: '7', SLURM_JOB_END_TIME: '1600' }), 600_000);
+  assert.equal(leftMs({ SLURM_JOB_ID: '7', SLURM_JOB_END_TIME: '900' }), null, 'inherited');
+  assert.equal(leftMs({ SLURM_JOB_ID: '7' }), null);
+  assert.equal(leftMs({ SLURM_JOB_END_TIME: '1600' }), null, 'no job');
+  assert.equal(leftMs({ PBS_JOBID: '7.host', PBS_WALLTIME: '3600' }), 3_200_000);
+  assert.equal(leftMs({ PBS_JOBID: '7.host' }), null);
+  assert.equal(leftMs({}), null);
+});
+
+test('times are told as they are typed', () => {
+  assert.deepEqual([7_200_000, 90_000, 5_400_000, 1_500, 86_400_000].map(timeText), [
+    '2h',
+    '90s',
+    '90m',
+    '1.5s',
+    '1d',
+  ]);
+});

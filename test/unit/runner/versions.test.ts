@@ -1,0 +1,144 @@
+/** Which version of a program a command has run, and which files its values name. */
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setImmediate as turn, setTimeout as sleep } from 'node:timers/promises';
+import { Rechecks } from '../../../src/host/inputs/files/rechecks.ts';
+import { realDependencies } from '../../../src/host/inputs/dependencies.ts';
+import type { Ledger } from '../../../src/runner/ledger/ledger.ts';
+import type { NewItem } from '../../../src/runner/ledger/rules/requests.ts';
+import type { DependenciesPort } from '../../../src/base/ports/inputs.ts';
+import { contentDigest } from '../../../src/base/records/content.ts';
+import { UNKNOWN_VERSION, type Lease } from '../../../src/base/records/items/item.ts';
+import { DependencyRecorder } from '../../../src/runner/scheduler/attempt-dependencies.ts';
+import { RewrittenInputs } from '../../../src/runner/scheduler/rewritten-inputs.ts';
+import { ground } from '../support/inputs.ts';
+import { FileFinder } from '../../../src/host/inputs/file-finder.ts';
+
+test('a program that is edited and restored under a command counts as unknown; a new link does not', async (t) => {
+  const path = join(ground(t).inputs, 'solve');
+  const write = (text: string): void => {
+    fs.writeFileSync(path, text);
+    fs.utimesSync(path, 1000, 1000);
+  };
+  write('first');
+  const port = realDependencies(async () => new Map([['./solve', path]]));
+  const during = async (action: () => unknown): Promise<string | undefined> => {
+    const programsRun = await port.beginCommand();
+    await programsRun();
+    await action();
+    await port.look();
+    return (await programsRun())[0]?.sha256;
+  };
+  const first = contentDigest(Buffer.from('first'));
+  assert.equal(await during(() => fs.linkSync(path, `${path}.link`)), first);
+  assert.equal(await during(() => fs.chmodSync(path, 0o700)), first);
+  const restore = async (): Promise<void> => {
+    const { ctimeMs } = fs.statSync(path);
+    write('other');
+    for (write('first'); fs.statSync(path).ctimeMs === ctimeMs; write('first')) await sleep(5);
+  };
+  assert.equal(await during(restore), UNKNOWN_VERSION);
+  assert.equal(await during(() => undefined), first);
+  assert.equal(await during(() => fs.rmSync(path)), UNKNOWN_VERSION);
+});
+
+test('quick commands share one look, which comes after their end', async () => {
+  let looks = 0;
+  let wake = (): void => undefined;
+  const clock = { now: () => 0, sleep: () => new Promise<void>((resolve) => (wake = resolve)) };
+  const port: DependenciesPort = {
+    look: async () => void (looks += 1),
+    beginCommand: async () => async () => [],
+    beginFiles: async () => {
+      let atEnd = '';
+      return {
+        end: () => (atEnd = `${looks}`),
+        paths: async () => [{ name: 'a', file: { bytes: looks, modifiedNs: atEnd } }],
+      };
+    },
+    compare: () => ({ differing: async () => [], absolute: (name) => name }),
+    faultOfMade: () => Promise.resolve(null),
+    namesFile: () => false,
+  };
+  let marks = 0;
+  const recorder = new DependencyRecorder(
+    { clock, corpus: {} },
+    {
+      port,
+      programs: () => [],
+      mark: async () => void (marks += 1),
+    },
+  );
+  const end = async (mayWait: boolean) =>
+    (await recorder.begin({} as Lease, { path: '' }))(mayWait);
+  const ends = Array.from({ length: 100 }, () => end(true));
+  await turn();
+  wake();
+  const seen = (await Promise.all(ends)).map(({ paths }) => paths?.[0]?.file?.bytes);
+  assert.equal(
+    (await ends[0])?.paths?.[0]?.file?.modifiedNs,
+    '1',
+    'files are seen before the wait',
+  );
+  assert.deepEqual([new Set(seen), looks, marks], [new Set([2]), 2, 1]);
+  assert.equal((await end(false)).paths?.[0]?.file?.bytes, 3);
+});
+
+test('a listing that rules out most values hides no file, not even a new one', async (t) => {
+  const before = process.cwd();
+  process.chdir(ground(t).inputs);
+  try {
+    fs.mkdirSync('sub');
+    for (const name of ['é.dat', 'sub/b']) fs.writeFileSync(name, name);
+    const finder = new FileFinder();
+    const named = async (...values: string[]): Promise<string[]> => {
+      finder.expire();
+      const found = await Promise.all(values.map((value) => finder.exists(value)));
+      return values.filter((_, at) => found[at]);
+    };
+    for (let round = 0; round < 2; round++) {
+      for (let value = 0; value < 50; value++) assert.deepEqual(await named(`${value}`), []);
+      // Longer than a tick of the file system's clock, after which a listing may be made.
+      await sleep(30);
+    }
+    const real = ['é.dat', 'sub/b', './é.dat', join(process.cwd(), 'sub/b')];
+    assert.deepEqual(await named(...real, '', 'é.dat/x', 'x'.repeat(5000)), real);
+    fs.writeFileSync('7', '');
+    assert.deepEqual(await named('7'), ['7']);
+  } finally {
+    process.chdir(before);
+  }
+});
+
+test('each poll looks at the newest watched files, and at all others in turn', () => {
+  const rechecks = new Rechecks<{ name: string }>();
+  for (let index = 0; index < 1000; index++) rechecks.add({ name: `${index}` });
+  const polls = Array.from({ length: 16 }, () => rechecks.due().map(({ name }) => name));
+  assert.ok(polls.every((names) => names.length <= 128 && names.includes('999')));
+  assert.equal(new Set(polls.flat()).size, 1000);
+});
+
+test('a watched file that changes with each command stops running; one that others change does not', async () => {
+  const admitted = async (foundAfterMs: number, changedAfterMs: number): Promise<string> => {
+    let nowMs = 0;
+    let text = '';
+    const inputs = { keyOf: ({ item }: NewItem) => item, stateOf: () => ({ phase: 'done' }) };
+    const rewritten = new RewrittenInputs({
+      ledger: { inputs, owners: { masters: 1 } } as unknown as Ledger,
+      clock: { now: () => nowMs, wall: () => nowMs },
+      warn: () => (text += '!'),
+    });
+    for (let change = 1; change <= 5; change++) {
+      const watchedNs = `${(nowMs + changedAfterMs) * 1e6}`;
+      nowMs += foundAfterMs;
+      if (rewritten.admits({ item: `${change}`, name: 'a', watchedNs } as NewItem)) text += change;
+      await rewritten.follow();
+    }
+    return text;
+  };
+  assert.equal(await admitted(2000, 500), '123!5');
+  assert.equal(await admitted(100_000, 0), '123!5');
+  assert.equal(await admitted(100_000, 98_000), '12345');
+});
