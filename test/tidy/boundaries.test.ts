@@ -192,11 +192,13 @@ test('the checks themselves see what they must', () => {
   const text = `import a from 'node:fs';\nimport {\n  b,\n} from '../c.ts';\nexport { c } from './d.ts';\nconst e = await import('commander');\nimport './f.ts';\n`;
   assert.deepEqual(importsOf(text), ['node:fs', '../c.ts', './d.ts', 'commander', './f.ts']);
   const ledger = 'src/runner/ledger/a.ts';
-  assert.ok(isAllowed(ledger, '../members/b.ts'));
+  assert.ok(isAllowed(ledger, '../../coordinator/members/b.ts'));
   for (const target of ['../scheduler/b.ts', '../../host/fs/b.ts', 'node:fs', 'commander'])
     assert.ok(!isAllowed(ledger, target), target);
-  assert.ok(isAllowed('src/runner/master/a.ts', '../rpc/index.ts'));
-  assert.ok(!isAllowed('src/runner/master/a.ts', '../rpc/mail.ts'));
+  assert.ok(isAllowed('src/runner/master/a.ts', '../../coordinator/rpc/index.ts'));
+  assert.ok(!isAllowed('src/runner/master/a.ts', '../../coordinator/rpc/mail.ts'));
+  for (const folder of GROUPS['coordinator']!.split(' '))
+    assert.ok(!isAllowed(`src/coordinator/${folder}/a.ts`, '../../runner/ledger/b.ts'), folder);
   for (const use of ['Date.now()', 'new Date()', 'Math.random()', 'setTimeout(f)', 'randomUUID()'])
     assert.match(use, UNSEEDED);
   assert.doesNotMatch('new Date(clock.wall()); Date.parse(text); random.bytes(4)', UNSEEDED);
