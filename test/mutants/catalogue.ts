@@ -2173,7 +2173,7 @@ export const MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'delay-takes-no-turn',
-    file: 'runner/scheduler/work.ts',
+    file: 'runner/scheduler/attempt-start.ts',
     text: 'turns?.take(lease) === false',
     replacement: 'false',
     tests: ['process/runner/delay'],

@@ -427,7 +427,7 @@ export class JobWork {
 
   private async import(share: Share): Promise<void> {
     const isWhole = await this.parts.work.imports.requestScan(share);
-    this.scans = stepScans(this.scans, isWhole === false ? 'abandoned' : 'completed');
+    this.scans = stepScans(this.scans, isWhole ? 'completed' : 'abandoned');
   }
 
   /**

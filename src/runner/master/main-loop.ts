@@ -2,7 +2,6 @@
  * The main loop of a master whose job is open. Each iteration polls the peers, reads the ledger,
  * keeps the workers busy, publishes the work status, steps quiescence and renews the proof.
  */
-import { invariant } from '../../base/errors/assert.ts';
 import { timeLimitReason } from './deadline.ts';
 import type { Membership } from './membership.ts';
 import type { Ledger } from '../ledger/ledger.ts';

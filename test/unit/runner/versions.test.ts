@@ -124,9 +124,9 @@ test('a watched file that changes with each command stops running; one that othe
   const admitted = async (foundAfterMs: number, changedAfterMs: number): Promise<string> => {
     let nowMs = 0;
     let text = '';
-    const inputs = { keyOf: ({ item }: NewItem) => item, stateOf: () => ({ phase: 'done' }) };
+    const selector = { keyOf: ({ item }: NewItem) => item, stateOf: () => ({ phase: 'done' }) };
     const rewritten = new RewrittenInputs({
-      ledger: { inputs, owners: { masters: 1 } } as unknown as Ledger,
+      ledger: { selector, owners: { masters: 1 } } as unknown as Ledger,
       clock: { now: () => nowMs, wall: () => nowMs },
       warn: () => (text += '!'),
     });
