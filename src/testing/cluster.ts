@@ -7,7 +7,7 @@
  * I/O, because virtual time advances meanwhile. In a directory, members cannot be killed or paused,
  * because they share this process.
  */
-import { FlockstepError } from '../base/errors/errors.ts';
+import { FlockstepError, refuseUsage } from '../base/errors/errors.ts';
 import { simulate, type SimulatedMaster, type SimulatedWorld } from './sim/index.ts';
 import {
   type ClusterOptions,
@@ -153,7 +153,7 @@ export const startCluster = async <P extends Procedures = Procedures>(
   options: ClusterOptions<P>,
 ): Promise<TestCluster<P>> => {
   if (!Number.isSafeInteger(options.masters) || options.masters < 1)
-    throw new FlockstepError('E_USAGE', 'a cluster has at least one master');
+    refuseUsage('a cluster has at least one master');
   if (options.directory === undefined) return startInMemory(options);
   const { startInDirectory } = await import('./directory.ts');
   return startInDirectory(options, options.directory);

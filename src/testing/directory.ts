@@ -1,7 +1,7 @@
 /** Runs the members of a test cluster in this process, with real files, locks and time. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { FlockstepError } from '../base/errors/errors.ts';
+import { refuseUsage } from '../base/errors/errors.ts';
 import { RealClock } from '../host/process/clock.ts';
 import { openHost } from '../library/api/master.ts';
 import { ITEM_BYTES_MAX_DEFAULT } from '../base/records/limits.ts';
@@ -22,7 +22,7 @@ import { within } from '../base/async/waiting.ts';
 const ENDING_MS_MAX = 60_000;
 
 const cannot = (what: string): never => {
-  throw new FlockstepError('E_USAGE', `members in a directory share this process: none is ${what}`);
+  refuseUsage(`members in a directory share this process: none is ${what}`);
 };
 
 const writeInputs = async (input: string, { inputs = {} }: ClusterOptions): Promise<void> => {

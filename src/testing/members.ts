@@ -1,5 +1,5 @@
 /** The types and member setup that in-memory and real test clusters share. */
-import { FlockstepError } from '../base/errors/errors.ts';
+import { refuseUsage } from '../base/errors/errors.ts';
 import { Agent, type AgentWorld } from '../library/agent/agent.ts';
 import type { ItemFiles, AgentChannel } from '../coordinator/wire/channel.ts';
 import { Cluster, type MemberOptions } from '../library/client/cluster.ts';
@@ -106,8 +106,7 @@ export const addMember = async (
   members: TestMember[],
   start: (rank: number) => Promise<TestMember>,
 ): Promise<TestMember> => {
-  if (options.join !== true)
-    throw new FlockstepError('E_USAGE', 'add() needs the option join: true');
+  if (options.join !== true) refuseUsage('add() needs the option join: true');
   const member = await start(members.length);
   members.push(member);
   return member;

@@ -3,7 +3,7 @@
  * readers wait for a bounded time. A record that stays unreadable throws E_RECORD and is never
  * skipped.
  */
-import { FlockstepError } from '../errors/errors.ts';
+import { FlockstepError, isFlockstepError } from '../errors/errors.ts';
 import {
   EMPTY,
   UNKNOWN_VERSION,
@@ -60,6 +60,24 @@ export const readRecordOnce = <T extends { digest: string }>(
 ): Opened<T> => {
   const bytes = directory.readFresh(path, maxBytes);
   return bytes === null ? { ok: false, reason: ABSENT } : openRecord(bytes, kind);
+};
+
+/** Returns the record, the reason why it is invalid, or null if it is absent. */
+export const openAt = <T extends { digest: string }>(
+  directory: Pick<SharedDirectory, 'readFresh'>,
+  path: string,
+  kind: RecordKind<T>,
+  bytesMax = RECORD_BYTES_MAX,
+): T | string | null => {
+  try {
+    const bytes = directory.readFresh(path, bytesMax);
+    if (bytes === null) return null;
+    const opened = openRecord(bytes, kind);
+    return opened.ok ? opened.value : opened.reason;
+  } catch (error) {
+    if (isFlockstepError(error) && error.code === 'E_RECORD') return error.message;
+    throw error;
+  }
 };
 
 export interface WaitOptions {

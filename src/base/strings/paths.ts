@@ -3,12 +3,16 @@
 export const isAtOrBelow = (path: string, directory: string): boolean =>
   path === directory || path.startsWith(`${directory}/`);
 
+/** The part after the last slash. */
+export const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+
+/** Returns '' for a name without a slash, or in the root. */
+export const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
+
 /** One spelling for a path. `..` stays, because it may follow a link. */
 export const tidy = (path: string): string =>
   path.replaceAll(/\/(?:\.?\/)+/g, '/').replaceAll(/^\.\/(?=.)|(?<=.)\/\.?$/g, '');
 
 /** An absolute path and the directories above it, without the root. */
 export const pathsUpFrom = (path: string): string[] =>
-  path.lastIndexOf('/') < 0 || path === '/'
-    ? []
-    : [path, ...pathsUpFrom(path.slice(0, path.lastIndexOf('/')))];
+  path.lastIndexOf('/') < 0 || path === '/' ? [] : [path, ...pathsUpFrom(parentOf(path))];

@@ -27,6 +27,7 @@
 import type { Parameters } from '../records/items/item.ts';
 import { inputFileOf, valuesOf, variablesOf } from '../records/items/values.ts';
 import { shortened } from '../strings/error-text.ts';
+import { baseName } from '../strings/paths.ts';
 import { holdsSyntax, limitAgainst, quoted, type Limit, type Place } from './shell/quoting.ts';
 import { bytesOfText, escapeRawBytes, hasRawBytes } from '../strings/bytes.ts';
 import { forBaseName } from './base-names.ts';
@@ -74,7 +75,6 @@ export interface CommandValues {
 /** Splits a placeholder into a parameter name and a suffix such as `/.`. */
 const PART = /^(.*?)(\/\/|\/\.|\/|\.)$/s;
 
-const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 const withoutExtension = (path: string): string => path.replace(/\.[^/.]*$/, '');
 const directoryOf = (path: string): string => {
   const found = /^(.*?)\/+[^/]+\/*$/s.exec(path);

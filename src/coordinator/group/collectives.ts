@@ -7,7 +7,7 @@
  * member contributes to no round until all have recovered.
  */
 import { deferred, SerialQueue, type Deferred } from '../../base/async/queues.ts';
-import { FlockstepError, boundedText, messageOf, refuseUsage } from '../../base/errors/errors.ts';
+import { boundedText, messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import type { GroupReply } from '../../base/records/generated/group-reply.ts';
 import type { GroupRequest, Position } from '../../base/records/generated/group-request.ts';
 import type { AgentMessageOf, AgentRequestOf } from '../wire/messages.ts';
@@ -190,7 +190,7 @@ export class Collectives {
   private async partOf(request: Exchange, roster: Roster): Promise<Part> {
     const { rosters, store } = this.context;
     const { kind, root = null, refused, reducer } = request;
-    if (refused !== undefined) throw new FlockstepError('E_USAGE', refused);
+    if (refused !== undefined) refuseUsage(refused);
     checkRoot(request, roster.ids.length, roster.ids.indexOf(rosters.ownId));
     const given = lineValuesOf(request);
     const isEmpty = ({ json, packed }: LineValue): boolean => (json ?? packed ?? null) === null;

@@ -7,7 +7,7 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import { layout } from '../../base/records/layout.ts';
 import { HEARTBEAT_MS, VISIBILITY_DEADLINE_MS } from '../../base/records/limits.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /**
  * - `finished`: the program has said that it has done its part.
@@ -58,11 +58,8 @@ export class Departures {
   haveFinished(ids: readonly string[]): boolean {
     const unknown = ids.filter((id) => !this.known.has(id) && !this.listedFor.has(id));
     for (const id of unknown) this.listedFor.add(id);
-    try {
-      if (unknown.length > 0) this.note(this.directory.listFresh(layout.payloads));
-    } catch (error) {
-      ignoreFailure(error);
-    }
+    if (unknown.length > 0)
+      this.note(unlessFailing(() => this.directory.listFresh(layout.payloads)));
     return ids.every((id) => this.known.get(id) === 'finished');
   }
 

@@ -15,7 +15,7 @@ import type { Packed } from '../../base/records/generated/agent-request.ts';
 import type { Value as Carried } from '../../base/records/generated/group-request.ts';
 import { layout } from '../../base/records/layout.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 import { nextPollMs } from '../members/rules/pace.ts';
 import type { AgentRequestOf } from '../wire/messages.ts';
 import { damagedValue, parseHeader, survivesJson } from '../wire/values/pack.ts';
@@ -143,12 +143,8 @@ export class ValueStore {
 
   /** Takes the result of an allreduce from the client. Null if it has given none that can be stored. */
   async carryResult({ result }: Receipt): Promise<Carried | null> {
-    try {
-      return result ? await this.carry({ json: result.payload, packed: result.packed }) : null;
-    } catch (error) {
-      ignoreFailure(error);
-      return null;
-    }
+    if (!result) return null;
+    return this.carry({ json: result.payload, packed: result.packed }).catch(onFailure(null));
   }
 
   /** Removes the files that a client has written for a request that was never sent. */

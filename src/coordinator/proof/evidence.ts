@@ -9,7 +9,6 @@
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { ClientIdentity } from '../../base/ports/identity.ts';
-import { openRecord } from '../../base/records/envelope.ts';
 import {
   comparePlaces,
   evidenceName,
@@ -31,6 +30,7 @@ import type { ProofResult } from './rules/result.ts';
 import type { Visibility } from './rules/visibility.ts';
 import { EVIDENCE, type Evidence } from '../../base/records/record-kinds.ts';
 import type { LockOption } from '../../base/records/lock-kinds.ts';
+import { openAt } from '../../base/async/record-reader.ts';
 
 /** How many surplus records failed removals may leave before that is an error. */
 const SURPLUS_MAX = EVIDENCE_KEPT_MAX;
@@ -155,7 +155,7 @@ export const auditEvidence = (directory: SharedDirectory, epoch: string): Eviden
     );
   for (const place of listed) {
     const path = layout.evidence(epoch, evidenceName(place));
-    const opened = openAt(directory, path);
+    const opened = openAt(directory, path, EVIDENCE, EVIDENCE_BYTES_MAX);
     // A running job removes old records while they are being read.
     if (opened === null) continue;
     if (typeof opened === 'string') findings.push({ path, text: opened });
@@ -172,21 +172,9 @@ export const auditEvidence = (directory: SharedDirectory, epoch: string): Eviden
 /** The newest record that can be decoded, without verifying it; null if there is none. */
 export const newestEvidence = (directory: SharedDirectory, epoch: string): Evidence | null => {
   for (const place of (placesIn(directory, epoch) ?? []).toReversed()) {
-    const opened = openAt(directory, layout.evidence(epoch, evidenceName(place)));
+    const path = layout.evidence(epoch, evidenceName(place));
+    const opened = openAt(directory, path, EVIDENCE, EVIDENCE_BYTES_MAX);
     if (opened !== null && typeof opened !== 'string') return opened;
   }
   return null;
-};
-
-/** Returns the record, the reason why it is invalid, or null if the file is gone. */
-const openAt = (directory: SharedDirectory, path: string): Evidence | string | null => {
-  try {
-    const bytes = directory.readFresh(path, EVIDENCE_BYTES_MAX);
-    if (bytes === null) return null;
-    const opened = openRecord(bytes, EVIDENCE);
-    return opened.ok ? opened.value : opened.reason;
-  } catch (error) {
-    if (isFlockstepError(error) && error.code === 'E_RECORD') return error.message;
-    throw error;
-  }
 };

@@ -21,7 +21,7 @@ interface NameSources {
 /** The winner's rank replaces the nonce in the message, so it has a nonce's length. */
 const WINNER_DIGITS = 32;
 
-const lockError = (text: string): FlockstepError => new FlockstepError('E_LOCK', text);
+export const lockError = (text: string): FlockstepError => new FlockstepError('E_LOCK', text);
 
 export class ProofNames {
   readonly #sources: NameSources;

@@ -5,7 +5,6 @@
  * the end, including one from a late call. Not guaranteed: a bound on synchronous reads and writes
  * of the directory.
  */
-import { FlockstepError } from '../../base/errors/errors.ts';
 import { assertNever } from '../../base/errors/assert.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -53,7 +52,7 @@ import {
 } from './nonce-files.ts';
 import type { LockKind } from '../../base/records/lock-kinds.ts';
 import { LOCK_TEXTS } from '../../base/records/lock-texts.ts';
-import { ProofNames } from './names.ts';
+import { lockError, ProofNames } from './names.ts';
 
 /**
  * Local operations time out this long before the exchange does, so that the peers still learn of
@@ -85,8 +84,6 @@ const opened = <T>(value: T | null | undefined): T => {
   if (value === null || value === undefined) throw lockError('a phase of the proof was left out');
   return value;
 };
-
-const lockError = (text: string): FlockstepError => new FlockstepError('E_LOCK', text);
 
 export interface ProofSources {
   readonly epoch: string;

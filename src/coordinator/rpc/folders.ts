@@ -22,6 +22,7 @@ import type {
 } from '../../base/ports/mail.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { baseName, parentOf } from '../../base/strings/paths.ts';
 
 /** Limit on the files set aside per mailbox. Further ones are removed. */
 export const NOISE_MAX = 64;
@@ -31,10 +32,6 @@ const NOISE_NAME_CHARACTERS = 80;
 
 const FOLDERS = { call: 'calls', reply: 'replies', refusal: 'refusals' } as const;
 const EXTENSION = '.json';
-
-const parentOf = (path: SharedPath): SharedPath => path.slice(0, path.lastIndexOf('/'));
-
-const leafOf = (path: SharedPath): string => path.slice(path.lastIndexOf('/') + 1);
 
 export const endpointOfRank = (rank: number): string => `rank-${rank}`;
 
@@ -183,7 +180,7 @@ export class MailFolders {
    * caching an absence.
    */
   exist(): boolean {
-    return this.names(layout.state(this.epoch)).includes(leafOf(layout.calls(this.epoch)));
+    return this.names(layout.state(this.epoch)).includes(baseName(layout.calls(this.epoch)));
   }
 
   /**

@@ -1,5 +1,5 @@
 /** The dependencies and default settings of a replier. */
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import type { JournalPort } from '../../base/ports/journal.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -91,8 +91,7 @@ export const rulesOf = (
   reduce: (name, state, effect) => {
     const procedure = procedures.get(name);
     if (procedure?.effect !== 'journal')
-      throw new FlockstepError(
-        'E_USAGE',
+      refuseUsage(
         `the journal holds effects of ${name}, which is not registered as a procedure of class journal`,
       );
     return procedure.reduce(state ?? procedure.initialState, effect as object);

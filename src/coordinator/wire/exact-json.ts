@@ -1,5 +1,5 @@
 /** Finds the values that would change on their way through JSON, so that they are refused instead. */
-import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
+import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
 
 /** Escapes are matched by themselves, because a pattern for a whole long string overflows the stack. */
 const TOKEN = /\\.|"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
@@ -34,7 +34,7 @@ export const exactJson = (request: { readonly type: string }): string => {
   try {
     return JSON.stringify(request, refuseLost);
   } catch (error) {
-    throw new FlockstepError('E_USAGE', `${request.type}: ${messageOf(error)}`);
+    refuseUsage(`${request.type}: ${messageOf(error)}`);
   }
 };
 

@@ -1,7 +1,7 @@
 /** Applies the flags of exploration: `explore` is `run` with these settings. */
 import { existsSync } from 'node:fs';
 import type { ExploreOptions } from '../../base/records/exploration/options.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { usesOut } from '../../base/template/expansion.ts';
 import { hasRawBytes } from '../../base/strings/bytes.ts';
 import { openCoverageBuild } from '../../host/fuzzing/coverage/coverage-build.ts';
@@ -19,13 +19,9 @@ const TIMEOUT_MS = 90_000;
 /** The default of libFuzzer's -rss_limit_mb. */
 const BUILD_MEMORY_BYTES = 2 ** 31;
 
-const usage = (message: string): never => {
-  throw new FlockstepError('E_USAGE', message);
-};
-
 const wordsOf = (flag: string, typed: string): string[] =>
   (existsSync(typed) ? [typed] : splitWords(typed)) ??
-  usage(`${flag}: a quote is not closed in ${typed}`);
+  refuseUsage(`${flag}: a quote is not closed in ${typed}`);
 
 /**
  * A program without arguments of its own gets those of a SymCC target, which is another build of
@@ -44,22 +40,24 @@ const coverageWords = (
 };
 
 const checkFlags = ({ values, given }: Parsed, settings: Settings, engine: string): void => {
-  if (settings.values !== null) usage('exploration needs files: give the seeds with --input');
+  if (settings.values !== null) refuseUsage('exploration needs files: give the seeds with --input');
   if (settings.master.command.includes(AFL_INPUT))
-    usage(`write {} for the input, not ${AFL_INPUT}`);
-  if (given.has('workdir')) usage('--workdir does not work in an exploration');
-  if (values.prune === true && engine !== 'symcc') usage('--prune needs --engine symcc');
+    refuseUsage(`write {} for the input, not ${AFL_INPUT}`);
+  if (given.has('workdir')) refuseUsage('--workdir does not work in an exploration');
+  if (values.prune === true && engine !== 'symcc') refuseUsage('--prune needs --engine symcc');
   if (given.has('hang-timeout') && values.coverage === undefined)
-    usage('--hang-timeout needs --coverage');
+    refuseUsage('--hang-timeout needs --coverage');
   if (given.has('sanitizer-build') && values.coverage === undefined)
-    usage('--sanitizer-build needs --coverage');
+    refuseUsage('--sanitizer-build needs --coverage');
   if (given.has('extension') && values.stdin === true)
-    usage('--extension and --stdin exclude each other');
+    refuseUsage('--extension and --stdin exclude each other');
   if (given.has('reserve') && values.keep === 'all')
-    usage('--reserve and --keep all exclude each other');
+    refuseUsage('--reserve and --keep all exclude each other');
   const isShell = /(?:^|\/)(?:ba|da|z)?sh$/.test(withoutWrappers(settings.master.command)[0] ?? '');
   if (isShell && engine === 'symcc' && /^\S+$/.test(values.coverage ?? ''))
-    usage(`the target is a script, so give --coverage its arguments: '${values.coverage} {}'`);
+    refuseUsage(
+      `the target is a script, so give --coverage its arguments: '${values.coverage} {}'`,
+    );
 };
 
 const openBuilds = async (

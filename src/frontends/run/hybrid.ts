@@ -1,7 +1,7 @@
 /** Applies the flags of a hybrid campaign: `--afl-sync`, `--fuzzers` and `--fuzzer-options`. */
 import { join, resolve } from 'node:path';
 import type { ExploreOptions } from '../../base/records/exploration/options.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { FUZZER } from '../../host/fuzzing/afl/fuzzer.ts';
 import { locateHere } from '../../host/process/locate-program.ts';
@@ -17,28 +17,25 @@ import type { Settings } from '../../library/options/settings.ts';
  */
 const RESERVED = /^-(?:[iofMSN]|-$)/;
 
-const usage = (message: string): never => {
-  throw new FlockstepError('E_USAGE', message);
-};
-
 /** Throws E_USAGE. */
 export const hybridOf = (
   values: FlagValues,
   settings: Settings,
 ): Pick<ExploreOptions, 'hybrid'> => {
   const { fuzzers, 'afl-sync': sync, 'fuzzer-options': typed } = values;
-  if (typed !== undefined && fuzzers === undefined) usage('--fuzzer-options needs --fuzzers');
+  if (typed !== undefined && fuzzers === undefined) refuseUsage('--fuzzer-options needs --fuzzers');
   if (fuzzers === undefined && sync === undefined) return {};
   const fuzzerOptions =
-    splitWords(typed ?? '') ?? usage(`--fuzzer-options: a quote is not closed in ${typed}`);
+    splitWords(typed ?? '') ?? refuseUsage(`--fuzzer-options: a quote is not closed in ${typed}`);
   const reserved = fuzzerOptions.find((word) => RESERVED.test(word));
-  if (reserved !== undefined) usage(`--fuzzer-options cannot have ${reserved}`);
+  if (reserved !== undefined) refuseUsage(`--fuzzer-options cannot have ${reserved}`);
   if (values.extension !== undefined && fuzzerOptions.some((word) => word.startsWith('-e')))
-    usage('--extension and -e in --fuzzer-options exclude each other');
+    refuseUsage('--extension and -e in --fuzzer-options exclude each other');
   if ((fuzzers ?? 0) > 0) {
-    if (values.coverage === undefined) usage('--fuzzers needs --coverage, the build that they run');
+    if (values.coverage === undefined)
+      refuseUsage('--fuzzers needs --coverage, the build that they run');
     const missing = locateHere(FUZZER).refusal;
-    if (missing !== null) usage(`--fuzzers: ${missing}; it comes with AFL++`);
+    if (missing !== null) refuseUsage(`--fuzzers: ${missing}; it comes with AFL++`);
   }
   const hybrid = {
     sync: resolve(sync ?? join(settings.output, outputLayout.afl)),

@@ -9,7 +9,7 @@ import { chosenSystem } from '../../jobs/batch/systems/known.ts';
 import { ALLOCATION_LOGS, SUBMISSION_FILES } from '../../jobs/batch/submission.ts';
 import { exactEnvironment, workingDirectory } from '../../host/process/raw-bytes.ts';
 import { isCoordination } from '../../jobs/reader/locate.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import { checkExport } from '../run/final-export.ts';
@@ -87,7 +87,7 @@ export const orderOf = async (
 ): Promise<Order> => {
   const { values } = parsed;
   if (values['fail-fast'] === true)
-    throw new FlockstepError('E_USAGE', '--fail-fast does not fit submit, whose nodes come and go');
+    refuseUsage('--fail-fast does not fit submit, whose nodes come and go');
   requestedOutput({ ...values, json: false }, false);
   const environment = { ...(variables ?? exactEnvironment()), PWD: directory };
   const explored = await settingsOfNode(parsed, directory);

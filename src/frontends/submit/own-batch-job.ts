@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { isCoordination } from '../../jobs/reader/locate.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 
 export interface OwnBatchJob {
@@ -31,8 +31,7 @@ const awaitSubmission = async (dir: string, number: number): Promise<StoredSubmi
 export const openOwn = async (dir: string, allocation: string): Promise<OwnBatchJob | null> => {
   const { identity, number, ticket, slot } =
     (WITH_TICKET.exec(allocation) ?? OF_VERSION_1.exec(allocation))?.groups ?? {};
-  if (number === undefined)
-    throw new FlockstepError('E_USAGE', 'this script runs only if `flockstep submit` submits it');
+  if (number === undefined) refuseUsage('this script runs only if `flockstep submit` submits it');
   // `submit` tries changed options with the number 0.
   if (Number(ticket) === 0) return null;
   const submission = await awaitSubmission(dir, Number(number));

@@ -12,6 +12,7 @@ import { createRegisterFile } from '../fs/registers/register.ts';
 import type { RegisterWriter } from '../../base/ports/directory.ts';
 import { isAbsent } from '../fs/read.ts';
 import { medianOf, milliseconds } from './examination.ts';
+import { baseName } from '../../base/strings/paths.ts';
 
 const CAPACITY = 4096;
 const ROUNDS = 15;
@@ -86,8 +87,6 @@ const freshDirection = (name: string, writer: string, reader: string): Direction
     contentOf(`${reader}/${name}.${sequence}`).includes(textOf(sequence)),
   close: () => undefined,
 });
-
-const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
 /** `path` supplies the file name. `here` and `there` are two paths of the same directory. */
 export const inPlace = (path: string, here: string, there: string): Carrier => ({

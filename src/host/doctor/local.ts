@@ -37,6 +37,7 @@ import { inPlace, freshName, roundTrip, ROUND_DEADLINE_MS, toText } from './carr
 import type { LocalOperation } from '../../base/ports/identity.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { sizeText } from '../../base/strings/words.ts';
+import { withFileSync } from '../fs/descriptor.ts';
 
 export interface LocalContext extends ProbeContext {
   /** The directory under examination. */
@@ -166,14 +167,11 @@ const renameOverOpen = ({ left }: LocalContext): Measured => {
   const [source, target] = [`${left}/over-new`, `${left}/over-old`];
   writeFileSync(source, 'new');
   writeFileSync(target, 'old');
-  const descriptor = openSync(target, 'r');
-  try {
+  return withFileSync(target, 'r', () => {
     const refused = refusalOf(() => renameSync(source, target));
     if (refused === '') return { figure: 'replaced' };
     return { figure: refused, diagnoses: [found('rename-over-open', refused)] };
-  } finally {
-    closeSync(descriptor);
-  }
+  });
 };
 
 const NUMBERS_TRIED = 48;

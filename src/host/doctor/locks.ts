@@ -22,11 +22,17 @@ import type { Diagnosis, DiagnosisCode } from '../../base/mounts/diagnoses.ts';
 import { lockHangs } from '../../base/records/lock-texts.ts';
 import { releaseFlock, tryFlock } from '../fs/locks/flock.ts';
 import { LockProcess } from '../fs/locks/lock-process.ts';
-import { askUntilFree, type LockWitness, type WitnessAnswer } from '../fs/locks/lock-witness.ts';
+import {
+  answerText,
+  askUntilFree,
+  type LockWitness,
+  type WitnessAnswer,
+} from '../fs/locks/lock-witness.ts';
 import { closeQuietly } from '../fs/read.ts';
 import { found, ProbeFailure, milliseconds, type Measured } from './examination.ts';
 import type { LocalContext, Probe } from './local.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { lockOutcomeText } from '../fs/mount/facts.ts';
 
 /** Classifies a failed lock call by its message. */
 export const lockDiagnosis = (text: string): Diagnosis => {
@@ -42,9 +48,6 @@ export const lockDiagnosis = (text: string): Diagnosis => {
  */
 export const lockProcessIn = (root: string, timeoutMs: number): LockProcess =>
   new LockProcess({ root, callTimeoutMs: 2 * timeoutMs });
-
-export const answerText = (answer: WitnessAnswer): string =>
-  typeof answer === 'string' ? answer : answer.failed;
 
 /**
  * Runs `act` under the lock, and always releases it. Throws a ProbeFailure if the lock cannot be
@@ -108,22 +111,13 @@ const release = async ({ witness, timeoutMs }: LocalContext): Promise<Measured> 
   };
 };
 
-const lockOutcome = (descriptor: number): string => {
-  const outcome = tryFlock(descriptor);
-  return outcome.kind === 'failed' ? outcome.errno : outcome.kind;
-};
-
 /** With mandatory locks, the server accepts writes from the holder only. */
-const mayWrite = (descriptor: number): boolean => {
-  try {
+const mayWrite = (descriptor: number): boolean =>
+  unlessFailing(() => {
     writeSync(descriptor, '.', 0);
     fsyncSync(descriptor);
     return true;
-  } catch (error) {
-    ignoreFailure(error);
-    return false;
-  }
-};
+  }) ?? false;
 
 /**
  * Locks a read-write descriptor twice. Returns both outcomes, and whether the lock is still held
@@ -136,7 +130,7 @@ const holderAnswers = async ({
 }: LocalContext): Promise<{ first: string; again: string; isKept: boolean }> => {
   const descriptor = openSync(lockFile, constants.O_RDWR | constants.O_NOFOLLOW);
   try {
-    const [first, again] = [lockOutcome(descriptor), lockOutcome(descriptor)];
+    const [first, again] = [lockOutcomeText(descriptor), lockOutcomeText(descriptor)];
     // If the lock is refused to both processes, this one holds it only if its writes succeed.
     const isKept =
       again === 'acquired' ||
@@ -153,7 +147,7 @@ const holderAnswers = async ({
 const readOnlyAnswer = (path: string): string => {
   const descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
   try {
-    return lockOutcome(descriptor);
+    return lockOutcomeText(descriptor);
   } finally {
     releaseFlock(descriptor);
     closeQuietly(descriptor);

@@ -6,11 +6,16 @@ import { linkSync, readFileSync, readdirSync, statSync, writeFileSync } from 'no
 import { basename, dirname } from 'node:path';
 import { fileStatusOf } from '../fs/file-stamp.ts';
 import { errnoOf, messageOf } from '../../base/errors/errors.ts';
-import { askUntilFree, whileHeldElsewhere, witnessBy } from '../fs/locks/lock-witness.ts';
+import {
+  answerText,
+  askUntilFree,
+  whileHeldElsewhere,
+  witnessBy,
+} from '../fs/locks/lock-witness.ts';
 import { touch } from './carriers.ts';
 import { until, type Measured } from './examination.ts';
 import type { LocalContext } from './local.ts';
-import { answerText, isListed, lockProcessIn } from './locks.ts';
+import { isListed, lockProcessIn } from './locks.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 type TwoMounts = LocalContext & { readonly peer: string };

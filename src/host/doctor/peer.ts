@@ -21,7 +21,8 @@ import { found, until, milliseconds, ProbeFailure, type Measured } from './exami
 import type { LocalContext } from './local.ts';
 import { lockDiagnosis, lockProcessIn, whileHeld } from './locks.ts';
 import { peerCreateOnce, peerFcntl } from './other-kinds.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
+import { baseName, parentOf } from '../../base/strings/paths.ts';
 
 export interface PeerContext extends LocalContext {
   /** The path of `own` through the other mount. */
@@ -36,24 +37,19 @@ export interface PeerProbe {
 
 const SAME_DEADLINE_MS = 5_000;
 
-const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/'));
-const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
-
 /** Checks that the other mount lists the probes' directory, and a new file in it. */
 const sameDirectory = async ({ own, peer }: PeerContext): Promise<Measured> => {
   const mark = `same-${process.pid}`;
   touch(`${own}/${mark}`);
-  const isVisible = (): boolean => {
-    try {
-      return readdirSync(parentOf(peer)).includes(nameOf(peer)) && readdirSync(peer).includes(mark);
-    } catch (error) {
-      ignoreFailure(error);
-      return false; // This client does not see the directory yet.
-    }
-  };
+  const isVisible = (): boolean =>
+    // This client may not see the directory yet.
+    unlessFailing(
+      () =>
+        readdirSync(parentOf(peer)).includes(baseName(peer)) && readdirSync(peer).includes(mark),
+    ) ?? false;
   const seenMs = await until(isVisible, SAME_DEADLINE_MS);
   if (seenMs !== null) return { figure: `seen after ${milliseconds(seenMs)}` };
-  const detail = `${nameOf(peer)} is not listed there within ${SAME_DEADLINE_MS / 1000} s`;
+  const detail = `${baseName(peer)} is not listed there within ${SAME_DEADLINE_MS / 1000} s`;
   throw new ProbeFailure(detail, [found('peer-other-directory', detail)]);
 };
 
@@ -161,14 +157,9 @@ const names = async ({ own, peer }: PeerContext): Promise<Measured> => {
   readFileSync(`${peer}/replaced`, 'latin1');
   writeFileSync(`${own}/replacing`, 'new!', { flush: true });
   renameSync(`${own}/replacing`, `${own}/replaced`);
-  const isNew = (): boolean => {
-    try {
-      return readFileSync(`${peer}/replaced`, 'latin1') === 'new!';
-    } catch (error) {
-      ignoreFailure(error);
-      return false; // The old file is gone, but this client still has its handle cached.
-    }
-  };
+  const isNew = (): boolean =>
+    // The read fails while this client has the handle of the old file cached.
+    unlessFailing(() => readFileSync(`${peer}/replaced`, 'latin1') === 'new!') ?? false;
   const replacedMs = await until(isNew, ROUND_DEADLINE_MS);
   const isLate = byNameMs === null || byNameMs > LATE_MS;
   const missing = `a name that was missing, by name: ${delayText(byNameMs)}`;

@@ -30,7 +30,7 @@ import { createOnceAt } from './publish.ts';
 import { readRegularFile } from './read.ts';
 import { parseJson } from '../../base/strings/json.ts';
 import { checkCapabilities } from './capabilities.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 export interface OpenOptions {
   /**
@@ -143,12 +143,8 @@ export const problemOf = (path: string, status: Stats): string | null => {
 /** Resolves symbolic links in the parents, but never in the last component. */
 const canonicalParent = (path: string): string => {
   if (path === '/') throw refuse(path, 'is the root of the file system; name a directory below it');
-  try {
-    return join(realpathSync(dirname(path)), basename(path));
-  } catch (error) {
-    ignoreFailure(error);
-    return path; // statusOf reports the error.
-  }
+  // If this fails, statusOf reports the error.
+  return unlessFailing(() => join(realpathSync(dirname(path)), basename(path))) ?? path;
 };
 
 /** Returns the absolute path of a directory that this process may work in. Throws E_DIRECTORY. */

@@ -154,13 +154,9 @@ const removePartial = async (path: string, bytes: Uint8Array): Promise<void> => 
 
 /** Calls mkdir without looking first, which saves a request. After any failure, the caller looks. */
 const makesNewDirectory = async (path: string): Promise<boolean> => {
-  try {
-    await callsFor(path).mkdir(path, DIRECTORY_MODE);
-    return true;
-  } catch (error) {
-    ignoreFailure(error);
-    return false;
-  }
+  return callsFor(path)
+    .mkdir(path, DIRECTORY_MODE)
+    .then(() => true, onFailure(false));
 };
 
 export class RealOutputFiles implements OutputFiles {

@@ -13,7 +13,7 @@ import { callsFor, type FileCalls } from './file-calls.ts';
 import { pathBelow } from './file-names.ts';
 import { yieldIfDue } from './listing.ts';
 import { withSyncSlot } from './sync-slots.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
 
 /** Removing the last name of a file frees its blocks, which takes seconds for gigabytes. */
 export const QUICK_REMOVAL_BYTES_MAX = 1024 * 1024;
@@ -38,12 +38,11 @@ export interface RemovalObserver {
 /** Lets the owner list, change and move a directory, whatever mode a command has given it. */
 export const makeAccessible = async (path: FilePath, status: BigIntStats): Promise<void> => {
   const mode = Number(status.mode);
-  try {
-    if ((mode & 0o700) !== 0o700) await callsFor(path).chmod(path, (mode & 0o7777) | 0o700);
-  } catch (error) {
-    // The call that needs the permission reports the error.
-    ignoreFailure(error);
-  }
+  // The call that needs the permission reports the error.
+  if ((mode & 0o700) !== 0o700)
+    await callsFor(path)
+      .chmod(path, (mode & 0o7777) | 0o700)
+      .catch(ignoreFailure);
 };
 
 export class TreeRemoval {
@@ -97,13 +96,7 @@ export class TreeRemoval {
   async #removeUnlisted(path: FilePath): Promise<boolean> {
     if (this.#expected.size === 0) return false;
     for (const entry of this.#expected.get(path) ?? []) await this.#remove(entry);
-    try {
-      await this.#calls.rmdir(path);
-      return true;
-    } catch (error) {
-      ignoreFailure(error);
-      return false;
-    }
+    return this.#calls.rmdir(path).then(() => true, onFailure(false));
   }
 
   /** False if no more names may be removed. */

@@ -3,21 +3,18 @@ import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
 import { errnoOf, storeError } from '../../base/errors/errors.ts';
 import { callsFor } from './file-calls.ts';
 import { readFilePartWith } from './read.ts';
+import { withFileSync } from './descriptor.ts';
 
 /** The first `bytesMax` bytes. Node's errors are passed on. */
 export const readHead = (
   path: string | Buffer,
   bytesMax: number,
   flags = constants.O_RDONLY,
-): Buffer => {
-  const descriptor = openSync(path, flags);
-  try {
+): Buffer =>
+  withFileSync(path, flags, (descriptor) => {
     const bytes = Buffer.alloc(bytesMax);
     return bytes.subarray(0, readSync(descriptor, bytes, 0, bytesMax, 0));
-  } finally {
-    closeSync(descriptor);
-  }
-};
+  });
 
 const completeLines = (part: Uint8Array, offset: number): string[] =>
   Buffer.from(part)

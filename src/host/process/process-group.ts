@@ -11,7 +11,7 @@ import { constants } from 'node:os';
 import { errnoOf } from '../../base/errors/errors.ts';
 import { textOfBytes } from '../../base/strings/bytes.ts';
 import { listPids, processState, readProcessTable } from './process-table.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** The environment variable that marks every process started by a worker host. */
 const MARK_VARIABLE = 'FLOCKSTEP_HOST';
@@ -49,17 +49,13 @@ export const signalGroup = (leader: number, signal: NodeJS.Signals | 0): boolean
 };
 
 /** Whether the leader has no child process. False if that cannot be told. */
-export const isChildless = (leader: number): boolean => {
-  try {
+export const isChildless = (leader: number): boolean =>
+  unlessFailing(() => {
     const threads = readdirSync(`/proc/${leader}/task`);
     return threads.every(
       (thread) => readFileSync(`/proc/${leader}/task/${thread}/children`, 'latin1') === '',
     );
-  } catch (error) {
-    ignoreFailure(error);
-    return false;
-  }
-};
+  }) ?? false;
 
 /**
  * True if the group has a live member. Zombies do not count, because they stay for ever where no
@@ -103,15 +99,9 @@ export const killMarked = (mark: string, more: Readonly<Record<string, string>> 
   return found;
 };
 
-export const variablesOf = (pid: number): string[] => {
-  try {
-    return textOfBytes(readFileSync(`/proc/${pid}/environ`)).split('\0');
-  } catch (error) {
-    ignoreFailure(error);
-    // The process is gone, or belongs to another user.
-    return [];
-  }
-};
+export const variablesOf = (pid: number): string[] =>
+  // The process may be gone, or belong to another user.
+  unlessFailing(() => textOfBytes(readFileSync(`/proc/${pid}/environ`)).split('\0')) ?? [];
 
 const marksIn = (variables: readonly string[]): string[] =>
   variables
@@ -139,14 +129,12 @@ export const closeInherited = (kept: number): void => {
   for (const entry of readdirSync('/proc/self/fdinfo')) {
     const descriptor = Number(entry);
     if (descriptor < kept) continue;
-    try {
+    // This fails for the descriptor of the directory listing, which is closed by now.
+    unlessFailing(() => {
       const flags = /^flags:\s+([0-7]+)/m.exec(
         readFileSync(`/proc/self/fdinfo/${entry}`, 'latin1'),
       )?.[1];
       if (flags !== undefined && (parseInt(flags, 8) & closeOnExec) === 0) closeSync(descriptor);
-    } catch (error) {
-      // This was the descriptor of the directory listing, which is closed by now.
-      ignoreFailure(error);
-    }
+    });
   }
 };

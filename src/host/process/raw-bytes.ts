@@ -5,7 +5,7 @@
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import {
   bytesOfText,
   escapeRawBytes,
@@ -62,7 +62,7 @@ export const workingDirectory = (): string => {
 export const requireUtf8 = (what: string, text: string): void => {
   if (!hasRawBytes(text)) return;
   const why = 'is not UTF-8; only a command, its values and its environment may have other bytes';
-  throw new FlockstepError('E_USAGE', `${what} ${escapeRawBytes(text)} ${why}`);
+  refuseUsage(`${what} ${escapeRawBytes(text)} ${why}`);
 };
 
 /** Like `requireUtf8`, for a path together with the working directory from which it starts. */

@@ -7,7 +7,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import type { Environment } from '../../base/records/environment.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** Each variable lists devices. The first one that names any determines the set. */
 const VARIABLES = [
@@ -139,18 +139,15 @@ export const devicesIn = (environment: Environment, facts: DeviceFacts): Devices
   };
 };
 
-const listing = (): string => {
-  try {
-    return execFileSync('nvidia-smi', ['-L'], {
+const listing = (): string =>
+  // The driver may not be installed.
+  unlessFailing(() =>
+    execFileSync('nvidia-smi', ['-L'], {
       encoding: 'utf8',
       timeout: LISTING_MS_MAX,
       stdio: ['ignore', 'pipe', 'ignore'],
-    });
-  } catch (error) {
-    ignoreFailure(error);
-    return ''; // The driver is not installed.
-  }
-};
+    }),
+  ) ?? '';
 
 export const devicesHere = (environment: Environment): Devices | null =>
   devicesIn(environment, {

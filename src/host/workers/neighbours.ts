@@ -161,16 +161,14 @@ export class Neighbours {
   /** Releases all resources of this master. */
   async close(): Promise<void> {
     let left = this.own.directories;
-    try {
+    // If a cleaner of /tmp has removed the registry, no other master knows these directories.
+    unlessFailing(() => {
       this.change((others, { directories }) => {
         const named = new Set(others.flatMap((other) => other.directories));
         left = directories.filter((directory) => !named.has(directory));
         return { ...NOTHING, directories: left };
       });
-    } catch (error) {
-      // A cleaner of /tmp has removed the registry, so no other master knows these directories.
-      ignoreFailure(error);
-    }
+    });
     await this.removal;
     await removeDead({ path: this.path, descriptor: this.descriptor, directories: left });
   }

@@ -109,3 +109,6 @@ export const asRefusal = (error: FlockstepError): FlockstepError => {
   const details = { ...error.details, isRefusal: true } satisfies DeclaredDetails;
   return new FlockstepError('E_BATCH', error.message, { details });
 };
+
+export const batchError = (text: string): FlockstepError =>
+  new FlockstepError('E_BATCH', boundedText(printable(text)));

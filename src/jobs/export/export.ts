@@ -7,7 +7,7 @@
  */
 import { realpathSync } from 'node:fs';
 import { dirname, sep } from 'node:path';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { ExportGuard } from './guard.ts';
 import {
   beginnerIn,
@@ -140,7 +140,7 @@ export class Export {
         `${realpathSync(this.source.output)}${sep}.flockstep`,
       )
     )
-      throw new FlockstepError('E_USAGE', `--export: ${root} belongs to the job itself`);
+      refuseUsage(`--export: ${root} belongs to the job itself`);
     // Write the manifest first, or a second run after a failure would refuse the directory.
     if (this.written.size === 0) await this.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });
     await this.makeWay();

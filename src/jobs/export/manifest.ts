@@ -4,8 +4,8 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FlockstepError, errnoOf, storeError } from '../../base/errors/errors.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { errnoOf, refuseUsage, storeError } from '../../base/errors/errors.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { appendLines } from '../../host/fs/user-files.ts';
 import { parseJsonLines } from '../../base/strings/json.ts';
 
@@ -78,16 +78,12 @@ const isManifestEntry = (value: unknown): value is ManifestEntry => {
  * Empty directories do not count, because a purge of old files leaves those of an export behind. A
  * directory that cannot be read may hold anything.
  */
-const holdsFiles = (path: string): boolean => {
-  try {
-    return readdirSync(path, { withFileTypes: true }).some(
+const holdsFiles = (path: string): boolean =>
+  unlessFailing(() =>
+    readdirSync(path, { withFileTypes: true }).some(
       (entry) => !entry.isDirectory() || holdsFiles(join(path, entry.name)),
-    );
-  } catch (error) {
-    ignoreFailure(error);
-    return true;
-  }
-};
+    ),
+  ) ?? true;
 
 /** The keys come from `keyOf`. Throws E_USAGE for a directory that is neither empty nor an export. */
 export const readManifest = (root: string): Map<string, ManifestEntry> => {
@@ -99,8 +95,7 @@ export const readManifest = (root: string): Map<string, ManifestEntry> => {
     throw storeError('list', root, error);
   }
   if (!names.includes(MANIFEST) && holdsFiles(root))
-    throw new FlockstepError(
-      'E_USAGE',
+    refuseUsage(
       `--export: ${root} holds something else, or has lost its ${MANIFEST}; ` +
         `name an empty directory or a new one`,
     );

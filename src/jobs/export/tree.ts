@@ -30,7 +30,7 @@ import { copyFile, link, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { FlockstepError, errnoOf, storeError } from '../../base/errors/errors.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { HOST_NAME_BYTES_MAX, HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
@@ -139,12 +139,7 @@ export class ExportTree {
   /** Equal devices prove nothing: a GPFS fileset, a Lustre project and a bind mount refuse links too. */
   private triesLink(source: string): boolean {
     const temporary = temporaryName();
-    try {
-      linkSync(source, this.hostPath(temporary));
-    } catch (error) {
-      ignoreFailure(error);
-      return false;
-    }
+    if (unlessFailing(() => linkSync(source, this.hostPath(temporary))) === null) return false;
     this.remove(temporary);
     return true;
   }

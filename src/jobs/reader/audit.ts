@@ -14,13 +14,11 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { auditShard, auditViews, mustBePublished, resultFault } from './rules/audit.ts';
 import type { Finding } from '../../runner/ledger/rules/invariants.ts';
 import { contentDigest } from '../../base/records/content.ts';
-import { openRecord, type RecordKind } from '../../base/records/envelope.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { layout } from '../../base/records/layout.ts';
 import { shardOf, type ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { highestNumber, segmentStart, snapshotNumber } from '../../base/records/segment.ts';
 import {
-  RECORD_BYTES_MAX,
   REQUEST_RECORD_BYTES_MAX,
   SNAPSHOT_BYTES_MAX,
   TRANSACTION_BYTES_MAX,
@@ -48,6 +46,7 @@ import { latestInTables } from '../store/published.ts';
 import { readFreed } from '../store/freed.ts';
 import { attemptKey, type Attempt } from '../store/short-keys.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
+import { openAt } from '../../base/async/record-reader.ts';
 
 export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
 
@@ -93,24 +92,6 @@ export interface Audit {
   readonly results: number | null;
   readonly findings: readonly (ResultFinding & { readonly root: 'dir' | 'output' })[];
 }
-
-/** Returns the record, the reason why it is invalid, or null if it is absent. */
-const openAt = <T extends { digest: string }>(
-  directory: Readable,
-  path: string,
-  kind: RecordKind<T>,
-  bytesMax = RECORD_BYTES_MAX,
-): T | string | null => {
-  try {
-    const bytes = directory.readFresh(path, bytesMax);
-    if (bytes === null) return null;
-    const opened = openRecord(bytes, kind);
-    return opened.ok ? opened.value : opened.reason;
-  } catch (error) {
-    if (isFlockstepError(error) && error.code === 'E_RECORD') return error.message;
-    throw error;
-  }
-};
 
 const isOwnName = (name: string): boolean => !name.startsWith('.');
 

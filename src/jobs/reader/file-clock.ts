@@ -6,12 +6,12 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, fstatSync, openSync, unlinkSync } from 'node:fs';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /** Null if the file cannot be created, as for a user who may only read. */
 export const clockLeadMs = (directory: Pick<SharedDirectory, 'hostPath'>): number | null => {
   const path = directory.hostPath(`${layout.temporary}/${randomBytes(16).toString('hex')}`);
-  try {
+  return unlessFailing(() => {
     const descriptor = openSync(path, 'wx');
     try {
       return Date.now() - fstatSync(descriptor).mtimeMs;
@@ -19,8 +19,5 @@ export const clockLeadMs = (directory: Pick<SharedDirectory, 'hostPath'>): numbe
       closeSync(descriptor);
       unlinkSync(path);
     }
-  } catch (error) {
-    ignoreFailure(error);
-    return null;
-  }
+  });
 };

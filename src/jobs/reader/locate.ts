@@ -6,7 +6,12 @@
 import { accessSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { existsNow, freshStatus } from '../../host/fs/file-stamp.ts';
-import { errnoOf, FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
+import {
+  errnoOf,
+  FlockstepError,
+  isFlockstepError,
+  refuseUsage,
+} from '../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { linkedFrom } from '../../host/fs/job-links.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -109,19 +114,15 @@ const DIRECTORIES_SEARCHED = 100;
 const JOBS_NAMED = 3;
 
 /** Names some jobs in the working directory, because advised commands often lack their directory. */
-const examplesText = (): string => {
-  try {
+const examplesText = (): string =>
+  unlessFailing(() => {
     const names = readdirSync('.', { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
       .slice(0, DIRECTORIES_SEARCHED)
       .map(({ name }) => name)
       .filter((name) => isCoordination(join(name, WITHIN_OUTPUT)));
     return names.length === 0 ? '' : `, such as ${names.slice(0, JOBS_NAMED).join(' or ')}`;
-  } catch (error) {
-    ignoreFailure(error);
-    return '';
-  }
-};
+  }) ?? '';
 
 const ADVICE = 'name the output directory of a run, or its coordination directory';
 
@@ -205,7 +206,7 @@ export const placeOfResults = (typed: string | undefined, named: NamedPlace): Re
       named.warn?.(`this user may not look into ${denied}, so items without output are missing`);
     return { dir: null, output: followed(left) };
   }
-  throw new FlockstepError('E_USAGE', 'where are its results? Give --output with the directory');
+  refuseUsage('where are its results? Give --output with the directory');
 };
 
 /**

@@ -7,7 +7,7 @@ import { basename, dirname, join } from 'node:path';
 import { hashFile } from '../../host/fs/content.ts';
 import { freshStatus, isSameFile, modifiedUsOf } from '../../host/fs/file-stamp.ts';
 import { storeError } from '../../base/errors/errors.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { isOfFileSystem } from '../../base/errors/file-failure.ts';
 import { DAMAGED_ENDING, outputLayout } from '../../base/records/output-layout.ts';
 import { digestOfFile } from './file-digests.ts';
@@ -25,15 +25,13 @@ export const hasStamp = (
 
 /** `read` is the status of the damaged file, which a run may have replaced since. */
 const setAside = (path: string, read: BigIntStats | null): void => {
-  try {
+  // This fails in another user's job, where each reader finds the damage anew.
+  unlessFailing(() => {
     // A rename goes by the name, which an NFS client may still have cached for a file that an export
     // keeps.
     freshStatus(dirname(path));
     if (isSameFile(read, freshStatus(path))) renameSync(path, path + DAMAGED_ENDING);
-  } catch (error) {
-    // In another user's job, each reader finds the damage anew.
-    ignoreFailure(error);
-  }
+  });
 };
 
 /**

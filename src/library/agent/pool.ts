@@ -9,7 +9,7 @@
  * A claim of a map takes only a call of that map, and a plain claim takes any other item. A ready
  * worker belongs to no particular claim until it gets its item.
  */
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import { invariant } from '../../base/errors/assert.ts';
 import { isMapCall } from '../../base/records/items/map-call.ts';
 import type { FollowedMap, MapCall } from '../../base/ports/map-calls.ts';
@@ -87,10 +87,7 @@ export class ClientPool implements WorkerPool {
     const held = [...this.held.values()].filter(({ assignment }) => PLAIN.has(assignment.item));
     const open = held.length + this.claimsOf(PLAIN);
     if (open + count > this.size)
-      throw new FlockstepError(
-        'E_USAGE',
-        `claim of ${count}: ${open} of ${this.size} claims (--workers) are open`,
-      );
+      refuseUsage(`claim of ${count}: ${open} of ${this.size} claims (--workers) are open`);
     this.claimAmong(PLAIN, count);
   }
 

@@ -28,7 +28,7 @@ import { filesOf } from '../../host/inputs/values/load.ts';
 import { DirectoryWakeup } from '../../host/fs/registers/wakeup.ts';
 import { usesDirectory, usesId } from '../../base/template/expansion.ts';
 import { layout } from '../../base/records/layout.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import {
   ITEM_BYTES_MAX_DEFAULT,
   OUTPUT_FILES_MAX,
@@ -212,7 +212,7 @@ export const fileCorpusOptions = async (
 ): Promise<Omit<CorpusOptions, 'epoch'>> => {
   const { log = silentLog, maxItemBytes = ITEM_BYTES_MAX_DEFAULT } = host;
   if ((host.maxOutFiles ?? 0) > OUTPUT_FILES_MAX)
-    throw new FlockstepError('E_USAGE', `maxOutFiles must be at most ${OUTPUT_FILES_MAX}`);
+    refuseUsage(`maxOutFiles must be at most ${OUTPUT_FILES_MAX}`);
   checkPaths(host);
   const { directory, output } = directoriesOf(host);
   forgetRenewedNames();

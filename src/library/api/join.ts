@@ -14,7 +14,12 @@ import { warnOfIgnored } from '../client/operands.ts';
 import type { Procedures } from '../client/procedures.ts';
 import { memberFiles } from '../../host/fs/member-files.ts';
 import { isInSlurmShell, isOneOfSeveral, memberPlacementOf } from '../../jobs/site/launcher.ts';
-import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
+import {
+  FlockstepError,
+  isFlockstepError,
+  messageOf,
+  refuseUsage,
+} from '../../base/errors/errors.ts';
 import { Child } from '../../host/process/child.ts';
 import { forEachLine } from '../../base/strings/lines.ts';
 import type { LockOption } from '../../base/records/lock-kinds.ts';
@@ -289,8 +294,7 @@ class ProcessChannel implements AgentChannel {
 export const join = async <P extends Procedures = Procedures>(
   options: JoinOptions<P>,
 ): Promise<Cluster<P>> => {
-  if (options.dir === '' || options.output === '')
-    throw new FlockstepError('E_USAGE', 'dir and output are paths');
+  if (options.dir === '' || options.output === '') refuseUsage('dir and output are paths');
   warnOfUnknownOptions(options);
   const member = { ...options, onEvent: options.onEvent ?? warnOfReuse() };
   try {

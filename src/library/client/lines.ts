@@ -4,7 +4,12 @@
  * Every promise settles, at the latest when the agent ends. A refusal rejects with the agent's
  * error code. A request whose promise was rejected may still have taken effect.
  */
-import { FlockstepError, isFlockstepError, knownCode } from '../../base/errors/errors.ts';
+import {
+  FlockstepError,
+  isFlockstepError,
+  knownCode,
+  refuseUsage,
+} from '../../base/errors/errors.ts';
 import { isAgentMessage, whyAgentMessage } from '../../base/records/generated/agent-message.ts';
 import { CallSite } from './call-site.ts';
 import type { AgentChannel } from '../../coordinator/wire/channel.ts';
@@ -224,7 +229,7 @@ export const orAbort = async <T>(answer: Promise<T>, { signal }: WaitOptions): P
 const checkedText = (request: AgentRequest): string => {
   const text = exactJson(request);
   const why = whyNotRequest(text);
-  if (why !== '') throw new FlockstepError('E_USAGE', `${request.type}: ${why}`);
+  if (why !== '') refuseUsage(`${request.type}: ${why}`);
   return text;
 };
 

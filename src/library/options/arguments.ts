@@ -106,10 +106,7 @@ export const splitLine = (words: readonly string[], warn?: (text: string) => voi
       }
       if (before['all'] === true) warn?.('--all before the command belongs to --help');
       if (isAll && !command.flags.includes('all'))
-        throw new FlockstepError(
-          'E_USAGE',
-          `--all belongs to --help: ${command.name} has no such option`,
-        );
+        refuseUsage(`--all belongs to --help: ${command.name} has no such option`);
       const typed = command.flags.filter((name) => options[camel(name)] !== undefined);
       const flags: JobFlags = Object.fromEntries(typed.map((name) => [name, options[camel(name)]]));
       result = { kind: 'command', name: command.name, spec: { flags, operands } };

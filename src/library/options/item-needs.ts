@@ -1,5 +1,5 @@
 /** The needs of a run's items, if its flags name columns, and the share of the host that they may use. */
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import type { ItemNeeds } from '../../base/records/items/needs.ts';
 import type { FlagValues } from './flags.ts';
 import type { Parsed } from './parse.ts';
@@ -43,8 +43,7 @@ export const itemNeedsOf = (
   const [first] = columns;
   if (first === undefined) return null;
   if (values.input !== undefined)
-    throw new FlockstepError(
-      'E_USAGE',
+    refuseUsage(
       `--${first.flag} {${first.column}} names a column, and the files of --input have none: ` +
         'list them in a --table',
     );

@@ -1,6 +1,6 @@
 /** Checks the flags of a job or of another command, and adds those of the environment and the defaults. */
 import type { Environment } from '../../base/records/environment.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { FLAGS, environmentName, type FlagName, type FlagSpec, type FlagValues } from './flags.ts';
 import { COMMANDS, type CommandSpec } from './table.ts';
 import { readSwitch, refuseValue } from './values.ts';
@@ -119,8 +119,7 @@ const checkOperands = (command: CommandSpec, operands: readonly string[]): void 
   const { minOperands, maxOperands } = command;
   if (command.takesCommand !== true) for (const each of operands) requireUtf8('the argument', each);
   if (operands.length >= minOperands && operands.length <= maxOperands) return;
-  throw new FlockstepError(
-    'E_USAGE',
+  refuseUsage(
     `${command.name} wants ${command.wants}; ${operands.length === 0 ? 'none' : operands.length} given`,
   );
 };

@@ -15,8 +15,9 @@ import type {
 } from '../../base/ports/output-files.ts';
 import { OWN_NAME_TIMEOUT_MS, VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
-import { parentOf, type Directories } from './directories.ts';
+import { type Directories } from './directories.ts';
 import { isFailedSync } from './stage-errors.ts';
+import { parentOf } from '../../base/strings/paths.ts';
 
 export interface ContentName {
   readonly sha256: string;

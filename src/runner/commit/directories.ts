@@ -6,9 +6,7 @@
  */
 import type { OutputFiles } from '../../base/ports/output-files.ts';
 import { Batcher } from '../../base/async/queues.ts';
-
-/** Returns '' for a name in the root. */
-export const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
+import { parentOf } from '../../base/strings/paths.ts';
 
 export class Directories {
   readonly #files: OutputFiles;

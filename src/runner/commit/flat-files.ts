@@ -9,7 +9,8 @@ import type { OutputFiles } from '../../base/ports/output-files.ts';
 import type { ExposedFile } from '../../base/ports/results.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
-import { Directories, parentOf } from './directories.ts';
+import { Directories } from './directories.ts';
+import { parentOf } from '../../base/strings/paths.ts';
 
 export class FlatFiles {
   readonly #files: OutputFiles;

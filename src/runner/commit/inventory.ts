@@ -16,9 +16,10 @@ import { storeErrnoOf } from '../../base/errors/errors.ts';
 import { HOST_PATH_BYTES_MAX, OUTPUT_FILES_MAX_DEFAULT } from '../../base/records/limits.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { pathOfFile, RESULT_NAMES_BYTES_MAX, textOrBase64 } from '../../base/records/result.ts';
-import { Directories, parentOf } from './directories.ts';
+import { Directories } from './directories.ts';
 import type { HashedFiles } from './hashed-files.ts';
 import { shortened } from './stage-errors.ts';
+import { parentOf } from '../../base/strings/paths.ts';
 
 export interface OutputBudgets {
   readonly outputFilesMax: number;

@@ -15,7 +15,8 @@ import { UNKNOWN_VERSION } from '../../base/records/envelope.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { openResult, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
-import { parentOf, type Directories } from './directories.ts';
+import { type Directories } from './directories.ts';
+import { parentOf } from '../../base/strings/paths.ts';
 
 export type Folder = 'results' | 'failures';
 

@@ -16,7 +16,7 @@ import {
   StageLayout,
 } from '../../base/records/output-layout.ts';
 import { stagedOf, type Result } from '../../base/records/result.ts';
-import { Directories, parentOf } from './directories.ts';
+import { Directories } from './directories.ts';
 import { HashedFiles } from './hashed-files.ts';
 import type { StagedAttempt } from './inventory.ts';
 import {
@@ -26,6 +26,7 @@ import {
   lostOutput,
   lostOutputErrno,
 } from './stage-errors.ts';
+import { parentOf } from '../../base/strings/paths.ts';
 
 /** How often a stage is made while someone removes it or the directories above it. */
 const CREATIONS_MAX = 5;

@@ -6,7 +6,7 @@
  * Running commands continue, and their results wait [P-174].
  */
 import { invariant } from '../../base/errors/assert.ts';
-import { FlockstepError, isProgrammingError } from '../../base/errors/errors.ts';
+import { FlockstepError, isProgrammingError, refuseUsage } from '../../base/errors/errors.ts';
 import { deferred } from '../../base/async/queues.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { Explorer, ExplorerContext } from '../explore/explorer.ts';
@@ -308,7 +308,7 @@ export class JobWork {
     const { options, ports, incarnation, view } = firstMembership;
     const { workers } = options;
     if (ports.children === undefined)
-      throw new FlockstepError('E_USAGE', 'these ports cannot explore: they lack `children`');
+      refuseUsage('these ports cannot explore: they lack `children`');
     return {
       explore,
       epoch: view.epoch,

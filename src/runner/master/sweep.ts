@@ -14,7 +14,7 @@ import { layout } from '../../base/records/layout.ts';
 import type { Frame, View } from '../../base/records/record-kinds.ts';
 import type { LostLeases } from '../ledger/lost-leases.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { PeerRegister } from '../../coordinator/members/peers.ts';
 import { removeFrameFiles } from '../../coordinator/members/frame-files.ts';
 
@@ -141,15 +141,10 @@ export class Sweep {
   }
 
   private isGone(register: PeerRegister, now: number): boolean {
-    try {
-      const frame = register.poll();
-      const isPastMember = frame !== null && isOfOlderView(frame, this.context.view);
-      return isPastMember && register.silentForMs(now) >= this.graceMs;
-    } catch (error) {
-      ignoreFailure(error);
-      // A damaged register stays for inspection.
-      return false;
-    }
+    // A damaged register stays for inspection.
+    const frame = unlessFailing(() => register.poll());
+    const isPastMember = frame !== null && isOfOlderView(frame, this.context.view);
+    return isPastMember && register.silentForMs(now) >= this.graceMs;
   }
 
   /**

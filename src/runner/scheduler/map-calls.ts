@@ -7,7 +7,7 @@
 import type { MapCall, FollowedMap } from '../../base/ports/map-calls.ts';
 import { hasResult } from '../ledger/rules/selection.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
 import { isMapCall, SHOWN_VALUE } from '../../base/records/items/map-call.ts';
 import { PLACE } from '../../base/records/items/values.ts';
@@ -65,11 +65,7 @@ export class MapCalls {
   async follow(calls: readonly MapCall[]): Promise<FollowedMap> {
     const { corpus, ledger, clock, patienceMs, isResumed } = this.context;
     const stored = corpus.stored?.() ?? null;
-    if (stored === null)
-      throw new FlockstepError(
-        'E_USAGE',
-        'a map needs a file for each result, not --results table',
-      );
+    if (stored === null) refuseUsage('a map needs a file for each result, not --results table');
     await ledger.recoverDeferred();
     const items = calls.map(itemOf);
     const isStored = ({ item }: NewItem): boolean => {

@@ -1,6 +1,6 @@
 /** What a command checks before it stores a request: the cluster key, and the masters' release. */
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { ROSTER, type View } from '../../base/records/record-kinds.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { rosterOf } from '../../coordinator/members/stored-view.ts';
@@ -18,7 +18,7 @@ export const keyFor = (directory: SharedDirectory, view: View, given: ClusterKey
   if (clusterKey === '') return null;
   if (clusterKey === undefined || clusterKey === keyFingerprint(given)) return given;
   const why = given === null ? 'give it with --cluster-key' : '--cluster-key names another one';
-  throw new FlockstepError('E_USAGE', `the masters of this job have a cluster key: ${why}`);
+  refuseUsage(`the masters of this job have a cluster key: ${why}`);
 };
 
 /** Resolves to false if `signal` aborts before every member of `view` is over. */

@@ -9,6 +9,7 @@ import {
   isFlockstepError,
   messageOf,
   NO_SPACE_ERRNOS,
+  refuseUsage,
   storeErrnoOf,
 } from '../../base/errors/errors.ts';
 import { sealedDigest, sealRecord } from '../../base/records/envelope.ts';
@@ -22,7 +23,7 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { Random } from '../../base/ports/random.ts';
 import { damagedRecord, readRecord } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
-import { ignoreFailure } from '../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import {
   nextState,
@@ -144,15 +145,11 @@ const checkStillThere = async (ports: LogPorts, epoch: string): Promise<void> =>
 };
 
 /** Also true if the file cannot be read. */
-const mayBeOwn = (directory: SharedDirectory, path: string, bytes: Uint8Array): boolean => {
-  try {
+const mayBeOwn = (directory: SharedDirectory, path: string, bytes: Uint8Array): boolean =>
+  unlessFailing(() => {
     const found = directory.readFresh(path, BOUND.maxBytes);
     return found !== null && Buffer.compare(found, bytes) === 0;
-  } catch (error) {
-    ignoreFailure(error);
-    return true;
-  }
-};
+  }) ?? true;
 
 /** Resolves to false if another record has the number. */
 const create = async (
@@ -215,7 +212,7 @@ export const appendRequest = async (
     const bytes = sealRecord(body);
     const record = { ...body, digest: sealedDigest(bytes) };
     if (bytes.length > BOUND.maxBytes || !STORED_REQUEST.is(record))
-      throw new FlockstepError('E_USAGE', 'the request is too large to be stored');
+      refuseUsage('the request is too large to be stored');
     const isCreated = await create(
       directory,
       layout.request(position),

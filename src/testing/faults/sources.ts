@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { spawnSync } from 'node:child_process';
 import { renameSync, writeFileSync } from 'node:fs';
-import { FlockstepError } from '../../base/errors/errors.ts';
+import { refuseUsage } from '../../base/errors/errors.ts';
 import { packageRoot } from '../../host/process/package-files.ts';
 
 const sourceOf = (name: string): string => join(packageRoot(), 'src/testing/faults', name);
@@ -17,7 +17,7 @@ export const compile = (what: string, source: string, flags: readonly string[]):
   const built = spawnSync(compilerOf(), args, { encoding: 'utf8' });
   if (built.status === 0) return;
   const why = built.error?.message ?? built.stderr;
-  throw new FlockstepError('E_USAGE', `${compilerOf()} cannot build ${what}: ${why}`);
+  refuseUsage(`${compilerOf()} cannot build ${what}: ${why}`);
 };
 
 /** Replaces the file atomically, so that a tool never reads a part of its lines. */

@@ -1,5 +1,6 @@
 /** Finds the scripts in a command: the arguments that a shell reads as code because of its -c. */
 import { EXPANDED } from './syntax.ts';
+import { baseName } from '../../strings/paths.ts';
 
 const SHELL = /^(?:r?ba|da|a|z|m?k)?sh$/;
 /** Programs that run the command that follows their own arguments. */
@@ -43,8 +44,6 @@ export interface Script {
 
 export const isShell = (name: string): boolean => SHELL.test(name);
 
-export const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
-
 /** How many arguments after a cluster of short options are values of its -o and -O. */
 const valuesAfter = (cluster: string, shell: string): number =>
   // The Korn shells and zsh take the rest of the cluster as the value, if there is a rest.
@@ -63,7 +62,7 @@ const operandAfter = (
     if (option.startsWith('--')) at += TAKES_VALUE.test(option) ? 1 : 0;
     else {
       hasScript ||= option.includes('c');
-      at += valuesAfter(option, nameOf(words[start] ?? ''));
+      at += valuesAfter(option, baseName(words[start] ?? ''));
     }
   }
   return { at, hasScript };
@@ -81,9 +80,9 @@ const scriptAfter = (words: readonly string[], start: number): number | null => 
  */
 export const scriptsIn = (words: readonly string[]): Script[] => {
   const scripts: Script[] = [];
-  const isWrapped = WRAPPERS.has(nameOf(words[0] ?? ''));
+  const isWrapped = WRAPPERS.has(baseName(words[0] ?? ''));
   for (let at = 0; at < words.length; at += 1) {
-    const shell = nameOf(words[at] as string);
+    const shell = baseName(words[at] as string);
     const index = SHELL.test(shell) ? scriptAfter(words, at) : null;
     if (index === null) continue;
     if (at > 0 && !isWrapped && !LOOKS_LIKE_CODE.test(words[index] as string)) continue;
@@ -96,8 +95,8 @@ export const scriptsIn = (words: readonly string[]): Script[] => {
 
 /** The position of the first program that `pattern` matches, alone or behind a wrapper, or -1. */
 const programIn = (words: readonly string[], pattern: RegExp): number =>
-  (WRAPPERS.has(nameOf(words[0] ?? '')) ? words : words.slice(0, 1)).findIndex((word) =>
-    pattern.test(nameOf(word)),
+  (WRAPPERS.has(baseName(words[0] ?? '')) ? words : words.slice(0, 1)).findIndex((word) =>
+    pattern.test(baseName(word)),
   );
 
 /** Whether the command is a shell with -s, or with neither -c nor the file of a script. */
@@ -137,7 +136,7 @@ export const codeAfterOption = (words: readonly string[]): number[] => {
   const isOption = (at: number): boolean => /^(?:-[a-z]*c|--command)$/.test(words[at] ?? '');
   // flock takes -c only after its file. A later one belongs to the command that it runs.
   const isOwn = (at: number): boolean =>
-    nameOf(words[start] ?? '') !== 'flock' ||
+    baseName(words[start] ?? '') !== 'flock' ||
     words.slice(start + 1, at).filter((word) => !/^-|^[\d.]+$/.test(word)).length <= 1;
   return [...words.keys()].filter(
     (at) => start >= 0 && at > start && isOption(at - 1) && isOwn(at - 1),

@@ -10,12 +10,13 @@
  */
 import * as builtins from './builtins.ts';
 import { ARGUMENTS, Flow, INPUT, UNNAMED, givesText, outputOf, wordReading } from './flow.ts';
-import { codeAfterOption, nameOf, readsScriptFromInput, remoteCommandIn } from './invocation.ts';
+import { codeAfterOption, readsScriptFromInput, remoteCommandIn } from './invocation.ts';
 import { isShell, scriptFilesIn, scriptsIn, startsShell } from './invocation.ts';
 import { LIMITS, duplicationLimit, refusingValue, type Limit, type Place } from './quoting.ts';
 import { Scanner } from './scanner.ts';
 import { ANYTHING, EXPANDED, SLOT, isLiteral, sitesOf, variablesIn } from './syntax.ts';
 import type { Command, Redirection, Site, Word } from './syntax.ts';
+import { baseName } from '../../strings/paths.ts';
 
 const UNKNOWN: Place = { quoting: 'none', limits: [LIMITS.unknown] };
 /** How deeply scripts may be nested. Each level multiplies the quotes around a path. */
@@ -41,7 +42,7 @@ const accept = (words: readonly Word[], ...limits: Limit[]): void => {
 const namesProgram = ({ value }: Word): boolean => {
   const [, text] = /^[\w-]+=([\w./][\w ./=+-]*)$/.exec(value.replace(`=${EXPANDED}/`, '=/')) ?? [];
   const isSpecial = (part: string): boolean =>
-    isShell(nameOf(part)) || nameOf(part) === 'ssh' || builtins.isBuiltin(part, 'zsh');
+    isShell(baseName(part)) || baseName(part) === 'ssh' || builtins.isBuiltin(part, 'zsh');
   return text !== undefined && !text.split(' ').some(isSpecial);
 };
 
@@ -225,7 +226,7 @@ class Uses {
     for (const word of others.filter((each) => words.indexOf(each) < (scripts[0] ?? Infinity)))
       for (const name of word.value.replaceAll(EXPANDED, '$').match(/[\w$]+(?==)/g) ?? [])
         flow.assign(name.includes('$') ? UNNAMED : name, [word]);
-    if (!values.some((value) => nameOf(value) === 'xargs')) return;
+    if (!values.some((value) => baseName(value) === 'xargs')) return;
     flow.assign(ARGUMENTS, [wordReading([INPUT])]);
     // With these options, xargs puts its input into the script.
     if (values.some((value) => /^-[0rt]*[Ii]|^--replace/.test(value)))

@@ -16,7 +16,7 @@ import {
   knownCode,
 } from '../../../base/errors/errors.ts';
 import { contentDigest } from '../../../base/records/content.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { isIterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -160,15 +160,11 @@ export class Computation {
 
   private finishedState(): State | null {
     const { directory, epoch } = this.context.link;
-    try {
-      const [newest] = newestRecords(directory, epoch, this.program.position);
-      const isOwn = newest !== undefined && keyOf(newest.program) === keyOf(this.program);
-      return isOwn && newest.isLast ? newest.state : null;
-    } catch (error) {
-      // Rank 0 reads the records again after the meeting, and reports what is wrong with them.
-      ignoreFailure(error);
-      return null;
-    }
+    // Rank 0 reads the records again after the meeting, and reports what is wrong with them.
+    const [newest] =
+      unlessFailing(() => newestRecords(directory, epoch, this.program.position)) ?? [];
+    const isOwn = newest !== undefined && keyOf(newest.program) === keyOf(this.program);
+    return isOwn && newest.isLast ? newest.state : null;
   }
 
   private async meet(

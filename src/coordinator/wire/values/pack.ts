@@ -3,7 +3,7 @@
  * arrays. The line has the value as far as JSON can hold it, and a mark for each place where JSON
  * cannot. A value that would arrive as another is refused.
  */
-import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
+import { FlockstepError, messageOf, refuseUsage } from '../../../base/errors/errors.ts';
 import {
   isPackedHeader,
   whyPackedHeader,
@@ -69,10 +69,7 @@ class Walk {
     if (typeof value === 'bigint') return this.visitInteger(value);
     if (typeof value !== 'object') return this.refuse(value);
     if (this.path.length >= DEPTH_MAX)
-      throw new FlockstepError(
-        'E_USAGE',
-        `the value contains itself, or is nested deeper than ${DEPTH_MAX}`,
-      );
+      refuseUsage(`the value contains itself, or is nested deeper than ${DEPTH_MAX}`);
     if (Array.isArray(value)) return this.visitList(value);
     if (value instanceof NdArray) {
       const { data, dtype, shape } = value as NdArray;
@@ -127,8 +124,7 @@ class Walk {
   }
 
   private refuse(value: unknown): never {
-    throw new FlockstepError(
-      'E_USAGE',
+    refuseUsage(
       `${placeOf(this.path.slice(this.wrappers))} is ${nameOf(value)}, which would not arrive as it is: ` +
         'send plain objects, arrays, typed arrays, texts and numbers',
     );

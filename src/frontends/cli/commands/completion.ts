@@ -1,5 +1,5 @@
 /** `completion SHELL`: prints the generated completion script. */
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { COMPLETIONS } from '../help/completion-scripts.ts';
 import { printData } from '../../terminal/output.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
@@ -7,8 +7,7 @@ import type { Parsed } from '../../../library/options/parse.ts';
 export const completion = async ({ operands: [shell = ''] }: Parsed): Promise<number> => {
   const script = Object.hasOwn(COMPLETIONS, shell) ? COMPLETIONS[shell] : undefined;
   if (script === undefined)
-    throw new FlockstepError(
-      'E_USAGE',
+    refuseUsage(
       `no completion for ${JSON.stringify(shell)}; there is: ${Object.keys(COMPLETIONS).join(', ')}`,
     );
   await printData(script());

@@ -1,5 +1,5 @@
 /** `explain`: prints rows of the error table, as text or JSON. */
-import { ERRORS, FlockstepError, type ErrorEntry } from '../../../base/errors/errors.ts';
+import { ERRORS, refuseUsage, type ErrorEntry } from '../../../base/errors/errors.ts';
 import { wrap } from '../../../display/text/format.ts';
 import { EXIT_STATUSES } from '../../terminal/exit-statuses.ts';
 import { printData, printJson } from '../../terminal/output.ts';
@@ -42,10 +42,7 @@ const select = (word: string | undefined): readonly Explanation[] => {
   const [nearest] = ROWS.map((row) => row.code).sort(
     (a, b) => distance(a, code) - distance(b, code),
   );
-  throw new FlockstepError(
-    'E_USAGE',
-    `no error code ${JSON.stringify(word.slice(0, 40))}; did you mean ${nearest}?`,
-  );
+  refuseUsage(`no error code ${JSON.stringify(word.slice(0, 40))}; did you mean ${nearest}?`);
 };
 
 export const explain = async ({ operands: [word], values }: Parsed): Promise<number> => {

@@ -16,6 +16,7 @@ import {
   FlockstepError,
   isFlockstepError,
   messageOf,
+  refuseUsage,
   storeError,
 } from '../../../base/errors/errors.ts';
 import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
@@ -54,10 +55,7 @@ const failed =
 
 const requireBuild = (build: CoverageBuild | null): CoverageBuild => {
   if (build === null)
-    throw new FlockstepError(
-      'E_USAGE',
-      '--minimize: the job does not record a build; resume it with --coverage first',
-    );
+    refuseUsage('--minimize: the job does not record a build; resume it with --coverage first');
   const [missing] = missingPathsOf(build);
   if (missing !== undefined)
     throw new FlockstepError('E_BUILD', `--minimize: ${missing} does not exist`);

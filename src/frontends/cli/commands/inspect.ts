@@ -9,12 +9,7 @@
 import { readSync, realpathSync, statSync, type Stats } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { invariant } from '../../../base/errors/assert.ts';
-import {
-  FlockstepError,
-  errnoOf,
-  isFlockstepError,
-  storeError,
-} from '../../../base/errors/errors.ts';
+import { errnoOf, isFlockstepError, refuseUsage, storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { readClusterKey } from '../../../host/fs/cluster-key.ts';
 import { readRegularFile } from '../../../host/fs/read.ts';
@@ -135,8 +130,8 @@ const lineOf = ({ path, headline }: FileRecord): string =>
 
 export const inspectFiles = async ({ operands, values }: Parsed): Promise<number> => {
   if (operands.filter((path) => path === '-').length > 1)
-    throw new FlockstepError('E_USAGE', 'standard input (-) can be read once only');
-  if (operands.includes('')) throw new FlockstepError('E_USAGE', 'the name of a file is empty');
+    refuseUsage('standard input (-) can be read once only');
+  if (operands.includes('')) refuseUsage('the name of a file is empty');
   const keyPath = values['cluster-key'];
   const clusterKey = keyPath === undefined ? null : readClusterKey(resolve(keyPath));
   const files: FileRecord[] = [];

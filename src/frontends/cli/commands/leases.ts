@@ -9,7 +9,7 @@
  * running.
  */
 import { invariant } from '../../../base/errors/assert.ts';
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { openCoordinationDirectory, openCoordinationForReading } from '../../../host/fs/open.ts';
 import { plural, printable } from '../../../base/strings/words.ts';
 import { isLeases, whyLeases, type Leases } from '../../../base/records/generated/leases.ts';
@@ -46,19 +46,18 @@ const requestOf = (parsed: Parsed): Request => {
   const { operands, values } = parsed;
   const [action = '', ...words] = operands;
   if (action !== 'list' && action !== 'release')
-    throw new FlockstepError(
-      'E_USAGE',
+    refuseUsage(
       `leases needs list or release as its first argument, not ${JSON.stringify(action)}`,
     );
   const { master, all = false } = values;
-  if (words.includes('')) throw new FlockstepError('E_USAGE', 'the item argument is empty');
+  if (words.includes('')) refuseUsage('the item argument is empty');
   if (action === 'list' && (all || values.yes === true))
-    throw new FlockstepError('E_USAGE', '--all and --yes belong to leases release');
+    refuseUsage('--all and --yes belong to leases release');
   const { place, rest } = placeAmong(words, namedPlace(parsed));
   const [item] = rest;
   const ways = [item !== undefined, master !== undefined, all].filter(Boolean).length;
   if (action === 'release' && ways !== 1)
-    throw new FlockstepError('E_USAGE', 'leases release needs one of: an item, --master R, --all');
+    refuseUsage('leases release needs one of: an item, --master R, --all');
   return { action, dir: place.dir, item, master, isDry: values.yes !== true };
 };
 
@@ -72,8 +71,7 @@ const selectLeases = (
   if (master !== undefined) {
     const member = view.members.find(({ rank }) => rank === master);
     if (member === undefined)
-      throw new FlockstepError(
-        'E_USAGE',
+      refuseUsage(
         `there is no master ${master}: the run has ${plural(view.members.length, 'master')}, from 0`,
       );
     held = held.filter(({ state }) => state.owner === member.incarnation);
@@ -83,8 +81,7 @@ const selectLeases = (
   const found = findItems(ledger.states, item);
   const [any] = found;
   if (any === undefined)
-    throw new FlockstepError(
-      'E_USAGE',
+    refuseUsage(
       `the job has no item ${quoted}: give its name, its id, or at least ${ID_CHARACTERS_MIN} characters of it`,
     );
   const keys = new Set(found.map((one) => one.item));
@@ -97,10 +94,7 @@ const selectLeases = (
       `item ${any.item} is ${any.state.phase}: nobody holds a lease of it`,
     );
   if (held.length > 1)
-    throw new FlockstepError(
-      'E_USAGE',
-      `${plural(held.length, 'leased item')} fit ${quoted}; say more of its name or id`,
-    );
+    refuseUsage(`${plural(held.length, 'leased item')} fit ${quoted}; say more of its name or id`);
   if (first.state.phase === 'committing')
     throw new FlockstepError(
       'E_RELEASE',

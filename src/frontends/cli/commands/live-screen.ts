@@ -8,7 +8,7 @@ import { writeSync } from 'node:fs';
 import type { Line, Size } from '../../../display/text/job-screen.ts';
 import { paint } from '../../../display/text/format.ts';
 import { endReadingLine } from '../../terminal/reading-line.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /**
  * Switches to the alternate screen, hides the cursor and disables wrapping. `LEAVE` undoes that.
@@ -132,13 +132,11 @@ export class LiveScreen {
   private readonly leave = (): void => {
     if (!this.isOpen) return;
     this.isOpen = false;
-    try {
+    // If the terminal is gone, there is nothing to restore.
+    unlessFailing(() => {
       writeSync(1, LEAVE);
       process.stdin.setRawMode(false);
-    } catch (error) {
-      // The terminal is gone, so there is nothing to restore.
-      ignoreFailure(error);
-    }
+    });
   };
 
   /** Raises the signal again without our handler, so that it has its default effect. */

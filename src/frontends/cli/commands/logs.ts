@@ -6,7 +6,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { searchEnded } from '../../../runner/ledger/ended-items.ts';
-import { FlockstepError, errnoOf, storeError } from '../../../base/errors/errors.ts';
+import { errnoOf, FlockstepError, refuseUsage, storeError } from '../../../base/errors/errors.ts';
 import {
   isExpectedFailure,
   onFailure,
@@ -363,8 +363,7 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   if (item === undefined) {
     const isSpecific = file !== null || !/^[0-9a-f]*$/.test(query) || isIdPrefix(query);
     if (!isSpecific)
-      throw new FlockstepError(
-        'E_USAGE',
+      refuseUsage(
         `${quoted} is too short: give at least ${ID_CHARACTERS_MIN} characters of the item's id`,
       );
     return { entries: extractLog(job.directory, job.epoch, file ?? query), nothing, remark: '' };
@@ -456,14 +455,13 @@ export const logs = async (parsed: Parsed): Promise<number> => {
   const [query] = rest;
   const isFailures = values.failed === true;
   if (isFailures === (query !== undefined))
-    throw new FlockstepError(
-      'E_USAGE',
+    refuseUsage(
       isFailures
         ? `${JSON.stringify(query)} holds no job: with --failed name its directory, and no item`
         : `the logs of which item of ${place.output ?? place.dir}? Name it, or give --failed`,
     );
   if (values.follow === true && (isFailures || values.json === true || values.epoch !== undefined))
-    throw new FlockstepError('E_USAGE', '--follow excludes --failed, --json and --epoch');
+    refuseUsage('--follow excludes --failed, --json and --epoch');
   const followed = values.follow === true ? await follow(place, query ?? '') : null;
   if (followed !== null) return followed;
   const directory = place.dir;

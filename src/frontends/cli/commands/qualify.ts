@@ -3,7 +3,7 @@
  * result.
  */
 import { resolve } from 'node:path';
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { openQualificationHost } from '../../../library/api/host.ts';
 import { qualificationOf, qualificationText } from '../../../display/text/qualification.ts';
 import type { ControlPorts } from '../../../base/ports/master.ts';
@@ -30,7 +30,7 @@ interface QualifySettings {
 }
 
 const needed = <T>(value: T | undefined, what: string): T => {
-  if (value === undefined) throw new FlockstepError('E_USAGE', what);
+  if (value === undefined) refuseUsage(what);
   return value;
 };
 

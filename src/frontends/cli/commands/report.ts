@@ -1,7 +1,7 @@
 /** `report`: writes a job as one self-contained HTML file. */
 import { constants, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
+import { FlockstepError, refuseUsage, storeError } from '../../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { replaceFile } from '../../../host/fs/user-files.ts';
 import { lockText } from '../../../display/text/status-text.ts';
@@ -123,15 +123,13 @@ const targetOf = (typed: string, mayReplace: boolean): string => {
   try {
     const status = statSync(path, { throwIfNoEntry: false });
     if (status === undefined) return path;
-    if (!status.isFile())
-      throw new FlockstepError('E_USAGE', `${path} is not a file; - means standard output`);
+    if (!status.isFile()) refuseUsage(`${path} is not a file; - means standard output`);
     if (mayReplace || isReportPage(readHead(path, BEGINNING_BYTES).toString('latin1')))
       return realpathSync(path);
   } catch (error) {
     throw storeError('read', path, error);
   }
-  throw new FlockstepError(
-    'E_USAGE',
+  refuseUsage(
     `${path} exists and is not a flockstep report: name another file with -o, or replace it with --yes`,
   );
 };

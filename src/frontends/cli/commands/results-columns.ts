@@ -5,7 +5,7 @@
  * Guarantee: all columns have different headings, and `--columns` finds each by its heading. It also
  * accepts `(name)` for a built-in column, `{name}` for a parameter and `.name` for a field.
  */
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Result } from '../../../base/records/result.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { headingsOf } from '../../../display/text/headings.ts';
@@ -126,10 +126,7 @@ const refuseUnknown = (word: string, { builtIn, parameters, fields }: Available)
     ...parameters.values(),
     ...[...fields.values()].slice(0, FIELDS_NAMED_MAX),
   ].map(({ name }) => printable(name));
-  throw new FlockstepError(
-    'E_USAGE',
-    `--columns: there is no ${JSON.stringify(word)} among ${known.join(', ')}`,
-  );
+  refuseUsage(`--columns: there is no ${JSON.stringify(word)} among ${known.join(', ')}`);
 };
 
 /** The built-in columns that are shown for these rows, which are read once. */

@@ -1,6 +1,6 @@
 /** `results`: prints the outcome of each input as a table or as data, or exports the outputs. */
 import { doubtsTexts, type Doubts } from '../../../runner/ledger/rules/doubts.ts';
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { wantsColour } from '../../../display/text/format.ts';
 import { openResults, type QueuedJob } from '../../../jobs/batch/queued-job.ts';
 import type { ItemResult } from '../../../jobs/reader/results/item-result.ts';
@@ -200,8 +200,8 @@ const warnOfUnreadFields = (
 export const results = async (parsed: Parsed): Promise<number> => {
   const { values } = parsed;
   const { csv = false, jsonl = false, raw = false, fields = false, columns: wanted } = values;
-  if (csv && jsonl) throw new FlockstepError('E_USAGE', '--csv and --jsonl exclude each other');
-  if (raw && !csv) throw new FlockstepError('E_USAGE', '--raw needs --csv');
+  if (csv && jsonl) refuseUsage('--csv and --jsonl exclude each other');
+  if (raw && !csv) refuseUsage('--raw needs --csv');
   const { output, dir } = placeOfResults(parsed.operands[0], namedPlace(parsed));
   if (values.findings === true) {
     const { rows, columns } = await findingsTable({ output, dir }, parsed);

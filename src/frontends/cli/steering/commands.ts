@@ -5,7 +5,7 @@ import { setPaused } from '../../../library/api/steering/pause.ts';
 import { stopJob } from '../../../library/api/steering/stop.ts';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
 import { placeAmong, placeOfJob } from '../../../jobs/reader/locate.ts';
-import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
 import { namedPlace } from '../place.ts';
 import { fileOptionsOf, sourcesOfItems } from '../../../library/options/settings.ts';
@@ -35,8 +35,7 @@ export const cancel = async (parsed: Parsed): Promise<number> => {
   const { place, rest } = placeAmong(parsed.operands.slice(0, 1), namedPlace(parsed));
   const queries = [...rest, ...parsed.operands.slice(1)];
   if (queries.length === 0)
-    throw new FlockstepError(
-      'E_USAGE',
+    refuseUsage(
       `cancel which items of ${place.output ?? place.dir}? \`flockstep stop\` ends the whole job`,
     );
   return steer(parsed, place, (job) => cancelItems(job, queries));

@@ -94,3 +94,6 @@ export const whileHeldElsewhere = async <T>(
     holder.close();
   }
 };
+
+export const answerText = (answer: WitnessAnswer): string =>
+  typeof answer === 'string' ? answer : answer.failed;

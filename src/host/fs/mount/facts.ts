@@ -3,7 +3,6 @@
  * the evidence, and `doctor` explains them.
  */
 import {
-  closeSync,
   constants,
   fstatSync,
   futimesSync,
@@ -16,7 +15,8 @@ import { errnoOf, messageOf } from '../../../base/errors/errors.ts';
 import { tryFlock } from '../locks/flock.ts';
 import { mountOf, type MountFacts } from './mount.ts';
 import { closeQuietly } from '../read.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { withFileSync } from '../descriptor.ts';
 
 export interface SpaceFacts {
   readonly bytesFree: number;
@@ -61,7 +61,7 @@ export const spaceOf = (path: string): SpaceFacts => {
   };
 };
 
-const lockOutcomeText = (descriptor: number): string => {
+export const lockOutcomeText = (descriptor: number): string => {
   const outcome = tryFlock(descriptor);
   return outcome.kind === 'failed' ? outcome.errno : outcome.kind;
 };
@@ -85,19 +85,13 @@ const lockAnswers = (path: string, flags: number): { first: string; again: strin
 
 const linkCountOf = (path: string): number | null => {
   const second = `${path}.second`;
+  if (unlessFailing(() => linkSync(path, second)) === null) return null;
   try {
-    linkSync(path, second);
-  } catch (error) {
-    ignoreFailure(error);
-    return null;
-  }
-  try {
-    const descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
-    try {
-      return fstatSync(descriptor).nlink;
-    } finally {
-      closeSync(descriptor);
-    }
+    return withFileSync(
+      path,
+      constants.O_RDONLY | constants.O_NOFOLLOW,
+      (descriptor) => fstatSync(descriptor).nlink,
+    );
   } finally {
     unlinkSync(second);
   }
@@ -109,21 +103,14 @@ const STEPS_NS: readonly number[] = [2e9, 1e9, 1e6];
 /** Node sets times in microseconds, so a finer resolution cannot be detected. */
 const FINEST_STEP_NS = 1000;
 
-const mtimeStepOf = (path: string): number | null => {
-  try {
-    const descriptor = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW);
-    try {
+const mtimeStepOf = (path: string): number | null =>
+  unlessFailing(() =>
+    withFileSync(path, constants.O_RDWR | constants.O_NOFOLLOW, (descriptor) => {
       futimesSync(descriptor, FINE_TIME_S, FINE_TIME_S);
       const stored = fstatSync(descriptor, { bigint: true }).mtimeNs;
       return STEPS_NS.find((stepNs) => stored % BigInt(stepNs) === 0n) ?? FINEST_STEP_NS;
-    } finally {
-      closeSync(descriptor);
-    }
-  } catch (error) {
-    ignoreFailure(error);
-    return null;
-  }
-};
+    }),
+  );
 
 /** `file` is a regular file on the state root's file system that no other process uses. */
 export const collectFacts = (paths: {

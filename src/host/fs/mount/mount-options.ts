@@ -7,7 +7,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { mountOf, type MountFacts } from './mount.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 const isFuse = (type: string): boolean => type === 'fuse' || type.startsWith('fuse.');
 
@@ -27,11 +27,8 @@ export const moosefsOptions = (params: string): string => {
 export const mountWithFuseOptions = (directory: string): MountFacts => {
   const mount = mountOf(directory);
   if (!isFuse(mount.type)) return mount;
-  try {
-    const reported = moosefsOptions(readFileSync(`${mount.mountPoint}/.params`, 'utf8'));
-    return reported === '' ? mount : { ...mount, options: `${mount.options},${reported}` };
-  } catch (error) {
-    ignoreFailure(error);
-    return mount; // The file system is not MooseFS.
-  }
+  // Only MooseFS has this file.
+  const text = unlessFailing(() => readFileSync(`${mount.mountPoint}/.params`, 'utf8'));
+  const reported = text === null ? '' : moosefsOptions(text);
+  return reported === '' ? mount : { ...mount, options: `${mount.options},${reported}` };
 };

@@ -4,10 +4,11 @@
  * The mount is found by the mount id of an open descriptor, or else as the deepest mount point
  * above the path. No file system type ever replaces the proof of the lock.
  */
-import { closeSync, constants, openSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { constants, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { unescaped } from '../../../base/mounts/mount-diagnoses.ts';
-import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { withFileSync } from '../descriptor.ts';
 
 export interface MountFacts {
   readonly type: string;
@@ -76,24 +77,17 @@ export const deepestMount = (entries: readonly MountEntry[], path: string): Moun
 };
 
 /** The kernel's id of the directory's mount, or null if it is unavailable. */
-const mountIdOf = (directory: string): string | null => {
-  try {
-    const descriptor = openSync(directory, constants.O_RDONLY | constants.O_DIRECTORY);
-    try {
+const mountIdOf = (directory: string): string | null =>
+  unlessFailing(() =>
+    withFileSync(directory, constants.O_RDONLY | constants.O_DIRECTORY, (descriptor) => {
       const text = readFileSync(`/proc/self/fdinfo/${descriptor}`, 'utf8');
       return /^mnt_id:\s*(\d+)$/m.exec(text)?.[1] ?? null;
-    } finally {
-      closeSync(descriptor);
-    }
-  } catch (error) {
-    ignoreFailure(error);
-    return null;
-  }
-};
+    }),
+  );
 
 /** The mount of an existing directory, or UNKNOWN_MOUNT if it cannot be determined. */
-export const mountOf = (directory: string): MountFacts => {
-  try {
+export const mountOf = (directory: string): MountFacts =>
+  unlessFailing(() => {
     const entries = parseMountInfo(readFileSync('/proc/self/mountinfo', 'utf8'));
     const id = mountIdOf(directory);
     const found =
@@ -101,11 +95,7 @@ export const mountOf = (directory: string): MountFacts => {
     if (!found) return UNKNOWN_MOUNT;
     const { id: _, ...facts } = found;
     return facts;
-  } catch (error) {
-    ignoreFailure(error);
-    return UNKNOWN_MOUNT;
-  }
-};
+  }) ?? UNKNOWN_MOUNT;
 
 const LOCAL_TYPES: ReadonlySet<string> = new Set(
   'bcachefs btrfs ext2 ext3 ext4 f2fs jfs overlay ramfs tmpfs xfs zfs'.split(' '),

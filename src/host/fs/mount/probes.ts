@@ -39,11 +39,11 @@ import { collectFacts, type LocalFacts } from './facts.ts';
 import { loadFlock, tryFlock } from '../locks/flock.ts';
 import type { LockProcess } from '../locks/lock-process.ts';
 import {
+  answerText,
   askUntilFree,
   whileHeldElsewhere,
   witnessBy,
   type LockWitness,
-  type WitnessAnswer,
 } from '../locks/lock-witness.ts';
 import { removeGradually } from '../remove-gradually.ts';
 import { isDistributed } from './mount.ts';
@@ -160,9 +160,6 @@ const checkUnlink = async (path: string, directory: string): Promise<void> => {
   if (readRegularFile(path, CONTENT_BYTES_MAX) !== null) throw new Error(`${path} is still there`);
 };
 
-const describe = (answer: WitnessAnswer): string =>
-  typeof answer === 'string' ? answer : answer.failed;
-
 const expectContended = async ({ witness, timeoutMs }: ProbeContext): Promise<void> => {
   const answer = await witness.ask(timeoutMs);
   if (answer === 'acquired') throw new Error(`another process ${LOCK_TEXTS.grantedLocally}`);
@@ -178,7 +175,7 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
   await writeSynced(lockFile, '');
   const firstAnswer = await witness.ask(timeoutMs);
   if (firstAnswer !== 'acquired')
-    throw new Error(`another process cannot take a free lock: ${describe(firstAnswer)}`);
+    throw new Error(`another process cannot take a free lock: ${answerText(firstAnswer)}`);
   if (kind !== 'flock')
     return whileHeldElsewhere(lockFile, { kind, timeoutMs }, () => expectContended(context));
   const descriptor = openSync(lockFile, constants.O_RDWR | constants.O_NOFOLLOW);
@@ -198,7 +195,7 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
 const checkRelease = async ({ witness, timeoutMs }: ProbeContext): Promise<void> => {
   const answer = await askUntilFree(witness, timeoutMs);
   if (answer !== 'acquired')
-    throw new Error(`another process cannot take a lock that was released: ${describe(answer)}`);
+    throw new Error(`another process cannot take a lock that was released: ${answerText(answer)}`);
 };
 
 /** Each step uses the files that the earlier steps left. */

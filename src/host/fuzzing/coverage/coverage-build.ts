@@ -5,7 +5,7 @@ import { mkdir } from 'node:fs/promises';
 import { hashFile } from '../../fs/content.ts';
 import { workingDirectory } from '../../process/raw-bytes.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { hasRawBytes } from '../../../base/strings/bytes.ts';
 import { locateHere, locateProgram } from '../../process/locate-program.ts';
 import { killMarked } from '../../process/process-group.ts';
@@ -17,7 +17,7 @@ import { SHOWMAP, Showmap, causeOfFailure } from './showmap.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 const refuse = (why: string): never => {
-  throw new FlockstepError('E_USAGE', `--coverage: ${why}`);
+  refuseUsage(`--coverage: ${why}`);
 };
 
 /** Returns why the build gives no coverage, or ''. */

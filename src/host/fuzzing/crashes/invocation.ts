@@ -1,12 +1,13 @@
 /** How a build is started on one input, outside the fork server of AFL++. */
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { readSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { versionKey } from '../../fs/file-stamp.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { bytesOfText, replaceRawBytes } from '../../../base/strings/bytes.ts';
 import { shellWords } from '../../../base/strings/words.ts';
 import { AFL_INPUT, standaloneDriverWords, withExtension } from '../coverage/harness.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
+import { withFileSync } from '../../fs/descriptor.ts';
 
 /** Texts by which a program's file shows what it was linked with. */
 const SIGNS = {
@@ -43,8 +44,7 @@ const mergesCalls = (chunk: Buffer): boolean => {
 const scan = (path: Buffer): Set<Trait> => {
   const traits = new Set<Trait>();
   const buffer = Buffer.alloc(CHUNK_BYTES + SIGN_BYTES_MAX);
-  const descriptor = openSync(path, 'r');
-  try {
+  return withFileSync(path, 'r', (descriptor) => {
     for (let at = 0, count; (count = readSync(descriptor, buffer, { position: at })) > 0;) {
       const chunk = buffer.subarray(0, count);
       for (const [trait, signs] of Object.entries(SIGNS))
@@ -53,24 +53,18 @@ const scan = (path: Buffer): Set<Trait> => {
       at += CHUNK_BYTES;
     }
     return traits;
-  } finally {
-    closeSync(descriptor);
-  }
+  });
 };
 
 /** Empty if the program is not on this host. */
-const traitsOf = (program: string): ReadonlySet<Trait> => {
-  try {
+const traitsOf = (program: string): ReadonlySet<Trait> =>
+  unlessFailing(() => {
     const found = statSync(bytesOfText(program), { bigint: true });
     const version = `${program} ${versionKey(found)}`;
     if (found.isFile() && !traitsByVersion.has(version))
       traitsByVersion.set(version, scan(bytesOfText(program)));
     return traitsByVersion.get(version) ?? new Set();
-  } catch (error) {
-    ignoreFailure(error);
-    return new Set();
-  }
-};
+  }) ?? new Set();
 
 export interface Invocation {
   readonly program: string;

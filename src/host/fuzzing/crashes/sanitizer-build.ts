@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { hashFile } from '../../fs/content.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
-import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
+import { messageOf, refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import {
   absolute,
@@ -19,7 +19,7 @@ import { Target } from './target.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const refuse = (why: string): never => {
-  throw new FlockstepError('E_USAGE', `--sanitizer-build: ${printable(why)}`);
+  refuseUsage(`--sanitizer-build: ${printable(why)}`);
 };
 
 /** Returns why the build cannot run, or ''. A crash on this input is no fault of the build. */

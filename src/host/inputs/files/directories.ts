@@ -16,7 +16,7 @@ import type { InputSource } from './source.ts';
 import { isJobDirectory } from './job-places.ts';
 import { listEntries } from '../../fs/listing.ts';
 import { walkTree, type WalkEntry } from '../../fs/walk.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 export type DirectorySource = Extract<InputSource, { kind: 'directory' }>;
 
@@ -132,12 +132,8 @@ export const listInputs = async (
 export const stillListed = async (inputs: readonly ListedInput[]): Promise<ListedInput[]> => {
   const listings = new Map<string, Promise<ReadonlySet<string>>>();
   const namesIn = async (path: string): Promise<ReadonlySet<string>> => {
-    try {
-      return new Set((await listEntries(path)).map(({ bytes }) => bytes.toString('utf8')));
-    } catch (error) {
-      ignoreFailure(error);
-      return new Set();
-    }
+    const entries = await listEntries(path).catch(onFailure([]));
+    return new Set(entries.map(({ bytes }) => bytes.toString('utf8')));
   };
   const still: ListedInput[] = [];
   for (const input of inputs) {

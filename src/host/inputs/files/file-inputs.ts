@@ -24,7 +24,7 @@ import type {
   ScanShare,
 } from '../../../base/ports/inputs.ts';
 import type { SourceCatalog } from '../../../base/ports/sources.ts';
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { rankOfOrigin, rankOfRefusal } from '../../../base/records/items/input-share.ts';
 import {
   listInputs,
@@ -297,7 +297,7 @@ export class Inputs {
     this.firstListing ??= new FirstListing(inputs);
     if (share.rank === 0 && share.only === undefined) {
       if (selection.leavesNone && sources.length === this.directories.length && !share.known?.count)
-        throw new FlockstepError('E_USAGE', selection.whyNone);
+        refuseUsage(selection.whyNone);
       this.remark({
         hidden: listings.reduce((sum, { hidden }) => sum + hidden, 0),
         jobDirectories: listings.flatMap(({ jobDirectories }) => jobDirectories),

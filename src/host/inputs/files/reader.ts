@@ -27,7 +27,7 @@ import type { InputRoots } from './roots.ts';
 import type { InputStore } from './store.ts';
 import { isJobDirectory } from './job-places.ts';
 import { listEntries } from '../../fs/listing.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface ReaderOptions extends IdentifierOptions {
   /** The coordination directory. */
@@ -152,12 +152,10 @@ export class InputReader {
   async isOfJob(path: string): Promise<boolean> {
     const { directory, output } = this.options;
     if (!outsideOwnDirectories(directory, output)(path)) return true;
-    try {
-      return isJobDirectory(path, await listEntries(path));
-    } catch (error) {
-      ignoreFailure(error);
-      return false; // The item's command will report the error.
-    }
+    // If the listing fails, the item's command will report the error.
+    return listEntries(path)
+      .then((listed) => isJobDirectory(path, listed))
+      .catch(onFailure(false));
   }
 
   private async isSeenByOthers(path: string): Promise<boolean> {

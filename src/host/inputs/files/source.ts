@@ -9,7 +9,7 @@ import { shortened } from './entry.ts';
 import { LINE_BYTES_MAX, whyNoList } from '../lists/lines.ts';
 import { readHead } from '../../fs/tail.ts';
 import { renewName } from '../../fs/name-cache.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 interface Named {
   readonly path: string;
@@ -117,12 +117,8 @@ export const inputSources = (
  * path.
  */
 export const sourcesOf = (paths: readonly string[], options: object): string | null => {
-  try {
-    const found = paths.map((path) => statSync(path, { bigint: true }));
-    if (!found.every((status) => status.isFile() || status.isDirectory())) return null;
-    return JSON.stringify([options, found.map(keyAcrossMounts)]);
-  } catch (error) {
-    ignoreFailure(error);
-    return null; // The scan reports the error.
-  }
+  // The scan reports a path that cannot be read.
+  const found = unlessFailing(() => paths.map((path) => statSync(path, { bigint: true })));
+  if (found?.every((status) => status.isFile() || status.isDirectory()) !== true) return null;
+  return JSON.stringify([options, found.map(keyAcrossMounts)]);
 };

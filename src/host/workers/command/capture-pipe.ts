@@ -24,6 +24,7 @@ import { join } from 'node:path';
 import { errnoOf } from '../../../base/errors/errors.ts';
 import { NO_BYTES } from './output-limit.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { withFileSync } from '../../fs/descriptor.ts';
 
 const READ_BYTES = 64 * 1024;
 /**
@@ -82,13 +83,10 @@ export class CapturePipe {
 
   /** A pipe holds 64 KiB, but only a page or two once its user has many pipes. Node cannot ask. */
   private capacity(): number {
-    const writer = openSync(this.path, constants.O_WRONLY | constants.O_NONBLOCK);
-    try {
+    return withFileSync(this.path, constants.O_WRONLY | constants.O_NONBLOCK, (writer) => {
       writeSync(writer, READ_BUFFER);
       return readSync(this.reader, READ_BUFFER);
-    } finally {
-      closeSync(writer);
-    }
+    });
   }
 
   /** Returns a write end for a child to inherit. It stays open until finish(). */

@@ -9,7 +9,7 @@
 import { readFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { join } from 'node:path';
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Assignment } from '../../../base/ports/workers.ts';
 import {
   commandEnvironment,
@@ -25,21 +25,18 @@ import type { CommandSource } from '../../../base/template/template.ts';
 import { bytesOfText, escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { locateProgram, PATH_DEFAULT } from '../../process/locate-program.ts';
 import { renewName } from '../../fs/name-cache.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 const PAGE_SIZE_KEY = 6n;
 const PAGE_BYTES_USUAL = 4096;
 
 /** Reads the page size from the auxiliary vector, which consists of key-value pairs. */
 const pageBytes = (): number => {
-  try {
-    const vector = new BigUint64Array(new Uint8Array(readFileSync('/proc/self/auxv')).buffer);
-    const at = vector.findIndex((word, index) => index % 2 === 0 && word === PAGE_SIZE_KEY);
-    return Number(vector[at + 1] ?? PAGE_BYTES_USUAL);
-  } catch (error) {
-    ignoreFailure(error);
-    return PAGE_BYTES_USUAL;
-  }
+  const bytes = unlessFailing(() => readFileSync('/proc/self/auxv'));
+  if (bytes === null) return PAGE_BYTES_USUAL;
+  const vector = new BigUint64Array(new Uint8Array(bytes).buffer);
+  const at = vector.findIndex((word, index) => index % 2 === 0 && word === PAGE_SIZE_KEY);
+  return Number(vector[at + 1] ?? PAGE_BYTES_USUAL);
 };
 
 /**
@@ -77,7 +74,7 @@ const whyAlwaysTooLong = (source: CommandSource): string => {
  */
 export const checkCommand = (source: CommandSource, path?: string | null): void => {
   const { command, placeholder } = source;
-  if (placeholder === '') throw new FlockstepError('E_USAGE', 'the placeholder is empty');
+  if (placeholder === '') refuseUsage('the placeholder is empty');
   // Node replaces other bytes in the directory with which paths are made absolute.
   if (source.workdir !== undefined)
     requireUtf8('with --workdir, the directory', workingDirectory());

@@ -1,7 +1,7 @@
 /** Finds out why Grid Engine has sent USR1 to the processes of a job. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 const TRACED = /kill\(-\d+, USR1\)(?: -> notification for delayed \((\d+) s\))?/g;
 
@@ -11,11 +11,7 @@ const TRACED = /kill\(-\d+, USR1\)(?: -> notification for delayed \((\d+) s\))?/
  */
 export const usr1LastsMs = (spool = process.env['SGE_JOB_SPOOL_DIR']): number | null => {
   if (spool === undefined) return null;
-  try {
-    const latest = [...readFileSync(join(spool, 'trace'), 'latin1').matchAll(TRACED)].at(-1);
-    return latest === undefined ? null : 1000 * Number(latest[1] ?? Infinity);
-  } catch (error) {
-    ignoreFailure(error);
-    return null;
-  }
+  const trace = unlessFailing(() => readFileSync(join(spool, 'trace'), 'latin1')) ?? '';
+  const latest = [...trace.matchAll(TRACED)].at(-1);
+  return latest === undefined ? null : 1000 * Number(latest[1] ?? Infinity);
 };

@@ -6,7 +6,7 @@
  * it.
  */
 import { readFileSync } from 'node:fs';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /**
  * A kill counts for this long, because commands that are killed together are reported one by one.
@@ -46,13 +46,10 @@ export class MemoryKills {
 
   private read(): number {
     for (const file of this.files) {
-      try {
-        const found = /^oom_kill ([0-9]+)$/m.exec(readFileSync(file, 'utf8'))?.[1];
-        if (found !== undefined) return Number(found);
-      } catch (error) {
-        // The file belongs to another cgroup version or namespace.
-        ignoreFailure(error);
-      }
+      // The file may belong to another cgroup version or namespace.
+      const text = unlessFailing(() => readFileSync(file, 'utf8')) ?? '';
+      const found = /^oom_kill ([0-9]+)$/m.exec(text)?.[1];
+      if (found !== undefined) return Number(found);
     }
     return 0;
   }

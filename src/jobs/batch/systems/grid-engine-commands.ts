@@ -3,10 +3,9 @@ import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { Environment } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
-import { boundedText, FlockstepError, isFlockstepError } from '../../../base/errors/errors.ts';
-import { printable } from '../../../base/strings/words.ts';
+import { isFlockstepError } from '../../../base/errors/errors.ts';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
-import { runProgram } from '../program.ts';
+import { batchError, runProgram } from '../program.ts';
 import { textOrEmpty } from '../../../host/process/small-file.ts';
 
 /** A client itself gives up on a silent qmaster after 60 s. A user waits for the questions. */
@@ -49,9 +48,6 @@ export const linesOf = (error: unknown): readonly string[] => {
   ignoreFailure(error);
   return isFlockstepError(error) ? (error.details.lines ?? []) : [];
 };
-
-export const batchError = (text: string): FlockstepError =>
-  new FlockstepError('E_BATCH', boundedText(printable(text)));
 
 const ENTITIES: Readonly<Record<string, string>> = {
   lt: '<',

@@ -2,7 +2,7 @@
  * Asks Grid Engine for the processors, memory and GPUs of one node. It has no options for these: each
  * site names its own parallel environments (sge_pe(5)) and resources (complex(5)), so they are looked up.
  */
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { plural, sizeText } from '../../../base/strings/words.ts';
 import type { AllocationRequest } from '../batch-system.ts';
 import { refuseOption, valuesOf, type Option } from '../native-options.ts';
@@ -63,10 +63,6 @@ export interface NodeRequest {
   readonly fallback?: readonly Option[];
   readonly notice?: string;
 }
-
-const refuse = (text: string): never => {
-  throw new FlockstepError('E_USAGE', text);
-};
 
 /** qconf and qstat answer an empty list with status 1, and with `stderr` on standard error. */
 const orNone = async <T>(answer: Promise<T>, stderr: RegExp, none: T): Promise<T> =>
@@ -146,18 +142,20 @@ const plainInstances = async (wanted: Wanted): Promise<Instance[]> => {
   const where = partition === undefined ? 'Grid Engine' : `the queue ${partition}`;
   const all = await instancesOf(wanted, null);
   if (all.length === 0)
-    refuse(`${where} has no host that you may use (\`qstat -g c\` lists the queues)`);
+    refuseUsage(`${where} has no host that you may use (\`qstat -g c\` lists the queues)`);
   if (equipped({ ...wanted, gpus: 0 }, all).length === 0)
-    refuse(`an item needs ${sizeText(least.memoryBytes)} of memory, and ${where} has no such host`);
+    refuseUsage(
+      `an item needs ${sizeText(least.memoryBytes)} of memory, and ${where} has no such host`,
+    );
   const fitting = equipped(wanted, all);
   if (fitting.length === 0)
-    refuse(
+    refuseUsage(
       `${where} has no host with a resource that is known to count GPUs: ` +
         'name it, as in --batch-option="-l gpu_a100=1" (`qconf -sc` lists the resources)',
     );
   const most = Math.max(...fitting.map(({ slots }) => slots));
   if (most < wanted.slots)
-    refuse(
+    refuseUsage(
       `a batch job needs ${wanted.slots} processors, and ${where} has at most ${most} on a fitting host`,
     );
   return fitting;
@@ -240,7 +238,7 @@ const slotsOf = async (wanted: Wanted): Promise<Slots> => {
   const lack =
     'no parallel environment keeps the slots of a job on one host (allocation_rule $pe_slots)';
   if (slots > 1)
-    refuse(
+    refuseUsage(
       `a batch job needs ${slots} processors, but ${lack}: name one, as in --batch-option="-pe NAME ${slots}"`,
     );
   return {
@@ -255,7 +253,7 @@ const gpuOptions = (wanted: Wanted, { min, instances }: Slots): Option[] => {
   const typed = typedGpu(wanted);
   const gpu =
     typed ?? site.find((each) => isGpu(each) && instances.some((one) => offers(each, one)));
-  if (gpu === undefined) return refuse('no host of the parallel environment has GPUs');
+  if (gpu === undefined) return refuseUsage('no host of the parallel environment has GPUs');
   const shares = gpu.per === 'slot' ? min : 1;
   if (typed !== undefined) {
     const value = typedValue(wanted, typed);
@@ -264,7 +262,7 @@ const gpuOptions = (wanted: Wanted, { min, instances }: Slots): Option[] => {
     return [];
   }
   if (gpus % shares !== 0 && gpu.type === 'RSMAP')
-    refuse(
+    refuseUsage(
       `this site counts ${gpu.name} for each slot, so ${plural(gpus, 'GPU')} cannot go with ${min} slots: ` +
         `give --cpus ${gpus}`,
     );

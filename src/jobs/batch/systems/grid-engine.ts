@@ -17,11 +17,10 @@ import type {
   Requeue,
   SubmitOptions,
 } from '../batch-system.ts';
-import { asRefusal } from '../program.ts';
+import { asRefusal, batchError } from '../program.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import {
   ask,
-  batchError,
   jobIdIn,
   LIMIT_VARIABLE,
   linesOf,

@@ -6,12 +6,11 @@
  * successor, because volclava cannot requeue a job by its exit status, and brequeue kills its caller.
  */
 import type { Environment } from '../../../base/records/environment.ts';
-import { boundedText, FlockstepError } from '../../../base/errors/errors.ts';
-import { printable } from '../../../base/strings/words.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import type { BatchSystem } from '../batch-system.ts';
-import { asRefusal, runProgram } from '../program.ts';
+import { asRefusal, batchError, runProgram } from '../program.ts';
 import { RESTARTS_VARIABLE, restartLine } from '../script.ts';
 import { environmentFor, REQUEST_TIMEOUT_MS } from './lsf-commands.ts';
 import { plan, roomOf, submitCommand } from './lsf-options.ts';
@@ -54,7 +53,7 @@ const submit: BatchSystem['submit'] = async (jobs, script, options) => {
   const [, id] = /^Job <([0-9]+)> is submitted/m.exec(lines.join('\n')) ?? [];
   if (id !== undefined) return id;
   const text = `bsub printed no job id: ${lines.join('; ')}`;
-  throw new FlockstepError('E_BATCH', boundedText(printable(text)));
+  throw batchError(text);
 };
 
 const refusalKind: BatchSystem['refusalKind'] = (message) => {

@@ -6,10 +6,9 @@
  */
 import type { Environment } from '../../../base/records/environment.ts';
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
-import { boundedText, FlockstepError } from '../../../base/errors/errors.ts';
-import { printable } from '../../../base/strings/words.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { BatchJobs, BatchSystem } from '../batch-system.ts';
-import { asRefusal, runProgram } from '../program.ts';
+import { asRefusal, batchError, runProgram } from '../program.ts';
 import { RESTARTS_VARIABLE, restartLine } from '../script.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import { environmentFor, liveJobs, REQUEST_TIMEOUT_MS } from './pbs-commands.ts';
@@ -73,7 +72,7 @@ const submit: BatchSystem['submit'] = async (jobs, script, options) => {
   const id = lines.findLast((line) => JOB_ID.test(line));
   if (id !== undefined) return id;
   const text = `qsub printed no job id: ${lines.join('; ')}`;
-  throw new FlockstepError('E_BATCH', boundedText(printable(text)));
+  throw batchError(text);
 };
 
 /** NCPUS decides the number of workers (jobs/site/processors.ts). */

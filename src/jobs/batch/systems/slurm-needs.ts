@@ -1,5 +1,5 @@
 /** What options of sbatch give a batch job, and which further ones the needs of its items call for. */
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Resources } from '../../../base/records/items/needs.ts';
 import type { AllocationPlan, AllocationRequest } from '../batch-system.ts';
 import { refuseOption, shortageIn } from '../native-options.ts';
@@ -95,7 +95,7 @@ const refuseShortage = (options: readonly string[], least: Resources): void => {
   if (shortage !== null) refuseOption(shortage);
   for (const [variable, option] of optionsOfVariables(options)) {
     const text = shortageIn(roomAsked([option, ...options]), least);
-    if (text !== null) throw new FlockstepError('E_USAGE', `${variable}: ${text}`);
+    if (text !== null) refuseUsage(`${variable}: ${text}`);
   }
 };
 

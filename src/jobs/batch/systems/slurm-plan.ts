@@ -3,7 +3,7 @@
  * text needs quoting, and no SBATCH_ variable overrides them. With --requeue, Slurm itself restarts a
  * batch job after a node failure, and after a preemption unless the site has chosen to cancel.
  */
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { AllocationPlan, AllocationRequest } from '../batch-system.ts';
 import { refuseOption } from '../native-options.ts';
 import { withNeeds } from './slurm-needs.ts';
@@ -33,7 +33,7 @@ export const plan = async (request: AllocationRequest): Promise<AllocationPlan> 
   }
   const cluster = chosenCluster(more);
   if (cluster !== undefined && !/^(?=.{1,256}$)[\w.-]{1,40}(,[\w.-]{1,40})*$/.test(cluster))
-    throw new FlockstepError('E_USAGE', `${JSON.stringify(cluster)} is no list of clusters`);
+    refuseUsage(`${JSON.stringify(cluster)} is no list of clusters`);
   // In a file name pattern, a backslash cannot be escaped and turns %j off.
   const scriptOpensLog = logs.includes('\\');
   const valued = {

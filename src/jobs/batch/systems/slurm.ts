@@ -4,7 +4,7 @@
  * Each cluster numbers its jobs by itself. So if a submission may use several clusters, an id is the
  * number, a dot and the cluster, and every command that takes a number goes to that cluster alone.
  */
-import { boundedText, FlockstepError } from '../../../base/errors/errors.ts';
+import { FlockstepError } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import {
@@ -14,7 +14,7 @@ import {
   type BatchSystem,
   type SubmitOptions,
 } from '../batch-system.ts';
-import { asRefusal } from '../program.ts';
+import { asRefusal, batchError } from '../program.ts';
 import { locateHere } from '../../../host/process/locate-program.ts';
 import { ask, isSeveral, onCluster, settingOf } from './slurm-commands.ts';
 import { exceededResources } from './slurm-limits.ts';
@@ -30,9 +30,6 @@ interface Place {
   readonly number: string;
   readonly cluster: string | undefined;
 }
-
-const failure = (text: string): FlockstepError =>
-  new FlockstepError('E_BATCH', boundedText(printable(text)));
 
 /** Version 1 records no cluster, so its options or the user's variables still choose one. */
 const clusterOf = ({ schema, cluster, options }: BatchJobs): string | undefined =>
@@ -157,7 +154,7 @@ const rowsOf = async (
   // squeue skips a cluster whose controller is not registered, and still exits with 0.
   const named = chosen === 'all' ? [] : (chosen?.split(',') ?? []);
   const skipped = named.find((name) => !rows.some((row) => row.cluster === name));
-  if (skipped !== undefined) throw failure(`squeue: no answer from the cluster ${skipped}`);
+  if (skipped !== undefined) throw batchError(`squeue: no answer from the cluster ${skipped}`);
   return rows;
 };
 
@@ -172,7 +169,9 @@ const checkCluster = async (jobs: BatchJobs, { number, cluster }: Place): Promis
   }
   await cancelOn(jobs, cluster, [number]);
   const remedy = `--batch-option=--clusters=${cluster} chooses that cluster`;
-  throw failure(`sbatch sent batch job ${number} to ${cluster}, so it was cancelled (${remedy})`);
+  throw batchError(
+    `sbatch sent batch job ${number} to ${cluster}, so it was cancelled (${remedy})`,
+  );
 };
 
 const submit: BatchSystem['submit'] = async (jobs, script, options) => {
@@ -181,7 +180,7 @@ const submit: BatchSystem['submit'] = async (jobs, script, options) => {
     throw isRefusal(error) ? asRefusal(error) : error;
   });
   const place = placeIn(lines);
-  if (place === undefined) throw failure(`sbatch printed no job id: ${lines.join('; ')}`);
+  if (place === undefined) throw batchError(`sbatch printed no job id: ${lines.join('; ')}`);
   await checkCluster(jobs, place);
   return idOf(jobs, place);
 };
@@ -205,7 +204,9 @@ const checkVisible = async (
   if ([user, 0].includes(process.getuid?.() ?? 0)) return;
   for (const cluster of clusters)
     if ((await settingOf('PrivateData', cluster))?.includes('jobs') !== false)
-      throw failure(`squeue shows the batch jobs of user ${user} only to that user (PrivateData)`);
+      throw batchError(
+        `squeue shows the batch jobs of user ${user} only to that user (PrivateData)`,
+      );
 };
 
 const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {

@@ -15,7 +15,7 @@ import { listEntries, yieldIfDue } from '../../../host/fs/listing.ts';
 import { overlapping } from '../../../host/inputs/files/overlapping-reads.ts';
 import { IGNORED, isCheckpoint } from '../../../host/inputs/path-states.ts';
 import { errnoOf, storeError } from '../../../base/errors/errors.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { isOfFileSystem } from '../../../base/errors/file-failure.ts';
 import { matchesStamp, type Stamp } from '../../../base/records/items/stamp.ts';
 import { HASHED_BYTES_MAX } from '../../../base/records/limits.ts';
@@ -166,15 +166,10 @@ export const firstAdded = async (
 
 /** The files `PATH.*`, in which programs look for the index of a file. */
 export const companionsOf = (path: string): string[] => {
-  try {
-    const names = statSync(path).isFile() ? readdirSync(dirname(path)) : [];
-    return names
-      .filter((name) => name.startsWith(`${basename(path)}.`))
-      .slice(0, COMPANIONS_MAX)
-      .map((name) => relative('.', join(dirname(path), name)));
-  } catch (error) {
-    // The directory may be searched but not listed.
-    ignoreFailure(error);
-    return [];
-  }
+  // The directory may be searched but not listed.
+  const names = unlessFailing(() => (statSync(path).isFile() ? readdirSync(dirname(path)) : []));
+  return (names ?? [])
+    .filter((name) => name.startsWith(`${basename(path)}.`))
+    .slice(0, COMPANIONS_MAX)
+    .map((name) => relative('.', join(dirname(path), name)));
 };

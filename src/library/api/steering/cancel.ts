@@ -1,6 +1,6 @@
 /** `cancel`: resolves all names first, so that a wrong one changes nothing, then fails the items. */
 import { QueuedJob } from '../../../jobs/batch/queued-job.ts';
-import { FlockstepError } from '../../../base/errors/errors.ts';
+import { refuseUsage } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import type { CancelOutcome } from '../../../runner/steering/cancel.ts';
 import { storeCancel } from '../../../runner/steering/store.ts';
@@ -57,8 +57,7 @@ const itemOf = (fitting: readonly FoundItem<ItemResult>[], query: string): ItemR
   const quoted = JSON.stringify(printable(query));
   const [item] = found;
   if (item === undefined)
-    throw new FlockstepError(
-      'E_USAGE',
+    refuseUsage(
       `the job has no item ${quoted}: give its name, #N, ` +
         `the path of its input or ${ID_CHARACTERS_MIN} characters of its id`,
     );

@@ -14,7 +14,7 @@ import {
   type CoverageTotals,
 } from '../../../base/records/exploration/entry.ts';
 import { MAP_BYTES } from '../../../base/records/exploration/features.ts';
-import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
+import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 type Before = NonNullable<CoverageEntry['before']>;
 
@@ -113,12 +113,7 @@ export class CoverageMap {
   /** Compares through a restored copy, because another version of zlib may deflate differently. */
   isCapturedBy(before: Before): boolean {
     const restored = new CoverageMap();
-    try {
-      restored.#restore(before);
-    } catch (error) {
-      ignoreFailure(error);
-      return false;
-    }
+    if (unlessFailing(() => restored.#restore(before)) === null) return false;
     return isDeepStrictEqual(restored.capture(), this.capture());
   }
 

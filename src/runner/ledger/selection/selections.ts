@@ -3,7 +3,7 @@
  * listed. A selection takes the number of the view in which it began, so it needs no counter of its
  * own.
  */
-import { boundedText, FlockstepError } from '../../../base/errors/errors.ts';
+import { boundedText, refuseUsage } from '../../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
@@ -46,8 +46,7 @@ export const checkContinued = ({ selection, isIncomplete }: JobSelection): void 
   const why = isIncomplete
     ? 'the last run ended before it had listed all its inputs'
     : 'no run has recorded the inputs of this job';
-  throw new FlockstepError(
-    'E_USAGE',
+  refuseUsage(
     `which inputs? They cannot be left out, because ${why}: give the input options of that run`,
   );
 };
