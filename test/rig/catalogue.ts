@@ -1,5 +1,6 @@
 /** All rigs by name, in the order in which they are run. */
-import { accessSync, constants, existsSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { spawnSync } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 import { cephfs, cephfsQuickTick } from './systems/ceph.ts';
@@ -59,6 +60,20 @@ export const UNSHARE = [
 
 const BASICS = { unshare: 'util-linux', nsenter: 'util-linux', ip: 'iproute2', bash: 'bash' };
 
+/** User-mode Linux 6.1 has no room for the registers of AMX, and panics at its first process. */
+const guestsPanic = (): boolean => {
+  if (!/\bamx_tile\b/.test(readFileSync('/proc/cpuinfo', 'utf8'))) return false;
+  const directory = mkdtempSync(join(tmpdir(), 'flockstep-guest-'));
+  const words = ['mem=64M', `uml_dir=${directory}`, 'rootfstype=hostfs', 'ro', 'init=/bin/true'];
+  // A guest that ends sends a signal to its whole process group.
+  const { stdout } = spawnSync('setsid', ['linux.uml', ...words, 'con=null', 'con0=null,fd:1'], {
+    encoding: 'utf8',
+    timeout: 120_000,
+  });
+  rmSync(directory, { recursive: true, force: true });
+  return stdout.includes('ptrace set fp regs failed');
+};
+
 /** Why a rig cannot be started on this machine; false when it can. */
 export const reasonToSkip = (spec: RigSpec): string | false => {
   if (process.getuid?.() !== 0) return 'needs root';
@@ -69,6 +84,8 @@ export const reasonToSkip = (spec: RigSpec): string | false => {
     return missing.map(([program, name]) => `${program} is missing (package ${name})`).join(', ');
   const device = spec.devices.find((path) => !existsSync(path));
   if (device !== undefined) return `${device} is missing`;
+  if ('linux.uml' in spec.programs && guestsPanic())
+    return 'this user-mode Linux cannot run on a processor with AMX';
   const [program = '', ...rest] = UNSHARE;
   const tried = spawnSync(program, [...rest, 'true'], { encoding: 'utf8', timeout: 20_000 });
   return tried.status === 0 ? false : `no new namespaces here: ${tried.stderr.trim()}`;
