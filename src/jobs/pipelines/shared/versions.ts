@@ -88,7 +88,7 @@ export const jobWithTag = (job: EnteredJob, tagNow: () => string | null): Entere
   },
 });
 
-/** The last version that a run has stored under this name, with its files. */
+/** The last version of a path that a run has stored under this name, with its files. */
 const earlierVersion = async (
   { name }: Shared,
   { directory: root }: ScanContext,
@@ -103,7 +103,8 @@ const earlierVersion = async (
   const selections = (directory.listFresh(layout.steps(epoch)) ?? []).map(Number);
   for (const selection of selections.toSorted((a, b) => b - a)) {
     const step = await readStepIn(directory, layout.step(epoch, selection));
-    const { digest, list } = step?.with?.find((each) => each.name === name)?.version ?? {};
+    const link = step?.with?.find((each) => each.name === name && !each.isJob);
+    const { digest, list } = link?.version ?? {};
     if (digest === undefined || list === undefined) continue;
     return {
       digest,
