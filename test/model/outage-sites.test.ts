@@ -16,7 +16,7 @@ const TTL_MS = 8_000;
 const OUTAGE_MS = 2_000;
 /** Longer than the pause between two retries, so that two outages do not add up. */
 const RECOVERY_MS = 1_500;
-const PLUMBING = /\/src\/(testing\/sim|base\/ports\/(retry-policy|containment|queues|lifetime))\b/;
+const PLUMBING = /\/src\/(testing\/sim|base\/async\/(retry-policy|containment|queues|lifetime))\b/;
 
 /** The two innermost callers in the product, so that each user of a shared helper counts. */
 const currentSite = (): string => {

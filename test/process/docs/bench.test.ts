@@ -187,7 +187,7 @@ test('a part that is not there is refused in one line that names those that are'
     assert.equal(code, 2);
     assert.equal(
       stderr,
-      'bench: there is no part control; there are items, warm, files, server, space, idle, busy, python, resume, pipeline, open, done, unchanged, group, operations, renewal\n',
+      'bench: there is no part control; there are items, warm, files, server, space, idle, busy, python, resume, pipeline, open, done, unchanged, group, iterate, mpi, operations, renewal\n',
     );
     return true;
   });

@@ -149,6 +149,7 @@ test('--dry-run with --json prints one object', async (t) => {
     failed: 1,
     toRun: 1,
     refused: [],
+    paths: [],
     commands: [{ name: 'new', reason: 'it has not run yet', argv: ['test', 'good', '=', 'new'] }],
   });
   const submitted = await say('submit --dry-run --json -- echo ::: a');
