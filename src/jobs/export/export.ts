@@ -407,6 +407,9 @@ export class Export {
     this.counts.removed = new Set(unwanted.map(({ item }) => item)).size;
     for (const entry of unwanted) written.delete(keyOf(entry));
     const kept = new Set([...written.values()].flatMap(everyPathOf));
+    // No later export knows these results, so an edited file must not pass for a current one.
+    for (const path of unwanted.flatMap(({ paths }) => paths))
+      if (!kept.has(path) && !tree.isDirectory(path)) guard.moveAsideIfUsers(path);
     const gone = [...old, ...unwanted];
     for (const folder of new Set(gone.filter(isBegun).flatMap(({ paths }) => paths.map(dirname))))
       for (const path of tree.temporariesIn(folder)) if (!kept.has(path)) tree.remove(path);

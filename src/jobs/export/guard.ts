@@ -13,9 +13,8 @@ import { dirname } from 'node:path';
 import type { Attributes } from '../../base/ports/output-files.ts';
 import { bytesOfText } from '../../base/strings/bytes.ts';
 import { type ManifestEntry } from './manifest.ts';
-import { shortDigest } from '../store/file-digests.ts';
+import { digestOfFile, shortDigest } from '../store/file-digests.ts';
 import { checked, type Content, type ExportTree } from './tree.ts';
-import { digestOfFile } from '../store/file-digests.ts';
 
 const digestOfBytes = (bytes: Uint8Array, kind = ''): string =>
   kind + shortDigest(createHash('sha256').update(bytes).digest('hex'));
@@ -68,10 +67,14 @@ export class ExportGuard {
     return found !== null && found === wanted;
   }
 
+  moveAsideIfUsers(path: string): void {
+    if (this.belongsToUser(path)) this.moved.push(this.tree.moveAside(path));
+  }
+
   private makeDirectory(path: string): void {
     if (this.tree.isDirectory(path)) return;
     this.makeDirectory(dirname(path));
-    if (this.belongsToUser(path)) this.moved.push(this.tree.moveAside(path));
+    this.moveAsideIfUsers(path);
     this.tree.makeDirectory(path);
   }
 
@@ -103,7 +106,7 @@ export class ExportGuard {
   move(path: string, target: string): void {
     if (!this.tree.has(path)) return;
     this.makeDirectory(dirname(checked(target)));
-    if (this.belongsToUser(target)) this.moved.push(this.tree.moveAside(target));
+    this.moveAsideIfUsers(target);
     this.tree.move(path, target);
   }
 

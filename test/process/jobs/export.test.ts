@@ -138,12 +138,16 @@ test("an export keeps and names the user's files, whether it repairs, replaces o
   );
   await run('for f in both file plain; do echo second >$f; done; mkdir folder', 'a');
   const said = await call('results', '--current', '--export', 'ex');
-  assert.match(said, /are now: ex\/a\/both.yours, ex\/a\/file.yours2, ex\/a\/folder.yours\n/);
-  assert.match(said, /as they are: ex\/a\/old, ex\/a\/short, ex\/b\/old\n/);
+  assert.match(
+    said,
+    /are now: ex\/a\/both.yours, ex\/a\/file.yours2, ex\/a\/folder.yours(,| and 1)/,
+  );
+  assert.match(said, /as they are: ex\/a\/old, ex\/a\/short\n/);
   for (const name of ['both.yours', 'old', 'file.yours', 'file.yours2', 'folder.yours'])
     assert.equal(read(`a/${name}`), 'FIRST\n');
   assert.deepEqual(['a/short', 'a/both', 'a/plain'].map(read), ['my', 'second\n', 'second\n']);
-  assert.deepEqual(fs.readdirSync(at('b')), ['old']);
+  assert.deepEqual(fs.readdirSync(at('b')), ['old.yours']);
+  assert.equal(read('b/old.yours'), 'FIRST\n');
   fs.rmSync(at('a/short'));
   assert.match(await call('results', '--current', '--export', 'ex'), /as they are: ex\/a\/old\n/);
 });
