@@ -10,8 +10,7 @@ import { storeError } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { isOfFileSystem } from '../../base/errors/file-failure.ts';
 import { DAMAGED_ENDING, outputLayout } from '../../base/records/output-layout.ts';
-import { digestOfFile } from './file-digests.ts';
-import { COPIED_BYTES_MAX } from './file-digests.ts';
+import { COPIED_BYTES_MAX, digestOfFile } from './file-digests.ts';
 import type { KeptStream, Result } from '../../base/records/result.ts';
 
 export const IS_DAMAGED = 'is damaged';

@@ -21,8 +21,7 @@ import { isIterationMessage } from '../../../base/records/generated/iteration-me
 import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { HEARTBEAT_MS, VISIBILITY_TIMEOUT_MS } from '../../../base/records/limits.ts';
-import { keyOf, newestRecords } from './records.ts';
-import type { Program, State } from './records.ts';
+import { keyOf, newestRecords, type Program, type State } from './records.ts';
 import { fileOf } from './state-store.ts';
 import { RECOVER, type Collectives } from '../collectives.ts';
 import type { GroupContext } from '../context.ts';

@@ -1,6 +1,5 @@
 /** What rank 0 does for a computation: it chooses the state to go on from, and stores the new ones. */
-import { differenceOf, newestRecords } from './records.ts';
-import type { Program, State } from './records.ts';
+import { differenceOf, newestRecords, type Program, type State } from './records.ts';
 import { fileOf, StateStore, type Stored } from './state-store.ts';
 import { invariant } from '../../../base/errors/assert.ts';
 import type { GroupContext } from '../context.ts';

@@ -13,7 +13,7 @@
  * Snapshots are best effort: only the length of the log depends on them.
  */
 import { pacer } from '../../../base/async/pacer.ts';
-import { listEvenIfNew } from '../../../base/async/record-reader.ts';
+import { damagedRecord, listEvenIfNew } from '../../../base/async/record-reader.ts';
 import { FlockstepError, isFlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { isLackingReason } from '../../../base/records/envelope.ts';
@@ -24,7 +24,6 @@ import { SNAPSHOT_BYTES_MAX } from '../../../base/records/limits.ts';
 import { decodeSnapshot, encodeSnapshot, type CapturedShard } from '../rules/snapshot.ts';
 import { saveEndings } from '../endings.ts';
 import type { ReaderContext } from '../types.ts';
-import { damagedRecord } from '../../../base/async/record-reader.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
