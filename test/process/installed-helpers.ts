@@ -45,6 +45,18 @@ export const runsMainJob = (root: string, command: string): void => {
   assert.equal(publishedResults(output).length, 2);
 };
 
+const SUM_OF_RANKS = `from mpi4py import MPI
+total = MPI.COMM_WORLD.allreduce(MPI.COMM_WORLD.rank)
+if MPI.COMM_WORLD.rank == 0: print(total)`;
+
+/** Two masters, so that the installed command runs their agents. -S hides all other Python packages. */
+export const runsMpiProgram = (root: string, command: string, installed: string): void => {
+  const master =
+    'FLOCKSTEP="$1" PYTHONPATH="$2/src/python" python3 -S -m flockstep.mpi -n 4 --masters 2 --dir "$3" -c "$4"';
+  const words = [command, installed, `ranks-${process.hrtime.bigint()}`, SUM_OF_RANKS];
+  assert.equal(run(root, 'sh', '-c', `${master} & ${master} && wait $!`, 'sh', ...words), '6\n');
+};
+
 const UNREACHABLE =
   /\bcode (ENOTFOUND|EAI_AGAIN|ECONNREFUSED|E(NET|HOST)UNREACH|ETIMEDOUT|ENOTCACHED)\b/;
 

@@ -13,6 +13,7 @@ import {
   QUIETLY,
   run,
   runsMainJob,
+  runsMpiProgram,
 } from '../installed-helpers.ts';
 import { missingPrograms, publishedResults, repository } from '../targets/support.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
@@ -59,12 +60,14 @@ for (const version of NPM_VERSIONS)
       const project = projectWith(root, url, (cwd, ...words) =>
         use(cwd, ...words, '--allow-git=all'),
       );
-      runsMainJob(root, join(project, 'node_modules/.bin/flockstep'));
+      const command = join(project, 'node_modules/.bin/flockstep');
+      runsMainJob(root, command);
+      runsMpiProgram(root, command, join(project, 'node_modules/flockstep'));
     },
   );
 
 test(
-  'from a tarball, global: the command runs the main job, and the manual is whole',
+  'from a tarball, global: the main job and an mpi4py program run, and the manual is whole',
   { skip },
   (context) => {
     const root = temporaryDirectory(context);
@@ -73,6 +76,7 @@ test(
     npm(root, 'install', ...QUIETLY, ...words, tarball);
     const command = join(prefix, 'bin/flockstep');
     runsMainJob(root, command);
+    runsMpiProgram(root, command, join(prefix, 'lib/node_modules/flockstep'));
     assert.match(run(root, command, '--version'), /^flockstep \d/);
     for (const name of ['doctor', 'status', 'agent'])
       assert.match(run(root, command, name, '--help'), new RegExp(`Usage: flockstep ${name}`));
