@@ -212,6 +212,9 @@ const MOUNTS: readonly FileBreak[] = [
   },
 ];
 
+/** A renewal gets a third of the TTL, and the first one competes with the start of all masters. */
+const PATIENT = { memberTtlMs: 45_000 };
+
 describe('files exchanged in flight', { concurrency: 2 }, () => {
   for (const { masters, settings = {}, items = ITEMS, ...broken } of BETWEEN)
     it(`stops ${masters} masters with 70 and the same counts: ${broken.name}`, async (context) => {
@@ -247,7 +250,7 @@ describe('files exchanged in flight', { concurrency: 2 }, () => {
   });
 
   describe('by mounts that one master sees', { skip: namespacesMissing() }, () => {
-    for (const { masters, settings = {}, items = ITEMS, ...broken } of MOUNTS)
+    for (const { masters, settings = PATIENT, items = ITEMS, ...broken } of MOUNTS)
       it(`stops ${masters} masters with 70 and the same counts: ${broken.name}`, async (context) => {
         // The last master lives in a mount namespace of its own, where `place` is a mount.
         const prefix = (rank: number, place: string): string[] =>
