@@ -39,7 +39,9 @@ export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
     const text = `The run has failed: ${shown(failure)}. Shortly before, this was so:${ranks}`;
     return { ...why, exitCode: 1, causes: [{ ...told, cause: 'interrupted-group', text }] };
   }
-  const faults = why.exitCode === 0 ? [] : why.causes;
+  // Masters poll each other also while their ranks compute, and end a real deadlock themselves.
+  const faults = why.exitCode === 0 ? [] : why.causes.filter(({ cause }) => cause !== 'deadlock');
+  const exitCode = faults.length === 0 ? 0 : why.exitCode;
   const text = `The ranks of the MPI program:${ranks}`;
-  return { ...why, causes: [...faults, { ...told, cause: 'working-group', text }] };
+  return { ...why, exitCode, causes: [...faults, { ...told, cause: 'working-group', text }] };
 };
