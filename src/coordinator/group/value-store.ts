@@ -16,6 +16,7 @@ import type { Value as Carried } from '../../base/records/generated/group-reques
 import { layout } from '../../base/records/layout.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 import { ignoreFailure, onFailure } from '../../base/errors/expected-failures.ts';
+import { parentOf } from '../../base/strings/paths.ts';
 import { nextPollMs } from '../members/rules/pace.ts';
 import type { AgentRequestOf } from '../wire/messages.ts';
 import { damagedValue, parseHeader, survivesJson } from '../wire/values/pack.ts';
@@ -236,7 +237,7 @@ export class ValueStore {
         );
       await clock.sleep(nextPollMs(waitedMs, POLL));
       // A fresh listing clears a cached absence.
-      await withRetry(directory, () => directory.listFresh(path.slice(0, path.lastIndexOf('/'))));
+      await withRetry(directory, () => directory.listFresh(parentOf(path)));
     }
   }
 }

@@ -6,11 +6,10 @@
  * files instead, or as well. An older frame served by a cache is ignored [P-12]. A peer is alive
  * while its sequence advances, timed on this master's monotonic clock [P-14].
  */
-import type { View } from '../../base/records/record-kinds.ts';
+import type { Frame, View } from '../../base/records/record-kinds.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { hasEnded, capacityOf, choose, decodeLine } from './rules/register.ts';
 import type { LineReading, SharedDirectory, SharedPath } from '../../base/ports/directory.ts';
-import type { Frame } from '../../base/records/record-kinds.ts';
 import type { Clock } from '../../base/ports/clock.ts';
 import { layout } from '../../base/records/layout.ts';
 import { DAMAGE_TIMEOUT_MS, HEARTBEAT_MS, MASTERS_INLINE_MAX } from '../../base/records/limits.ts';

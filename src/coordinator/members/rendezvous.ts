@@ -27,6 +27,7 @@ import { withRetry } from '../../base/async/retry-policy.ts';
 import { isStopAnnounced } from './rules/register.ts';
 import { removeFrameFiles } from './frame-files.ts';
 import { readRecord } from '../../base/async/record-reader.ts';
+import { parentOf } from '../../base/strings/paths.ts';
 
 export interface Joined {
   readonly view: View;
@@ -192,7 +193,7 @@ const otherRelease = ({ directory }: RendezvousContext, other: string): Flockste
   const path = directory.hostPath(layout.marker);
   return new FlockstepError(
     'E_IN_USE',
-    `another release of flockstep works in ${path.slice(0, path.lastIndexOf('/'))} (${other})`,
+    `another release of flockstep works in ${parentOf(path)} (${other})`,
   );
 };
 

@@ -49,11 +49,10 @@ import {
 import { HostResources, type Equipment } from './host-resources.ts';
 import { MemoryKills } from './command/memory-kills.ts';
 import { killMarked, signalGroup } from '../process/process-group.ts';
-import { exactEnvironment } from '../process/raw-bytes.ts';
+import { exactEnvironment, rawVariables } from '../process/raw-bytes.ts';
 import { withChanges, type EnvironmentChanges } from './setup-shell.ts';
 import { HostTurns } from './start-turns.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
-import { rawVariables } from '../process/raw-bytes.ts';
 import { handledElsewhere, isProgrammingError } from '../../base/errors/expected-failures.ts';
 
 export const KILL_GRACE_MS = 2000;

@@ -6,6 +6,7 @@
  * be changed is marked with "~".
  */
 import { createHash } from 'node:crypto';
+import { parentOf } from '../../base/strings/paths.ts';
 import { MANIFEST } from './manifest.ts';
 import type { ItemResult } from '../reader/results/item-result.ts';
 import type { Listing } from '../reader/results/listing.ts';
@@ -52,7 +53,7 @@ export const nearnessTo = (items: Iterable<Named>): ((other: Named) => boolean) 
   const folders = new Set<string>();
   for (const item of items) for (const folder of foldersOf(item)) folders.add(folder);
   const isInside = (path: string): boolean =>
-    folders.has(path) || (path.includes('/') && isInside(path.slice(0, path.lastIndexOf('/'))));
+    folders.has(path) || (path.includes('/') && isInside(parentOf(path)));
   return (other) => foldersOf(other).some(isInside);
 };
 
@@ -86,8 +87,7 @@ export class ExportNames {
       const folder = taken.has(wanted) ? `${wanted}~${item.slice(0, 12)}` : wanted;
       taken.add(folder);
       this.folders.set(item, folder);
-      for (let path = folder; path !== ''; path = path.slice(0, Math.max(0, path.lastIndexOf('/'))))
-        this.directories.add(path);
+      for (let path = folder; path !== ''; path = parentOf(path)) this.directories.add(path);
     }
   }
 

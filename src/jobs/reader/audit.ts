@@ -47,6 +47,7 @@ import { readFreed } from '../store/freed.ts';
 import { attemptKey, type Attempt } from '../store/short-keys.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
 import { openAt } from '../../base/async/record-reader.ts';
+import { parentOf } from '../../base/strings/paths.ts';
 
 export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath'>;
 
@@ -327,7 +328,7 @@ const existenceIn = (output: Output): Expected['exists'] => {
   const contents = new Map<string, ReadonlySet<string>>();
   return (sha256: string): boolean => {
     const path = outputLayout.file(sha256);
-    const folder = path.slice(0, path.lastIndexOf('/'));
+    const folder = parentOf(path);
     let names = contents.get(folder);
     if (names === undefined)
       contents.set(folder, (names = new Set(output.listFresh(folder) ?? [])));

@@ -28,6 +28,7 @@ import {
 } from '../../base/records/segment.ts';
 import { withRemedy } from '../../base/async/record-reader.ts';
 import { isFaultInjected } from '../../base/errors/fault-points.ts';
+import { baseName } from '../../base/strings/paths.ts';
 import { partsOfEndings } from './endings-file.ts';
 
 export type Ending = Endings['endings'][number];
@@ -203,7 +204,7 @@ const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
   Math.max(0, ...(directory.listFresh(layout.shard(epoch, shard)) ?? []).map(snapshotNumber));
 
 const damageError = (directory: Readable, { path, text }: Finding): FlockstepError => {
-  const lost = isEndingsName(path.slice(path.lastIndexOf('/') + 1)) ? 'it' : 'its directory';
+  const lost = isEndingsName(baseName(path)) ? 'it' : 'its directory';
   const remedy = `put it back from a copy, or move ${lost} away and lose the exit statuses and times recorded there`;
   return new FlockstepError(
     'E_RECORD',

@@ -5,12 +5,11 @@
 import type { Lease } from '../ledger/ledger.ts';
 import type { NewItem } from '../ledger/rules/requests.ts';
 import type { CopiedInput } from '../../base/ports/children.ts';
-import type { InputPort } from '../../base/ports/inputs.ts';
+import type { FindMade, InputPort } from '../../base/ports/inputs.ts';
 import type { OutputFile } from '../../base/ports/results.ts';
 import type { Assignment, CommandResult } from '../../base/ports/workers.ts';
 import type { DependenciesAtEnd } from './attempt-dependencies.ts';
 import type { Gate } from './rules/gate.ts';
-import type { FindMade } from '../../base/ports/inputs.ts';
 
 export interface Running {
   readonly worker: number;

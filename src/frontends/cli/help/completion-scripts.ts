@@ -3,11 +3,9 @@
  * over to the shell's own completion of the user's command.
  */
 import { ERRORS } from '../../../base/errors/errors.ts';
-import { FLAGS } from '../../../library/options/flags.ts';
+import { FLAGS, type FlagName, type FlagSpec } from '../../../library/options/flags.ts';
 import { visibleFlags } from './help.ts';
-import { COMMANDS } from '../../../library/options/table.ts';
-import type { FlagName, FlagSpec } from '../../../library/options/flags.ts';
-import type { CommandSpec } from '../../../library/options/table.ts';
+import { COMMANDS, type CommandSpec } from '../../../library/options/table.ts';
 
 /** The completions at one position: a list of words, a path, or nothing. */
 type Completions = readonly string[] | 'files' | 'directories' | 'nothing';

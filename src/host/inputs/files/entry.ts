@@ -3,6 +3,7 @@ import type { FoundInput, ScanEntry } from '../../../base/ports/inputs.ts';
 import { isQueueEntry } from './cursor.ts';
 import { placed, type Place } from './order.ts';
 import type { ContentFacts, ContentRefusal } from '../../../base/ports/output-files.ts';
+import { baseName } from '../../../base/strings/paths.ts';
 
 const NAME_CHARACTERS_MAX = 4096;
 /** Longer names are abbreviated in messages. */
@@ -23,8 +24,7 @@ export interface IdentifiedContent
     Pick<ContentFacts, 'kind' | 'sha256' | 'bytes'>,
     Pick<FoundInput, 'modifiedNs' | 'inode' | 'unhashed' | 'isFinished'> {}
 
-export const isOncePerContent = (name: string): boolean =>
-  isQueueEntry(name.slice(name.lastIndexOf('/') + 1));
+export const isOncePerContent = (name: string): boolean => isQueueEntry(baseName(name));
 
 export const foundInput = (
   name: string,

@@ -6,6 +6,7 @@
  * everything in it. An excluded directory is not entered.
  */
 import type picomatch from 'picomatch';
+import { baseName } from '../../../base/strings/paths.ts';
 
 export interface Patterns {
   readonly include: readonly string[];
@@ -26,7 +27,7 @@ const compiled = (typed: string, kind: keyof Patterns, matcher: typeof picomatch
   const match = matcher(pattern, { dot: true, nonegate: true });
   return {
     flag: `--${kind} ${JSON.stringify(typed)}`,
-    matches: (name) => match(isPath ? name : name.slice(name.lastIndexOf('/') + 1)),
+    matches: (name) => match(isPath ? name : baseName(name)),
     hasMatched: false,
   };
 };

@@ -15,6 +15,7 @@ import { yieldIfDue } from '../../fs/listing.ts';
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Declarations, Parameters } from '../../../base/records/items/item.ts';
 import { FILE, PLACE } from '../../../base/records/items/values.ts';
+import { parentOf } from '../../../base/strings/paths.ts';
 import type { DirectorySource, ListedInput } from './directories.ts';
 import type { InputRoots } from './roots.ts';
 
@@ -93,8 +94,7 @@ export class MadeFiles {
         if (this.fittingAll.has(template) && each !== origin) made.add(each);
     }
     const isMade = (origin: string): boolean =>
-      made.has(origin) ||
-      (origin.includes('/') && isMade(origin.slice(0, origin.lastIndexOf('/'))));
+      made.has(origin) || (origin.includes('/') && isMade(parentOf(origin)));
     return others.filter(({ origin }) => !isMade(origin));
   }
 

@@ -9,8 +9,7 @@ import { closeSync, constants, createReadStream, existsSync, fstatSync, openSync
 import { isUtf8 } from 'node:buffer';
 import { Socket } from 'node:net';
 import { dirname, posix } from 'node:path';
-import type { Readable } from 'node:stream';
-import { addAbortSignal } from 'node:stream';
+import { addAbortSignal, type Readable } from 'node:stream';
 import { FlockstepError, storeError } from '../../../base/errors/errors.ts';
 import { fileName } from '../../fs/file-names.ts';
 import { readListText, type Line } from './lines.ts';

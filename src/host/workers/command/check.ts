@@ -7,8 +7,7 @@
  * it is short enough with the paths of each item. Each start reports its own errno.
  */
 import { readFileSync } from 'node:fs';
-import { delimiter } from 'node:path';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Assignment } from '../../../base/ports/workers.ts';
 import {

@@ -3,8 +3,7 @@
  * audit runs them, because they take time linear in the number of items.
  */
 import type { ItemIndex } from './item-table.ts';
-import type { ShardState } from './ledger.ts';
-import { indexOf, shardOf } from './ledger.ts';
+import { indexOf, shardOf, type ShardState } from './ledger.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { isEarlierResult } from './selection.ts';
 
