@@ -59,6 +59,9 @@ if (process.env.NODE_EXTRA_CA_CERTS !== undefined) {
 // The process of each file inherits this flag, which changes no behaviour. A simulation ends before
 // inlining has paid for its compilation: model/group-histories takes a tenth less processor time.
 process.execArgv.push('--no-turbo-inlining');
+process.execArgv.push(
+  `--import=${new URL('../dist/test/support/untracked-promises.js', import.meta.url).href}`,
+);
 process.chdir(root);
 
 const stop = new AbortController();

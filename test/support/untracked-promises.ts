@@ -1,0 +1,25 @@
+/**
+ * Preloaded into each test file (test/run.mjs). To attribute an uncaught error to its test, Node's
+ * runner records every promise through an async hook, which takes a third of a simulation's time.
+ * In the files of simulations, the hook therefore records only the tests. An uncaught error then
+ * fails the file, and not one test.
+ */
+import asyncHooks, { AsyncResource, type HookCallbacks } from 'node:async_hooks';
+
+const SIMULATIONS = /\/test\/(model|calls)\/[^/]+$/;
+
+// A command that runs inside the test's process passes Node's options on to its masters.
+process.execArgv = process.execArgv.filter((option) => option !== `--import=${import.meta.url}`);
+
+if (SIMULATIONS.test(process.argv[1] ?? '')) {
+  const { createHook } = asyncHooks;
+  asyncHooks.createHook = ({ init }: HookCallbacks) =>
+    createHook({
+      init: (id, type, trigger, resource) => {
+        if (resource instanceof AsyncResource) init?.(id, type, trigger, resource);
+      },
+    });
+  // The runner keeps the function that it finds while it loads.
+  await import('node:test');
+  asyncHooks.createHook = createHook;
+}
