@@ -1,6 +1,6 @@
 /**
  * Preloaded into each test file (test/run.mjs). To attribute an uncaught error to its test, Node's
- * runner records every promise through an async hook, which takes a third of a simulation's time.
+ * runner records every promise through an async hook, which takes a quarter of a simulation's time.
  * In the files of simulations, the hook therefore records only the tests. An uncaught error then
  * fails the file, and not one test.
  */
