@@ -1,7 +1,7 @@
 """Runs each script of scripts.txt by a plain loop and by the executor: first, again, and edited.
 
-In the short form the scripts of a round share one process, one executor and one job. In the long
-form each has its own.
+In the short form the scripts of a round share one process, one executor and one job, and only the
+newest interpreter runs all of them. In the long form each has its own, on every interpreter.
 """
 from __future__ import annotations
 
@@ -11,12 +11,10 @@ import json
 import os
 import pathlib
 import re
-import shutil
 import sys
 import types
 import unittest
 from typing import Any
-from unittest import mock
 
 import flockstep
 from support import lines, run
@@ -25,6 +23,30 @@ TABLE = pathlib.Path(__file__).with_name("scripts.txt").read_text(encoding="utf-
 SCRIPTS = dict(part.split("\n", 1) for part in TABLE.split("\n== ")[1:])
 # Compiling takes seconds. unit/python/python-fingerprint has numba in the short form.
 LONG_ONLY = {"a numba kernel"}
+# One script for each thing that differs between versions of Python: byte code, the import system,
+# audit events, and the way in which a standard module reaches files or keeps its settings.
+ON_EVERY_PYTHON = [
+    "a call sets an imported dictionary",
+    "the script assigns a constant between calls",
+    "the script changes objects and a class beside values that vary",
+    "the script replaces a function and a method of a module",
+    "a module parses the options",
+    "a module reads an environment variable when it is imported",
+    "the decimal context",
+    "warnings are errors",
+    "a global keeps a file for another function",
+    "a call imports a module by a computed name",
+    "an optional file appears",
+    "recursive patterns include the working directory",
+    "wildcards select folders",
+    "linecache reads a file of parameters",
+    "another program reads a file",
+    "the children of a call name the files that they read",
+    "SQLite reads a database",
+    "a link that calls resolve gets another target",
+    "an output is removed",
+    "calls share a log and a progress file and use temporary files",
+]
 
 
 class Loop(concurrent.futures.Executor):
@@ -76,24 +98,22 @@ class PlainLoop(unittest.TestCase):
 
     def setUp(self) -> None:
         """Some sixty processes import the package. Without byte code, each would compile it."""
-        shutil.copytree(flockstep.__path__[0], "compiled/flockstep")
-        with mock.patch("sys.pycache_prefix", None):
-            compileall.compile_dir("compiled", quiet=1)
-        os.environ["PYTHONPATH"] = f"{os.path.abspath('compiled')}:{os.environ['PYTHONPATH']}"
+        compileall.compile_dir(flockstep.__path__[0], quiet=1)
 
     def results(self, folder: str, titles: list[str], is_edited: bool) -> dict[str, str]:
         for title in titles:
             write_files(folder, title, is_edited)
         program = "import sys, plain_loop; plain_loop.print_results(*sys.argv[1:])"
-        # The libraries then use their installed byte code, and a quick edit meets none.
-        variables = {"PYTHONPYCACHEPREFIX": "", "PYTHONDONTWRITEBYTECODE": "1"}
-        ran = run(sys.executable, "-c", program, folder, *titles, **variables)
+        # A quick edit must meet no byte code.
+        ran = run(sys.executable, "-c", program, folder, *titles, PYTHONDONTWRITEBYTECODE="1")
         self.assertNotIn("flockstep:", ran.stderr)
         return json.loads(ran.stdout)
 
     def test_scripts_give_the_results_of_a_plain_loop(self) -> None:
         is_long = os.environ["LONG"] == "true"
         titles = [title for title in SCRIPTS if is_long or title not in LONG_ONLY]
+        if not is_long and os.environ["NEWEST"] != "true":
+            titles = ON_EVERY_PYTHON
         first, edited = (self.results("loop", titles, is_edited) for is_edited in (False, True))
         self.assertEqual([title for title in titles if first[title] == edited[title]], [])
         for number, group in enumerate([[title] for title in titles] if is_long else [titles]):

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { after, describe, test, type TestContext } from 'node:test';
@@ -33,11 +33,19 @@ const TABLE = 'plain_loop.PlainLoop.test_scripts_give_the_results_of_a_plain_loo
 const SPAWNING = 'calls.Calls.test_definitions_of_the_script_work_in_this_run_and_the_next';
 /** `.ci/run` installs the oldest and the newest Python that the package supports, in this order. */
 const OTHER_PYTHONS = process.env['FLOCKSTEP_TEST_PYTHONS']?.split(':') ?? [''];
+/** The one that runs every script of the table in the short form too. */
+const NEWEST_PYTHON = OTHER_PYTHONS.at(-1) || PYTHON;
 const PATIENCE_MS = isLong ? 3_600_000 : 400_000;
 
-/** The tests start Python a hundred times, and share its compiled modules. */
-const BYTECODE = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
-after(() => rmSync(BYTECODE, { recursive: true, force: true }));
+const copyOf = (folder: string): string => {
+  const copy = mkdtempSync(join(tmpdir(), 'flockstep-tmp-'));
+  after(() => rmSync(copy, { recursive: true, force: true }));
+  cpSync(folder, copy, { recursive: true });
+  return copy;
+};
+
+/** The tests start Python a hundred times, and share the byte code that it writes in these copies. */
+const PYTHONPATH = [PACKAGE_PATH, FOLDER].map(copyOf).join(':');
 
 const runTest = async (context: TestContext, name: string, python = PYTHON): Promise<void> => {
   const [cwd, bin] = [temporaryDirectory(context), temporaryDirectory(context)];
@@ -47,11 +55,11 @@ const runTest = async (context: TestContext, name: string, python = PYTHON): Pro
   const env = {
     ...markedEnvironment(helperEnvironment(environment()).given, mark),
     LONG: String(isLong),
+    NEWEST: String(python === NEWEST_PYTHON),
     FLOCKSTEP: join(bin, 'flockstep'),
     PATH: `${bin}:${process.env['PATH']}`,
     PYTHONDONTWRITEBYTECODE: '',
-    PYTHONPYCACHEPREFIX: BYTECODE,
-    PYTHONPATH: `${PACKAGE_PATH}:${FOLDER}`,
+    PYTHONPATH,
   };
   const child = spawn(python, ['-Xfaulthandler', '-m', 'unittest', name], {
     cwd,

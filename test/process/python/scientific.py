@@ -140,7 +140,7 @@ class Scientific(unittest.TestCase):
         self.assertEqual(runs(), 1)
 
     def test_a_large_array_is_stored_once_and_each_call_has_its_own(self) -> None:
-        ran = python(ARRAYS, PYTHONPYCACHEPREFIX="", PYTHONDONTWRITEBYTECODE="1")
+        ran = python(ARRAYS)
         self.assertRegex(ran.stderr, "^flockstep: .* a copy of the mapped array .*output.*\n$")
         sizes = [path.stat().st_size for path in pathlib.Path("flockstep-out/python").iterdir()]
         self.assertEqual(len([size for size in sizes if size > 2**16]), 4)

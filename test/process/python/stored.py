@@ -10,7 +10,6 @@ import unittest
 from unittest import mock
 
 import flockstep
-import numpy
 from flockstep._store import Store
 from support import lines, note, run, write
 
@@ -113,6 +112,9 @@ class Stored(unittest.TestCase):
         run("flockstep", "verify")
 
     def test_gc_removes_only_the_pickles_of_replaced_calls(self):
+        # At the top, the workers of all tests would import it.
+        import numpy
+
         def script(**options):
             with flockstep.Executor("freed", workers=1, initializer=os.getpid, **options) as pool:
                 self.assertIsInstance(pool.submit(raising).exception(), ValueError)
