@@ -21,9 +21,8 @@ type Trial = readonly [language: Language, victims: readonly number[]];
 
 const TRIALS: readonly Trial[] = [
   ['TypeScript', [0]],
-  ['Python', [1]],
-  ['TypeScript', ALL],
   ['Python', ALL],
+  ...inLongForm<Trial>(['Python', [1]], ['TypeScript', ALL]),
   ...inLongForm<Trial>(['TypeScript', []], ['Python', []], ['TypeScript', [1]], ['Python', [0]]),
 ];
 

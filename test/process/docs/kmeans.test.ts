@@ -8,6 +8,7 @@ import { after, before, describe, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { reasonToSkip, RIGS, UNSHARE } from '../../rig/catalogue.ts';
 import { launchRig } from '../../rig/launch.ts';
+import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import {
   commandOf,
@@ -17,8 +18,7 @@ import {
   withoutRepeats,
   writePreludes,
 } from '../../support/kmeans.ts';
-import { inLongForm } from '../../support/long.ts';
-import { CLI } from '../../support/processes.ts';
+import { inLongForm, isLong } from '../../support/long.ts';
 import { removeTree } from '../../support/remove-tree.ts';
 import { waitUntil } from '../../support/wait.ts';
 import { isRoot } from '../batch/ordinary-user.ts';
@@ -72,7 +72,9 @@ const install = (): void => {
   writePreludes(project);
   writeFileSync(join(project, 'sum.mjs'), blocksOf('js').join(''));
   writeFileSync(join(project, 'sum.py'), blocksOf('python').join(''));
-  run(project, 'sh', '-c', `${lineOfPage('npx tsc')} --noUncheckedIndexedAccess`);
+  // installed.test.ts checks the declarations of the package, which takes most of the time.
+  const options = `--noUncheckedIndexedAccess --skipLibCheck ${!isLong}`;
+  run(project, 'sh', '-c', `${lineOfPage('npx tsc')} ${options}`);
   run(project, 'sh', '-c', lineOfPage('seq'));
 };
 
@@ -175,7 +177,8 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
       async (context) => {
         const start = await open(context);
         assertEnd(await start(['sh', '-c', lineOfPage(name)]), blocksOf('text')[0] ?? '');
-        for (const language of LANGUAGES)
+        // The next test has the other language under this launcher.
+        for (const language of LANGUAGES.filter((each) => isLong || each !== afterDeath.language))
           assertEnd(await start([...launch, ...commandOf(project, language)]), expected(MEMBERS));
       },
     );
@@ -207,7 +210,8 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
     },
   );
 
-  for (const language of LANGUAGES)
+  // In the short form, the rig has the Python program that resumes.
+  for (const language of ['TypeScript', ...inLongForm('Python')] as const)
     test(
       `${language}: batch jobs join, are cancelled and expire, and the centres are right`,
       { skip: missingSlurm() },
@@ -224,7 +228,7 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
           );
         };
         const status = async (): Promise<string> =>
-          (await cluster.command(process.execPath, [CLI, 'status', '--dir', 'job'])).stdout;
+          (await command(['status', '--dir', path('job')])).stdout;
         const shows = async (text: RegExp): Promise<void> => {
           for (
             const untilMs = Date.now() + PATIENCE_MS;
