@@ -73,8 +73,8 @@ describe('all masters at once', { skip: !isTraceable() && 'strace traces nothing
     it(`job ${job.name} loses nothing at any of its calls`, async () => {
       const recording = await recordJob(job);
       const stored = STORED_CRASHES[job.name];
-      const count = isLong || stored === undefined ? CASES : 0;
-      const cases = sampleOf(casesOf(recording, lossesTried, SEED), count, SEED);
+      const isSampled = isLong || stored === undefined;
+      const cases = isSampled ? sampleOf(casesOf(recording, lossesTried, SEED), CASES, SEED) : [];
       cases.push(firstCase(recording, stored ?? isReliedOn, 'power'));
       if (job.name === 'two')
         cases.push(
@@ -119,10 +119,7 @@ const failingSyncs: readonly (readonly [job: string, step: string])[] = isLong
       // Lines of a table do not move to history/.
       ...(step === 'history' ? [] : [['failures-table', step] as const]),
     ])
-  : [
-      ['failures', 'staged-file'],
-      ['failures-table', 'result'],
-    ];
+  : [['failures-table', 'result']];
 
 describe(
   'a failing sync',
