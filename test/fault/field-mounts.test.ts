@@ -38,6 +38,7 @@ import {
   type LyingSettings,
   type Pair,
 } from '../support/lying-mounts.ts';
+import { inLongForm, skipUnlessLong } from '../support/long.ts';
 import { runToEnd } from '../support/shimmed-run.ts';
 
 const ITEMS = 12;
@@ -79,13 +80,14 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
       }),
     );
 
-  const LIES: readonly (readonly [string, string, LyingSettings, RegExp])[] = [
-    [
+  type Lie = readonly [rows: string, name: string, settings: LyingSettings, text: RegExp];
+  const LIES: readonly Lie[] = [
+    ...inLongForm<Lie>([
       'row 1',
       'are granted to everybody',
       { locks: 'granted' },
       /(got the lock while another master held it|acquired a lock that is held)/,
-    ],
+    ]),
     [
       'rows 1 and 7',
       'are local to each mount',
@@ -116,13 +118,18 @@ describe('two mounts that lie', { skip: lyingMissing, concurrency: 3 }, () => {
     }
   });
 
-  it('row 8: files that are shown as they were a while ago make it slow, not wrong', async (test) => {
-    const pair = await pairOf(test, { 'content-ms': 100 });
-    for (const { status, record } of await records(startQualify(test, pair, 1, patient))) {
-      assert.equal(status, 0, JSON.stringify(record.error));
-      assert.equal(record.generations.length, 2);
-    }
-  });
+  // The run of the next test also proves the lock with late contents.
+  it(
+    'row 8: files that are shown as they were a while ago make it slow, not wrong',
+    { skip: skipUnlessLong },
+    async (test) => {
+      const pair = await pairOf(test, { 'content-ms': 100 });
+      for (const { status, record } of await records(startQualify(test, pair, 1, patient))) {
+        assert.equal(status, 0, JSON.stringify(record.error));
+        assert.equal(record.generations.length, 2);
+      }
+    },
+  );
 
   it('row 8: a run is right where content, sizes and names are late', async (test) => {
     const pair = await pairOf(test, {
