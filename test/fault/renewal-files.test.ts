@@ -91,22 +91,15 @@ const BETWEEN: readonly FileBreak[] = [
     strike: unlinkLock,
     text: /cluster lock file was missing or empty between generations/,
   },
-  {
-    ...BUSY,
-    name: 'coordination directory replaced by a copy',
-    masters: 2,
-    strike: (job) => replaceDirectory(job, job.dir),
-    text: ROOT,
-  },
-  // In the short form each with one number of masters.
-  ...(isLong ? [3] : []).map((masters) => ({
+  // The short form replaces the output directory of a busy job, and this one of a quiet job.
+  ...inLongForm(2, 3).map((masters) => ({
     ...BUSY,
     name: 'coordination directory replaced by a copy',
     masters,
     strike: (job: Job) => replaceDirectory(job, job.dir),
     text: ROOT,
   })),
-  ...(isLong ? [2, 3] : [3]).map((masters) => ({
+  ...[3, ...inLongForm(2)].map((masters) => ({
     ...QUIET,
     name: 'coordination directory replaced by a copy, unnoticed by work',
     masters,
