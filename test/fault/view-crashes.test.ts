@@ -5,7 +5,7 @@
  * the job.
  *
  * Masters are clients of their own by a synthetic identity, so that each view proves a lock. The short
- * form strikes one act or three of each kind; with FLOCKSTEP_TEST_LONG=1 each act of each kind is struck
+ * form strikes one act of each kind; with FLOCKSTEP_TEST_LONG=1 each act of each kind is struck
  * in each phase, at its first, second, … time until there is none any more.
  */
 import assert from 'node:assert/strict';
@@ -38,13 +38,14 @@ const ACTS: (readonly [act: string, phases: readonly Strike['phase'][]])[] = [
   ['unlock /locks/0.N.lock', ['before']],
 ];
 
-/** Of the short form, by kind: which acts are struck, and in which phase. */
-const SHORT: Readonly<Record<Kind, readonly Strike[]>> = {
-  join: [{ act: 'write 1 /tmp/~flockstep-view-v2', phase: 'half' }],
-  leave: [{ act: 'link 1 /views/N.json', phase: 'after' }],
-  evict: [{ act: 'unlock 1 /cluster.N.', phase: 'before' }],
-  'new root': [{ act: 'unlock 1 /locks/0.N.lock', phase: 'before' }],
+/** Of the short form, by kind: which act is struck, and in which phase. */
+const SHORT: Readonly<Record<Kind, Strike>> = {
+  join: { act: 'write 1 /tmp/~flockstep-view-v2', phase: 'half' },
+  leave: { act: 'link 1 /views/N.json', phase: 'after' },
+  evict: { act: 'unlock 1 /cluster.N.', phase: 'before' },
+  'new root': { act: 'unlock 1 /locks/0.N.lock', phase: 'before' },
 };
+const KINDS = Object.keys(SHORT) as Kind[];
 /** Work for a minute with three masters. What is left after the last strike takes no time. */
 const ITEMS_PER_STRIKE = 60;
 const ITEM_SECONDS = 3;
@@ -52,10 +53,11 @@ const ITEM_SECONDS = 3;
 describe('crash points of changes of a view', { skip: shimMissing, concurrency: 4 }, () => {
   const shim = shimForSuite();
 
-  const eachOnce = async (context: TestContext, kind: Kind): Promise<void> => {
-    const job = new ViewJob(context, shim, ITEMS_PER_STRIKE * SHORT[kind].length, ITEM_SECONDS);
-    for (const strike of SHORT[kind]) assert.ok(await job.strike(kind, strike), strike.act);
-    context.diagnostic(`${kind}: ${await job.complete()}`);
+  /** In one job, so that the survivors of a strike serve the next one. */
+  const eachOnce = async (context: TestContext): Promise<void> => {
+    const job = new ViewJob(context, shim, ITEMS_PER_STRIKE * KINDS.length, ITEM_SECONDS);
+    for (const kind of KINDS) assert.ok(await job.strike(kind, SHORT[kind]), SHORT[kind].act);
+    context.diagnostic(await job.complete());
   };
 
   /** Each act at its first, second, … time, until it did not come to that in two transitions. */
@@ -74,8 +76,10 @@ describe('crash points of changes of a view', { skip: shimMissing, concurrency: 
     context.diagnostic(`${kind}: ${await job.complete()}`);
   };
 
-  for (const kind of Object.keys(SHORT) as Kind[])
-    test(`P-170: the proposer dies at an act of its own: ${kind}`, LIMIT, async (context) => {
-      await (isLong ? everyTime : eachOnce)(context, kind);
-    });
+  if (isLong)
+    for (const kind of KINDS)
+      test(`P-170: the proposer dies at an act of its own: ${kind}`, LIMIT, (context) =>
+        everyTime(context, kind),
+      );
+  else test(`P-170: the proposer dies at an act of its own: ${KINDS.join(', ')}`, eachOnce);
 });
