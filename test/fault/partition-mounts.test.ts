@@ -31,6 +31,7 @@ import {
 import { cliArgv, publishedResults, start } from '../process/targets/support.ts';
 import { waitUntil } from '../support/wait.ts';
 import { command } from '../support/command.ts';
+import { skipUnlessLong } from '../support/long.ts';
 
 const TTL_S = 10;
 /** Work for two minutes with one master. What is left after the partition takes no time. */
@@ -121,19 +122,24 @@ const membersNow = ({ ground }: Parted): number[] =>
 describe('a mount that stops answering', { skip: lyingMissing, concurrency: 3 }, () => {
   const pairs = pairsForSuite();
 
-  test('P-172: for less than the TTL: both masters go on', async (context) => {
-    const parted = await startParted(context, await pairs(context), 120);
-    parted.cut();
-    // test/model/partition.test.ts has cuts that come close to the TTL.
-    await sleep(1_500);
-    parted.heal();
-    const { far, ground } = parted;
-    const before = startsIn(ground, (who) => who === 'far');
-    await waitUntil(() => startsIn(ground, (who) => who === 'far') > before, 'it to go on');
-    await complete(parted);
-    assert.equal((await far.ended).status, 0);
-    assert.equal(viewRecords(ground).length, 2, 'nobody was dropped');
-  });
+  // In the short form, model/partition has such cuts, and the next test has a real mount that answers again.
+  test(
+    'P-172: for less than the TTL: both masters go on',
+    { skip: skipUnlessLong },
+    async (context) => {
+      const parted = await startParted(context, await pairs(context), 120);
+      parted.cut();
+      // test/model/partition.test.ts has cuts that come close to the TTL.
+      await sleep(1_500);
+      parted.heal();
+      const { far, ground } = parted;
+      const before = startsIn(ground, (who) => who === 'far');
+      await waitUntil(() => startsIn(ground, (who) => who === 'far') > before, 'it to go on');
+      await complete(parted);
+      assert.equal((await far.ended).status, 0);
+      assert.equal(viewRecords(ground).length, 2, 'nobody was dropped');
+    },
+  );
 
   test('P-174: for longer: the one cut off joins again once it is healed', async (context) => {
     const parted = await startParted(context, await pairs(context));
