@@ -105,7 +105,9 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
       expectEnded(await runJob(test, pair, ['--lock', kind, ...ECHO]), 65, cause);
     });
 
-    it(`${kind} broken later: 70`, async (test) => {
+    // The group without items breaks flock in the short form.
+    const skipLater = kind === 'flock' && skipUnlessLong;
+    it(`${kind} broken later: 70`, { skip: skipLater }, async (test) => {
       const pair = await mountPair(test);
       const begun = `${pair.backing}/begun`;
       const endless = [
@@ -173,7 +175,7 @@ describe('kinds of lock between two mounts', { skip: lyingMissing, concurrency: 
   const ADVICE: readonly (readonly [LyingSettings, string, number])[] = [
     [{ flock: 'local' }, 'fcntl', 1],
     [{ locks: 'local' }, 'names', 65],
-    [{ fcntl: 'local' }, 'flock', 0],
+    ...inLongForm([{ fcntl: 'local' }, 'flock', 0]),
   ];
   for (const [settings, kind, status] of ADVICE)
     it(`${JSON.stringify(settings)}: doctor names ${kind}`, async (test) => {
