@@ -1,17 +1,27 @@
 /** Output that cannot be written, or only in part, ends every command with one line and a non-zero status. */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync, truncateSync } from 'node:fs';
-import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { test, type TestContext } from 'node:test';
+import { after, before as beforeAll, test, type TestContext } from 'node:test';
 import { runCommand } from '../../support/bundle.ts';
 import { COMMANDS } from '../../../src/library/options/table.ts';
 import { buildShim, shimMissing } from '../../../src/testing/faults/index.ts';
 import { command as inProcess } from '../../support/command.ts';
 import { flockstep, makeGround, reportIn, type Ended, type Ground } from '../cli-helpers.ts';
-import { isLong } from '../../support/long.ts';
+import { inLongForm, isLong } from '../../support/long.ts';
+import { removeTree } from '../../support/remove-tree.ts';
 
 /** Far above the size of any file of a small job. */
 const LIMIT_KIB = 16 * 1024;
@@ -79,21 +89,41 @@ const otherLines = [
 
 const allLines = [...jsonLines, ...plainLines, ...otherLines];
 
-const groundWithJob = async (
-  t: TestContext,
-  command: readonly string[] = ECHO,
-): Promise<Ground> => {
-  const ground = makeGround(t, 1);
-  const run = await inProcess(['run', '--output', 'out', ...command], { cwd: ground.path });
+/** These run a job, a proof or a measurement before they print, so the short form tries one line of each. */
+const COSTLY = new Set(['master', 'explore', 'qualify', 'doctor', 'why']);
+const shortLines = [
+  ...jsonLines.filter(([name = '']) => !COSTLY.has(name)),
+  ...plainLines,
+  ...otherLines,
+];
+
+const finish = async (cwd: string, words: readonly string[]): Promise<void> => {
+  const run = await inProcess(words, { cwd });
   assert.equal(run.status, 0, run.stderr);
-  return ground;
 };
 
-const groundWithBothJobs = async (t: TestContext): Promise<Ground> => {
-  const ground = await groundWithJob(t);
-  const words = ['explore', '--output', 'explored', '--input', 'in', '--', 'echo', '{out}'];
-  const run = await inProcess(words, { cwd: ground.path });
-  assert.equal(run.status, 0, run.stderr);
+/** Holds the finished jobs, of which each test gets a copy. */
+const template = mkdtempSync(join(tmpdir(), 'flockstep-unwritable-'));
+after(() => removeTree(template));
+beforeAll(async () => {
+  mkdirSync(join(template, 'in'));
+  writeFileSync(join(template, 'in/0.txt'), 'input 0\n');
+  await finish(template, ['run', '--output', 'out', ...ECHO]);
+  await finish(template, [
+    'explore',
+    '--output',
+    'explored',
+    '--input',
+    'in',
+    '--',
+    'echo',
+    '{out}',
+  ]);
+});
+
+const groundWithJobs = (t: TestContext): Ground => {
+  const ground = makeGround(t, 0);
+  cpSync(template, ground.path, { recursive: true });
   return ground;
 };
 
@@ -165,8 +195,8 @@ test('every command has a row in the table of this test', () => {
 });
 
 test('every command fails when its standard output is a full device', async (t) => {
-  const { path } = await groundWithBothJobs(t);
-  for (const words of allLines)
+  const { path } = groundWithJobs(t);
+  for (const words of isLong ? allLines : shortLines)
     await t.test(words.join(' '), { timeout: 60_000 }, async (each) => {
       const ended = needsProcess(words)
         ? await runPrinting(each, words, { cwd: path, before: TO_FULL_DEVICE })
@@ -180,11 +210,9 @@ test('every command fails when its standard output is a full device', async (t) 
 });
 
 test('a command fails when its standard output is cut by a short write', async (t) => {
-  const ground = await groundWithBothJobs(t);
+  const ground = groundWithJobs(t);
   // The test above shows that the other commands write through the same stream as these.
-  const sample = plainLines.filter(([name = '']) =>
-    ['run', 'agent', 'results', 'pause'].includes(name),
-  );
+  const sample = plainLines.filter(([name = '']) => ['run', 'agent', 'results'].includes(name));
   for (const words of isLong ? allLines : sample)
     await t.test(words.join(' '), { timeout: 60_000 }, async (each) => {
       const file = nearlyFull(ground, 'stdout', 1);
@@ -200,9 +228,9 @@ test('a command fails when its standard output is cut by a short write', async (
 });
 
 test('a closed pipe is no failure, and neither is a remark that cannot be written', async (t) => {
-  const { path } = await groundWithJob(t);
+  const { path } = groundWithJobs(t);
   const printing = ['run', '--output', 'piped', '--print', ...ECHO];
-  for (const words of [['--version'], ['results', 'out'], printing, printing]) {
+  for (const words of [...inLongForm(['--version']), ['results', 'out'], printing, printing]) {
     const { child, ended } = flockstep(t, words, { cwd: path });
     child.stdout?.destroy();
     assert.deepEqual(await ended, { status: 0, stdout: '', stderr: '' });
@@ -243,7 +271,8 @@ test('a job log that is cut ends in a whole line, and fails the run and its repo
 
 test('an export or a report that is cut leaves no part of a file, and can be repeated', async (t) => {
   const noisy = ['--quiet', '--', 'sh', '-c', 'head -c 3000 /dev/zero >&$1', 'sh', '{}', ':::'];
-  const { path } = await groundWithJob(t, [...noisy, '1', '2']);
+  const { path } = makeGround(t, 0);
+  await finish(path, ['run', '--output', 'out', ...noisy, '1', '2']);
   const sizes = (): number[] =>
     readdirSync(join(path, 'tree'), { recursive: true, encoding: 'utf8' })
       .filter((name) => name !== '.flockstep-export')
@@ -263,7 +292,7 @@ test('an export or a report that is cut leaves no part of a file, and can be rep
 });
 
 test('an error that only fsync or close reports counts', { skip: shimMissing() }, async (t) => {
-  const { path } = await groundWithJob(t);
+  const { path } = groundWithJobs(t);
   const shim = buildShim(path);
   const running = ['run', '--output', 'new'];
   const cases = [
