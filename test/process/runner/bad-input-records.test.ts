@@ -89,14 +89,15 @@ const oversized =
     truncateSync(path, bound + 1);
 
 /** The short form tries every damage on the latest view, and on other records the usual ones and `more`. */
-const sealedWith = (more: string, bound: number): Record<string, Mutation> => ({
-  ...Object.fromEntries(
-    Object.entries(SEALED).filter(
-      ([name]) => isLong || ['truncated', 'a flipped byte', more].includes(name),
+const sampled = (all: Readonly<Record<string, Mutation>>, more: string): Record<string, Mutation> =>
+  Object.fromEntries(
+    Object.entries(all).filter(
+      ([name]) => isLong || ['truncated', 'a flipped byte', 'oversized', more].includes(name),
     ),
-  ),
-  oversized: oversized(bound),
-});
+  );
+
+const sealedWith = (more: string, bound: number): Record<string, Mutation> =>
+  sampled({ ...SEALED, oversized: oversized(bound) }, more);
 
 /** A job of one shard and one master, stopped after its first item. Its inputs are a list. */
 const makeStoppedJob = async (t: TestContext, ground: Ground, isStored = false): Promise<void> => {
@@ -190,25 +191,32 @@ const KINDS: readonly Kind[] = [
   },
   {
     name: 'the register of a master of the latest view',
-    mutations: {
-      ...DAMAGED,
-      'a flipped byte': (path, good) => {
-        const bytes = Buffer.from(good);
-        for (const at of [100, 4196]) bytes[at] = (bytes[at] as number) ^ 1;
-        writeFileSync(path, bytes);
+    mutations: sampled(
+      {
+        ...DAMAGED,
+        'a flipped byte': (path, good) => {
+          const bytes = Buffer.from(good);
+          for (const at of [100, 4196]) bytes[at] = (bytes[at] as number) ^ 1;
+          writeFileSync(path, bytes);
+        },
+        'another version': (path, good) =>
+          writeFileSync(
+            path,
+            good.toString('latin1').replaceAll('-frame-v7', '-frame-v9'),
+            'latin1',
+          ),
+        'a duplicate key': (path, good) =>
+          writeFileSync(
+            path,
+            good
+              .toString('latin1')
+              .replaceAll('{"schema":"flockstep-frame-v7",', '{"rank":0,"rank":0,'),
+            'latin1',
+          ),
+        oversized: oversized(2 * 16 * MIB + 4096),
       },
-      'another version': (path, good) =>
-        writeFileSync(path, good.toString('latin1').replaceAll('-frame-v7', '-frame-v9'), 'latin1'),
-      'a duplicate key': (path, good) =>
-        writeFileSync(
-          path,
-          good
-            .toString('latin1')
-            .replaceAll('{"schema":"flockstep-frame-v7",', '{"rank":0,"rank":0,'),
-          'latin1',
-        ),
-      oversized: oversized(2 * 16 * MIB + 4096),
-    },
+      'another version',
+    ),
     path: (ground) => onlyNameIn(join(directoryOf(ground), 'registers'), ([first]) => first),
     away: 'completes',
   },
@@ -374,7 +382,10 @@ for (const where of ['sealed', 'published'] as const)
     const published = join(ground.output, 'results', item.slice(0, 2), `${item}.json`);
     const path = where === 'sealed' ? sealed : published;
     const whole = readFileSync(sealed);
-    const mutations = { ...SEALED, oversized: oversized(320 * MIB) };
+    const mutations = sealedWith(
+      where === 'sealed' ? 'another version' : 'a symbolic link',
+      320 * MIB,
+    );
     await Promise.all(
       Object.entries(mutations).map(async ([name, mutation], index) => {
         const copy = makeGround(t, 0);
