@@ -21,8 +21,10 @@ import { join, resolve } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { readResults, type ItemResult } from 'flockstep';
 import { flockstep, reportIn, waitUntil, type Running } from '../process/cli-helpers.ts';
+import { command } from '../support/command.ts';
 import { inLongForm, isLong } from '../support/long.ts';
 import { MountGround, mountsMissing } from '../support/mounts.ts';
+import { cleanEnvironment } from '../support/processes.ts';
 import { folder } from './support.ts';
 
 /** Where a command line finds a job. */
@@ -172,7 +174,7 @@ const BEFORE_STOP = 4;
  */
 const sleepScript = (root: string): string => `#!/bin/sh
 echo "$FLOCKSTEP_ITEM" >>"${root}/ran"
-[ "$(wc -l <"${root}/ran")" -ge ${BEFORE_STOP} ] || exit 0
+[ -e "${root}/held" ] && [ "$(wc -l <"${root}/ran")" -ge ${BEFORE_STOP} ] || exit 0
 PATH=\${PATH#*:}
 while [ -e "${root}/held" ]; do sleep 0.05; done
 `;
@@ -187,27 +189,33 @@ const resume = async (context: TestContext, job: StoredJob, move: Relocation): P
   const ground = new MountGround(context);
   const { root } = ground;
   for (const name of ['first', 'bin']) mkdirSync(join(root, name));
-  execFileSync('tar', ['xzf', join(folder, job.archive), '-C', join(root, 'first')]);
+  // The names in some archives begin with `./`.
+  const members = ['--no-anchored', job.name, job.name === 'tree' ? 'tree.sh' : 'cmd.sh'];
+  execFileSync('tar', ['xzf', join(folder, job.archive), '-C', join(root, 'first'), ...members]);
   writeFileSync(join(root, 'bin/sleep'), sleepScript(root), { mode: 0o755 });
   writeFileSync(join(root, 'ran'), '');
   const ran = (): string[] => readFileSync(join(root, 'ran'), 'utf8').split('\n').slice(0, -1);
 
   const first = relativeTo(join(root, 'first', job.name));
   const names = job.stdin === undefined ? [] : readdirSync(join(first.cwd, 'in')).toSorted();
-  const run = (place: Place): Running => {
-    const options = ['--output', place.output, '--workers', '2', '--member-ttl', '10', '--json'];
-    return flockstep(context, ['run', ...options, ...job.words(place)], {
+  // While another test's command runs, `process.env` has that test's PATH.
+  const environment = { PATH: `${root}/bin:${cleanEnvironment['PATH']}` };
+  const lineAt = (place: Place): string[] => [
+    ...['run', '--output', place.output, '--workers', '2', '--member-ttl', '10', '--json'],
+    ...job.words(place),
+  ];
+  const start = (place: Place): Running =>
+    flockstep(context, lineAt(place), {
       cwd: place.cwd,
-      environment: { PATH: `${root}/bin:${process.env['PATH']}` },
+      environment,
       stdin: job.stdin?.(place, names) ?? '',
     });
-  };
   const stored = await endedItems(join(first.cwd, 'out'));
   assert.equal(stored.length, job.finished);
 
   if (isLong || job.name === 'killed') {
     writeFileSync(join(root, 'held'), '');
-    const stopped = run(first);
+    const stopped = start(first);
     const hasEnded = (): boolean => stopped.child.exitCode !== null;
     await waitUntil(() => ran().length >= BEFORE_STOP || hasEnded(), 'the first executions');
     stopped.child.kill('SIGTERM');
@@ -217,7 +225,9 @@ const resume = async (context: TestContext, job: StoredJob, move: Relocation): P
   }
 
   const second = move.apply(ground, job.name);
-  const ended = await run(second).ended;
+  const ended = await (job.stdin === undefined
+    ? command(lineAt(second), { cwd: second.cwd, environment })
+    : start(second).ended);
   assert.equal(ended.status, job.failed === 0 ? 0 : 1, ended.stderr);
   const { items, published, failed, remaining } = reportIn(ended);
   assert.deepEqual(
