@@ -80,7 +80,8 @@ class Job {
     this.context = context;
     this.root = temporaryDirectory(context);
     this.path = join(this.root, name);
-    execFileSync('tar', ['xzf', join(folder, archive), '-C', this.root]);
+    const members = name === 'campaign' ? [name, 'steps.sh'] : [name];
+    execFileSync('tar', ['xzf', join(folder, archive), '-C', this.root, ...members]);
     // The commands of RELEASES call `sleep` once. This one records the item instead.
     mkdirSync(join(this.root, 'first'));
     const record = `#!/bin/sh\necho "$FLOCKSTEP_ITEM" >>"${this.path}/ran"\n`;
