@@ -4,6 +4,7 @@ import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { awaitEnd } from '../../../src/library/api/status/wait.ts';
+import { inLongForm } from '../../support/long.ts';
 import { withRequestFault } from '../steering-helpers.ts';
 import { setUp, type Place } from '../submit-place.ts';
 
@@ -50,7 +51,7 @@ test('a master whose directory is replaced while it runs leaves the new submissi
   assert.deepEqual([lines('ran'), lines('submitted').length], [['a'], 2]);
 });
 
-for (const signal of ['SIGTERM', 'SIGUSR2'])
+for (const signal of ['SIGTERM', ...inLongForm('SIGUSR2')])
   test(`${signal} while a master starts replaces its batch job, and does not end the submission`, async (context) => {
     const place = setUp(context);
     const { root, run, call, lines } = place;
@@ -331,10 +332,12 @@ test('of two submissions that did not see each other, only the later one works',
   assert.deepEqual(lines('ran'), []);
 });
 
-test('a line that has lost its pipe does not replace the items that wait', (context) => {
-  const { run } = setUp(context);
+test('a line that has lost its pipe does not replace the items that wait', async (context) => {
+  const { run, call } = setUp(context);
   const line = 'flockstep submit --each-line - -- echo {}';
   run(`echo a | ${line}; : >queue`);
   assert.match(run(line, 69).stderr, /standard input is empty.*flockstep resume/);
-  assert.match(run('flockstep resume && begin 2 && flockstep results').stdout, /^a\tdone/m);
+  await call('flockstep resume');
+  run('begin 2');
+  assert.match((await call('flockstep results')).stdout, /^a\tdone/m);
 });
