@@ -9,6 +9,7 @@ import { test, type TestContext } from 'node:test';
 import { readResults } from 'flockstep';
 import type { Status } from '../../../src/base/records/generated/status.ts';
 import type { Why } from '../../../src/base/records/generated/why.ts';
+import { inLongForm } from '../../support/long.ts';
 import { workbookOf } from '../../unit/support/workbook.ts';
 import { printed, setUp as setUpPlace } from '../submit-place.ts';
 
@@ -68,14 +69,16 @@ for (const [kind, files, inputs, expected] of [
     '--input in/list -- NOTE {/}',
     'a,b',
   ],
-  [
-    'a list and a directory',
-    'mkdir -p d; touch d/x; echo in/a >list',
-    '--input list --input d -- NOTE {/}',
-    'a,x',
-  ],
-  ['a table', 'printf "n;m\\n1;2\\n" >list', '--table list -- NOTE {m} {n}', '2 1'],
   ['two files of values', 'echo 1 >list; echo 2 >in/list', '-- NOTE :::: list in/list', '1 2'],
+  ...inLongForm(
+    [
+      'a list and a directory',
+      'mkdir -p d; touch d/x; echo in/a >list',
+      '--input list --input d -- NOTE {/}',
+      'a,x',
+    ],
+    ['a table', 'printf "n;m\\n1;2\\n" >list', '--table list -- NOTE {m} {n}', '2 1'],
+  ),
 ] as const)
   test(`${kind}: the nodes need no original, and run finds their items done`, async (context) => {
     const { run, call, ran } = setUp(context);
