@@ -112,7 +112,12 @@ const history = async (seed: number): Promise<void> => {
   world.remove();
 };
 
-for (let seed = 1; seed <= amount('FLOCKSTEP_STORE_SEEDS', 3, 300); seed++)
+/** Together, the seeds 2 and 3 draw every event, and have both forms of results. */
+const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 2, 1);
+/** The short form kills `gc` at every third call. */
+const KILL_STEP = isLong ? 1 : 3;
+
+for (let seed = FIRST_SEED; seed < FIRST_SEED + amount('FLOCKSTEP_STORE_SEEDS', 2, 300); seed++)
   test(`no reader gives wrong bytes, and the advised run mends the job (seed ${seed})`, () =>
     history(seed));
 
@@ -124,7 +129,7 @@ for (const option of ['replaced', 'files'] as const)
     start.salt = 1;
     await start.run('--rerun', 'all');
     let calls = 1;
-    for (; ; calls++) {
+    for (; ; calls += KILL_STEP) {
       const world = start.copy();
       const outcome = await world.gc(option, killedAt(calls));
       assert.doesNotMatch((await world.export()).stderr, /is lost/);
