@@ -47,6 +47,8 @@ export const WAITING: readonly string[] = [
   'process/jobs/slurm-events',
   'process/docs/manual',
   'process/jobs/scenarios-slurm',
+  'process/frontends/submit-steering',
+  'released/resumed-jobs',
   'rig/rigs',
   'process/jobs/scenarios-grid-engine',
   'process/host/afl-campaign',
