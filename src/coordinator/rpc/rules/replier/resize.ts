@@ -9,8 +9,7 @@
  */
 import { check } from '../../../../base/errors/assert.ts';
 import { successor } from '../sequence.ts';
-import { liveSession, applyAndCollect } from './state.ts';
-import type { ReplierState, Run } from './state.ts';
+import { applyAndCollect, liveSession, type ReplierState, type Run } from './state.ts';
 import type { Change, SessionEntry, SessionRecord } from './table.ts';
 
 /** A session grows by a fifth, and at least by one slot. */
