@@ -153,33 +153,35 @@ test('each way can be forced', async () => {
     assert.deepEqual(usesOf(await runJob({}, { carrier })), [carrier, carrier]);
 });
 
-test('P-15 what is seen first of a master says already where its later frames stand', async () => {
-  await simulate({ seed: 31, clients: 2, synthetic: false }, async (world) => {
-    world.files.put('input/only', Buffer.from('the only item'));
-    const shown: unknown[] = [];
-    /** Looks at a master's own register just before anybody can know of it. */
-    const spied = ({ directory, clock, incarnation }: MasterPorts): SharedDirectory =>
-      overriding(directory, {
-        createOnce: (path, ...rest) => {
-          if (shown.length < 2 && path === layout.rosterRecord(defaults.run, incarnation)) {
-            const frame = new PeerRegister(directory, clock, incarnation).poll();
-            shown.push([frame?.carrier.uses, directory.listFresh(layout.trail(incarnation))]);
-          }
-          return directory.createOnce(path, ...rest);
-        },
-      });
-    const masters = [0, 1].map((rank) =>
-      startMaster(world, {
-        client: rank,
-        command: () => ({}),
-        options: { rank },
-        around: (ports) => ({ ...ports, directory: spied(ports), readsQuickly: () => false }),
-      }),
-    );
-    for (const { exit } of masters) assert.equal(outcomeOf(await exit).error, null);
-    assert.deepEqual(shown, [
-      ['both', ['1.json']],
-      ['both', ['1.json']],
-    ]);
+for (const isQuick of [false, true])
+  test(`P-15 what is seen first of a master says already where its later frames stand, if its reads ${isQuick ? 'come from a cache' : 'reach a server'}`, async () => {
+    await simulate({ seed: 31, clients: 2, synthetic: false }, async (world) => {
+      world.files.put('input/only', Buffer.from('the only item'));
+      const shown: unknown[] = [];
+      /** Looks at a master's own register just before anybody can know of it. */
+      const spied = ({ directory, clock, incarnation }: MasterPorts): SharedDirectory =>
+        overriding(directory, {
+          keepsOwnTime: () => false,
+          createOnce: (path, ...rest) => {
+            if (shown.length < 2 && path === layout.rosterRecord(defaults.run, incarnation)) {
+              const frame = new PeerRegister(directory, clock, incarnation).poll();
+              shown.push([frame?.carrier.uses, directory.listFresh(layout.trail(incarnation))]);
+            }
+            return directory.createOnce(path, ...rest);
+          },
+        });
+      const masters = [0, 1].map((rank) =>
+        startMaster(world, {
+          client: rank,
+          command: () => ({}),
+          options: { rank },
+          around: (ports) => ({ ...ports, directory: spied(ports), readsQuickly: () => isQuick }),
+        }),
+      );
+      for (const { exit } of masters) assert.equal(outcomeOf(await exit).error, null);
+      assert.deepEqual(shown, [
+        ['both', ['1.json']],
+        ['both', ['1.json']],
+      ]);
+    });
   });
-});

@@ -170,7 +170,9 @@ const carrierOf = (
   new CarrierControl({
     clock,
     option: options.carrier ?? 'auto',
-    readsQuickly: ports.readsQuickly ?? (() => true),
+    // On a file system that is not local, quick reads may come from a stale cache [P-17].
+    readsQuickly: () =>
+      ports.directory.keepsOwnTime?.() !== false && (ports.readsQuickly?.() ?? true),
     isCompared: (options.rank ?? 0) <= MASTERS_INLINE_MAX,
   });
 
