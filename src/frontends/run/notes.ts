@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { eventLine } from '../../display/text/progress.ts';
 import { printable } from '../../base/strings/words.ts';
 import { NOTHING_LEFT } from '../../display/text/why.ts';
-import type { Log } from '../../base/ports/log.ts';
+import type { Log, LogSwitches } from '../../base/ports/log.ts';
 import type { MasterPorts } from '../../base/ports/master.ts';
 import type { Note } from '../../base/records/generated/note.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -51,8 +51,8 @@ export class Notes {
   wrap(log: Log): Log {
     const noted =
       (level: 'info' | 'warn' | 'error') =>
-      (fields: Record<string, unknown>, message: string): void => {
-        if (fields['isForPeople'] !== true) this.add(kindOf(fields), textOf(fields, message));
+      (fields: LogSwitches, message: string): void => {
+        if (fields.isForPeople !== true) this.add(kindOf(fields), textOf(fields, message));
         log[level](fields, message);
       };
     return { ...log, info: noted('info'), warn: noted('warn'), error: noted('error') };

@@ -18,7 +18,7 @@ import { stoppedEarly, type MasterOutcome } from '../../coordinator/members/even
 import { openHost } from '../../library/api/master.ts';
 import type { HostOptions } from '../../library/options/host-options.ts';
 import { runMaster } from '../../runner/master/master.ts';
-import { silentLog, type Log } from '../../base/ports/log.ts';
+import { silentLog, type Log, type LogSwitches } from '../../base/ports/log.ts';
 import { Progress } from '../../display/text/progress.ts';
 import { jsonText } from '../../display/text/format.ts';
 import { reportOf, type Report } from '../../jobs/reader/report-record.ts';
@@ -87,12 +87,12 @@ const logTo = (
   { quiet, isVerbose, isEmbedded = false, progress: mode }: Settings,
 ): Log => ({
   ...silentLog,
-  info: ({ isForPeople, isProgress }, message) => {
+  info: ({ isForPeople, isProgress }: LogSwitches, message) => {
     if (isProgress === true && mode === 'none') return;
     if (!quiet && isForPeople === true) progress.print(printable(message));
   },
-  warn: (fields, message) => {
-    if (!quiet || isEmbedded || fields['overridesQuiet'] === true)
+  warn: (fields: LogSwitches, message) => {
+    if (!quiet || isEmbedded || fields.overridesQuiet === true)
       progress.print(`warning: ${lineOf(fields, message, isVerbose)}`);
   },
   error: (fields, message) => progress.print(lineOf(fields, message, isVerbose)),

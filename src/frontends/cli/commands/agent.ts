@@ -25,7 +25,7 @@ import { RealClock, withinRealTime } from '../../../host/process/clock.ts';
 import { fileCorpusOptions, openPorts } from '../../../library/api/host.ts';
 import { reportOf } from '../../../jobs/reader/report-record.ts';
 import { jsonText } from '../../../display/text/format.ts';
-import { silentLog } from '../../../base/ports/log.ts';
+import { silentLog, type LogSwitches } from '../../../base/ports/log.ts';
 import { runPlainMaster } from '../../../runner/master/plain-master.ts';
 import { memberPlacementOf } from '../../../jobs/site/launcher.ts';
 import { FiguresPublisher } from '../../run/figures.ts';
@@ -199,7 +199,7 @@ export const agent = async (parsed: Parsed): Promise<number> => {
   const program = new Program();
   const log = {
     ...silentLog,
-    warn: ({ isAboutOption }: Record<string, unknown>, message: string): void => {
+    warn: ({ isAboutOption }: LogSwitches, message: string): void => {
       if (isAboutOption === true && !settings.quiet) printWarning(message);
     },
     error: (fields: Record<string, unknown>, message: string): void => {

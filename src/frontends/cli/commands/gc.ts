@@ -11,7 +11,7 @@ import { placeOfJob } from '../../../jobs/reader/locate.ts';
 import { portsOf } from '../../../jobs/reader/open.ts';
 import { refusePurged } from '../../../jobs/store/purge.ts';
 import type { Parsed } from '../../../library/options/parse.ts';
-import { silentLog, type Log } from '../../../base/ports/log.ts';
+import { silentLog, type Log, type LogSwitches } from '../../../base/ports/log.ts';
 import { FlockstepError, isFlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import type { Collection } from '../../../base/records/generated/collection.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -22,7 +22,7 @@ import { openForWriting } from '../steering/requester.ts';
 
 const log: Log = {
   ...silentLog,
-  info: ({ isForPeople }, text) =>
+  info: ({ isForPeople }: LogSwitches, text) =>
     void (isForPeople === true && printMessage(`flockstep: ${text}\n`)),
 };
 

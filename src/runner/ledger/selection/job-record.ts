@@ -5,7 +5,7 @@
 import { FlockstepError } from '../../../base/errors/errors.ts';
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { openRecord, sealRecord } from '../../../base/records/envelope.ts';
-import type { Log } from '../../../base/ports/log.ts';
+import { ABOUT_OPTION, type Log } from '../../../base/ports/log.ts';
 import type { Clock } from '../../../base/ports/clock.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { segmentName } from '../../../base/records/segment.ts';
@@ -60,7 +60,7 @@ export const warnOfUnusedIdentity = (
 ): void => {
   if (oncePerContent === true && job.items === 'named')
     log.warn(
-      { isAboutOption: true },
+      ABOUT_OPTION,
       '--once-per-content has no effect on a job that began without it; ' +
         '`flockstep gc --retire` or another --output begins a new job',
     );
