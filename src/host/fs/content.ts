@@ -22,7 +22,7 @@ import { closeQuietly, closeWith, isAbsent, openFresh, openWith, READ_FLAGS } fr
 import { retryBriefly } from '../../base/async/retry-policy.ts';
 import { isMomentary } from '../../base/errors/file-failure.ts';
 import { closeAsync, writeAllAsync } from './descriptors.ts';
-import { renewInputDirectory, renewInputLink } from './name-cache.ts';
+import { renewDirectoryAsync, renewLinkAsync } from './name-cache.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
 
@@ -63,14 +63,14 @@ const flagsOf = (options: ContentOptions): number =>
 
 const openFile = async (path: string | Buffer, options: ContentOptions): Promise<OpenFile> => {
   const follows = options.follow === true;
-  if (follows) await renewInputDirectory(directoryOf(path));
+  if (follows) await renewDirectoryAsync(directoryOf(path));
   const calls = follows ? await callsForInput(path) : callsFor(path);
   try {
     return { calls, descriptor: await openWith(calls, path, READ_FLAGS) };
   } catch (error) {
     if (!follows || errnoOf(error) !== 'ELOOP') throw error;
   }
-  await renewInputLink(path);
+  await renewLinkAsync(path);
   return { calls, descriptor: await openWith(calls, path, flagsOf(options)) };
 };
 

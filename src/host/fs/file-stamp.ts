@@ -18,9 +18,9 @@ import type { Stamp } from '../../base/records/items/stamp.ts';
 import { directoryOf } from './file-names.ts';
 import { callsForInput, lstatAsync, statAsync } from './input-calls.ts';
 import {
-  inputTargetOf,
-  renewInputDirectory,
-  renewInputLink,
+  targetOfAsync,
+  renewDirectoryAsync,
+  renewLinkAsync,
   renewName,
   targetOf,
 } from './name-cache.ts';
@@ -86,10 +86,10 @@ export const cachedStatusAsync = (path: string | Buffer): Promise<BigIntStats | 
 
 /** Like `statAsync`, but it sees the names that other hosts have changed before this run began. */
 export const renewedStatAsync = async (path: string | Buffer): Promise<BigIntStats | null> => {
-  await renewInputDirectory(directoryOf(path));
+  await renewDirectoryAsync(directoryOf(path));
   const status = await lstatAsync(path);
   if (status?.isSymbolicLink() !== true) return status;
-  await renewInputLink(path);
+  await renewLinkAsync(path);
   return statAsync(path);
 };
 
@@ -103,7 +103,7 @@ const foundStatusAsync = async (path: string | Buffer): Promise<BigIntStats | nu
   }
   const above = directoryOf(path);
   if (String(above) === String(path) || (await freshStatusAsync(above)) === null) return null;
-  const target = await inputTargetOf(path);
+  const target = await targetOfAsync(path);
   return target === null ? cachedStatusAsync(path) : foundStatusAsync(target);
 };
 

@@ -52,7 +52,7 @@ export const targetOf = (path: Path): Path | null =>
   unlessFailing(() => besideLink(path, readlinkSync(path, 'buffer')));
 
 /** Like `targetOf`. It blocks only on a local disk. */
-export const inputTargetOf = async (path: Path): Promise<Path | null> =>
+export const targetOfAsync = async (path: Path): Promise<Path | null> =>
   (await callsInDirectory(directoryOf(path)))
     .readlink(path)
     .then((target) => besideLink(path, target), onFailure(null));
@@ -78,35 +78,35 @@ export const renewName = (path: Path, links = 0): void => {
   if (target !== null) renewName(target, links + 1);
 };
 
-const openInputDirectory = async (directory: Path, links: number): Promise<void> => {
-  if (!isTop(directory)) await renewInputDirectory(directoryOf(directory), links);
+const openDirectoryAsync = async (directory: Path, links: number): Promise<void> => {
+  if (!isTop(directory)) await renewDirectoryAsync(directoryOf(directory), links);
   const calls = await callsInDirectory(directory);
   try {
     await closeWith(calls, await openWith(calls, directory, FLAGS));
   } catch (error) {
     ignoreFailure(error);
-    const target = links < LINKS_MAX ? await inputTargetOf(directory) : null;
-    if (target !== null) await renewInputDirectory(target, links + 1);
+    const target = links < LINKS_MAX ? await targetOfAsync(directory) : null;
+    if (target !== null) await renewDirectoryAsync(target, links + 1);
   }
   markRenewed(keyOf(directory));
 };
 
 /** Renews the names in a directory, and those on the way to it. It blocks only on a local disk. */
-export const renewInputDirectory = async (directory: Path, links = 0): Promise<void> => {
+export const renewDirectoryAsync = async (directory: Path, links = 0): Promise<void> => {
   const key = keyOf(directory);
   if (renewed.has(key)) return;
   // In a circle of links, a renewal would wait for itself.
-  if (links > 0) return openInputDirectory(directory, links);
+  if (links > 0) return openDirectoryAsync(directory, links);
   const running =
-    renewing.get(key) ?? openInputDirectory(directory, 0).finally(() => renewing.delete(key));
+    renewing.get(key) ?? openDirectoryAsync(directory, 0).finally(() => renewing.delete(key));
   renewing.set(key, running);
   return running;
 };
 
 /** Like `renewName`, for a file of an item that has turned out to be a link. */
-export const renewInputLink = async (path: Path, links = 0): Promise<void> => {
-  const target = links < LINKS_MAX ? await inputTargetOf(path) : null;
+export const renewLinkAsync = async (path: Path, links = 0): Promise<void> => {
+  const target = links < LINKS_MAX ? await targetOfAsync(path) : null;
   if (target === null) return;
-  await renewInputDirectory(directoryOf(target));
-  await renewInputLink(target, links + 1);
+  await renewDirectoryAsync(directoryOf(target));
+  await renewLinkAsync(target, links + 1);
 };

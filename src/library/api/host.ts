@@ -64,7 +64,7 @@ import { ContentIndex } from '../../jobs/store/content-index.ts';
 import type { Result } from '../../base/records/result.ts';
 import { besideScripts } from '../../host/workers/command/neighbours.ts';
 import { companionsOf } from '../../jobs/pipelines/shared/files.ts';
-import { forgetRenewedNames, renewInputDirectory } from '../../host/fs/name-cache.ts';
+import { forgetRenewedNames, renewDirectoryAsync } from '../../host/fs/name-cache.ts';
 import { declarationsOf } from '../../base/template/declared-paths.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { deferred } from '../../base/async/queues.ts';
@@ -216,7 +216,7 @@ export const fileCorpusOptions = async (
   checkPaths(host);
   const { directory, output } = directoriesOf(host);
   forgetRenewedNames();
-  await renewInputDirectory(dirname(output));
+  await renewDirectoryAsync(dirname(output));
   if ((options.rank ?? 0) === 0) await refusePurged(directory);
   const remark = (text: string): void => log.info(FOR_PEOPLE, text);
   if (host.watch === true && usesDirectory(options))

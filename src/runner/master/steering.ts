@@ -75,12 +75,12 @@ export class Steering {
   private change = deferred();
   private isPauseLogged = false;
 
-  constructor(start: Membership, master: Steered) {
-    this.membership = start;
+  constructor(membership: Membership, master: Steered) {
+    this.membership = membership;
     this.master = master;
-    this.log = start.requests;
-    this.activeAtMs = start.ports.clock.now();
-    start.control.feeder?.((position) => this.applyUntil(position));
+    this.log = membership.requests;
+    this.activeAtMs = membership.ports.clock.now();
+    membership.control.feeder?.((position) => this.applyUntil(position));
   }
 
   get followed(): Followed {

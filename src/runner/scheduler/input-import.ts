@@ -480,23 +480,23 @@ const inWritingOrder = (
 /**
  * Describes the `count` items that earlier runs added. Their identities are loaded on first use.
  */
-export const knownTo = (inputs: Selector, count: number): NonNullable<ScanShare['known']> => {
+export const knownTo = (selector: Selector, count: number): NonNullable<ScanShare['known']> => {
   let isKnown: ((identity: string) => boolean) | undefined;
   const has = (name: string, origin?: string): boolean =>
-    (isKnown ??= inputs.lookup('job'))(inputs.identityOf(name, origin));
+    (isKnown ??= selector.lookup('job'))(selector.identityOf(name, origin));
   return { count, has };
 };
 
-export const enteredJob = (inputs: Selector, refresh?: () => Promise<void>): EnteredJob => ({
-  selection: inputs.selection,
-  ...inputs.identity,
+export const enteredJob = (selector: Selector, refresh?: () => Promise<void>): EnteredJob => ({
+  selection: selector.selection,
+  ...selector.identity,
   countSelected: async () => {
     await refresh?.();
-    const { items, earlier = 0 } = countsOf(inputs.states);
+    const { items, earlier = 0 } = countsOf(selector.states);
     return items - earlier;
   },
   files: {
-    versionsOf: (identity, now) => inputs.versionsOf(identity, now),
+    versionsOf: (identity, now) => selector.versionsOf(identity, now),
     ...(refresh === undefined ? {} : { refresh }),
   },
 });
