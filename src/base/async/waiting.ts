@@ -16,15 +16,15 @@ export const unlessAborted = async <T>(work: Promise<T>, signal?: AbortSignal): 
   }
 };
 
-/** Waits for `work`, but for at most `limitMs`. No timer is left. */
-export const within = async (
+/** The result of `work`, or undefined after `limitMs`. No timer is left. */
+export const within = async <T>(
   clock: Pick<Clock, 'sleep'>,
   limitMs: number,
-  work: Promise<unknown> | undefined,
-): Promise<void> => {
+  work: Promise<T> | undefined,
+): Promise<T | void> => {
   const timer = new AbortController();
   try {
-    await Promise.race([work, clock.sleep(limitMs, timer.signal)]);
+    return await Promise.race([work, clock.sleep(limitMs, timer.signal)]);
   } finally {
     timer.abort('ended');
   }

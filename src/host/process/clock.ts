@@ -41,7 +41,5 @@ export class RealClock implements Clock {
 }
 
 /** `within`, by the real clock. */
-export const withinRealTime = (
-  limitMs: number,
-  work: Promise<unknown> | undefined,
-): Promise<void> => within(new RealClock(), limitMs, work);
+export const withinRealTime = <T>(limitMs: number, work?: Promise<T>): Promise<T | void> =>
+  within(new RealClock(), limitMs, work);

@@ -53,7 +53,8 @@ import { exactEnvironment, rawVariables } from '../process/raw-bytes.ts';
 import { withChanges, type EnvironmentChanges } from './setup-shell.ts';
 import { HostTurns } from './start-turns.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
-import { handledElsewhere, isProgrammingError } from '../../base/errors/expected-failures.ts';
+import { isProgrammingError } from '../../base/errors/expected-failures.ts';
+import { deferred, type Deferred } from '../../base/async/queues.ts';
 
 export const KILL_GRACE_MS = 2000;
 const LEFTOVER_WAIT_MS = 5000;
@@ -151,11 +152,11 @@ export class HostedWorkerPool implements WorkerPool {
   private outbox: Outbox | null = null;
   private events: WorkerEvents | null = null;
   /** Settles `start`. Null once every worker has been ready. */
-  private starting: { resolve(): void; reject(error: Error): void } | null = null;
+  private starting: Deferred | null = null;
   /** Set while the `--setup` command runs. */
   private onSetupResult: ((result: CommandResult) => void) | null = null;
   private shutdownState: ShutdownState | null = null;
-  private shutdownEnded: (() => void) | null = null;
+  private shutdownEnded: Deferred | null = null;
   private shutdownResult: Promise<ShutdownOutcome> | null = null;
   /** Deadlines for replies of the host, cleared when it is gone. */
   private readonly hostTimers: NodeJS.Timeout[] = [];
@@ -191,9 +192,8 @@ export class HostedWorkerPool implements WorkerPool {
   async start(events: WorkerEvents): Promise<void> {
     invariant(this.host === null, 'a pool starts once');
     this.events = events;
-    const started = new Promise<void>((resolve, reject) => (this.starting = { resolve, reject }));
-    // `open` may throw before this promise is awaited.
-    started.catch(handledElsewhere);
+    this.starting = deferred();
+    const started = this.starting.promise;
     const timer = setTimeout(() => {
       if (this.starting !== null) this.fail(`worker host was not ready within ${START_MS_MAX} ms`);
     }, START_MS_MAX);
@@ -306,9 +306,8 @@ export class HostedWorkerPool implements WorkerPool {
     this.resources?.cancel();
     if (this.onSetupResult !== null) this.killAll();
     const startedAt = performance.now();
-    const ended = new Promise<void>((resolve) => {
-      this.shutdownEnded = resolve;
-    });
+    this.shutdownEnded = deferred();
+    const ended = this.shutdownEnded.promise;
     // Until a worker has been ready, none has a command, and none needs to be stopped.
     const workers = this.startsOnDemand && this.unstarted.size === this.size ? 0 : this.size;
     const options = { seed, graceMs, workers, ready: new Set(this.idle) };
@@ -461,7 +460,7 @@ export class HostedWorkerPool implements WorkerPool {
   private perform(step: ShutdownStep): void {
     this.shutdownState = step.state;
     for (const effect of step.effects) {
-      if (effect.kind === 'end') this.shutdownEnded?.();
+      if (effect.kind === 'end') this.shutdownEnded?.resolve();
       else {
         const { worker, token } = effect;
         this.outbox?.send({ schema: 'flockstep-worker-stop-v1', worker, token });

@@ -8,6 +8,7 @@ import { closeWith, isAbsent, openWith } from '../../host/fs/read.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { PYTHON_FOLDER } from '../../base/records/items/python-call.ts';
 import { isTableName, outputLayout } from '../../base/records/output-layout.ts';
+import { forEachConcurrently } from '../../base/async/queues.ts';
 
 export const REQUESTS_AT_ONCE = 32;
 
@@ -64,13 +65,10 @@ export const listStore = async (
   const found = await Promise.all(tops.map((folder) => below(folder).catch(noteFailure)));
   const paths = [PYTHON_FOLDER, ...found.flat()];
   const digests: unknown[] = [];
-  const rest = paths.entries();
-  const work = async (): Promise<void> => {
-    for (const [at, path] of rest) {
-      digests[at] = await digestAt(path).catch(noteFailure);
-      await yieldIfDue();
-    }
-  };
-  await Promise.all(Array.from({ length: calls.isQuick ? 1 : REQUESTS_AT_ONCE }, work));
+  const concurrency = calls.isQuick ? 1 : REQUESTS_AT_ONCE;
+  await forEachConcurrently(paths.entries(), concurrency, async ([at, path]) => {
+    digests[at] = await digestAt(path).catch(noteFailure);
+    await yieldIfDue();
+  });
   return isWhole ? hash('sha256', JSON.stringify([paths, digests])) : null;
 };

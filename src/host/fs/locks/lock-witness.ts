@@ -13,6 +13,7 @@ import { LockProcess } from './lock-process.ts';
 import type { LockKind } from '../../../base/records/lock-kinds.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { lockHangs } from '../../../base/records/lock-texts.ts';
+import { withinRealTime } from '../../process/clock.ts';
 
 export type WitnessAnswer = 'acquired' | 'contended' | { readonly failed: string };
 
@@ -40,19 +41,16 @@ export const witnessBy = (
   kind: LockKind = 'flock',
 ): LockWitness => ({
   ask: async (timeoutMs) => {
-    const answered = new AbortController();
     try {
       const lock = await locks.open(path, { create: false, kind });
-      const answer = await Promise.race([tryOnce(lock), sleep(timeoutMs, null, answered)]);
-      if (answer !== null) return answer;
+      const answer = await withinRealTime(timeoutMs, tryOnce(lock));
+      if (answer !== undefined) return answer;
       const text = hangText(timeoutMs, kind);
       locks.giveUp(`was ended: ${text}`);
       return { failed: text };
     } catch (error) {
       ignoreFailure(error);
       return { failed: boundedText(messageOf(error)) };
-    } finally {
-      answered.abort();
     }
   },
 });

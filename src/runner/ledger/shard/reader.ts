@@ -77,13 +77,14 @@ export class ShardReader {
     if (this.#state.number === 0 && ports.knownStates) this.#skipTo(await this.#copyKnown());
     if (this.#state.number === 0 && this.#context.deltasUntil !== undefined)
       this.#skipTo(await loadImage(this.#context, this.state.shard, this.snapshots));
-    for (let pauseMs = 1; !(await this.#findBeginning()); pauseMs *= 2) {
+    const nextPauseMs = doublingPauses(1, READ_PAUSE_MS_MAX);
+    while (!(await this.#findBeginning())) {
       if (ports.clock.now() >= deadline)
         throw new FlockstepError(
           'E_DIRECTORY',
           `${ports.directory.hostPath(path)}: this folder of the job's records can't be listed${this.#alsoDamaged()}`,
         );
-      await ports.clock.sleep(Math.min(pauseMs, READ_PAUSE_MS_MAX));
+      await ports.clock.sleep(nextPauseMs());
     }
     await this.#readDeltas();
     await this.readListed();
