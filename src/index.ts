@@ -1,9 +1,9 @@
 /**
  * The exports of the library.
  *
- * A master installs no signal handler and never exits the process. It shares only caches of file systems
- * with other masters of the process. An AbortSignal stops it, and it always ends with an outcome that
- * has a code of ERRORS.
+ * A master installs no signal handler and never exits the process. The masters of one process share
+ * caches, limits on I/O and a progress listener. An AbortSignal stops a master, and it always ends
+ * with an outcome that has a code of ERRORS.
  */
 export * from './group.ts';
 export { openQualificationHost, type QualificationHostOptions } from './library/api/host.ts';

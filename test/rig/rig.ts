@@ -1,7 +1,7 @@
 /**
  * What a rig is: one shared file system with two real clients, started on this machine alone.
  *
- * A rig runs inside namespaces of its own (mounts, processes, network; see namespaces.ts), so that
+ * A rig runs inside namespaces of its own (mounts, processes, network; see catalogue.ts), so that
  * whatever it started is gone when its process is: nothing has to be cleaned up by name.
  */
 export interface Ended {

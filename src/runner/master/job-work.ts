@@ -508,6 +508,7 @@ export class JobWork {
     if (run.outdated.size > 0) await endRound(ports, view.epoch, run.round);
   }
 
+  /** This is no `SerialQueue`, because no task may run after one has failed. */
   private queueBackgroundTask(task: () => Promise<void>): void {
     this.backgroundTaskCount += 1;
     this.backgroundTasks = this.backgroundTasks.then(task).then(() => {
