@@ -6,7 +6,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { isSameBug, type Cause } from '../../../src/base/records/exploration/bugs.ts';
+import type { Cause } from '../../../src/base/records/exploration/bugs.ts';
+import { isSameBug } from '../../../src/runner/explore/rules/bug-table.ts';
 import { causeOf, type Evidence } from '../../../src/host/fuzzing/crashes/cause.ts';
 import { demangled } from '../../../src/host/fuzzing/crashes/elf-symbols.ts';
 import { reportText } from '../../../src/host/fuzzing/crashes/examine.ts';

@@ -1,4 +1,4 @@
-/** What a second run says about a crash, and which crashes are one bug. */
+/** What a second run says about a crash, and how a bug is named. */
 import { hash } from 'node:crypto';
 import { basename } from 'node:path';
 import type { Coverage } from '../generated/coverage.ts';
@@ -46,16 +46,6 @@ export const familyOf = ({ type, frames }: Cause): string =>
 /** Two failed checks in one function are two bugs. Other crashes in one function are one. */
 export const siteOf = ({ isCheck, frames }: Cause): number =>
   isCheck === true ? (frames[0]?.line ?? 0) : 0;
-
-/** Two cycles with a common function are parts of one recursion, and the input chooses between them. */
-export const isSameRecursion = (a: Cause, b: Cause): boolean =>
-  a.type === OVERFLOW &&
-  b.type === OVERFLOW &&
-  a.frames.some((frame) => b.frames.some((other) => other.function === frame.function));
-
-/** For two crashes of the same build. */
-export const isSameBug = (a: Cause, b: Cause): boolean =>
-  (familyOf(a) === familyOf(b) && siteOf(a) === siteOf(b)) || isSameRecursion(a, b);
 
 /** Groups the bugs that crash at the same source line, in the order of each group's first bug. */
 export const byPlace = <T extends Pick<Cause, 'frames'>>(bugs: readonly T[]): T[][] => {

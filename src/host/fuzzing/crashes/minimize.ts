@@ -5,9 +5,10 @@
  */
 import { writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { isSameBug, titleOf, type Cause } from '../../../base/records/exploration/bugs.ts';
+import { titleOf, type Cause } from '../../../base/records/exploration/bugs.ts';
 import { isRefinedBy } from '../../../base/records/exploration/coarse-bugs.ts';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
+import { isSameBug } from '../../../runner/explore/rules/bug-table.ts';
 import { Examiner } from './examine.ts';
 import { Processes } from './processes.ts';
 import { removeBlocks } from './reduction.ts';

@@ -8,8 +8,6 @@
 import {
   FAILED_CHECK,
   familyOf,
-  isSameBug,
-  isSameRecursion,
   OVERFLOW,
   shortHash,
   siteOf,
@@ -20,6 +18,16 @@ import {
 import { isRefinedBy } from '../../../base/records/exploration/coarse-bugs.ts';
 import type { CoverageTotals } from '../../../base/records/exploration/entry.ts';
 import type { Finding } from '../../../base/records/exploration/features.ts';
+
+/** Two cycles with a common function are parts of one recursion, and the input chooses between them. */
+const isSameRecursion = (a: Cause, b: Cause): boolean =>
+  a.type === OVERFLOW &&
+  b.type === OVERFLOW &&
+  a.frames.some((frame) => b.frames.some((other) => other.function === frame.function));
+
+/** For two crashes of the same build. */
+export const isSameBug = (a: Cause, b: Cause): boolean =>
+  (familyOf(a) === familyOf(b) && siteOf(a) === siteOf(b)) || isSameRecursion(a, b);
 
 export type Group = Cause & Pick<BugState, 'kind'>;
 export type BugStates = ReadonlyMap<string, BugState>;
