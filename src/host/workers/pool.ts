@@ -156,7 +156,7 @@ export class HostedWorkerPool implements WorkerPool {
   /** Set while the `--setup` command runs. */
   private onSetupResult: ((result: CommandResult) => void) | null = null;
   private shutdownState: ShutdownState | null = null;
-  private shutdownEnded: Deferred | null = null;
+  private readonly shutdownEnded = deferred();
   private shutdownResult: Promise<ShutdownOutcome> | null = null;
   /** Deadlines for replies of the host, cleared when it is gone. */
   private readonly hostTimers: NodeJS.Timeout[] = [];
@@ -306,8 +306,6 @@ export class HostedWorkerPool implements WorkerPool {
     this.resources?.cancel();
     if (this.onSetupResult !== null) this.killAll();
     const startedAt = performance.now();
-    this.shutdownEnded = deferred();
-    const ended = this.shutdownEnded.promise;
     // Until a worker has been ready, none has a command, and none needs to be stopped.
     const workers = this.startsOnDemand && this.unstarted.size === this.size ? 0 : this.size;
     const options = { seed, graceMs, workers, ready: new Set(this.idle) };
@@ -317,7 +315,7 @@ export class HostedWorkerPool implements WorkerPool {
     // Reads the messages that have already arrived. With a grace of 0 this is the only poll.
     await new Promise((resolve) => setImmediate(resolve));
     const timer = this.pollFrom(startedAt + graceMs);
-    await ended;
+    await this.shutdownEnded.promise;
     clearInterval(timer);
     const outcome = shutdownOutcome(this.shutdownState as ShutdownState, performance.now());
     await this.endHost(outcome.clean);
@@ -460,7 +458,7 @@ export class HostedWorkerPool implements WorkerPool {
   private perform(step: ShutdownStep): void {
     this.shutdownState = step.state;
     for (const effect of step.effects) {
-      if (effect.kind === 'end') this.shutdownEnded?.resolve();
+      if (effect.kind === 'end') this.shutdownEnded.resolve();
       else {
         const { worker, token } = effect;
         this.outbox?.send({ schema: 'flockstep-worker-stop-v1', worker, token });
