@@ -125,7 +125,7 @@ export class DependencyRecorder {
 
   private differing(run: readonly Program[]): Program[] {
     const recorded = this.dependencies.programs();
-    // The round is recorded before the setup, which may provide and rebuild programs.
+    // The round may be recorded before the setup, which can provide and rebuild programs.
     const hasSetup = this.dependencies.port.setUp !== undefined;
     if (hasSetup)
       this.afterSetup ??= run.filter(

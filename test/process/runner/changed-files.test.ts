@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readResults } from 'flockstep';
+import { openHost, readResults, runMaster } from 'flockstep';
 import { command as inProcess } from '../../support/command.ts';
 import { askUntil, flockstep, makeGround } from '../cli-helpers.ts';
 
@@ -231,6 +231,31 @@ test('another setup counts as a change, and so does a program that it provides o
   assert.equal(await rerun(), '');
   assert.match((await run(`${setup}; :`)).stderr, /--setup has changed: 1 finished item keeps/);
 });
+
+for (const [first, second] of [
+  ['after', 'before'],
+  ['before', 'after'],
+] as const)
+  test(`an edited program of the setup is found if the rounds are recorded ${first} and then ${second} the setup`, async (t) => {
+    const { cwd, write } = jobOn(t);
+    const host = {
+      input: join(cwd, 'in'),
+      output: join(cwd, 'out'),
+      create: true,
+      equipment: { setup: `PATH='${cwd}':$PATH` },
+    };
+    const options = { command: ['sh', '-c', 'tool', '{#}'], rerun: 'changed' } as const;
+    write('in/a', 'a');
+    for (const moment of [first, second]) {
+      write('tool', `#!/bin/sh\necho ${moment} >>'${cwd}/ran'\n`);
+      const ports = await openHost(host, options);
+      const beforeSetup = await ports.programs!();
+      const programs = async () =>
+        moment === 'before' ? beforeSetup : ports.versions!.setUp!.then(ports.programs!);
+      assert.equal((await runMaster(options, { ...ports, programs })).error, null);
+    }
+    assert.equal(fs.readFileSync(join(cwd, 'ran'), 'utf8'), `${first}\n${second}\n`);
+  });
 
 test('--watch tells of the names that it skips, and of placeholders that lack the directory', async (t) => {
   const { write, call } = jobOn(t);

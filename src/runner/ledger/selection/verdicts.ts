@@ -182,7 +182,9 @@ export const readVerdicts = async (
     return compared;
   const { programs = last.programs } = now;
   const isRebuilt = editedPrograms(last.programs, programs).length > 0;
-  if (!isRebuilt && !(await isMarked(ports, first.epoch))) return compared;
+  // If a quick setup ended before its round was recorded, that round has programs which the last lacks.
+  const isCovered = programs.every(({ name }) => last.programs.some((each) => each.name === name));
+  if (!isRebuilt && isCovered && !(await isMarked(ports, first.epoch))) return compared;
   const open = new Map<string, Open>();
   const roundOf = ({ state }: FoundEnding): typeof last | null => {
     const round = rounds[(state?.round ?? 0) - 1];
