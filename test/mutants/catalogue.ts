@@ -2366,4 +2366,22 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['model/iterate'],
     pattern: /a round is not stored/,
   },
+  {
+    name: 'edited-program-of-a-quick-setup-is-missed',
+    reverts: '42b817a4',
+    file: 'runner/ledger/selection/verdicts.ts',
+    text: '!isRebuilt && isCovered &&',
+    replacement: '!isRebuilt &&',
+    tests: ['process/runner/changed-files'],
+    pattern: /an edited program of the setup/,
+  },
+  {
+    name: 'quick-reads-of-a-shared-file-system-count-as-fresh',
+    reverts: '9db9a696',
+    file: 'runner/master/enter.ts',
+    text: 'ports.directory.keepsOwnTime?.() !== false && (',
+    replacement: '(',
+    tests: ['model/carrier-masters'],
+    pattern: /P-15 what/,
+  },
 ];
