@@ -24,6 +24,7 @@
  *
  * host/workers/command/check.ts checks whether the program exists.
  */
+import type { LogSwitches } from '../ports/log.ts';
 import type { Parameters } from '../records/items/item.ts';
 import { inputFileOf, valuesOf, variablesOf } from '../records/items/values.ts';
 import { shortened } from '../strings/error-text.ts';
@@ -382,7 +383,7 @@ const isInFileName = (parts: Argument, at: number): boolean => {
 export const shellSyntaxWarner = (
   source: CommandSource,
   namesFile: NamesFile,
-  warn: (text: string, fields: { overridesQuiet: boolean }) => void,
+  warn: (text: string, fields: LogSwitches) => void,
   from?: CommandValues['from'],
 ): ((parameters: Parameters) => void) => {
   // If a placeholder is the whole script, its values are meant as code.

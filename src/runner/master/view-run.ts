@@ -22,6 +22,7 @@ import {
   isPayloadStatistics,
   type PayloadStatistics,
 } from '../../base/records/generated/payload-statistics.ts';
+import { deferred } from '../../base/async/queues.ts';
 import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { agree, exchangeError } from '../../coordinator/members/agreement.ts';
 import { controlProcedures, type MailPace, CallService } from '../../coordinator/rpc/index.ts';
@@ -69,8 +70,7 @@ export class ViewRun implements ProvedView {
   private examiner: Examiner | null = null;
   /** The newer view that names this master, once one is seen. */
   private next: View | null = null;
-  private readonly interruption: Promise<never>;
-  private interrupt: (error: unknown) => void = () => undefined;
+  private readonly interruption = deferred<never>();
 
   constructor(membership: Membership, lifecycle: MasterLifecycle, before: ViewRun | null) {
     const { options, own } = membership;
@@ -95,8 +95,6 @@ export class ViewRun implements ProvedView {
           });
     this.bell = new RootBell(membership.ports.directory, membership.view, membership.incarnation);
     this.monitor = new ViewMonitor(membership, this.change, before?.monitor.lastCheckMs);
-    this.interruption = new Promise((_, reject) => (this.interrupt = reject));
-    this.interruption.catch(handledElsewhere);
     const changes = this.change !== null;
     this.prover = new Prover({
       membership,
@@ -216,7 +214,7 @@ export class ViewRun implements ProvedView {
       this.lifecycle.steering.poll();
       this.lifecycle.job.opened?.work.tick();
       const why = this.interruptReason();
-      if (why !== '') this.interrupt(new FlockstepError('E_CONTROL', why));
+      if (why !== '') this.interruption.reject(new FlockstepError('E_CONTROL', why));
       else await ports.clock.sleep(pauseMs, signal);
     }
     ports.wakeup.nudge();
@@ -253,10 +251,11 @@ export class ViewRun implements ProvedView {
     if (isFounded)
       await agree({ exchange, rank, failure }, 'start', async () => {
         // An interruption is not a failure of this step; it also ends the exchange that follows.
-        await Promise.race([lifecycle.job.ready(), this.interruption.catch(handledElsewhere)]);
+        const interrupted = this.interruption.promise.catch(handledElsewhere);
+        await Promise.race([lifecycle.job.ready(), interrupted]);
         return null;
       });
-    else await Promise.race([lifecycle.job.freezeLedger(), this.interruption]);
+    else await Promise.race([lifecycle.job.freezeLedger(), this.interruption.promise]);
     const why = this.interruptReason();
     if (why !== '') throw new FlockstepError('E_CONTROL', why);
     this.begin();
