@@ -2384,4 +2384,28 @@ export const MUTANTS: readonly Mutant[] = [
     tests: ['model/carrier-masters'],
     pattern: /P-15 what/,
   },
+  {
+    name: 'readers-miss-mixed-versions-of-a-setup',
+    file: 'runner/ledger/selection/verdicts.ts',
+    text: 'now.programs === undefined && hasSetup(programs)',
+    replacement: 'now.programs === undefined && !hasSetup(programs)',
+    tests: ['process/runner/changed-files'],
+    pattern: /without running the setup/,
+  },
+  {
+    name: 'builds-of-two-hosts-outdate-each-other',
+    file: 'runner/ledger/selection/verdicts.ts',
+    text: 'newest.from > (before',
+    replacement: 'newest.to >= (before',
+    tests: ['process/runner/changed-files'],
+    pattern: /side by side/,
+  },
+  {
+    name: 'submit-does-not-compare-the-programs-of-a-setup',
+    file: 'frontends/submit/submit.ts',
+    text: 'needsSetup || exportTo',
+    replacement: 'exportTo',
+    tests: ['process/frontends/submit'],
+    pattern: /programs of the setup/,
+  },
 ];

@@ -17,7 +17,12 @@ import type { Settings } from '../../library/options/settings.ts';
 import { withLostRemedy } from '../../runner/ledger/selection/lost-items.ts';
 import { NEVER_RUN } from '../../library/api/preview-reasons.ts';
 import { doubtsTexts } from '../../runner/ledger/rules/doubts.ts';
-import { kindOf, reasonText, type Standing } from '../../base/records/items/standing.ts';
+import {
+  kindOf,
+  reasonText,
+  SETUP_NOT_COMPARED,
+  type Standing,
+} from '../../base/records/items/standing.ts';
 import { pathLines, standingsIn } from './dry-run-paths.ts';
 import { NOT_RUN } from '../../base/ports/store.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -123,6 +128,7 @@ export const dryRun = async (settings: Settings, host: HostOptions): Promise<num
   }
   const standings = await standingsIn(found, settings);
   for (const line of quiet ? [] : pathLines(standings, found, shown)) await say(line);
+  if (!quiet && found.job && host.equipment?.setup !== undefined) await say(SETUP_NOT_COMPARED);
   const notices = noticesOf(found);
   for (const line of quiet ? notices : summaryLines(found, notices)) await say(line);
   const record = recordOf(found, { commands, refused }, standings);

@@ -19,6 +19,7 @@ import type { Settings } from '../../library/options/settings.ts';
 import type { Order } from './order.ts';
 import { awaitedJobs } from './step.ts';
 import { withLostRemedy } from '../../runner/ledger/selection/lost-items.ts';
+import { SETUP_NOT_COMPARED } from '../../base/records/items/standing.ts';
 
 const REFUSALS_SHOWN = 10;
 /** The limit of `directories` in the record of a submission. */
@@ -89,6 +90,7 @@ export const checkOrder = async ({
   const common = { items, refused: refused.length, found, awaited, isSameSelection };
   if (job === undefined) return { ...common, open: items, failed: 0 };
   for (const change of job.changes) warn(eventLine({ kind: 'command-changed', ...change }) ?? '');
+  if (settings.equipment?.setup !== undefined && !settings.master.rerun) say(SETUP_NOT_COMPARED);
   if (job.lost !== null) warn(withLostRemedy(job.lost));
   const { pending, leased, committing, failed } = job.counts;
   return { ...common, open: pending + leased + committing, failed };

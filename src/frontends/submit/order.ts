@@ -77,7 +77,9 @@ const settingsOfNode = (parsed: Parsed, directory: string): Promise<Settings> =>
     holdsJob: isCoordination,
   };
   const joining = { ...parsed, values: { ...parsed.values, join: true } };
-  return withExploration(settingsOf(joining, { kind: 'none', run: null }, host), parsed);
+  const settings = settingsOf(joining, { kind: 'none', run: null }, host);
+  const { setup } = parsed.values;
+  return withExploration({ ...settings, equipment: setup === undefined ? {} : { setup } }, parsed);
 };
 
 /** Throws E_USAGE. */

@@ -161,11 +161,13 @@ const submitAnew = async (
       }
       return { submission, ids };
     }
-    const { watch, master } = order.settings;
+    const { watch, master, equipment, exportTo } = order.settings;
     if (checked.open > 0 || expectsItems || watch || master.explore?.hybrid !== undefined)
       return { submission, ids: await askForFirstNodes(submission, order, { after }) };
-    if (order.settings.exportTo !== null) {
-      order.say('one node is asked for to export the results');
+    const needsSetup = master.rerun === 'changed' && equipment?.setup !== undefined;
+    if (needsSetup || exportTo !== null) {
+      const task = needsSetup ? 'compare the programs of --setup' : 'export the results';
+      order.say(`one node is asked for to ${task}`);
       return { submission, ids: await askForFirstNodes(submission, order, { after, atLeast: 1 }) };
     }
     // Only a master can record what a step has found in the earlier ones.

@@ -45,6 +45,7 @@ import { sourceCatalog } from '../../runner/ledger/selection/source-catalog.ts';
 import type { WorkerPool } from '../../base/ports/workers.ts';
 import { checkCommand } from '../../host/workers/command/check.ts';
 import { SpareHost } from '../../host/workers/host-process.ts';
+import { isFromSetup } from '../../runner/ledger/rules/dependencies.ts';
 import { programFiles, setupAsProgram } from '../../host/workers/command/programs.ts';
 import { realDependencies } from '../../host/inputs/dependencies.ts';
 import { presentPrograms } from '../../runner/scheduler/attempt-dependencies.ts';
@@ -287,7 +288,8 @@ const dependencyPorts = (
   const port = { ...found, besideScripts: async () => besideScripts(await findPrograms(), named) };
   return {
     versions: setup === undefined ? port : { ...port, setUp },
-    programs: () => presentPrograms(port),
+    // The setup may end before or after the round is recorded, so only attempts record its programs.
+    programs: async () => (await presentPrograms(port)).filter((each) => !isFromSetup(each)),
     onSetUp: (environment) => {
       changed = environment;
       port.forget();

@@ -20,7 +20,11 @@ import { declaredByAttempts } from '../../base/template/declared-paths.ts';
 import { isResident } from '../../base/template/resident.ts';
 import type { ConflictOf, ListedValues } from '../../base/ports/inputs.ts';
 import type { Lease } from '../../base/records/items/item.ts';
-import { notComparedTexts, uncheckedOutputTexts } from '../../base/records/items/standing.ts';
+import {
+  notComparedTexts,
+  SETUP_NOT_COMPARED,
+  uncheckedOutputTexts,
+} from '../../base/records/items/standing.ts';
 import { lineLimitsOf } from '../scheduler/attempt-limits.ts';
 import { DeclaredOwners } from './declared-owners.ts';
 import { judgeResults, type Judgement } from './judgement.ts';
@@ -123,7 +127,8 @@ export class Changes {
     // A Python executor judges each call itself.
     if (isResident(options.command)) return;
     if (options.rerun === 'changed') await this.reportNeighbours(ledger);
-    if (options.rerun === undefined) await this.reportLosses(ledger, await this.judge(ledger));
+    if (options.rerun === undefined)
+      await this.reportLosses(ledger, await this.judge(ledger, listed));
     await this.reportUndeclared(ledger);
     if (options.rerun === undefined) await this.tellKept(ledger, this.earlier);
     if (options.rerun === 'changed' || listed.hasNothingToDo)
@@ -206,6 +211,7 @@ export class Changes {
     const facts = { isCreated, ...(this.reported.size === 0 && { isRecorded }) };
     const all = (await ports.versions?.standingsOf?.(first, facts)) ?? [];
     const texts = notComparedTexts(all.filter(({ reason }) => reason !== 'large-directory'));
+    if (ports.versions?.setUp && options.rerun === undefined) texts.push(SETUP_NOT_COMPARED);
     for (const text of [...texts, ...(hasNothingToDo ? uncheckedOutputTexts(all) : [])])
       ports.log.info(FOR_PEOPLE, text);
   }
@@ -228,12 +234,14 @@ export class Changes {
   }
 
   /** Null if the ports cannot compare files, as those of an agent. */
-  private async judge(ledger: Ledger): Promise<Judgement | null> {
+  private async judge(ledger: Ledger, listed?: Listed): Promise<Judgement | null> {
     const { ports, options, view } = this.firstMembership;
     const { versions, store } = ports;
     if (versions === undefined) return null;
     const { faultOfMade } = versions;
     if (options.makes === undefined) this.missing = new MissingOutputs(faultOfMade);
+    // A run that will see the setup's programs does not infer them from the results.
+    const awaitsSetup = versions.setUp !== undefined && listed?.hasNothingToDo !== true;
     this.earlier = await judgeResults(ports, ledger.states(), {
       epoch: view.epoch,
       rounds: this.round().rounds,
@@ -241,7 +249,7 @@ export class Changes {
       faultOfMade,
       store,
       limits: lineLimitsOf(options),
-      programs: this.afterSetup,
+      programs: this.afterSetup ?? (awaitsSetup ? this.recording?.programs() : undefined),
       until: this.until,
       onAttempt: ledger.owners.rank === 0 ? this.missing?.note : undefined,
     });

@@ -324,3 +324,17 @@ test('a stop leaves a submission alone that is made while it waits', async (cont
   run('begin 2');
   assert.deepEqual(lines('ran'), ['a']);
 });
+
+test('--rerun changed asks for a node to compare the programs of the setup', (context) => {
+  const { run, lines } = setUp(context);
+  const line = `--setup 'PATH=$PWD/tools:$PATH' -- tool ::: a`;
+  run(`mkdir tools; printf '#!/bin/sh\\necho old >>ran\\n' >tools/tool; chmod +x tools/tool`);
+  run(`flockstep run ${line} && sed -i s/old/new/ tools/tool`);
+  const { stderr } = run(`flockstep submit ${line}`);
+  assert.match(stderr, /not compared: the programs that --setup/);
+  assert.doesNotMatch(stderr, /has changed/);
+  run(`flockstep submit --rerun changed ${line}`);
+  assert.equal(lines('queue').length, 1);
+  run('begin-listed 1; flockstep wait');
+  assert.deepEqual(lines('ran'), ['old', 'new']);
+});

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openHost, readResults, runMaster } from 'flockstep';
+import { presentPrograms } from '../../../src/runner/scheduler/attempt-dependencies.ts';
 import { command as inProcess } from '../../support/command.ts';
 import { askUntil, flockstep, makeGround } from '../cli-helpers.ts';
 
@@ -232,6 +233,58 @@ test('another setup counts as a change, and so does a program that it provides o
   assert.match((await run(`${setup}; :`)).stderr, /--setup has changed: 1 finished item keeps/);
 });
 
+test('without running the setup, its programs are named as not compared, and mixed versions are found', async (t) => {
+  const { write, call } = jobOn(t);
+  const run = (values: string, ...more: string[]) =>
+    call(
+      'run',
+      '--setup',
+      'PATH=$PWD/in:$PATH',
+      ...more,
+      '--',
+      'tool',
+      ':::',
+      ...values.split(' '),
+    );
+  const install = (version: string) => write('in/tool', `#!/bin/sh\necho $1-${version} >>ran\n`);
+  const notCompared = /not compared: the programs that --setup provides/;
+  const changed = /tool \(from --setup\) has changed: 1 finished item/;
+  install('old');
+  assert.doesNotMatch((await run('a')).stderr, notCompared);
+  install('new');
+  assert.match((await run('a')).stderr, notCompared);
+  assert.match((await run('a', '--dry-run', '--rerun', 'changed')).stderr, notCompared);
+
+  assert.equal((await run('a b')).ran, 'b-new');
+  assert.match((await run('a b')).stderr, changed);
+  assert.match((await call('status')).stdout, changed);
+  assert.equal((await run('a b', '--dry-run', '--rerun', 'changed')).stdout, 'tool a\n');
+
+  install('old');
+  assert.equal((await run('a', '--rerun', 'changed')).ran, '');
+  assert.doesNotMatch((await call('status')).stdout, /outdated/, 'b is outside the selection');
+  assert.equal((await run('a b', '--rerun', 'changed')).ran, 'b-old');
+});
+
+test('builds of the setup that ran side by side do not make each other outdated', async (t) => {
+  const { cwd, write, call } = jobOn(t);
+  for (const name of ['a', 'b']) write(`in/${name}`, name);
+  const script = `cd '${cwd}'; touch began-$(cat {}); until [ $(ls | grep -c began) = 2 ]; do sleep 0.05; done; sleep 0.1`;
+  const options = { command: ['sh', '-c', script], workers: 2 };
+  const host = { input: join(cwd, 'in'), output: join(cwd, 'out'), create: true };
+  const ports = await openHost({ ...host, equipment: { setup: ':' } }, options);
+  // Each command sees another build, as if it ran on a host of its own.
+  let builds = 0;
+  const beginCommand = async () => {
+    const sha256 = `${(builds += 1)}`.padStart(64, 'a');
+    const programsRun = await ports.versions!.beginCommand();
+    return async () => [...(await programsRun()), { name: 'tool (from --setup)', sha256 }];
+  };
+  const versions = { ...ports.versions!, beginCommand };
+  assert.equal((await runMaster(options, { ...ports, versions })).error, null);
+  assert.doesNotMatch((await call('status', 'out')).stdout, /outdated/);
+});
+
 for (const [first, second] of [
   ['after', 'before'],
   ['before', 'after'],
@@ -251,8 +304,11 @@ for (const [first, second] of [
       const ports = await openHost(host, options);
       const beforeSetup = await ports.programs!();
       const programs = async () =>
-        moment === 'before' ? beforeSetup : ports.versions!.setUp!.then(ports.programs!);
+        moment === 'before'
+          ? beforeSetup
+          : ports.versions!.setUp!.then(() => presentPrograms(ports.versions!));
       assert.equal((await runMaster(options, { ...ports, programs })).error, null);
+      assert.doesNotMatch(JSON.stringify(await ports.programs!()), /from --setup/);
     }
     assert.equal(fs.readFileSync(join(cwd, 'ran'), 'utf8'), `${first}\n${second}\n`);
   });

@@ -49,6 +49,9 @@ export const ABSENT_PROGRAM = 'f'.repeat(64);
 /** The name under which the digest of the text of `--setup` stands among the programs. */
 export const SETUP_PROGRAM = '--setup';
 
+/** Ends the name of a program that only the environment of the setup finds. */
+export const FROM_SETUP = ' (from --setup)';
+
 export type MadePath = NonNullable<AttemptResult['made']>[number];
 
 export type Declarations = NonNullable<Round['declared']>;

@@ -18,6 +18,10 @@ const NOT_COMPARED = {
   unrecorded: 'the results have no record of it; --rerun all makes one',
 } as const;
 
+export const SETUP_NOT_COMPARED =
+  'not compared: the programs that --setup provides or rebuilds; ' +
+  'a run with --rerun changed compares them after the setup';
+
 const COMPARED = {
   input: "it is the item's input",
   program: 'it is a program',

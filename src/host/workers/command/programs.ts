@@ -10,7 +10,7 @@ import { hash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Environment } from '../../../base/records/environment.ts';
-import { ABSENT_PROGRAM, SETUP_PROGRAM } from '../../../base/records/items/item.ts';
+import { ABSENT_PROGRAM, FROM_SETUP, SETUP_PROGRAM } from '../../../base/records/items/item.ts';
 import { hashFile } from '../../fs/content.ts';
 import { pooledInputCalls } from '../../fs/input-calls.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
@@ -131,7 +131,7 @@ export const programFiles = async (
   if (afterSetup === undefined) return own;
   return new Map(
     [...(await filesIn(command, afterSetup, workdir))].map(([word, file]) => [
-      file === word || file === own.get(word) ? word : `${word} (from --setup)`,
+      file === word || file === own.get(word) ? word : word + FROM_SETUP,
       file,
     ]),
   );

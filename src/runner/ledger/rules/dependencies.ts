@@ -13,6 +13,7 @@
 import type { Doubts } from './doubts.ts';
 import {
   ABSENT_PROGRAM,
+  FROM_SETUP,
   SETUP_PROGRAM,
   type ComparedPath,
   type ItemState,
@@ -201,6 +202,11 @@ export class PathRule {
   }
 }
 
+export const hasSetup = (programs: readonly Program[]): boolean =>
+  programs.some(({ name }) => name === SETUP_PROGRAM);
+
+export const isFromSetup = ({ name }: Program): boolean => name.endsWith(FROM_SETUP);
+
 /**
  * If two entries of `run` have one name, the later counts. A program that only one side has does
  * not count as edited, because the command may have written it or a release may not have found it.
@@ -208,12 +214,10 @@ export class PathRule {
  */
 export const editedPrograms = (run: readonly Program[], present: readonly Program[]): string[] => {
   const digests = new Map(run.map(({ name, sha256 }) => [name, sha256]));
-  const lacksSetup =
-    digests.has(SETUP_PROGRAM) && !present.some(({ name }) => name === SETUP_PROGRAM);
   return present
     .filter(({ name, sha256 }) => ![digests.get(name) ?? sha256, ABSENT_PROGRAM].includes(sha256))
     .map(({ name }) => name)
-    .concat(lacksSetup ? [SETUP_PROGRAM] : []);
+    .concat(hasSetup(run) && !hasSetup(present) ? [SETUP_PROGRAM] : []);
 };
 
 /** Undefined if the round decides. */

@@ -11,7 +11,11 @@ import { capabilityMark } from '../../../base/records/capabilities.ts';
 import { layout } from '../../../base/records/layout.ts';
 import { pathsOf } from '../../../base/records/legacy/named-files.ts';
 import { upgradeRounds } from '../../../base/records/legacy/rounds.ts';
-import type { AttemptResult, ComparedPath } from '../../../base/records/items/item.ts';
+import {
+  UNKNOWN_VERSION,
+  type AttemptResult,
+  type ComparedPath,
+} from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { isAtOrBelow } from '../../../base/strings/paths.ts';
@@ -21,10 +25,13 @@ import type { RoundRequest } from '../rules/rounds.ts';
 import {
   editedPrograms,
   exemptBy,
+  hasSetup,
+  isFromSetup,
   PathRule,
   withDeclared,
   type Verdict,
 } from '../rules/dependencies.ts';
+import { isSelected } from '../rules/selection.ts';
 import type { LedgerPorts } from '../types.ts';
 
 type Ports = Pick<LedgerPorts, 'directory' | 'clock' | 'log'>;
@@ -35,7 +42,7 @@ export interface Comparison extends PathsNow {
   /** What `--makes` now declares for the item of an attempt. */
   readonly declared:
     ((result: AttemptResult, item: string) => { path: string; kind: string }[]) | null;
-  /** The programs after `--setup`. Default: those of the last round. */
+  /** The programs after `--setup`. Default: those of the last round, and `lastFromSetup`. */
   readonly programs?: readonly Program[] | undefined;
   /** For each shard, the last transaction whose endings count. Default: all that were read. */
   readonly until?: readonly number[];
@@ -156,6 +163,31 @@ const hasUnfinished = ({ items }: ShardState): boolean => {
   return false;
 };
 
+/**
+ * The programs from `--setup` that made the newest results of the selection. Gives none if another
+ * version ran during the same period, because the setup may give each host its own build.
+ */
+const lastFromSetup = async (
+  ports: Ports,
+  states: readonly ShardState[],
+  until: readonly number[],
+): Promise<Program[]> => {
+  const periods = new Map<string, { programs: Program[]; from: number; to: number }>();
+  for (const shard of states)
+    await visitEndings(ports, [shard], until, ({ ending: { result }, state }) => {
+      if (state?.phase !== 'done' || !isSelected(state, shard.selection ?? 0)) return;
+      const programs = (result.programs ?? []).filter(isFromSetup);
+      if (programs.some(({ sha256 }) => sha256 === UNKNOWN_VERSION)) return;
+      const key = JSON.stringify(programs);
+      const start = result.startedAt ?? 0;
+      const end = start + result.durationMs;
+      const { from = start, to = end } = periods.get(key) ?? {};
+      periods.set(key, { programs, from: Math.min(from, start), to: Math.max(to, end) });
+    });
+  const [newest, before] = [...periods.values()].toSorted((a, b) => b.to - a.to);
+  return newest !== undefined && newest.from > (before?.to ?? 0) ? newest.programs : [];
+};
+
 export interface ComparedResults extends RecordedPaths {
   /** Has only the items for which the round alone would decide wrongly, or say too little. */
   readonly verdicts: Map<string, Verdict>;
@@ -180,11 +212,15 @@ export const readVerdicts = async (
   const last = rounds.at(-1);
   if (first === undefined || last === undefined || until.every((number) => number === 0))
     return compared;
-  const { programs = last.programs } = now;
+  let { programs = last.programs } = now;
   const isRebuilt = editedPrograms(last.programs, programs).length > 0;
-  // If a quick setup ended before its round was recorded, that round has programs which the last lacks.
+  // A stored round may have the programs of a quick setup, which its attempts then lack.
   const isCovered = programs.every(({ name }) => last.programs.some((each) => each.name === name));
   if (!isRebuilt && isCovered && !(await isMarked(ports, first.epoch))) return compared;
+  if (now.programs === undefined && hasSetup(programs)) {
+    const others = programs.filter((each) => !isFromSetup(each));
+    programs = [...others, ...(await lastFromSetup(ports, states, until))];
+  }
   const open = new Map<string, Open>();
   const roundOf = ({ state }: FoundEnding): typeof last | null => {
     const round = rounds[(state?.round ?? 0) - 1];
